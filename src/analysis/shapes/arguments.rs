@@ -30,11 +30,11 @@ impl DemandCollector {
         }
         let meant = Some(Condition::all(meant)).filter(|meant| *meant != Condition::True)?;
         let range = |lower: &Term, extent: &Term| {
-            let upper = point.unit.places.text(&sum(lower, extent)?.checked_add_constant(-1)?);
+            let upper = point.unit.store.places.text(&sum(lower, extent)?.checked_add_constant(-1)?);
             Some(if lower.as_constant() == Some(1) {
                 upper
             } else {
-                format!("{}:{upper}", point.unit.places.text(lower))
+                format!("{}:{upper}", point.unit.store.places.text(lower))
             })
         };
         let own = dimensions.iter().map(|it| range(&it.lower, &it.distance()?)).collect::<Option<Vec<_>>>()?;
@@ -87,7 +87,7 @@ impl DemandCollector {
 /// Returns the constant length of a character literal or of a scalar variable that is not a dummy argument. The actual
 /// argument of a dummy argument may be longer than its declaration.
 fn string_length(point: &Point<'_, '_>, string: &Expression) -> Option<i64> {
-    let (tree, resolved) = (point.unit.tree, point.unit.resolved);
+    let (tree, resolved) = (point.unit.code.tree, point.unit.code.resolved);
     match &string.kind {
         ExpressionKind::Literal(literal) if literal.kind == LiteralKind::Character => {
             let text = tree.names.text(literal.text);
@@ -102,6 +102,18 @@ fn string_length(point: &Point<'_, '_>, string: &Expression) -> Option<i64> {
             let is_exact = variable.shape.is_none() && !variable.is_dummy && !variable.equivalenced;
             variable.type_.filter(|type_| is_exact && type_.is_character())?.length
         }
-        _ => None,
+        ExpressionKind::Literal(_)
+        | ExpressionKind::Complex(_)
+        | ExpressionKind::Substring(..)
+        | ExpressionKind::Parenthesised(_)
+        | ExpressionKind::Unary(..)
+        | ExpressionKind::Binary(_)
+        | ExpressionKind::ArrayConstructor { .. }
+        | ExpressionKind::ImpliedDo(_)
+        | ExpressionKind::Conditional(..)
+        | ExpressionKind::PercentFunction(..)
+        | ExpressionKind::Nil
+        | ExpressionKind::Star
+        | ExpressionKind::Repeat(..) => None,
     }
 }

@@ -7,8 +7,8 @@ use crate::symbolic::{Condition, constant};
 use crate::syntax::{Expression, ExpressionKind};
 
 use super::collect::DemandCollector;
+use super::invocation::storage;
 use super::rules;
-use super::statement::storage;
 
 /// The unit of a count, with the position of the argument that gives it.
 #[derive(Clone, Copy)]
@@ -67,12 +67,12 @@ impl DemandCollector {
     ) -> Option<()> {
         let (buffer, count) = (*arguments.get(buffer)?, *arguments.get(count).filter(|it| point.is_integer(it))?);
         let ExpressionKind::Reference(reference) = &buffer.kind else { return None };
-        let variable = point.unit.resolved.symbol(point.symbol(reference)?);
+        let variable = point.unit.code.resolved.symbol(point.symbol(reference)?);
         // The first array of a COMMON block or of an overlay may stand for all of it.
         if variable.in_common || variable.equivalenced {
             return None;
         }
-        let element = point.unit.resolved.type_of(point.unit.tree, point.statement, reference)?;
+        let element = point.unit.code.resolved.type_of(point.unit.code.tree, point.statement, reference)?;
         let count = point.integer(count);
         let needed = match unit {
             CountUnit::Datatype(at) if is_whole_elements(&point.text(arguments.get(at)?.span), element) => {

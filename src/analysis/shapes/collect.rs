@@ -67,7 +67,7 @@ impl DemandCollector {
         point: &mut Point<'_, '_>,
         look: impl FnOnce(&mut Self, &mut Point<'_, '_>, LoopRegionId) -> R,
     ) -> R {
-        let region = point.unit.local_region(point.region());
+        let region = point.unit.store.local_region(point.region());
         point.chain.push(region);
         self.regions.push(region);
         let bound = point.bound.len();
@@ -310,7 +310,7 @@ impl DemandCollector {
         }
         self.procedure(point, reference);
         let symbol = point.symbol(reference)?;
-        let Some(interface) = point.unit.resolved.symbol(symbol).kind.interface() else {
+        let Some(interface) = point.unit.code.resolved.symbol(symbol).kind.interface() else {
             return result_shape(point, reference);
         };
         let is_scalar = interface.result.as_ref().is_some_and(|result| result.shape.is_none());
@@ -345,8 +345,8 @@ impl DemandCollector {
         let name = implied.variable.name;
         let trips = step.and_then(|step| section_extent(&lower, &upper, step));
         let (each, place) = self.inside(point, |collector, point, region| {
-            let text = point.unit.tree.names.text(name).to_owned();
-            let (range, value) = point.unit.counter(region, text, lower, upper, step);
+            let text = point.unit.code.tree.names.text(name).to_owned();
+            let (range, value) = point.unit.store.counter(region, text, lower, upper, step);
             let mut places = Vec::new();
             crate::symbolic::places_of(&value, &mut places);
             point.bound.push((name, value));
@@ -375,24 +375,24 @@ impl DemandCollector {
 fn may_be_absent(point: &Point<'_, '_>, actual: &Expression) -> bool {
     let ExpressionKind::Reference(reference) = &actual.kind else { return false };
     let symbol = point.symbol(reference).filter(|_| reference.as_name().is_some());
-    symbol.is_some_and(|symbol| point.unit.resolved.symbol(symbol).is_optional)
+    symbol.is_some_and(|symbol| point.unit.code.resolved.symbol(symbol).is_optional)
 }
 
 /// Returns whether a reference begins with the name of a selector of unknown rank.
 fn has_unknown_rank(point: &Point<'_, '_>, reference: &Reference) -> bool {
-    let (tree, resolved) = (point.unit.tree, point.unit.resolved);
+    let (tree, resolved) = (point.unit.code.tree, point.unit.code.resolved);
     let selector = point.symbol(reference).and_then(|symbol| selector_of(tree, resolved, symbol));
     selector.is_some_and(|(statement, selector)| resolved.rank(tree, statement, selector).is_none())
 }
 
 /// Returns the region to which a symbolic variable belongs.
 fn place_regions(point: &Point<'_, '_>, place: &crate::symbolic::SymbolicVariable) -> LoopRegionId {
-    point.unit.places.info(*place).region
+    point.unit.store.places.info(*place).region
 }
 
 /// Returns whether a region lies inside the statement.
 fn place_is_new(region: &LoopRegionId, point: &Point<'_, '_>) -> bool {
-    let of = &point.unit.regions[*region];
+    let of = &point.unit.store.regions[*region];
     of.first > of.end && !point.chain.contains(region)
 }
 

@@ -9,8 +9,8 @@ use crate::diagnostics::counts::Additive;
 use crate::diagnostics::{Finding, Severity};
 use crate::engines::forward::{
     Callees, CheckedStatement, DeclaredArrays, DemandSource, Footprint, InitialValues, NotAnalysed, Point,
-    PointVisitor, ProcedureSummary, ProgramFacts, StatementObligations, SymbolicUnit, UnitParts, Verdict,
-    VerdictCounts, note_provisos, regions,
+    PointVisitor, ProcedureSummary, ProgramFacts, StatementObligations, SymbolicUnit, UnitCode, UnitParts, Verdict,
+    VerdictCounts, check_statement, note_provisos, regions,
 };
 use crate::flow::{canonical, unit_flow};
 use crate::names::{Resolved, SymbolId};
@@ -29,7 +29,7 @@ use super::kept::{OutOfBoundsFinding, ShapesOfFile};
 use super::listed::{ListedProcedure, UndecidedStatement};
 use super::mitigation::{Mitigation, mitigation, within_actual};
 use super::storage::element_count;
-use super::{provenance, rules, statement, text};
+use super::{invocation, provenance, rules, statement, text};
 
 /// The generator of shape obligations.
 struct ShapeSource;
@@ -44,7 +44,7 @@ impl DemandSource for ShapeSource {
     }
 
     fn storage(&self, point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
-        statement::storage(point, actual)
+        invocation::storage(point, actual)
     }
 }
 
@@ -259,10 +259,11 @@ impl PointVisitor for Judging {
         let source = point.unit.source;
         let mut demands = source.demands(point);
         let accesses = std::mem::take(&mut demands.accesses);
-        if let Some(mut judged) = SymbolicUnit::judge(point, demands, self.possible) {
-            judged.proviso = match &judged.verdict {
-                Verdict::OnlyIf(equality) => Some(equality.condition()),
-                _ => within_actual(point.unit, &judged, &accesses),
+        if let Some(mut judged) = check_statement(point, demands, self.possible) {
+            judged.proviso = if let Verdict::OnlyIf(equality) = &judged.verdict {
+                Some(equality.condition())
+            } else {
+                within_actual(point.unit, &judged, &accesses)
             };
             self.mitigations.push(mitigation(point.unit, &judged));
             self.judged.push(judged);
@@ -328,14 +329,14 @@ impl UnitAnalysis<'_> {
             flow: &flow,
             declared: self.declared,
             initial: &self.initial,
-            source: &ShapeSource,
+
             callees: &callees,
             dummies,
             changed_by_internal: self.changed_by_internal,
-            program: self.asked.facts,
         };
         let solver = ConditionSolver::new(self.asked.solver, self.asked.answers.clone());
-        Ok(act(&mut SymbolicUnit::new(parts, regions, solver)))
+        let code = UnitCode::new(parts);
+        Ok(act(&mut SymbolicUnit::new(&code, regions, &ShapeSource, self.asked.facts, solver)))
     }
 
     fn outcome(&self, analysed: &mut SymbolicUnit<'_>, unit: UnitId, is_outermost: bool) -> UnitShapes {
@@ -361,13 +362,12 @@ impl UnitAnalysis<'_> {
                 });
             }
             let has_error = finding.as_ref().is_some_and(|finding| finding.severity == Severity::Error);
-            match of.verdict {
-                Verdict::OnlyIf(_) => outcome.provisional.extend(finding.map(Box::new).map(Provisional::Equality)),
-                _ => {
-                    let overrun = of.proviso.as_ref().map(|_| Provisional::Overrun(outcome.findings.len()));
-                    outcome.provisional.extend(overrun);
-                    outcome.findings.extend(finding);
-                }
+            if let Verdict::OnlyIf(_) = of.verdict {
+                outcome.provisional.extend(finding.map(Box::new).map(Provisional::Equality));
+            } else {
+                let overrun = of.proviso.as_ref().map(|_| Provisional::Overrun(outcome.findings.len()));
+                outcome.provisional.extend(overrun);
+                outcome.findings.extend(finding);
             }
             outcome.findings.extend(text::oddities(analysed, of, has_error));
         }

@@ -17,7 +17,7 @@ impl DemandCollector {
             let is_own = |part: &&Condition| !guards.iter().any(|guard| guard.conjuncts().contains(part));
             let own = Condition::all(demand.guard.conjuncts().iter().filter(is_own).cloned());
             for guard in guards.iter().filter(|guard| guard.any_place(&mut |place| demand.condition.mentions(place))) {
-                let places = &point.unit.places;
+                let places = &point.unit.store.places;
                 let upper = subscript.upper.as_ref().map_or("*".to_owned(), |upper| places.text(upper));
                 self.found.oddities.push(Anomaly {
                     rule: &rules::RELIES_ON_SHORT_CIRCUIT,

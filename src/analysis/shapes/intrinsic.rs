@@ -32,7 +32,7 @@ impl DemandCollector {
             return Some(Vec::new());
         }
         let shapes: Vec<Extents> = list.items.iter().map(|item| self.argument(point, item)).collect();
-        let names = &point.unit.tree.names;
+        let names = &point.unit.code.tree.names;
         let arguments = IntrinsicArguments { function, list, names, shapes };
         match function.shape {
             ResultShape::Sequence if list.items.len() > 2 => None,
@@ -174,7 +174,12 @@ impl DemandCollector {
                     return None;
                 }
                 let is_rank_zero = |value: &Expression| {
-                    point.unit.resolved.rank(point.unit.tree, point.statement, value).is_none_or(|rank| rank == 0)
+                    point
+                        .unit
+                        .code
+                        .resolved
+                        .rank(point.unit.code.tree, point.statement, value)
+                        .is_none_or(|rank| rank == 0)
                 };
                 if !values.iter().all(is_rank_zero) {
                     return None;
@@ -186,11 +191,23 @@ impl DemandCollector {
                 let of = list.items.first()?.expression().filter(|_| function.name == "shape")?;
                 point.shape(of)?
             }
-            _ => return None,
+            ExpressionKind::Literal(_)
+            | ExpressionKind::Complex(_)
+            | ExpressionKind::Substring(..)
+            | ExpressionKind::Parenthesised(_)
+            | ExpressionKind::Unary(..)
+            | ExpressionKind::Binary(_)
+            | ExpressionKind::ImpliedDo(_)
+            | ExpressionKind::Conditional(..)
+            | ExpressionKind::PercentFunction(..)
+            | ExpressionKind::Nil
+            | ExpressionKind::Star
+            | ExpressionKind::Repeat(..) => return None,
         };
         for extent in &extents {
             let Some(meant) = Condition::at_most(&constant(0), extent) else { continue };
-            let message = format!("The result of RESHAPE has a negative extent ({})", point.unit.places.text(extent));
+            let message =
+                format!("The result of RESHAPE has a negative extent ({})", point.unit.store.places.text(extent));
             self.oddity(&rules::EXTENT_NEGATIVE, span, meant, message);
         }
         if arguments.expression("pad").is_none()
@@ -229,10 +246,10 @@ impl DemandCollector {
         for item in &arguments.list.items {
             let Some(ExpressionKind::Reference(reference)) = item.expression().map(|of| &of.kind) else { continue };
             let Some(symbol) = reference.as_name().and_then(|_| point.symbol(reference)) else { continue };
-            let of = point.unit.resolved.symbol(symbol);
+            let of = point.unit.code.resolved.symbol(symbol);
             let is_explicit = of.shape.as_ref().is_some_and(|shape| shape.is_explicit);
             if of.is_dummy && !is_explicit {
-                let name = point.unit.tree.names.text(of.name);
+                let name = point.unit.code.tree.names.text(of.name);
                 let arrays = self.found.arrays.iter_mut().filter(|array| array.name == name);
                 arrays.for_each(|array| array.is_contract = true);
             }

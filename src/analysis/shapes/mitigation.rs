@@ -81,20 +81,28 @@ pub fn mitigation(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement) -> Opt
     match &judged.verdict {
         Verdict::Fails(number, None) => untracked_test(unit, judged, &judged.demands[*number]),
         Verdict::OnlyIf(equality) if may_be_one_by_design(unit, judged, equality) => Some(Mitigation::DeliberateOne),
-        _ => None,
+        Verdict::Fails(..)
+        | Verdict::OnlyIf(_)
+        | Verdict::Contradicts(_)
+        | Verdict::Holds
+        | Verdict::Assumed
+        | Verdict::Unreachable
+        | Verdict::Undecided(_) => None,
     }
 }
 
 fn tolerated(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, demand: &Obligation) -> Option<Mitigation> {
     match demand.tolerance.as_ref()? {
         Tolerance::Walk => Some(Mitigation::Walk),
-        Tolerance::UnusedSurplus(_) => (!unit.exceeds_tolerance(judged, demand)).then_some(Mitigation::UnusedSurplus),
+        Tolerance::UnusedSurplus(_) => {
+            (!unit.checker().exceeds_tolerance(judged, demand)).then_some(Mitigation::UnusedSurplus)
+        }
     }
 }
 
 /// Returns whether a part of a path condition is a test, and not the range of a loop or a test of its counter.
 fn is_test(unit: &SymbolicUnit<'_>, part: &Condition) -> bool {
-    !part.any_place(&mut |place| unit.places.info(place).origin == PlaceOrigin::Counted)
+    !part.any_place(&mut |place| unit.store.places.info(place).origin == PlaceOrigin::Counted)
 }
 
 fn switch(unit: &SymbolicUnit<'_>, reached: &Condition) -> Option<Mitigation> {
@@ -102,7 +110,7 @@ fn switch(unit: &SymbolicUnit<'_>, reached: &Condition) -> Option<Mitigation> {
     let is_constant = |part: &&Condition| !part.any_place(&mut |place| !unit.is_named_constant(place));
     let mut places = Vec::new();
     reached.conjuncts().iter().filter(is_simple).find(is_constant)?.places(&mut places);
-    Some(Mitigation::Switch(unit.places.info(*places.first()?).text.to_string()))
+    Some(Mitigation::Switch(unit.store.places.info(*places.first()?).text.to_string()))
 }
 
 /// Recognises code for a case that is larger than the program is built for: `if (p == 5) x = area(p)` for
@@ -123,18 +131,18 @@ fn configured_size(
     if matches!(judged.verdict, Verdict::Contradicts(_)) {
         return Some(Mitigation::Placeholder(array.clone()));
     }
-    let in_subscript = unit.closure(&[Condition::at_most(value, upper)?]);
+    let in_subscript = unit.store.closure(&[Condition::at_most(value, upper)?]);
     for place in tested_numbers(unit, reached) {
         let fits = Condition::at_most(&place_term(place), upper)?;
-        let fits_here = unit.with_definitions(Condition::all([reached.clone(), fits.clone()]));
-        let fits_elsewhere = unit.with_definitions(fits);
+        let fits_here = unit.store.with_definitions(Condition::all([reached.clone(), fits.clone()]));
+        let fits_elsewhere = unit.store.with_definitions(fits);
         if !unit.solver.is_impossible(&[fits_here]) || unit.solver.is_impossible(&[fits_elsewhere]) {
             continue;
         }
         // The variable must be a count of the array's elements: it limits the subscript, or it selects this case.
         let limits = |part: &Condition| part.mentions(place) && part.any_place(&mut |it| in_subscript.contains(&it));
-        if reached.conjuncts().iter().any(limits) || unit.only_value(reached, &place_term(place)).is_some() {
-            let variable = unit.places.info(place).text.to_string();
+        if reached.conjuncts().iter().any(limits) || unit.checker().only_value(reached, &place_term(place)).is_some() {
+            let variable = unit.store.places.info(place).text.to_string();
             return Some(Mitigation::ConfiguredSize { variable, array: array.clone() });
         }
     }
@@ -147,7 +155,7 @@ fn tested_numbers(unit: &SymbolicUnit<'_>, condition: &Condition) -> Vec<Symboli
     condition.places(&mut places);
     places.sort_unstable();
     places.dedup();
-    places.retain(|place| !truths.contains(place) && unit.places.info(*place).origin != PlaceOrigin::Counted);
+    places.retain(|place| !truths.contains(place) && unit.store.places.info(*place).origin != PlaceOrigin::Counted);
     places
 }
 
@@ -157,7 +165,7 @@ fn untracked_test(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, demand
     let Subject::Subscript(subscript) = &demand.subject else { return None };
     let mut places = Vec::new();
     places_of(&subscript.value, &mut places);
-    let untracked = places.into_iter().find(|&place| unit.is_opaque(place))?;
+    let untracked = places.into_iter().find(|&place| unit.store.is_opaque(place))?;
     let reached = Condition::all([judged.reached.clone(), demand.guard.clone()]);
     let (tests, others): (Vec<Condition>, Vec<Condition>) =
         reached.conjuncts().iter().cloned().partition(|part| part.mentions(untracked) && is_test(unit, part));
@@ -165,21 +173,22 @@ fn untracked_test(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, demand
         return None;
     }
     let within_array = Condition::at_most(&place_term(untracked), subscript.upper.as_ref()?)?;
-    let within_array = unit.with_definitions(Condition::all([reached, within_array]));
+    let within_array = unit.store.with_definitions(Condition::all([reached, within_array]));
     if !unit.solver.is_impossible(&[within_array]) {
         return None;
     }
-    let without_tests = unit.with_definitions(Condition::all(others.into_iter().chain([demand.condition.clone()])));
-    let name = unit.places.info(untracked).text.to_string();
+    let without_tests =
+        unit.store.with_definitions(Condition::all(others.into_iter().chain([demand.condition.clone()])));
+    let name = unit.store.places.info(untracked).text.to_string();
     unit.solver.is_possible(&[without_tests]).then_some(Mitigation::UntrackedTest(name))
 }
 
 /// Returns whether an extent that must be 1 may be meant to be. It is not if the procedure takes the extent as an
 /// argument, and the statement itself relies on a 1 that no named constant configures.
 fn may_be_one_by_design(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, equality: &Equality) -> bool {
-    let is_argument = |place: SymbolicVariable| match &unit.places.info(place).origin {
-        PlaceOrigin::Entry(entry) => matches!((&entry.root, entry.aspect), (EntryVariable::Dummy(_), Aspect::Value)),
-        _ => false,
+    let is_argument = |place: SymbolicVariable| {
+        let PlaceOrigin::Entry(entry) = &unit.store.places.info(place).origin else { return false };
+        matches!((&entry.root, entry.aspect), (EntryVariable::Dummy(_), Aspect::Value))
     };
     let is_one = |extent: &Option<Term>| extent.as_ref().and_then(Term::as_constant) == Some(1);
     equality.right.is_none()
@@ -205,11 +214,11 @@ pub fn within_actual(
     let storage = place_term(unit.entry_place(&key, Aspect::Storage));
     match &demand.subject {
         Subject::Subscript(BoundedSubscript { array, dimension: (dimension, rank), value, lower, .. })
-            if dimension == rank && *array == unit.name_of(&key) =>
+            if dimension == rank && *array == unit.code.name_of(&key) =>
         {
             let offset = difference(value, lower)?;
-            let below_start = unit.largest_value(&loops, &offset.clone().checked_mul(-1)?)?;
-            let slices = unit.largest_value(&loops, &offset)?.checked_add_constant(1)?;
+            let below_start = unit.store.largest_value(&loops, &offset.clone().checked_mul(-1)?)?;
+            let slices = unit.store.largest_value(&loops, &offset)?.checked_add_constant(1)?;
             let needed = product(&slices, &element_count(dimensions.get(..rank - 1)?)?)?;
             let is_above_start = Condition::at_most(&below_start, &Term::constant(0))?;
             let has_elements = dimensions.iter().filter_map(|it| Condition::at_most(&it.lower, it.upper.as_ref()?));
@@ -217,7 +226,7 @@ pub fn within_actual(
             Some(Condition::implies(&Condition::all(has_elements), is_within))
         }
         Subject::Sizes { there, needed } if demand.rule == &rules::ARGUMENT_TOO_SMALL && access.span == demand.span => {
-            let missing = unit.largest_value(&loops, &difference(&needed.number, &there.number)?)?;
+            let missing = unit.store.largest_value(&loops, &difference(&needed.number, &there.number)?)?;
             Condition::at_most(&sum(&element_count(&dimensions)?, &missing)?, &storage)
         }
         Subject::Subscript(_) | Subject::Sizes { .. } | Subject::Shapes { .. } | Subject::Callee { .. } => None,

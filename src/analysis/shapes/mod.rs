@@ -5,6 +5,8 @@
 //! engine](crate::engines::forward) checks them, and `text` words the findings. `mitigation` turns findings that are
 //! probably harmless into notes.
 
+#![deny(clippy::wildcard_enum_match_arm)]
+
 mod analysis;
 mod arguments;
 mod buffers;
@@ -12,6 +14,7 @@ mod collect;
 mod file;
 mod guards;
 mod intrinsic;
+mod invocation;
 mod kept;
 mod listed;
 mod mitigation;

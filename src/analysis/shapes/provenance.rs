@@ -17,7 +17,7 @@ pub fn explain(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, finding: 
     };
     let mut conditions: Vec<Condition> = blamed.iter().map(|demand| demand.condition.clone()).collect();
     // The range of a loop matters if a subscript depends on its variable.
-    let places = unit.closure(&conditions);
+    let places = unit.store.closure(&conditions);
     let is_related = |part: &&Condition| part.any_place(&mut |place| places.contains(&place));
     conditions.extend(judged.reached.conjuncts().iter().filter(is_related).cloned());
     let mut arrays: Vec<&str> = Vec::new();
@@ -36,11 +36,11 @@ pub fn explain(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, finding: 
 
 /// Returns a finding at the first statement of a unit for each stated fact that the unit contradicts.
 pub fn contradictions(unit: &mut SymbolicUnit<'_>) -> Vec<Finding> {
-    let tree = unit.tree;
+    let tree = unit.code.tree;
     let mut findings = Vec::new();
     for FactContradiction { fact, is_assigned, sources } in unit.contradicted_facts() {
-        let first = tree.statements[tree.units[unit.flow.unit].first].span;
-        let (text, place, name) = (&fact.text, &fact.place, tree.unit_path(unit.flow.unit));
+        let first = tree.statements[tree.units[unit.code.flow.unit].first].span;
+        let (text, place, name) = (&fact.text, &fact.place, tree.unit_path(unit.code.flow.unit));
         let when = if is_assigned { "is false after" } else { "cannot hold in" };
         let message = format!("The stated fact '{text}' ({place}) {when} '{name}'");
         let mut finding =

@@ -1,16 +1,12 @@
 //! Collects the obligations of a statement.
 
-use crate::engines::forward::{
-    Amount, ExplicitArgument, Obligation, Point, ProcedureCall, StatementObligations, Subject, Tolerance,
-    callee_demands, concurrent, explicit_arguments, is_at_least, unclamped,
-};
+use crate::engines::forward::{Amount, Obligation, Point, StatementObligations, Subject, concurrent};
 use crate::flow::{is_statement_function, may_be_scalar};
-use crate::names::{BaseType, PartClass};
-use crate::symbolic::{Condition, Term, constant, difference, product, sum};
+use crate::symbolic::{Condition, constant, difference, product};
 use crate::syntax::visit::{walk_indices, walk_subexpressions};
 use crate::syntax::{
-    Argument, ArgumentValue, CaseRange, ConcurrentHeader, ConstructKind, DoControl, Expression, ExpressionKind, Name,
-    Reference, StatementId, StatementKind,
+    Argument, ArgumentValue, CaseRange, ConcurrentHeader, ConstructKind, DoControl, Expression, ExpressionKind,
+    InputOutput, Name, Reference, StatementId, StatementKind, declarative,
 };
 
 use super::collect::{DemandCollector, Extents};
@@ -19,7 +15,7 @@ use super::rules;
 /// Returns the obligations of the statement at a point.
 pub fn demands(point: &mut Point<'_, '_>) -> StatementObligations {
     let mut collector = DemandCollector::default();
-    let tree = point.unit.tree;
+    let tree = point.unit.code.tree;
     let kind = &tree.statements[point.statement].kind;
     if !tree.hides(point.statement) {
         let headers = forall_headers(point);
@@ -33,7 +29,7 @@ pub fn demands(point: &mut Point<'_, '_>) -> StatementObligations {
 
 /// Returns the headers of the FORALL constructs around a statement, outermost first.
 fn forall_headers<'t>(point: &Point<'_, 't>) -> Vec<&'t ConcurrentHeader> {
-    let tree = point.unit.tree;
+    let tree = point.unit.code.tree;
     let constructs = std::iter::successors(tree.construct_of[point.statement], |&of| tree.constructs[of].parent);
     let mut headers: Vec<&ConcurrentHeader> = constructs
         .filter_map(|construct| {
@@ -41,9 +37,10 @@ fn forall_headers<'t>(point: &Point<'_, 't>) -> Vec<&'t ConcurrentHeader> {
             if header == point.statement {
                 return None;
             }
-            match &tree.statements[header].kind {
-                StatementKind::ForallConstruct(of) => Some(of.as_ref()),
-                _ => None,
+            if let StatementKind::ForallConstruct(of) = &tree.statements[header].kind {
+                Some(of.as_ref())
+            } else {
+                None
             }
         })
         .collect();
@@ -73,78 +70,88 @@ impl DemandCollector {
     fn statement(&mut self, point: &mut Point<'_, '_>, kind: &StatementKind) {
         use StatementKind as Kind;
         match kind {
-            Kind::Assignment { target, value }
-                if !is_statement_function(point.unit.resolved, point.statement, target) =>
-            {
-                self.assignment(point, target, value);
-            }
+            Kind::Assignment { target, .. }
+                if is_statement_function(point.unit.code.resolved, point.statement, target) => {}
+            Kind::Assignment { target, value } => self.assignment(point, target, value),
             Kind::PointerAssignment { target, value } => self.pointer_assignment(point, target, value),
             Kind::Call { procedure } => self.call(point, procedure),
             Kind::Allocate { objects, options, .. } => self.allocate(point, objects, options),
             Kind::If { condition, action } => {
-                self.shape(point, condition);
+                self.visit(point, condition);
                 let condition = point.condition(condition);
                 self.under(condition, |collector| collector.statement(point, &action.kind));
             }
-            Kind::IfThen(condition) | Kind::ElseIf(condition, _) => {
-                self.shape(point, condition);
-            }
+            Kind::IfThen(value) | Kind::ElseIf(value, _) | Kind::SelectCase(value) => self.visit(point, value),
+            Kind::ComputedGoTo(_, selector) => self.visit(point, selector),
+            Kind::ArithmeticIf(value, _) => self.visit(point, value),
+            Kind::Stop { code, .. } => code.iter().for_each(|code| self.visit(point, code)),
+            Kind::Associate(associations) => associations.iter().for_each(|it| self.visit(point, &it.selector)),
             Kind::Do { control, .. } => self.loop_control(point, control),
-            Kind::SelectCase(selector) => {
-                self.shape(point, selector);
-            }
             Kind::Case { ranges, .. } => {
                 for range in ranges {
                     if let CaseRange::Value(value) = range {
-                        self.shape(point, value);
+                        self.visit(point, value);
                     }
                 }
             }
             Kind::Where { mask, action } => self.masked(point, mask, &action.kind),
-            Kind::WhereConstruct(mask) => {
-                self.shape(point, mask);
-                self.in_where(point, mask);
-            }
-            Kind::ElseWhere(Some(mask), _) => {
-                self.shape(point, mask);
+            Kind::WhereConstruct(mask) | Kind::ElseWhere(Some(mask), _) => {
+                self.visit(point, mask);
                 self.in_where(point, mask);
             }
             Kind::Forall { header, action } => {
                 self.forall(point, header, |collector, point| collector.statement(point, &action.kind));
             }
-            Kind::InputOutput(transfer) => {
-                transfer.control.iter().filter_map(|one| one.value.as_ref()).for_each(|value| {
-                    self.shape(point, value);
-                });
-                let mut given = Vec::new();
-                for item in &transfer.items {
-                    if transfer.operation.is_input() {
-                        given_by(item, &mut given);
-                    }
-                    // Earlier items have already been read at this point (12.6.4.1).
-                    if !asks_for_one_of(item, &given) {
-                        self.shape(point, item);
-                    }
-                    if let ExpressionKind::ImpliedDo(implied) = &item.kind {
-                        given.push(implied.variable.name);
-                    }
-                }
+            Kind::InputOutput(transfer) => self.transfer(point, transfer),
+            // These have no expressions, or only ones that rarely have subscripts.
+            Kind::End { .. }
+            | Kind::CrayPointer(_)
+            | Kind::Deallocate { .. }
+            | Kind::Nullify(_)
+            | Kind::GoTo(_)
+            | Kind::AssignedGoTo(..)
+            | Kind::Assign(..)
+            | Kind::Continue
+            | Kind::Cycle(_)
+            | Kind::Exit(_)
+            | Kind::Return(_)
+            | Kind::Pause(_)
+            | Kind::ImageControl { .. }
+            | Kind::Else(_)
+            | Kind::SelectType(_)
+            | Kind::TypeGuard(..)
+            | Kind::SelectRank(_)
+            | Kind::RankCase(..)
+            | Kind::ElseWhere(None, _)
+            | Kind::ForallConstruct(_)
+            | Kind::Block
+            | Kind::Critical(_)
+            | Kind::ChangeTeam { .. }
+            | Kind::MacroStatement(_)
+            | Kind::Unparsed(_)
+            | declarative!() => {}
+        }
+    }
+
+    /// Visits an expression whose shape does not matter.
+    fn visit(&mut self, point: &mut Point<'_, '_>, expression: &Expression) {
+        self.shape(point, expression);
+    }
+
+    fn transfer(&mut self, point: &mut Point<'_, '_>, transfer: &InputOutput) {
+        transfer.control.iter().filter_map(|one| one.value.as_ref()).for_each(|value| self.visit(point, value));
+        let mut given = Vec::new();
+        for item in &transfer.items {
+            if transfer.operation.is_input() {
+                given_by(item, &mut given);
             }
-            Kind::ComputedGoTo(_, selector) => {
-                self.shape(point, selector);
+            // Earlier items have already been read at this point (12.6.4.1).
+            if !asks_for_one_of(item, &given) {
+                self.visit(point, item);
             }
-            Kind::ArithmeticIf(expression, _) => {
-                self.shape(point, expression);
+            if let ExpressionKind::ImpliedDo(implied) = &item.kind {
+                given.push(implied.variable.name);
             }
-            Kind::Associate(associations) => {
-                for association in associations {
-                    self.shape(point, &association.selector);
-                }
-            }
-            Kind::Stop { code: Some(code), .. } => {
-                self.shape(point, code);
-            }
-            _ => {}
         }
     }
 
@@ -194,7 +201,7 @@ impl DemandCollector {
         text: &str,
         span: crate::source::Span,
     ) {
-        let tree = point.unit.tree;
+        let tree = point.unit.code.tree;
         let Some(header) = where_header(point, point.statement) else { return };
         let StatementKind::WhereConstruct(mask) = &tree.statements[header].kind else { return };
         let mask_shape = point.shape(mask);
@@ -218,70 +225,6 @@ impl DemandCollector {
             let (shape, text) = (point.shape(&target), point.text(target.span));
             let mask_text = point.text(mask.span);
             self.conforming(&rules::SHAPES_DIFFER, mask.span, (shape, text), (mask_shape, mask_text));
-        }
-    }
-
-    fn call(&mut self, point: &mut Point<'_, '_>, procedure: &Reference) {
-        let mut shapes = Vec::new();
-        for item in procedure.parts.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items) {
-            let shape = self.argument(point, item);
-            self.found.operands.extend(shape.iter().flatten().cloned());
-            shapes.extend(item.expression().map(|actual| (shape, actual)));
-        }
-        let symbol = point.symbol(procedure).filter(|_| procedure.parts.len() == 1);
-        let interface = symbol.and_then(|symbol| point.unit.resolved.symbol(symbol).kind.interface());
-        if interface.is_some_and(|interface| interface.is_elemental) {
-            self.elemental_arguments(point, shapes);
-        }
-        self.procedure(point, procedure);
-    }
-
-    /// Requires a callee's preconditions, and enough elements for each explicit-shape dummy argument (15.5.2.12).
-    pub fn procedure(&mut self, point: &mut Point<'_, '_>, procedure: &Reference) {
-        if let Some(call) = point.unit.calls(point.statement).made_by(procedure) {
-            self.invocation(point, call);
-        }
-    }
-
-    /// Adds the same obligations for the defined operation or assignment whose last operand is an expression.
-    pub fn defined_operation(&mut self, point: &mut Point<'_, '_>, last_operand: &Expression) {
-        if let Some(call) = point.unit.calls(point.statement).ending_with(last_operand) {
-            self.invocation(point, call);
-        }
-    }
-
-    fn invocation(&mut self, point: &mut Point<'_, '_>, call: &ProcedureCall<'_>) {
-        for Obligation { rule, span, guard, condition, subject, .. } in
-            callee_demands(point, call, &rules::CALL_BREAKS_ASSUMPTION)
-        {
-            self.under(guard, |collector| collector.demand(rule, span, Some(condition), subject));
-        }
-        self.record_passed_on(point, call);
-        self.library_counts(point, call);
-        self.string_lengths(point, call);
-        for argument in explicit_arguments(point, call) {
-            self.dummy_bounds(point, &argument);
-            let ExplicitArgument { dummy, actual, extents, accessed, .. } = argument;
-            if let Some(message) = permuted(point, &self.guard(), &dummy, actual, &extents) {
-                self.oddity(&rules::PERMUTED_EXTENTS, actual.span, Condition::False, message);
-            }
-            let Some((available, has_elements)) = available(point, actual) else { continue };
-            let Some(needed) = extents.iter().try_fold(constant(1), |count, extent| product(&count, extent)) else {
-                continue;
-            };
-            let wants_elements = extents.iter().filter_map(|extent| Condition::at_most(&constant(1), extent));
-            let guard = Condition::all(wants_elements);
-            let condition = Condition::at_most(&needed, &available)
-                .map(|enough| Condition::all(has_elements.into_iter().chain([enough])));
-            let tolerance = unused_surplus(&extents, &needed, &accessed, &available);
-            let text = point.text(actual.span);
-            let subject = Subject::Sizes {
-                there: Amount::of_elements(format!("'{text}' has"), available),
-                needed: Amount::new(format!("the dummy argument '{dummy}' needs"), needed),
-            };
-            self.under(guard, |collector| {
-                collector.tolerant_demand(&rules::ARGUMENT_TOO_SMALL, actual.span, condition, subject, tolerance);
-            });
         }
     }
 
@@ -319,8 +262,8 @@ impl DemandCollector {
         else {
             return;
         };
-        let name = object.parts.last().map_or("", |part| point.unit.tree.names.text(part.name.name));
-        let places = &point.unit.places;
+        let name = object.parts.last().map_or("", |part| point.unit.code.tree.names.text(part.name.name));
+        let places = &point.unit.store.places;
         let bounds = format!("{}:{}", places.text(&lower), places.text(&upper));
         let message = format!("'{name}' is allocated with a negative extent (bounds {bounds})");
         self.oddity(&rules::EXTENT_NEGATIVE, item.span, meant, message);
@@ -361,7 +304,7 @@ fn as_expression(reference: &Reference) -> Expression {
 
 /// Returns the header of the innermost WHERE construct around a statement, unless the statement is that header.
 fn where_header(point: &Point<'_, '_>, statement: StatementId) -> Option<StatementId> {
-    let tree = point.unit.tree;
+    let tree = point.unit.code.tree;
     let constructs = std::iter::successors(tree.construct_of[statement], |&of| tree.constructs[of].parent);
     constructs
         .filter(|&construct| tree.constructs[construct].kind == ConstructKind::Where)
@@ -377,129 +320,18 @@ fn takes_shape(point: &Point<'_, '_>, target: &Reference) -> bool {
     }
     match target.parts.as_slice() {
         // An associate name is never allocatable, even if its selector is (11.1.3.3).
-        [_] => point.symbol(target).is_some_and(|symbol| point.unit.resolved.symbol(symbol).is_allocatable),
+        [_] => point.symbol(target).is_some_and(|symbol| point.unit.code.resolved.symbol(symbol).is_allocatable),
         // A component that may be allocatable.
         parts => {
             let owner = Reference { parts: parts[..parts.len() - 1].iter().cloned().collect() };
-            let type_ = point.unit.resolved.type_of(point.unit.tree, point.statement, &owner);
+            let type_ = point.unit.code.resolved.type_of(point.unit.code.tree, point.statement, &owner);
             let component = type_.and_then(|type_| type_.derived()).and_then(|id| {
-                let name = point.unit.tree.names.text(parts[parts.len() - 1].name.name);
-                point.unit.resolved.component(id, name)
+                let name = point.unit.code.tree.names.text(parts[parts.len() - 1].name.name);
+                point.unit.code.resolved.component(id, name)
             });
             component.is_none_or(|component| component.properties.allocatable)
         }
     }
-}
-
-/// Reports a whole array whose extents are a permutation of those of the dummy argument, unless they are known to be
-/// equal.
-fn permuted(
-    point: &mut Point<'_, '_>,
-    guard: &Condition,
-    dummy: &str,
-    actual: &Expression,
-    wanted: &[Term],
-) -> Option<String> {
-    let ExpressionKind::Reference(reference) = &actual.kind else { return None };
-    let is_whole = reference.parts.last().is_some_and(|part| part.lists.is_empty());
-    let PartClass::Array { rank: 2.. } = *point.classes(reference).last()? else { return None };
-    let dimensions = point.dimensions(reference).filter(|_| is_whole)?;
-    let own = dimensions.iter().map(|dimension| dimension.distance()).collect::<Option<Vec<Term>>>()?;
-    let sorted = |extents: &[Term]| {
-        let mut extents = extents.to_vec();
-        extents.sort();
-        extents
-    };
-    if own == wanted || sorted(&own) != sorted(wanted) {
-        return None;
-    }
-    let same = own.iter().zip(wanted).map(|(own, wanted)| Condition::equal(own, wanted)).collect::<Option<Vec<_>>>()?;
-    let differing = [point.reached.clone(), guard.clone(), Condition::all(same).not()];
-    let differing = point.unit.with_known(differing, true);
-    if point.unit.solver.is_impossible(&differing) {
-        return None;
-    }
-    let list = |extents: &[Term]| {
-        let texts: Vec<String> = extents.iter().map(|extent| point.unit.places.text(extent)).collect();
-        texts.join(", ")
-    };
-    let text = point.text(actual.span);
-    Some(format!(
-        "'{text}' has extents ({}), but the dummy argument '{dummy}' has them in a different order: ({})",
-        list(&own),
-        list(wanted)
-    ))
-}
-
-/// Returns the tolerance for an actual argument with `available` elements, unless the procedure accesses all `size`
-/// elements of its dummy argument.
-fn unused_surplus(extents: &[Term], size: &Term, accessed: &[Term], available: &Term) -> Option<Tolerance> {
-    if accessed.iter().any(|end| is_at_least(end, size)) {
-        return None;
-    }
-    // A leading extent that is too large shifts every column but the first, so an extent of 1 proves nothing.
-    let variable_extents = extents.iter().filter(|extent| extent.as_constant().is_none());
-    let has_columns = variable_extents.filter_map(|extent| Condition::at_most(&constant(2), extent));
-    let fits = accessed.iter().filter_map(|end| Condition::at_most(end, available));
-    Some(Tolerance::UnusedSurplus(Condition::all(fits.chain(has_columns))))
-}
-
-/// Returns the number of elements that an actual argument passes, provided that it is not empty.
-pub fn storage(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
-    let (count, _) = available(point, actual)?;
-    match point.shape(actual).filter(|extents| !extents.is_empty()) {
-        Some(extents) => extents.iter().try_fold(constant(1), |count, extent| product(&count, unclamped(extent))),
-        None => Some(count),
-    }
-}
-
-/// Returns the number of elements that an actual argument passes, and the conditions under which that number is valid.
-fn available(point: &mut Point<'_, '_>, actual: &Expression) -> Option<(Term, Vec<Condition>)> {
-    let ExpressionKind::Reference(reference) = &actual.kind else {
-        let extents = point.shape(actual).filter(|extents| !extents.is_empty())?;
-        return count(extents);
-    };
-    let type_ = point.unit.resolved.type_of(point.unit.tree, point.statement, reference);
-    if type_.is_none_or(|type_| matches!(type_.base, BaseType::Character | BaseType::Unknown | BaseType::Unlimited)) {
-        return None;
-    }
-    let last = reference.parts.last()?;
-    let class = *point.classes(reference).last()?;
-    let PartClass::Array { rank: 1.. } = class else {
-        let extents = point.shape(actual).filter(|extents| !extents.is_empty())?;
-        return count(extents);
-    };
-    let Some(list) = last.lists.first() else {
-        let dimensions = point.dimensions(reference)?;
-        let distances = dimensions.iter().map(|dimension| dimension.distance()).collect::<Option<Vec<_>>>()?;
-        return count(distances);
-    };
-    let subscripts: Option<Vec<&Expression>> = list.items.iter().map(|item| item.expression()).collect();
-    let extents = point.shape(actual)?;
-    if !extents.is_empty() {
-        return count(extents);
-    }
-    // An array element also passes all elements after it in array element order.
-    let dimensions = point.dimensions(reference)?;
-    let subscripts = subscripts.filter(|subscripts| subscripts.len() == dimensions.len())?;
-    let mut stride = constant(1);
-    let mut before = constant(0);
-    let mut guards = Vec::new();
-    for (subscript, dimension) in subscripts.into_iter().zip(dimensions.iter()) {
-        let distance = dimension.distance()?;
-        let offset = difference(&point.integer(subscript), &dimension.lower)?;
-        before = sum(&before, &product(&offset, &stride)?)?;
-        stride = product(&stride, &distance)?;
-        guards.push(Condition::at_most(&constant(1), &distance)?);
-    }
-    Some((difference(&stride, &before)?, guards))
-}
-
-/// Returns the product of extents, and the conditions that each is at least 1.
-fn count(extents: Vec<Term>) -> Option<(Term, Vec<Condition>)> {
-    let count = extents.iter().try_fold(constant(1), |count, extent| product(&count, extent))?;
-    let guards = extents.iter().filter_map(|extent| Condition::at_most(&constant(1), extent)).collect();
-    Some((count, guards))
 }
 
 /// Collects the names that an input item defines as a whole.
@@ -507,7 +339,19 @@ fn given_by(item: &Expression, given: &mut Vec<Name>) {
     match &item.kind {
         ExpressionKind::Reference(reference) if may_be_scalar(reference) => given.push(reference.parts[0].name.name),
         ExpressionKind::ImpliedDo(implied) => implied.items.iter().for_each(|inner| given_by(inner, given)),
-        _ => {}
+        ExpressionKind::Literal(_)
+        | ExpressionKind::Complex(_)
+        | ExpressionKind::Reference(_)
+        | ExpressionKind::Substring(..)
+        | ExpressionKind::Parenthesised(_)
+        | ExpressionKind::Unary(..)
+        | ExpressionKind::Binary(_)
+        | ExpressionKind::ArrayConstructor { .. }
+        | ExpressionKind::Conditional(..)
+        | ExpressionKind::PercentFunction(..)
+        | ExpressionKind::Nil
+        | ExpressionKind::Star
+        | ExpressionKind::Repeat(..) => {}
     }
 }
 
@@ -527,7 +371,18 @@ fn asks_for_one_of(item: &Expression, names: &[Name]) -> bool {
             let others: Vec<Name> = names.iter().copied().filter(|name| *name != implied.variable.name).collect();
             return asks || implied.items.iter().any(|inner| asks_for_one_of(inner, &others));
         }
-        _ => {}
+        ExpressionKind::Literal(_)
+        | ExpressionKind::Complex(_)
+        | ExpressionKind::Substring(..)
+        | ExpressionKind::Parenthesised(_)
+        | ExpressionKind::Unary(..)
+        | ExpressionKind::Binary(_)
+        | ExpressionKind::ArrayConstructor { .. }
+        | ExpressionKind::Conditional(..)
+        | ExpressionKind::PercentFunction(..)
+        | ExpressionKind::Nil
+        | ExpressionKind::Star
+        | ExpressionKind::Repeat(..) => {}
     }
     asks
 }

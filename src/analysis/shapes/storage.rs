@@ -16,7 +16,7 @@ impl DemandCollector {
     /// Records the last element that a reference accesses, if it is a reference to a dummy array.
     pub fn record_access(&mut self, point: &mut Point<'_, '_>, reference: &Reference, span: Span) {
         let Some(dummy) = dummy_array(point, reference) else { return };
-        let guard = point.unit.tests_of_entry(&Condition::all([point.reached.clone(), self.guard()]));
+        let guard = point.unit.store.tests_of_entry(&Condition::all([point.reached.clone(), self.guard()]));
         let ends = last_position(point, reference).map(|position| LastAccess { position, guard }).into_iter().collect();
         self.found.accesses.push(DummyAccess { dummy, span, ends });
     }
@@ -38,7 +38,7 @@ impl DemandCollector {
             let first = if subscripts.is_some() { own.position } else { constant(1) };
             let shifted = ends.iter().filter_map(|end| {
                 let position = sum(&first, &largest_reached(point, &end.position)?)?.checked_add_constant(-1)?;
-                let guard = Condition::all([own.guard.clone(), point.unit.tests_of_entry(&end.guard)]);
+                let guard = Condition::all([own.guard.clone(), point.unit.store.tests_of_entry(&end.guard)]);
                 Some(LastAccess { position, guard })
             });
             access.ends = shifted.collect();
@@ -48,9 +48,9 @@ impl DemandCollector {
 
 /// Returns the dummy array of explicit shape or assumed size that a reference begins with.
 fn dummy_array(point: &Point<'_, '_>, reference: &Reference) -> Option<SymbolId> {
-    let symbol = canonical(point.unit.resolved, point.symbol(reference).filter(|_| reference.parts.len() == 1)?);
-    let is_dummy = point.unit.resolved.symbol(symbol).is_dummy && point.unit.dummies.contains(&Some(symbol));
-    (is_dummy && point.unit.declared.has_explicit_shape(symbol)).then_some(symbol)
+    let symbol = canonical(point.unit.code.resolved, point.symbol(reference).filter(|_| reference.parts.len() == 1)?);
+    let is_dummy = point.unit.code.resolved.symbol(symbol).is_dummy && point.unit.code.dummies.contains(&Some(symbol));
+    (is_dummy && point.unit.code.declared.has_explicit_shape(symbol)).then_some(symbol)
 }
 
 /// Returns the position of the last element that a reference accesses in the loops around it. A subscript whose largest
@@ -73,9 +73,9 @@ fn last_position(point: &mut Point<'_, '_>, reference: &Reference) -> Option<Ter
 /// Returns the largest value that a term is known to reach in the loops around a point. A search loop, which may be
 /// left early, need not reach its last iteration.
 fn largest_reached(point: &Point<'_, '_>, term: &Term) -> Option<Term> {
-    let runs_to_end = |region: &LoopRegionId| point.unit.regions[*region].exits.iter().all(Option::is_none);
+    let runs_to_end = |region: &LoopRegionId| point.unit.store.regions[*region].exits.iter().all(Option::is_none);
     let loops: Vec<LoopRegionId> = point.chain.iter().copied().filter(runs_to_end).collect();
-    point.unit.largest_value(&loops, term)
+    point.unit.store.largest_value(&loops, term)
 }
 
 /// Returns the value of a scalar subscript, or the upper bound of a section without a stride.
@@ -119,7 +119,7 @@ fn walk_fits(
     following: &[Argument],
 ) -> Option<bool> {
     let [own, next, ..] = dimensions else { return None };
-    let last = point.unit.largest_in_loops(&point.chain, value).filter(|last| last != value)?;
+    let last = point.unit.store.largest_in_loops(&point.chain, value).filter(|last| last != value)?;
     let (length, column) = (difference(&last, &own.lower)?.checked_add_constant(1)?, own.distance()?);
     let columns = column_count(&length, &column);
     let whole_rank = (2..=dimensions.len()).find(|&rank| element_count(&dimensions[..rank]).as_ref() == Some(&length));
@@ -135,7 +135,7 @@ fn walk_fits(
     // The next subscript selects the first column: it is fixed, or it advances by as many columns as the walk covers.
     let (columns, start) = (columns?, subscripts.first()?);
     let is_counter = |place: SymbolicVariable| {
-        point.chain.iter().flat_map(|&region| &point.unit.regions[region].counters).any(|it| it.place == place)
+        point.chain.iter().flat_map(|&region| &point.unit.store.regions[region].counters).any(|it| it.place == place)
     };
     let is_strided = |(atom, factor): (&Atom, i64)| matches!(atom, Atom::SymbolicVariable(_)) && factor % columns == 0;
     if start.as_constant().is_none() {

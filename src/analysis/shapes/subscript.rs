@@ -64,7 +64,7 @@ impl DemandCollector {
         let name = array_name(point, array);
         if self.found.arrays.iter().all(|known| known.name != name) {
             let extents = dimensions.iter().map(|dimension| dimension.extent.clone()).collect();
-            let shapes = point.unit.resolved.shapes(point.unit.tree, point.statement, array);
+            let shapes = point.unit.code.resolved.shapes(point.unit.code.tree, point.statement, array);
             let has_named_bounds = shapes.last().copied().flatten().is_some_and(|shape| shape.has_named_bounds);
             self.found.arrays.push(NamedArray { name, extents, is_contract: false, has_named_bounds });
         }
@@ -168,7 +168,7 @@ impl DemandCollector {
 /// this does not use the array.
 fn is_unused(point: &Point<'_, '_>, array: &Reference, dimensions: &[DimensionBounds]) -> bool {
     let is_declared = point.symbol(array).is_some_and(|symbol| {
-        let of = point.unit.resolved.symbol(symbol);
+        let of = point.unit.code.resolved.symbol(symbol);
         !of.is_allocatable && !of.is_pointer && array.parts.len() == 1
     });
     let is_without = |of: &DimensionBounds| {
@@ -181,7 +181,7 @@ fn is_unused(point: &Point<'_, '_>, array: &Reference, dimensions: &[DimensionBo
 /// Returns whether an apparent section of a vector may be a substring, because the name's declaration was not found.
 fn may_be_substring(point: &Point<'_, '_>, array: &Reference, list: &ArgumentList) -> bool {
     let is_section = matches!(list.items.as_slice(), [item] if matches!(item.value, ArgumentValue::Section(_)));
-    is_section && point.symbol(array).is_some_and(|symbol| point.unit.resolved.symbol(symbol).is_doubtful)
+    is_section && point.symbol(array).is_some_and(|symbol| point.unit.code.resolved.symbol(symbol).is_doubtful)
 }
 
 /// Returns whether an expression is known to be a scalar.
@@ -194,7 +194,19 @@ fn is_scalar(point: &Point<'_, '_>, expression: &Expression) -> bool {
     match &expression.kind {
         ExpressionKind::Binary(operations) => operations.operands().all(|operand| is_scalar(point, operand)),
         ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(_, inner) => is_scalar(point, inner),
-        _ => point.unit.resolved.rank(point.unit.tree, point.statement, expression) == Some(0),
+        ExpressionKind::Literal(_)
+        | ExpressionKind::Complex(_)
+        | ExpressionKind::Reference(_)
+        | ExpressionKind::Substring(..)
+        | ExpressionKind::ArrayConstructor { .. }
+        | ExpressionKind::ImpliedDo(_)
+        | ExpressionKind::Conditional(..)
+        | ExpressionKind::PercentFunction(..)
+        | ExpressionKind::Nil
+        | ExpressionKind::Star
+        | ExpressionKind::Repeat(..) => {
+            point.unit.code.resolved.rank(point.unit.code.tree, point.statement, expression) == Some(0)
+        }
     }
 }
 
@@ -224,7 +236,7 @@ impl About<'_> {
 /// Joins the names of a reference's parts, in lower case: `grid%t`.
 pub fn array_name(point: &Point<'_, '_>, array: &Reference) -> String {
     let names: SmallVec<[&str; 4]> =
-        array.parts.iter().map(|part| point.unit.tree.names.text(part.name.name)).collect();
+        array.parts.iter().map(|part| point.unit.code.tree.names.text(part.name.name)).collect();
     names.join("%")
 }
 

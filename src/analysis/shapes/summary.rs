@@ -9,7 +9,9 @@ use crate::engines::forward::{
 };
 use crate::names::SymbolId;
 use crate::symbolic::Term;
-use crate::syntax::{DummyArgument as SyntaxDummy, Intent, StatementId, StatementKind, Subprogram, UnitId, UnitKind};
+use crate::syntax::{
+    DummyArgument as SyntaxDummy, Intent, StatementId, StatementKind, Subprogram, UnitId, UnitKind, declarative,
+};
 use crate::values::ArrayKey;
 
 use super::file::UnitAnalysis;
@@ -26,15 +28,16 @@ impl UnitAnalysis<'_> {
     ) -> Option<ProcedureSummary> {
         let tree = self.context.tree;
         let subprogram = self.context.calls.procedures.subprogram(id)?;
-        let last = *unit.flow.statements.last()?;
+        let last = *unit.code.flow.statements.last()?;
         let mut parts = SummaryParts {
             result: result_extents(unit, last, subprogram),
             shared_changes: shared_changes(unit),
             may_stop: may_stop(unit),
-            has_stop: !unit.stopping_calls.is_empty() || unit.flow.statements.iter().any(|&id| stops(unit, id)),
+            has_stop: !unit.code.stopping_calls.is_empty()
+                || unit.code.flow.statements.iter().any(|&id| stops(unit, id)),
             ..self.declared_parts(unit, subprogram, is_changed)
         };
-        for (dummy, symbol) in parts.dummies.iter_mut().zip(&unit.dummies) {
+        for (dummy, symbol) in parts.dummies.iter_mut().zip(&unit.code.dummies) {
             dummy.footprint = symbol.and_then(|symbol| footprints.remove(&symbol)).unwrap_or_default();
         }
         let line = |unit: &SymbolicUnit<'_>, of: &CheckedStatement| {
@@ -104,7 +107,7 @@ impl UnitAnalysis<'_> {
     ) -> Vec<DummySummary> {
         let (resolved, names) = (self.context.resolved, &self.context.tree.names);
         let mut dummies = Vec::new();
-        for (dummy, symbol) in subprogram.dummies.iter().zip(unit.dummies.clone()) {
+        for (dummy, symbol) in subprogram.dummies.iter().zip(unit.code.dummies.clone()) {
             let SyntaxDummy::Name(name) = dummy else {
                 dummies.push(DummySummary {
                     name: "*".to_owned(),
@@ -140,8 +143,8 @@ impl UnitAnalysis<'_> {
 /// Returns the extents of a function's result. A scalar has none.
 fn result_extents(unit: &mut SymbolicUnit<'_>, last: StatementId, subprogram: &Subprogram) -> Option<Vec<Term>> {
     let name = subprogram.suffix.result.unwrap_or(subprogram.name);
-    let symbol = unit.resolved.symbol_at(last, name.name)?;
-    let of = unit.resolved.symbol(symbol);
+    let symbol = unit.code.resolved.symbol_at(last, name.name)?;
+    let of = unit.code.resolved.symbol(symbol);
     if !of.is_result {
         return None;
     }
@@ -157,7 +160,7 @@ fn result_extents(unit: &mut SymbolicUnit<'_>, last: StatementId, subprogram: &S
 
 /// Returns whether the declaration of a dummy argument allows the procedure to change it.
 fn may_be_changed(unit: &SymbolicUnit<'_>, symbol: SymbolId) -> bool {
-    let of = unit.resolved.symbol(symbol);
+    let of = unit.code.resolved.symbol(symbol);
     // A VALUE dummy argument is a copy of the actual argument (C859, 15.5.2.4).
     !of.is_value && (of.intent != Some(Intent::In) || of.is_pointer)
 }
@@ -165,42 +168,81 @@ fn may_be_changed(unit: &SymbolicUnit<'_>, symbol: SymbolId) -> bool {
 /// Returns whether a procedure may change a dummy argument.
 fn is_changed(unit: &SymbolicUnit<'_>, symbol: SymbolId) -> bool {
     may_be_changed(unit, symbol)
-        && (unit.resolved.symbol(symbol).intent == Some(Intent::Out) || unit.may_change(symbol))
+        && (unit.code.resolved.symbol(symbol).intent == Some(Intent::Out) || unit.code.may_change(symbol))
 }
 
 /// Returns the non-local variables that a procedure may change other than through its arguments.
 fn shared_changes(unit: &SymbolicUnit<'_>) -> SharedChanges {
     let mut found = SharedChanges::default();
-    for &(symbol, _) in &unit.flow.effects.changes {
-        let of = unit.resolved.symbol(symbol);
-        if unit.dummies.contains(&Some(symbol)) {
+    for &(symbol, _) in &unit.code.flow.effects.changes {
+        let of = unit.code.resolved.symbol(symbol);
+        if unit.code.dummies.contains(&Some(symbol)) {
             continue;
         }
         if of.use_associated || of.is_doubtful || of.in_common || of.equivalenced {
-            found.add(unit.root(symbol), of.in_common || of.equivalenced);
+            found.add(unit.code.root(symbol), of.in_common || of.equivalenced);
         } else {
-            found.of_host |= unit.is_shared(symbol);
+            found.of_host |= unit.code.is_shared(symbol);
         }
     }
-    for &position in &unit.flow.effects.calls {
-        found.add_all(&unit.calls(unit.flow.statements[position]).shared_changes);
+    for &position in &unit.code.flow.effects.calls {
+        found.add_all(&unit.code.calls(unit.code.flow.statements[position]).shared_changes);
     }
     // Callers do not see the changes that its internal procedures make to its local variables.
-    let host = unit.tree.units[unit.flow.unit].parent.map(|host| unit.tree.units[host].kind);
+    let host = unit.code.tree.units[unit.code.flow.unit].parent.map(|host| unit.code.tree.units[host].kind);
     found.of_host &= host.is_some_and(|host| !matches!(host, UnitKind::Module | UnitKind::Submodule));
     found
 }
 
 /// Returns whether a procedure may end the program.
 fn may_stop(unit: &SymbolicUnit<'_>) -> bool {
-    unit.flow.statements.iter().any(|&id| match unit.tree.statements[id].kind.executed() {
+    unit.code.flow.statements.iter().any(|&id| match unit.code.tree.statements[id].kind.executed() {
         StatementKind::Stop { .. } | StatementKind::Unparsed(_) | StatementKind::MacroStatement(_) => true,
-        StatementKind::Call { .. } => unit.calls(id).may_stop(),
-        _ => false,
+        StatementKind::Call { .. } => unit.code.calls(id).may_stop(),
+        StatementKind::End { .. }
+        | StatementKind::CrayPointer(_)
+        | StatementKind::Assignment { .. }
+        | StatementKind::PointerAssignment { .. }
+        | StatementKind::Allocate { .. }
+        | StatementKind::Deallocate { .. }
+        | StatementKind::Nullify(_)
+        | StatementKind::GoTo(_)
+        | StatementKind::ComputedGoTo(..)
+        | StatementKind::AssignedGoTo(..)
+        | StatementKind::Assign(..)
+        | StatementKind::ArithmeticIf(..)
+        | StatementKind::Continue
+        | StatementKind::Cycle(_)
+        | StatementKind::Exit(_)
+        | StatementKind::Return(_)
+        | StatementKind::Pause(_)
+        | StatementKind::InputOutput(_)
+        | StatementKind::ImageControl { .. }
+        | StatementKind::If { .. }
+        | StatementKind::IfThen(_)
+        | StatementKind::ElseIf(..)
+        | StatementKind::Else(_)
+        | StatementKind::Do { .. }
+        | StatementKind::SelectCase(_)
+        | StatementKind::Case { .. }
+        | StatementKind::SelectType(_)
+        | StatementKind::TypeGuard(..)
+        | StatementKind::SelectRank(_)
+        | StatementKind::RankCase(..)
+        | StatementKind::Where { .. }
+        | StatementKind::WhereConstruct(_)
+        | StatementKind::ElseWhere(..)
+        | StatementKind::Forall { .. }
+        | StatementKind::ForallConstruct(_)
+        | StatementKind::Associate(_)
+        | StatementKind::Block
+        | StatementKind::Critical(_)
+        | StatementKind::ChangeTeam { .. }
+        | declarative!() => false,
     })
 }
 
 /// Returns whether a statement, or its action, is a STOP.
 fn stops(unit: &SymbolicUnit<'_>, id: StatementId) -> bool {
-    matches!(unit.tree.statements[id].kind.executed(), StatementKind::Stop { .. })
+    matches!(unit.code.tree.statements[id].kind.executed(), StatementKind::Stop { .. })
 }

@@ -31,9 +31,9 @@ pub fn undecided(unit: &SymbolicUnit<'_>, judged: &CheckedStatement) -> Option<U
     let Verdict::Undecided(gap) = judged.verdict else { return None };
     let open = judged.open.iter().map(|&number| &judged.demands[number]);
     Some(UndecidedStatement {
-        line: line_of(unit, unit.tree.statements[judged.statement].span),
+        line: line_of(unit, unit.code.tree.statements[judged.statement].span),
         demands: open.map(|demand| (demand.rule, demand_text(unit, demand))).collect(),
-        why: gap.text(&unit.places),
+        why: gap.text(&unit.store.places),
     })
 }
 
@@ -50,8 +50,8 @@ pub fn oddities(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, has_erro
             continue;
         }
         let mut finding = Finding::new(oddity.rule, location(unit, judged), oddity.message.clone());
-        finding.marks.push(mark(&unit.tree.source.texts, oddity.span, "here"));
-        let array = unit.tree.source.texts.bytes(oddity.span).to_ascii_lowercase();
+        finding.marks.push(mark(&unit.code.tree.source.texts, oddity.span, "here"));
+        let array = unit.code.tree.source.texts.bytes(oddity.span).to_ascii_lowercase();
         for source in unit.fact_sources(std::slice::from_ref(&oddity.meant), &[&String::from_utf8_lossy(&array)]) {
             finding.remark(source);
         }
@@ -61,7 +61,7 @@ pub fn oddities(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, has_erro
 }
 
 fn location(unit: &SymbolicUnit<'_>, judged: &CheckedStatement) -> Location {
-    Location::from_span(&unit.tree.source.texts, unit.tree.statements[judged.statement].span)
+    Location::from_span(&unit.code.tree.source.texts, unit.code.tree.statements[judged.statement].span)
 }
 
 fn mark(texts: &crate::source::SourceTexts, span: Span, label: &str) -> Mark {
@@ -70,7 +70,7 @@ fn mark(texts: &crate::source::SourceTexts, span: Span, label: &str) -> Mark {
 
 /// Returns the line of a statement.
 pub fn line_of(unit: &SymbolicUnit<'_>, span: Span) -> u32 {
-    unit.tree.source.texts.locate(span).1.line
+    unit.code.tree.source.texts.locate(span).1.line
 }
 
 fn failing(
@@ -80,7 +80,7 @@ fn failing(
     instance: Option<&Instance>,
 ) -> Finding {
     let demand = &judged.demands[number];
-    let texts = &unit.tree.source.texts;
+    let texts = &unit.code.tree.source.texts;
     let message = described(unit, demand, instance);
     let mut finding = Finding::new(demand.rule, location(unit, judged), message);
     finding.marks.push(mark(texts, demand.span, "fails here"));
@@ -114,16 +114,16 @@ fn known_values(
     for term in terms {
         let term = in_iteration(unit, &term, instance);
         if term.as_constant().is_none()
-            && let Some(value) = unit.only_value(&reached, &term)
+            && let Some(value) = unit.checker().only_value(&reached, &term)
         {
-            finding.remark(format!("{} is {value} here", unit.places.text(&term)));
+            finding.remark(format!("{} is {value} here", unit.store.places.text(&term)));
         }
     }
 }
 
 /// Describes a failing obligation, in the failing iteration if that is known.
 fn described(unit: &SymbolicUnit<'_>, demand: &Obligation, instance: Option<&Instance>) -> String {
-    let places = &unit.places;
+    let places = &unit.store.places;
     let at = instance.map_or(String::new(), |instance| iteration_text(unit, instance));
     match &demand.subject {
         Subject::Subscript(of) if demand.rule == &rules::SUBSTRING_OUT_OF_BOUNDS => {
@@ -165,8 +165,8 @@ fn described(unit: &SymbolicUnit<'_>, demand: &Obligation, instance: Option<&Ins
 }
 
 fn bounds_text(unit: &SymbolicUnit<'_>, of: &BoundedSubscript) -> String {
-    let upper = of.upper.as_ref().map_or("*".to_owned(), |upper| unit.places.text(upper));
-    format!("{}:{upper}", unit.places.text(&of.lower))
+    let upper = of.upper.as_ref().map_or("*".to_owned(), |upper| unit.store.places.text(upper));
+    format!("{}:{upper}", unit.store.places.text(&of.lower))
 }
 
 /// Instantiates a term for the iterations of an instance.
@@ -174,8 +174,8 @@ fn in_iteration(unit: &SymbolicUnit<'_>, term: &Term, instance: Option<&Instance
     let Some(instance) = instance else { return term.clone() };
     let replace = |place: SymbolicVariable| {
         instance.iterations.iter().find_map(|iteration| {
-            let at = unit.regions[iteration.region].counters.iter().position(|counter| counter.place == place)?;
-            iteration.value(&unit.regions, at)
+            let at = unit.store.regions[iteration.region].counters.iter().position(|counter| counter.place == place)?;
+            iteration.value(&unit.store.regions, at)
         })
     };
     substitute(term, &replace).unwrap_or_else(|| term.clone())
@@ -185,9 +185,9 @@ fn in_iteration(unit: &SymbolicUnit<'_>, term: &Term, instance: Option<&Instance
 fn iteration_text(unit: &SymbolicUnit<'_>, instance: &Instance) -> String {
     let mut parts = Vec::new();
     for iteration in &instance.iterations {
-        for counter in &unit.regions[iteration.region].counters {
+        for counter in &unit.store.regions[iteration.region].counters {
             let value = in_iteration(unit, &counter.value, Some(instance));
-            parts.push(format!("{} = {}", counter.name, unit.places.text(&value)));
+            parts.push(format!("{} = {}", counter.name, unit.store.places.text(&value)));
         }
     }
     if parts.is_empty() { String::new() } else { format!(" at {}", parts.join(", ")) }
@@ -196,12 +196,12 @@ fn iteration_text(unit: &SymbolicUnit<'_>, instance: &Instance) -> String {
 /// Adds notes with the ranges of the loops whose iteration fails.
 fn iteration_notes(unit: &SymbolicUnit<'_>, instance: &Instance, demand: &Obligation, finding: &mut Finding) {
     for iteration in &instance.iterations {
-        let region = &unit.regions[iteration.region];
+        let region = &unit.store.regions[iteration.region];
         let Some(id) = region.of_loop.filter(|_| iteration.shift == 0) else { continue };
-        let line = line_of(unit, unit.tree.statements[unit.flow.loops.loops[id].header].span);
+        let line = line_of(unit, unit.code.tree.statements[unit.code.flow.loops.loops[id].header].span);
         for (at, counter) in region.counters.iter().enumerate() {
             let is_last = iteration.is_last(at);
-            let bound = unit.places.text(if is_last { &counter.upper } else { &counter.lower });
+            let bound = unit.store.places.text(if is_last { &counter.upper } else { &counter.lower });
             let verb = if is_last { "ends" } else { "begins" };
             finding.remark(format!("the loop over '{}' {verb} at {bound} (line {line})", counter.name));
             if let Subject::Subscript(of) = &demand.subject
@@ -235,8 +235,8 @@ fn hint(
     let better = end.checked_add_constant(by.checked_mul(forward)?)?;
     let word = if is_last { "to" } else { "from" };
     let side = if below.is_some() { "lower" } else { "upper" };
-    let wider = unit.places.text(&value);
-    let better = unit.places.text(&better);
+    let wider = unit.store.places.text(&value);
+    let better = unit.store.places.text(&better);
     Some(format!("to stay within the bounds, run the loop {word} {better}, or make the {side} bound {wider}"))
 }
 
@@ -262,7 +262,7 @@ fn contradiction(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, with_earlie
 
 /// Formats an obligation as a clause.
 pub fn demand_text(unit: &SymbolicUnit<'_>, demand: &Obligation) -> String {
-    let places = &unit.places;
+    let places = &unit.store.places;
     match &demand.subject {
         Subject::Subscript(of) => {
             format!("subscript {} of '{}' within {}", of.dimension.0, of.reference, bounds_text(unit, of))
@@ -279,7 +279,7 @@ pub fn demand_text(unit: &SymbolicUnit<'_>, demand: &Obligation) -> String {
 }
 
 fn only_if(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, equality: &Equality) -> Finding {
-    let places = &unit.places;
+    let places = &unit.store.places;
     let Equality { array, left, right, slack } = equality;
     let of_callee = is_of_callee(judged, &rules::CALL_BREAKS_ASSUMPTION);
     let (rule, message) = match right {
@@ -325,10 +325,10 @@ fn may_fail(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, number: usize, m
     places.dedup();
     let truths: Vec<SymbolicVariable> = crate::engines::forward::truths(&judged.reached);
     for place in places.into_iter().filter(|place| !truths.contains(place)) {
-        values.push(format!("{} = {}", unit.places.info(place).text, value(place)));
+        values.push(format!("{} = {}", unit.store.places.info(place).text, value(place)));
     }
     let number_of =
-        |term: &Term| value_of(term, &value).map_or_else(|| unit.places.text(term), |value| value.to_string());
+        |term: &Term| value_of(term, &value).map_or_else(|| unit.store.places.text(term), |value| value.to_string());
     let what = match &demand.subject {
         Subject::Subscript(of) => {
             let upper = of.upper.as_ref().map_or("*".to_owned(), &number_of);
@@ -346,6 +346,6 @@ fn may_fail(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, number: usize, m
     };
     let with = if values.is_empty() { String::new() } else { format!(" for {}", values.join(", ")) };
     let mut finding = Finding::new(&rules::MAY_FAIL, location(unit, judged), format!("May fail{with}: {what}"));
-    finding.marks.push(mark(&unit.tree.source.texts, demand.span, "fails here"));
+    finding.marks.push(mark(&unit.code.tree.source.texts, demand.span, "fails here"));
     finding
 }

@@ -5,31 +5,32 @@ use crate::syntax::{ExpressionKind, StatementId};
 use crate::values::ArrayKey;
 
 use super::call::CallSubstitution;
-use super::place::EntryVariable;
-use super::state::{DimensionBounds, Dimensions, SymbolicState};
+use super::state::{DimensionBounds, Dimensions, SymbolicState, explicit_dimension};
 use super::step::Execution;
+use super::store::EntryVariable;
 use super::summary::CalleeAllocation;
-use super::unit::{SymbolicUnit, explicit_dimension};
+use super::unit::SymbolicUnit;
 
 impl SymbolicUnit<'_> {
     /// Returns the arrays of its callers to which the unit gives the same bounds at every exit, in terms of entry
     /// values. Call it after the walk.
     pub(super) fn allocations(&mut self) -> Vec<CalleeAllocation> {
-        let exits = self.exits.clone();
+        let exits = self.exits.paths.clone();
         let Some(((_, first), others)) = exits.split_first() else { return Vec::new() };
         let mut found = Vec::new();
         for (key, dimensions) in first.arrays.iter() {
             let is_agreed = others.iter().all(|(_, other)| other.arrays.get(key) == Some(dimensions));
-            let root = self.root(key.symbol);
+            let root = self.code.root(key.symbol);
             let Some(dimensions) = dimensions.as_ref().filter(|_| is_agreed && root != EntryVariable::Local) else {
                 continue;
             };
             let bounds = dimensions.iter().map(|it| Some((it.lower.clone(), it.upper.clone()?)));
             let Some(bounds) = bounds.collect::<Option<Vec<_>>>() else { continue };
             let mut is_of_entry =
-                |term: &Term| self.is_of_entry(&Condition::compare(Relation::NotNegative, term.clone()));
+                |term: &Term| self.store.is_of_entry(&Condition::compare(Relation::NotNegative, term.clone()));
             if bounds.iter().all(|(lower, upper)| is_of_entry(lower) && is_of_entry(upper)) {
-                let components = key.components.iter().map(|&name| self.tree.names.text(name).to_owned()).collect();
+                let components =
+                    key.components.iter().map(|&name| self.code.tree.names.text(name).to_owned()).collect();
                 found.push(CalleeAllocation { root, components, bounds });
             }
         }
@@ -44,27 +45,28 @@ impl SymbolicUnit<'_> {
         at: &Execution<'_>,
         id: StatementId,
     ) -> Option<()> {
-        let calls = self.calls(id);
+        let calls = self.code.calls(id);
         let call = calls.all.iter().find(|call| !call.site.is_function)?;
         let callee = call.callee().filter(|callee| !callee.allocations.is_empty())?;
         let mut point = self.point(before, at, id);
         let mut binding = CallSubstitution::new(callee, call.site);
         for CalleeAllocation { root, components, bounds } in &callee.allocations {
             let object = match root {
-                EntryVariable::Dummy(position) => binding.actual(*position).and_then(|actual| match &actual.kind {
-                    ExpressionKind::Reference(it) if it.arguments().next().is_none() => point.unit.key_of(id, it),
-                    _ => None,
+                EntryVariable::Dummy(position) => binding.actual(*position).and_then(|actual| {
+                    let ExpressionKind::Reference(it) = &actual.kind else { return None };
+                    point.unit.code.key_of(id, it).filter(|_| it.arguments().next().is_none())
                 }),
                 EntryVariable::Global(name) => {
-                    point.unit.global_symbol(name).map(|symbol| ArrayKey { symbol, components: Vec::new() })
+                    point.unit.code.global_symbol(name).map(|symbol| ArrayKey { symbol, components: Vec::new() })
                 }
                 EntryVariable::Local => None,
             };
-            let components = components.iter().map(|name| point.unit.tree.names.get(name)).collect::<Option<Vec<_>>>();
+            let components =
+                components.iter().map(|name| point.unit.code.tree.names.get(name)).collect::<Option<Vec<_>>>();
             let (Some(mut key), Some(components)) = (object, components) else { continue };
             key.components.extend(components);
             // Later changes are tracked only for the arrays that the unit names.
-            if !point.unit.mentioned.get(&key.symbol).is_some_and(|keys| keys.contains(&key)) {
+            if !point.unit.code.mentioned.get(&key.symbol).is_some_and(|keys| keys.contains(&key)) {
                 continue;
             }
             let mut dimension = |(lower, upper): &(Term, Term)| -> Option<DimensionBounds> {

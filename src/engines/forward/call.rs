@@ -10,12 +10,12 @@ use crate::symbolic::{Condition, Relation, SymbolicVariable, Term, constant, pla
 use crate::syntax::{Expression, ExpressionKind, Reference};
 use crate::values::ArrayKey;
 
-use super::called::ProcedureCall;
+use super::code::ProcedureCall;
 use super::footprint::{Footprint, LastAccess};
 use super::obligation::{Obligation, Subject};
-use super::place::{Aspect, EntryValue, EntryVariable, PlaceInfo, PlaceOrigin};
 use super::point::Point;
 use super::state::DimensionBounds;
+use super::store::{Aspect, EntryValue, EntryVariable, PlaceInfo, PlaceOrigin};
 use super::summary::ProcedureSummary;
 
 /// Maps the symbolic variables of a callee to terms of the caller, for one call.
@@ -97,7 +97,7 @@ impl<'c> CallSubstitution<'c> {
                     };
                     let region = point.region();
                     let copy = PlaceInfo { text: info.text.clone(), region, origin, definition: None };
-                    let copy = point.unit.places.add(copy);
+                    let copy = point.unit.store.places.add(copy);
                     if let Some(definition) = &info.definition {
                         definition.places(&mut pending);
                     }
@@ -110,7 +110,7 @@ impl<'c> CallSubstitution<'c> {
         for (place, copy) in copied {
             if let Some(definition) = &self.callee.places[place.0 as usize].definition {
                 let definition = definition.substitute(&|place| self.terms.get(&place).cloned())?;
-                point.unit.places.define(copy, definition);
+                point.unit.store.places.define(copy, definition);
             }
         }
         Some(())
@@ -141,7 +141,7 @@ impl<'c> CallSubstitution<'c> {
             && let Some(symbol) = point.symbol(reference)
             && reference.as_name().is_some()
         {
-            let of = point.unit.resolved.symbol(symbol);
+            let of = point.unit.code.resolved.symbol(symbol);
             if of.is_optional {
                 let key = ArrayKey { symbol, components: Vec::new() };
                 return Some(place_term(point.unit.entry_place(&key, Aspect::Present)));
@@ -150,9 +150,9 @@ impl<'c> CallSubstitution<'c> {
         // An actual argument that is not allocated or associated counts as absent.
         if let ExpressionKind::Reference(reference) = &actual.kind
             && reference.parts.last().is_some_and(|part| part.lists.is_empty())
-            && (point.unit.is_allocatable(point.statement, reference)
-                || point.unit.has_pointer_component(point.statement, reference)
-                || point.unit.resolved.symbol(point.symbol(reference)?).is_pointer)
+            && (point.unit.code.is_allocatable(point.statement, reference)
+                || point.unit.code.has_pointer_component(point.statement, reference)
+                || point.unit.code.resolved.symbol(point.symbol(reference)?).is_pointer)
         {
             return None;
         }
@@ -165,10 +165,10 @@ impl<'c> CallSubstitution<'c> {
         if reference.parts.iter().any(|part| !part.lists.is_empty()) {
             return None;
         }
-        let symbol = crate::flow::canonical(point.unit.resolved, point.symbol(reference)?);
+        let symbol = crate::flow::canonical(point.unit.code.resolved, point.symbol(reference)?);
         let mut key = ArrayKey::new(symbol, &reference.parts);
         for component in &entry.components {
-            key.components.push(point.unit.tree.names.get(component)?);
+            key.components.push(point.unit.code.tree.names.get(component)?);
         }
         match entry.aspect {
             Aspect::Value => point.unit.value(point.state, &key),
@@ -188,11 +188,20 @@ fn value(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
     }
     let is_logical = match &actual.kind {
         ExpressionKind::Reference(reference) => {
-            let type_ = point.unit.resolved.type_of(point.unit.tree, point.statement, reference);
+            let type_ = point.unit.code.resolved.type_of(point.unit.code.tree, point.statement, reference);
             type_.is_some_and(|type_| type_.base == BaseType::Logical)
         }
         ExpressionKind::Literal(_) | ExpressionKind::Binary(_) | ExpressionKind::Unary(..) => true,
-        _ => false,
+        ExpressionKind::Complex(_)
+        | ExpressionKind::Substring(..)
+        | ExpressionKind::Parenthesised(_)
+        | ExpressionKind::ArrayConstructor { .. }
+        | ExpressionKind::ImpliedDo(_)
+        | ExpressionKind::Conditional(..)
+        | ExpressionKind::PercentFunction(..)
+        | ExpressionKind::Nil
+        | ExpressionKind::Star
+        | ExpressionKind::Repeat(..) => false,
     };
     is_logical.then(|| point.truth(actual))
 }
@@ -204,7 +213,7 @@ fn value(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
 pub fn callee_demands(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, rule: &'static Rule) -> Vec<Obligation> {
     let mut found = Vec::new();
     let Some(callee) = call.callee() else { return found };
-    let here = &point.unit.tree.source.texts.root().path;
+    let here = &point.unit.code.tree.source.texts.root().path;
     let mut binding = CallSubstitution::new(callee, call.site);
     for assumption in callee.assumptions.iter().filter(|assumption| assumption.is_exact) {
         let is_counter = |place: SymbolicVariable| callee.places[place.0 as usize].origin == PlaceOrigin::Counted;
@@ -229,7 +238,7 @@ pub fn callee_demands(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, rule:
 
 /// Records which provisos of the callees hold at the calls of a statement.
 pub fn note_provisos(point: &mut Point<'_, '_>) {
-    let calls = point.unit.calls(point.statement);
+    let calls = point.unit.code.calls(point.statement);
     for call in calls.all.iter().chain(&calls.operations) {
         let Some(callee) = call.callee() else { continue };
         if callee.provisos.is_empty() {
@@ -240,17 +249,17 @@ pub fn note_provisos(point: &mut Point<'_, '_>) {
         for proviso in &callee.provisos {
             let condition = binding.condition(point, proviso);
             holding.push(condition.is_some_and(|condition| {
-                let broken = point.unit.with_known([point.reached.clone(), condition.not()], true);
+                let broken = point.unit.checker().with_known([point.reached.clone(), condition.not()], true);
                 point.unit.solver.is_impossible(&broken)
             }));
         }
-        point.unit.callees.note_call(call.site, &holding);
+        point.unit.code.callees.note_call(call.site, &holding);
     }
 }
 
 /// Returns the extents of a called function's result.
 pub fn result_shape(point: &mut Point<'_, '_>, reference: &Reference) -> Option<Vec<Term>> {
-    let calls = point.unit.calls(point.statement);
+    let calls = point.unit.code.calls(point.statement);
     let call = calls.made_by(reference)?;
     let callee = call.callee()?;
     let mut binding = CallSubstitution::new(callee, call.site);
@@ -264,7 +273,9 @@ fn has_other_elements(point: &Point<'_, '_>, dummy: Option<SymbolType>, actual: 
     let ExpressionKind::Reference(reference) = &actual.kind else {
         return dummy.is_some_and(|dummy| dummy.is_character());
     };
-    let Some(actual) = point.unit.resolved.type_of(point.unit.tree, point.statement, reference) else { return false };
+    let Some(actual) = point.unit.code.resolved.type_of(point.unit.code.tree, point.statement, reference) else {
+        return false;
+    };
     let Some(dummy) = dummy else { return false };
     if dummy.is_character() || actual.is_character() {
         return dummy.is_character() != actual.is_character() || dummy.length != actual.length;
@@ -275,7 +286,7 @@ fn has_other_elements(point: &Point<'_, '_>, dummy: Option<SymbolType>, actual: 
 /// Returns whether an array overlays other storage (EQUIVALENCE, a Cray pointer), so that its extents do not limit it.
 fn is_overlaid(point: &Point<'_, '_>, actual: &Expression) -> bool {
     let ExpressionKind::Reference(reference) = &actual.kind else { return false };
-    point.symbol(reference).is_some_and(|symbol| point.unit.resolved.symbol(symbol).equivalenced)
+    point.symbol(reference).is_some_and(|symbol| point.unit.code.resolved.symbol(symbol).equivalenced)
 }
 
 /// An actual argument whose dummy argument has an explicit shape. The terms are the caller's.

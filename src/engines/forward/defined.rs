@@ -79,7 +79,7 @@ impl Point<'_, '_> {
         if self.context().intrinsic(reference).is_some() {
             return None;
         }
-        match self.unit.resolved.type_of(self.unit.tree, self.statement, reference)?.base {
+        match self.unit.code.resolved.type_of(self.unit.code.tree, self.statement, reference)?.base {
             BaseType::Integer
             | BaseType::Byte
             | BaseType::Real
@@ -99,8 +99,19 @@ fn intrinsic_families(operator: &BinaryOperator) -> Option<(Option<TypeFamily>, 
     match operator {
         BinaryOperator::Defined(_) => None,
         BinaryOperator::Concatenate => Some((Some(TypeFamily::Character), TypeFamily::Character)),
-        _ if operator.is_numeric() => Some((Some(TypeFamily::Numeric), TypeFamily::Numeric)),
-        _ if operator.is_relational() => Some((None, TypeFamily::Logical)),
-        _ => Some((Some(TypeFamily::Logical), TypeFamily::Logical)),
+        BinaryOperator::Power
+        | BinaryOperator::Multiply
+        | BinaryOperator::Divide
+        | BinaryOperator::Add
+        | BinaryOperator::Subtract => Some((Some(TypeFamily::Numeric), TypeFamily::Numeric)),
+        BinaryOperator::Equal
+        | BinaryOperator::NotEqual
+        | BinaryOperator::Less
+        | BinaryOperator::LessEqual
+        | BinaryOperator::Greater
+        | BinaryOperator::GreaterEqual => Some((None, TypeFamily::Logical)),
+        BinaryOperator::And | BinaryOperator::Or | BinaryOperator::Equivalent | BinaryOperator::NotEquivalent => {
+            Some((Some(TypeFamily::Logical), TypeFamily::Logical))
+        }
     }
 }

@@ -6,15 +6,15 @@ use crate::flow::{BlockId, BranchChoice, FlowPosition};
 use crate::symbolic::{Condition, constant};
 use crate::syntax::{CaseRange, Expression, StatementKind};
 
-use super::place::{PlaceInfo, PlaceOrigin};
 use super::point::Point;
+use super::store::{PlaceInfo, PlaceOrigin};
 use super::unit::SymbolicUnit;
 
 impl SymbolicUnit<'_> {
     /// Returns the condition of each edge that leaves the block ending at `position`. DO statements are handled by the
     /// loop traversal.
     pub fn branches(point: &mut Point<'_, '_>, position: FlowPosition, targets: &[BlockId]) -> Vec<Condition> {
-        let (tree, flow) = (point.unit.tree, point.unit.flow);
+        let (tree, flow) = (point.unit.code.tree, point.unit.code.flow);
         if targets.len() < 2 {
             return vec![Condition::True; targets.len()];
         }
@@ -41,7 +41,7 @@ fn unknown(point: &mut Point<'_, '_>) -> Condition {
     let region = point.region();
     let origin = PlaceOrigin::Opaque(ThinVec::new());
     let info = PlaceInfo { text: "a branch".into(), region, origin, definition: None };
-    Condition::Logical(point.unit.places.add(info), true)
+    Condition::Logical(point.unit.store.places.add(info), true)
 }
 
 fn select_case(
@@ -67,7 +67,7 @@ fn select_case(
                 let origin =
                     if point.is_data(selector) { PlaceOrigin::Data(reads) } else { PlaceOrigin::Opaque(reads) };
                 let info = PlaceInfo { text: "a case".into(), region, origin, definition: None };
-                Condition::Logical(point.unit.places.add(info), true)
+                Condition::Logical(point.unit.store.places.add(info), true)
             }
         };
         others.push(condition.clone());

@@ -6,22 +6,22 @@ use crate::symbolic::{SymbolicVariable, Term, places_of};
 use crate::syntax::{Expression, Reference};
 use crate::values::ArrayKey;
 
-use super::place::PlaceOrigin;
 use super::point::Point;
 use super::state::ArrayElement;
+use super::store::PlaceOrigin;
 
 impl Point<'_, '_> {
     /// Returns the value of an element of an integer array that only this unit and its callees change.
     pub(super) fn element(&mut self, reference: &Reference) -> Option<Term> {
         let (array, subscripts) = self.element_of(reference)?;
-        let type_ = self.unit.resolved.type_of(self.unit.tree, self.statement, reference)?;
-        if !type_.is_integer() || !self.unit.has_own_values(array.symbol) {
+        let type_ = self.unit.code.resolved.type_of(self.unit.code.tree, self.statement, reference)?;
+        if !type_.is_integer() || !self.unit.code.has_own_values(array.symbol) {
             return None;
         }
         let subscripts: Vec<Term> = subscripts.into_iter().map(|subscript| self.integer(subscript)).collect();
         let values = self.state.scalars.get(&array).cloned();
         let element = ArrayElement { array, values, subscripts };
-        if let Some(known) = self.unit.elements.get(&element) {
+        if let Some(known) = self.unit.entry.elements.get(&element) {
             return Some(known.clone());
         }
         let mut behind: Vec<SymbolicVariable> = Vec::new();
@@ -32,12 +32,12 @@ impl Point<'_, '_> {
         } else {
             let mut reads = Vec::new();
             element.subscripts.iter().for_each(|term| places_of(term, &mut reads));
-            PlaceOrigin::Opaque(self.unit.with_read_behind(reads).into())
+            PlaceOrigin::Opaque(self.unit.store.with_read_behind(reads).into())
         };
-        let subscripts: Vec<String> = element.subscripts.iter().map(|term| self.unit.places.text(term)).collect();
-        let text = format!("{}({})", self.unit.name_of(&element.array), subscripts.join(","));
-        let term = self.unit.places.term(text, region, origin);
-        self.unit.elements.insert(element, term.clone());
+        let subscripts: Vec<String> = element.subscripts.iter().map(|term| self.unit.store.places.text(term)).collect();
+        let text = format!("{}({})", self.unit.code.name_of(&element.array), subscripts.join(","));
+        let term = self.unit.store.places.term(text, region, origin);
+        self.unit.entry.elements.insert(element, term.clone());
         Some(term)
     }
 
@@ -49,19 +49,20 @@ impl Point<'_, '_> {
         let is_plain = before.iter().all(|part| part.lists.is_empty())
             && reference.parts.iter().all(|part| part.image.is_none())
             && matches!(self.classes(reference).last(), Some(PartClass::Array { rank: 1.. }))
-            && !self.unit.has_pointer_component(self.statement, reference);
+            && !self.unit.code.has_pointer_component(self.statement, reference);
         if !is_plain {
             return None;
         }
         let is_scalar = |subscript: &&Expression| {
-            let rank = self.unit.resolved.rank(self.unit.tree, self.statement, subscript);
+            let rank = self.unit.code.resolved.rank(self.unit.code.tree, self.statement, subscript);
             rank == Some(0) && self.is_integer(subscript)
         };
         let subscripts =
             list.items.iter().map(|item| item.expression().filter(is_scalar)).collect::<Option<Vec<_>>>()?;
-        let array = self.unit.key_of(self.statement, reference)?;
+        let array = self.unit.code.key_of(self.statement, reference)?;
         // The selector of an associate name can also change under its own name.
-        let is_variable = !matches!(self.unit.resolved.symbol(array.symbol).kind, SymbolKind::AssociateName { .. });
+        let is_variable =
+            !matches!(self.unit.code.resolved.symbol(array.symbol).kind, SymbolKind::AssociateName { .. });
         is_variable.then_some((array, subscripts))
     }
 }

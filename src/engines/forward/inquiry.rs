@@ -4,14 +4,14 @@ use crate::intrinsics::Intrinsic;
 use crate::symbolic::{Condition, Term, constant, places_of, product, sum};
 use crate::syntax::ArgumentList;
 
-use super::place::PlaceOrigin;
 use super::point::Point;
 use super::state::DimensionBounds;
+use super::store::PlaceOrigin;
 
 impl Point<'_, '_> {
     /// Evaluates SIZE, LBOUND or UBOUND with a scalar result.
     pub(super) fn inquiry(&mut self, function: &Intrinsic, list: &ArgumentList) -> Option<Term> {
-        let names = &self.unit.tree.names;
+        let names = &self.unit.code.tree.names;
         let array = function.argument("array", list, names)?;
         let dimension = match function.argument("dim", list, names) {
             None if function.name == "size" => None,
@@ -60,8 +60,8 @@ impl Point<'_, '_> {
         let mut places = Vec::new();
         places_of(&bound, &mut places);
         let region = self.innermost(&places);
-        Some(self.unit.inquired_bound((region, bound.clone(), of_nothing.clone()), |unit| {
-            let term = unit.places.term(text, region, PlaceOrigin::Joined);
+        Some(self.unit.store.inquired_bound((region, bound.clone(), of_nothing.clone()), |store| {
+            let term = store.places.term(text, region, PlaceOrigin::Joined);
             let one = constant(1);
             let some = [Condition::at_most(&one, extent), Condition::equal(&term, &bound)];
             let none = [Condition::less(extent, &one), Condition::equal(&term, &of_nothing)];

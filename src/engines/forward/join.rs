@@ -1,35 +1,14 @@
 //! Merges symbolic states where control-flow paths join.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::rc::Rc;
 
-use crate::limits;
-use crate::symbolic::{Condition, Term, place_term, places_of};
+use crate::symbolic::{Condition, Term, place_term};
 use crate::values::ArrayKey;
 
-use super::definition::{Deferred, size_of_choice};
-use super::place::{Aspect, PlaceInfo, PlaceOrigin};
 use super::region::LoopRegionId;
-use super::state::{DimensionBounds, Dimensions, SymbolicState};
-use super::unit::{SymbolicUnit, from_extent};
-
-/// The maximum number of comparisons in the definition of a joined value. Larger values become opaque.
-const MAX_DEFINITION: usize = 120;
-
-/// The conditions of the paths that join, without their common conjuncts.
-struct BranchConditions {
-    ways: Rc<[Condition]>,
-    /// Whether values are tracked through the join.
-    is_followed: bool,
-}
-
-impl BranchConditions {
-    fn new(ways: Vec<Condition>) -> Self {
-        let is_followed =
-            !limits::exceeds!(ways.len(), MAX_DEFINITION) && !limits::exceeds!(size_of_choice(&ways), MAX_DEFINITION);
-        BranchConditions { ways: ways.into(), is_followed }
-    }
-}
+use super::state::{DimensionBounds, Dimensions, SymbolicState, from_extent};
+use super::store::{Aspect, BranchConditions};
+use super::unit::SymbolicUnit;
 
 impl SymbolicUnit<'_> {
     /// Merges the states of the paths that join.
@@ -38,13 +17,13 @@ impl SymbolicUnit<'_> {
         if rest.iter().all(|(_, state)| state == first) {
             return first.clone();
         }
-        let conditions = BranchConditions::new(without_common(ways.iter().map(|(condition, _)| condition)));
+        let conditions = BranchConditions::new(ways.iter().map(|(condition, _)| condition));
         let mut joined = first.clone();
         let keys: BTreeSet<&ArrayKey> =
             rest.iter().flat_map(|(_, state)| differing(&first.scalars, &state.scalars)).collect();
         for key in keys {
             let terms: Vec<Term> = ways.iter().map(|(_, state)| self.value_or_entry(state, key)).collect();
-            let term = self.joined(&self.name_of(key), &conditions, terms, region);
+            let term = self.store.joined(&self.code.name_of(key), &conditions, terms, region);
             joined.set_scalar(key.clone(), term);
         }
         let keys: BTreeSet<&ArrayKey> =
@@ -71,26 +50,6 @@ impl SymbolicUnit<'_> {
         }
     }
 
-    /// Builds the value that equals each term under its condition.
-    fn joined(&mut self, name: &str, conditions: &BranchConditions, terms: Vec<Term>, region: LoopRegionId) -> Term {
-        if terms.iter().all(|term| *term == terms[0]) {
-            return terms[0].clone();
-        }
-        let place =
-            self.places.add(PlaceInfo { text: name.into(), region, origin: PlaceOrigin::Joined, definition: None });
-        if conditions.is_followed {
-            self.deferred.insert(place, Deferred::Join(Rc::clone(&conditions.ways), terms));
-        } else {
-            let mut reads = Vec::new();
-            conditions.ways.iter().for_each(|condition| condition.places(&mut reads));
-            terms.iter().for_each(|term| places_of(term, &mut reads));
-            reads.sort_unstable();
-            reads.dedup();
-            self.places.give_up(place, reads);
-        }
-        place_term(place)
-    }
-
     fn joined_dimensions(
         &mut self,
         key: &ArrayKey,
@@ -106,14 +65,14 @@ impl SymbolicUnit<'_> {
         if known.iter().all(|dimensions| *dimensions == known[0]) {
             return Some(known[0].clone());
         }
-        let name = self.name_of(key);
+        let name = self.code.name_of(key);
         let mut joined = Vec::with_capacity(rank);
         for at in 0..rank {
             let lowers = known.iter().map(|dimensions| dimensions[at].lower.clone()).collect();
-            let lower = self.joined(&format!("lbound({name},{})", at + 1), conditions, lowers, region);
+            let lower = self.store.joined(&format!("lbound({name},{})", at + 1), conditions, lowers, region);
             let extents = known.iter().map(|dimensions| dimensions[at].extent.clone()).collect::<Option<Vec<_>>>()?;
             let text = if rank == 1 { format!("size({name})") } else { format!("size({name},{})", at + 1) };
-            let extent = self.joined(&text, conditions, extents, region);
+            let extent = self.store.joined(&text, conditions, extents, region);
             let is_open = known.iter().any(|dimensions| dimensions[at].upper.is_none());
             let made = from_extent(lower, extent)?;
             joined.push(if is_open { DimensionBounds { upper: None, ..made } } else { made });
@@ -134,17 +93,4 @@ fn differing<'m, V: PartialEq>(left: &'m BTreeMap<ArrayKey, V>, right: &'m BTree
     }
     found.extend(others.map(|(other, _)| other));
     found
-}
-
-/// Removes the conjuncts that all conditions share.
-fn without_common<'c>(conditions: impl Iterator<Item = &'c Condition> + Clone) -> Vec<Condition> {
-    let mut all = conditions.clone();
-    let Some(first) = all.next() else { return Vec::new() };
-    let others: Vec<&Condition> = all.collect();
-    let is_common = |part: &&Condition| others.iter().all(|other| other.conjuncts().contains(part));
-    let common: Vec<&Condition> = first.conjuncts().iter().filter(is_common).collect();
-    let rest = |condition: &Condition| {
-        Condition::all(condition.conjuncts().iter().filter(|part| !common.contains(part)).cloned())
-    };
-    conditions.map(rest).collect()
 }

@@ -7,19 +7,18 @@ use crate::intrinsics::{Evaluation, Intrinsic};
 use crate::names::{PartClass, SymbolId};
 use crate::source::Span;
 use crate::symbolic::{
-    Atom, Condition, SymbolicVariable, Term, absolute, constant, difference, maximum, minimum, modulo, place_term,
-    places_of, product, quotient, remainder, sum,
+    Condition, SymbolicVariable, Term, absolute, constant, difference, maximum, minimum, modulo, places_of, product,
+    quotient, remainder, sum,
 };
 use crate::syntax::visit::walk_subexpressions;
 use crate::syntax::{
-    ArgumentList, BinaryOperator, Expression, ExpressionKind, LiteralKind, Name, Operations, Reference, StatementId,
-    UnaryOperator,
+    ArgumentList, BinaryOperator, Expression, ExpressionKind, Name, Operations, Reference, StatementId, UnaryOperator,
 };
 use crate::values::{ArrayKey, ExpressionContext};
 
-use super::place::{Aspect, PlaceInfo, PlaceOrigin};
 use super::region::LoopRegionId;
 use super::state::{DimensionBounds, SymbolicState};
+use super::store::PlaceOrigin;
 use super::unit::SymbolicUnit;
 
 /// A statement during symbolic execution.
@@ -42,8 +41,8 @@ impl<'t> Point<'_, 't> {
     /// Returns the context in which its expressions are resolved.
     pub fn context(&self) -> ExpressionContext<'t> {
         ExpressionContext {
-            tree: self.unit.tree,
-            resolved: self.unit.resolved,
+            tree: self.unit.code.tree,
+            resolved: self.unit.code.resolved,
             statement: self.statement,
             paper: false,
         }
@@ -56,7 +55,8 @@ impl<'t> Point<'_, 't> {
 
     /// Returns the innermost enclosing region to which one of these variables belongs.
     pub(super) fn innermost(&self, places: &[SymbolicVariable]) -> LoopRegionId {
-        let regions: Vec<LoopRegionId> = places.iter().map(|&place| self.unit.places.info(place).region).collect();
+        let regions: Vec<LoopRegionId> =
+            places.iter().map(|&place| self.unit.store.places.info(place).region).collect();
         self.chain.iter().rev().find(|region| regions.contains(region)).copied().unwrap_or_default()
     }
 
@@ -68,7 +68,7 @@ impl<'t> Point<'_, 't> {
     /// Creates an unmodelled value with `reads` as its inputs.
     pub fn opaque(&mut self, text: impl Into<Arc<str>>, reads: Vec<SymbolicVariable>) -> Term {
         let region = self.region();
-        self.unit.places.term(text, region, PlaceOrigin::Opaque(reads.into()))
+        self.unit.store.places.term(text, region, PlaceOrigin::Opaque(reads.into()))
     }
 
     /// Evaluates an integer expression.
@@ -159,7 +159,7 @@ impl<'t> Point<'_, 't> {
     /// Returns the value of a scalar variable that only this unit and its callees change.
     fn scalar(&mut self, reference: &Reference) -> Option<Term> {
         let key = self.scalar_key(reference)?;
-        let type_ = self.unit.resolved.type_of(self.unit.tree, self.statement, reference);
+        let type_ = self.unit.code.resolved.type_of(self.unit.code.tree, self.statement, reference);
         if !type_.is_some_and(|type_| type_.is_integer()) {
             return None;
         }
@@ -168,14 +168,14 @@ impl<'t> Point<'_, 't> {
 
     /// Returns the variable that a scalar reference denotes.
     pub fn scalar_key(&self, reference: &Reference) -> Option<ArrayKey> {
-        let (symbol, components) = scalar_of(self.unit.tree, self.unit.resolved, self.statement, reference)?;
+        let (symbol, components) = scalar_of(self.unit.code.tree, self.unit.code.resolved, self.statement, reference)?;
         let is_pointer = !components.is_empty()
-            && self.unit.component_properties(self.statement, reference).is_some_and(|of| of.pointer);
+            && self.unit.code.component_properties(self.statement, reference).is_some_and(|of| of.pointer);
         (!is_pointer).then_some(ArrayKey { symbol, components })
     }
 
     fn intrinsic(&mut self, function: &Intrinsic, list: &ArgumentList) -> Option<Term> {
-        let names = &self.unit.tree.names;
+        let names = &self.unit.code.tree.names;
         if matches!(function.name, "size" | "lbound" | "ubound") {
             return self.inquiry(function, list);
         }
@@ -247,7 +247,7 @@ impl<'t> Point<'_, 't> {
 
     /// Evaluates `merge(t, f, mask)` for scalars.
     fn choice(&mut self, function: &Intrinsic, list: &ArgumentList) -> Option<Term> {
-        let names = &self.unit.tree.names;
+        let names = &self.unit.code.tree.names;
         let (yes, no) = (function.argument("tsource", list, names)?, function.argument("fsource", list, names)?);
         let mask = function.argument("mask", list, names)?;
         if !self.is_integer(yes) || !self.is_integer(no) {
@@ -255,7 +255,7 @@ impl<'t> Point<'_, 't> {
         }
         let (yes, no, mask) = (self.integer(yes), self.integer(no), self.condition(mask));
         let region = self.region();
-        let term = self.unit.places.term("merge(...)", region, PlaceOrigin::Joined);
+        let term = self.unit.store.places.term("merge(...)", region, PlaceOrigin::Joined);
         let chosen = Condition::any([
             Condition::all([mask.clone(), Condition::equal(&term, &yes)?]),
             Condition::all([mask.not(), Condition::equal(&term, &no)?]),
@@ -284,7 +284,7 @@ impl<'t> Point<'_, 't> {
         let mut places = Vec::new();
         places_of(term, &mut places);
         if let [place] = places.as_slice() {
-            self.unit.places.define(*place, definition);
+            self.unit.store.places.define(*place, definition);
         }
     }
 
@@ -317,190 +317,27 @@ impl<'t> Point<'_, 't> {
                 extents.for_each(|extent| places_of(extent, &mut places));
             }
         }
-        self.unit.with_read_behind(places)
-    }
-
-    /// Translates a logical expression into a condition.
-    pub fn condition(&mut self, expression: &Expression) -> Condition {
-        match self.known_condition(expression) {
-            Some(condition) => condition,
-            None => {
-                let reads = self.reads(expression);
-                let text = self.text(expression.span);
-                let region = self.region();
-                let reads = reads.into();
-                let origin =
-                    if self.is_of_data(expression) { PlaceOrigin::Data(reads) } else { PlaceOrigin::Opaque(reads) };
-                let info = PlaceInfo { text: text.into(), region, origin, definition: None };
-                Condition::Logical(self.unit.places.add(info), true)
-            }
-        }
-    }
-
-    /// Evaluates a logical expression as a number that is 0 for false.
-    pub fn truth(&mut self, expression: &Expression) -> Term {
-        match self.condition(expression) {
-            Condition::True => constant(1),
-            Condition::False => constant(0),
-            Condition::Logical(place, true) => place_term(place),
-            condition @ (Condition::Compare(..)
-            | Condition::Logical(_, false)
-            | Condition::All(_)
-            | Condition::Any(_)) => {
-                let text = self.text(expression.span);
-                let region = self.region();
-                let info = PlaceInfo { text: text.into(), region, origin: PlaceOrigin::Joined, definition: None };
-                let place = self.unit.places.add(info);
-                let same = Condition::any([
-                    Condition::all([Condition::Logical(place, true), condition.clone()]),
-                    Condition::all([Condition::Logical(place, false), condition.not()]),
-                ]);
-                self.unit.places.define(place, same);
-                place_term(place)
-            }
-        }
-    }
-
-    fn known_condition(&mut self, expression: &Expression) -> Option<Condition> {
-        match &expression.kind {
-            ExpressionKind::Literal(literal) => match literal.kind {
-                LiteralKind::Logical(true) => Some(Condition::True),
-                LiteralKind::Logical(false) => Some(Condition::False),
-                LiteralKind::Integer(_)
-                | LiteralKind::Real
-                | LiteralKind::Character
-                | LiteralKind::Boz
-                | LiteralKind::Hollerith => None,
-            },
-            ExpressionKind::Parenthesised(inner) => Some(self.condition(inner)),
-            ExpressionKind::Unary(UnaryOperator::Not, inner) => Some(self.condition(inner).not()),
-            ExpressionKind::Binary(operations) => self.logical_operations(operations),
-            ExpressionKind::Reference(reference) => self.logical_reference(reference),
-            ExpressionKind::Complex(_)
-            | ExpressionKind::Substring(..)
-            | ExpressionKind::Unary(..)
-            | ExpressionKind::ArrayConstructor { .. }
-            | ExpressionKind::ImpliedDo(_)
-            | ExpressionKind::Conditional(..)
-            | ExpressionKind::PercentFunction(..)
-            | ExpressionKind::Nil
-            | ExpressionKind::Star
-            | ExpressionKind::Repeat(..) => None,
-        }
-    }
-
-    fn logical_operations(&mut self, operations: &Operations) -> Option<Condition> {
-        let operator = operations.rest.first()?.0;
-        match operator {
-            BinaryOperator::And => {
-                let parts: Vec<Condition> = operations.operands().map(|operand| self.condition(operand)).collect();
-                Some(Condition::all(parts))
-            }
-            BinaryOperator::Or => {
-                let parts: Vec<Condition> = operations.operands().map(|operand| self.condition(operand)).collect();
-                Some(Condition::any(parts))
-            }
-            BinaryOperator::Equivalent | BinaryOperator::NotEquivalent if operations.rest.len() == 1 => {
-                let (left, right) = (self.condition(&operations.first), self.condition(&operations.rest[0].1));
-                let same = Condition::any([
-                    Condition::all([left.clone(), right.clone()]),
-                    Condition::all([left.not(), right.not()]),
-                ]);
-                Some(if operator == BinaryOperator::Equivalent { same } else { same.not() })
-            }
-            BinaryOperator::Equal
-            | BinaryOperator::NotEqual
-            | BinaryOperator::Less
-            | BinaryOperator::LessEqual
-            | BinaryOperator::Greater
-            | BinaryOperator::GreaterEqual => {
-                let (left, right) = (&operations.first, &operations.rest[0].1);
-                let is_scalar = |expression: &Expression| {
-                    self.unit.resolved.rank(self.unit.tree, self.statement, expression).is_none_or(|rank| rank == 0)
-                };
-                if operations.rest.len() != 1
-                    || !self.is_integer(left)
-                    || !self.is_integer(right)
-                    || !is_scalar(left)
-                    || !is_scalar(right)
-                {
-                    return None;
-                }
-                let (left, right) = (self.integer(left), self.integer(right));
-                Some(match operator {
-                    BinaryOperator::Equal => Condition::equal(&left, &right)?,
-                    BinaryOperator::NotEqual => Condition::equal(&left, &right)?.not(),
-                    BinaryOperator::Less => Condition::less(&left, &right)?,
-                    BinaryOperator::LessEqual => Condition::at_most(&left, &right)?,
-                    BinaryOperator::Greater => Condition::less(&right, &left)?,
-                    _ => Condition::at_most(&right, &left)?,
-                })
-            }
-            BinaryOperator::Equivalent
-            | BinaryOperator::NotEquivalent
-            | BinaryOperator::Power
-            | BinaryOperator::Multiply
-            | BinaryOperator::Divide
-            | BinaryOperator::Add
-            | BinaryOperator::Subtract
-            | BinaryOperator::Concatenate
-            | BinaryOperator::Defined(_) => None,
-        }
-    }
-
-    fn logical_reference(&mut self, reference: &Reference) -> Option<Condition> {
-        if let Some((function, list)) = self.context().intrinsic(reference) {
-            let names = &self.unit.tree.names;
-            if function.name == "present"
-                && let Some(ExpressionKind::Reference(of)) = function.argument("a", list, names).map(|of| &of.kind)
-            {
-                let name = of.as_name()?;
-                let symbol = self.unit.resolved.symbol_at(self.statement, name.name)?;
-                let key = ArrayKey { symbol: canonical(self.unit.resolved, symbol), components: Vec::new() };
-                return Some(Condition::Logical(self.unit.entry_place(&key, Aspect::Present), true));
-            }
-            return None;
-        }
-        let is_logical = self
-            .unit
-            .resolved
-            .type_of(self.unit.tree, self.statement, reference)
-            .is_some_and(|type_| type_.base == crate::names::BaseType::Logical);
-        if !is_logical {
-            return None;
-        }
-        let value = match self.unit.named_constant(self.statement, reference) {
-            Some(value) => value,
-            None => self.unit.value(self.state, &self.scalar_key(reference)?)?,
-        };
-        match value {
-            term if term == constant(0) => Some(Condition::False),
-            term if term == constant(1) => Some(Condition::True),
-            term => match term.single_term() {
-                Some((Atom::SymbolicVariable(place), 1)) if term.constant_term() == 0 => {
-                    Some(Condition::Logical(*place, true))
-                }
-                _ => None,
-            },
-        }
+        self.unit.store.with_read_behind(places)
     }
 
     /// Classifies each part of a reference.
     pub fn classes(&self, reference: &Reference) -> crate::names::PartClasses {
-        self.unit.resolved.classify(self.unit.tree, self.statement, reference)
+        self.unit.code.resolved.classify(self.unit.code.tree, self.statement, reference)
     }
 
     /// Returns the symbol of the first name of a reference.
     pub fn symbol(&self, reference: &Reference) -> Option<SymbolId> {
-        self.unit.resolved.symbol_at(self.statement, reference.parts.first()?.name.name)
+        self.unit.code.resolved.symbol_at(self.statement, reference.parts.first()?.name.name)
     }
 
     /// Returns the dimensions of the array that the last part of a reference names, ignoring its subscripts.
     pub fn dimensions(&mut self, reference: &Reference) -> Option<std::rc::Rc<[DimensionBounds]>> {
         let last = *self.classes(reference).last()?;
         let PartClass::Array { rank: 1.. } = last else { return None };
-        let symbol = canonical(self.unit.resolved, self.symbol(reference)?);
-        if associated_element(self.unit.tree, self.unit.resolved, symbol).is_some() && reference.parts.len() > 1 {
+        let symbol = canonical(self.unit.code.resolved, self.symbol(reference)?);
+        if associated_element(self.unit.code.tree, self.unit.code.resolved, symbol).is_some()
+            && reference.parts.len() > 1
+        {
             return None;
         }
         self.unit.dimensions(self.state, self.statement, symbol, reference)

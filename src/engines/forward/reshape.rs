@@ -7,36 +7,16 @@ use crate::symbolic::{Term, constant};
 use crate::syntax::{Argument, ArgumentValue, Expression, Identifier, Reference, StatementId, StatementKind};
 use crate::values::ArrayKey;
 
-use super::call_effects::argument_reference;
-use super::place::PlaceOrigin;
+use super::code::argument_reference;
 use super::point::Point;
-use super::state::{DimensionBounds, Dimensions, SymbolicState};
+use super::state::{
+    DimensionBounds, Dimensions, SymbolicState, dimensions_of_extents, explicit_dimension, extent_between, from_extent,
+};
 use super::step::Execution;
-use super::unit::{SymbolicUnit, dimensions_of_extents, explicit_dimension, extent_between, from_extent};
+use super::store::PlaceOrigin;
+use super::unit::SymbolicUnit;
 
 impl<'t> SymbolicUnit<'t> {
-    pub(super) fn is_allocatable(&self, id: StatementId, reference: &Reference) -> bool {
-        let [part] = reference.parts.as_slice() else {
-            return self.component_properties(id, reference).is_some_and(|properties| properties.allocatable);
-        };
-        let symbol = self.resolved.symbol_at(id, part.name.name);
-        // An associate name does not inherit the ALLOCATABLE attribute of its selector (11.1.3.3).
-        symbol.is_some_and(|symbol| self.resolved.symbol(symbol).is_allocatable)
-    }
-
-    /// Returns the target and value of a whole-array assignment that may reallocate the target. The target is
-    /// allocatable and not a structure.
-    pub(super) fn assigned_array(
-        &self,
-        id: StatementId,
-        kind: &'t StatementKind,
-    ) -> Option<(&'t Reference, &'t Expression)> {
-        let StatementKind::Assignment { target, value } = kind else { return None };
-        let is_whole = target.parts.last().is_some_and(|part| part.lists.is_empty());
-        let is_reshaped = is_whole && self.is_allocatable(id, target) && !self.is_structure(id, target);
-        is_reshaped.then_some((target, value))
-    }
-
     /// Forgets the shapes of arrays that are assigned as a whole at the given positions. An array keeps its shape if
     /// the value is a scalar, or has the same shape provided that the other arrays keep theirs.
     pub(super) fn havoc_assigned(
@@ -45,12 +25,12 @@ impl<'t> SymbolicUnit<'t> {
         state: &mut SymbolicState,
         places: &[Execution<'_>],
     ) {
-        let flow = self.flow;
+        let flow = self.code.flow;
         let mut kept: Vec<_> = places
             .iter()
             .filter_map(|at| {
                 let id = flow.statements[at.position];
-                Some((at, self.assigned_array(id, self.tree.statements[id].kind.executed())?))
+                Some((at, self.code.assigned_array(id, self.code.tree.statements[id].kind.executed())?))
             })
             .collect();
         loop {
@@ -79,29 +59,12 @@ impl<'t> SymbolicUnit<'t> {
         target: &'t Reference,
         value: &'t Expression,
     ) -> bool {
-        let mut point = self.point(state, at, self.flow.statements[at.position]);
+        let mut point = self.point(state, at, self.code.flow.statements[at.position]);
         let Some(shape) = point.shape(value) else { return false };
         let same = |old: Dimensions| {
             old.len() == shape.len() && old.iter().zip(&shape).all(|(old, new)| old.extent.as_ref() == Some(new))
         };
         shape.is_empty() || point.dimensions(target).is_some_and(same)
-    }
-
-    /// Returns whether any component in a reference may be a pointer.
-    pub(super) fn has_pointer_component(&self, id: StatementId, reference: &Reference) -> bool {
-        self.resolved.has_pointer_component(self.tree, id, reference)
-    }
-
-    /// Returns the properties of the last component of a reference.
-    pub(super) fn component_properties(
-        &self,
-        id: StatementId,
-        reference: &Reference,
-    ) -> Option<crate::names::Properties> {
-        let (last, before) = reference.parts.split_last()?;
-        let owner = Reference { parts: before.iter().cloned().collect() };
-        let type_ = self.resolved.type_of(self.tree, id, &owner)?.derived()?;
-        Some(self.resolved.component(type_, self.tree.names.text(last.name.name))?.properties)
     }
 
     /// Returns the dimensions of an allocatable array after an array assignment. The lower bounds stay if the shape
@@ -124,7 +87,7 @@ impl<'t> SymbolicUnit<'t> {
             let new_lower = new_lower.unwrap_or_else(|| constant(1));
             let lower = match old.as_ref().map(|old| &old[dimension].lower) {
                 Some(lower) if *lower == new_lower => new_lower,
-                _ => self.places.term("lbound", region, PlaceOrigin::Joined),
+                _ => self.store.places.term("lbound", region, PlaceOrigin::Joined),
             };
             from_extent(lower, extent)
         });
@@ -140,9 +103,9 @@ impl<'t> SymbolicUnit<'t> {
         object: &'t Reference,
         options: &'t [(Identifier, Expression)],
     ) {
-        let Some(key) = self.key_of(id, object) else { return };
+        let Some(key) = self.code.key_of(id, object) else { return };
         let Some(last) = object.parts.last() else { return };
-        let names = &self.tree.names;
+        let names = &self.code.tree.names;
         let model = options
             .iter()
             .find(|(name, _)| matches!(names.text(name.name), "source" | "mold"))
@@ -157,7 +120,7 @@ impl<'t> SymbolicUnit<'t> {
             (None, None) => None,
         };
         // The shapes recorded for its components predate this allocation.
-        self.forget_components(state, &key);
+        self.code.forget_components(state, &key);
         state.set_array(key, made);
     }
 
@@ -170,7 +133,7 @@ impl<'t> SymbolicUnit<'t> {
         target: &'t Reference,
         value: &'t Expression,
     ) {
-        let Some(key) = self.key_of(id, target) else { return };
+        let Some(key) = self.code.key_of(id, target) else { return };
         let Some(last) = target.parts.last() else { return };
         let mut point = self.point(before, at, id);
         let whole = point.whole_array(value);
@@ -185,7 +148,7 @@ impl<'t> SymbolicUnit<'t> {
             },
             Some(list) => pointer_bounds(&mut point, &list.items, extents),
         };
-        self.forget_components(state, &key);
+        self.code.forget_components(state, &key);
         state.set_array(key, made);
     }
 
@@ -199,12 +162,12 @@ impl<'t> SymbolicUnit<'t> {
     ) {
         let StatementKind::Associate(associations) = kind else { return };
         for association in associations {
-            let Some(symbol) = self.resolved.symbol_at(id + 1, association.name.name) else { continue };
-            if canonical(self.resolved, symbol) != symbol {
+            let Some(symbol) = self.code.resolved.symbol_at(id + 1, association.name.name) else { continue };
+            if canonical(self.code.resolved, symbol) != symbol {
                 continue;
             }
             let key = ArrayKey { symbol, components: Vec::new() };
-            let is_array = self.resolved.symbol(symbol).shape.is_some();
+            let is_array = self.code.resolved.symbol(symbol).shape.is_some();
             let selector = &association.selector;
             let mut point = self.point(before, at, id);
             if is_array {
@@ -222,16 +185,16 @@ impl<'t> SymbolicUnit<'t> {
 
     /// Declares the arrays of a BLOCK construct.
     pub(super) fn declare_in_block(&mut self, before: &SymbolicState, state: &mut SymbolicState, id: StatementId) {
-        let scope = self.resolved.scope_of(id + 1);
-        if !matches!(self.resolved.scope_kind(scope), ScopeKind::Block(_)) {
+        let scope = self.code.resolved.scope_of(id + 1);
+        if !matches!(self.code.resolved.scope_kind(scope), ScopeKind::Block(_)) {
             return;
         }
-        let declared = self.declared;
+        let declared = self.code.declared;
         let mut arrays: Vec<_> =
-            declared.specs().filter(|(symbol, ..)| self.resolved.symbol(*symbol).scope == scope).collect();
+            declared.specs().filter(|(symbol, ..)| self.code.resolved.symbol(*symbol).scope == scope).collect();
         arrays.sort_by_key(|(symbol, ..)| *symbol);
         for (symbol, statement, spec) in arrays {
-            let of = self.resolved.symbol(symbol);
+            let of = self.code.resolved.symbol(symbol);
             if of.is_allocatable || of.is_pointer {
                 continue;
             }
@@ -250,15 +213,15 @@ impl<'t> SymbolicUnit<'t> {
         procedure: &'t Reference,
     ) {
         let [part] = procedure.parts.as_slice() else { return };
-        if self.tree.names.text(part.name.name) != "move_alloc" {
+        if self.code.tree.names.text(part.name.name) != "move_alloc" {
             return;
         }
         let arguments: Vec<&Reference> =
             part.lists.iter().flat_map(|list| &list.items).filter_map(argument_reference).collect();
         let [from, to, ..] = arguments.as_slice() else { return };
-        let (Some(from_key), Some(to_key)) = (self.key_of(id, from), self.key_of(id, to)) else { return };
-        let Some(symbol) = self.resolved.symbol_at(id, from.parts[0].name.name) else { return };
-        let symbol = canonical(self.resolved, symbol);
+        let (Some(from_key), Some(to_key)) = (self.code.key_of(id, from), self.code.key_of(id, to)) else { return };
+        let Some(symbol) = self.code.resolved.symbol_at(id, from.parts[0].name.name) else { return };
+        let symbol = canonical(self.code.resolved, symbol);
         let moved = self.dimensions(before, id, symbol, from);
         state.set_array(to_key, moved);
         state.set_array(from_key, None);

@@ -9,11 +9,11 @@ use crate::syntax::{ConstructId, ConstructKind, Reference, StatementId, Statemen
 use crate::values::ArrayKey;
 
 use super::call::CallSubstitution;
-use super::called::ProcedureCall;
-use super::place::{PlaceInfo, PlaceOrigin};
+use super::code::ProcedureCall;
 use super::point::Point;
 use super::region::LoopRegionId;
 use super::state::SymbolicState;
+use super::store::{PlaceInfo, PlaceOrigin};
 use super::summary::Returns;
 use super::unit::SymbolicUnit;
 
@@ -30,36 +30,38 @@ impl SymbolicUnit<'_> {
         around: &[LoopRegionId],
     ) -> Condition {
         let is_in = |calls: &[FlowPosition]| calls.binary_search(&position).is_ok();
-        if !is_in(&self.flow.effects.calls) && !is_in(&self.stopping_calls) {
+        if !is_in(&self.code.flow.effects.calls) && !is_in(&self.code.stopping_calls) {
             return reached;
         }
-        let tree = self.tree;
-        let id = self.flow.statements[position];
+        let tree = self.code.tree;
+        let id = self.code.flow.statements[position];
         let kind = &tree.statements[id].kind;
-        let calls = self.calls(id);
+        let calls = self.code.calls(id);
         let is_known_to_stop = calls.has_stop();
         let StatementKind::Call { procedure } = kind.executed() else {
-            self.note_unmodelled_end(id, is_known_to_stop);
+            if is_known_to_stop {
+                self.exits.note_unmodelled_end(id);
+            }
             return reached;
         };
         if !calls.may_stop() {
             return reached;
         }
         let mut point = self.point_at(state, id, around, &reached);
-        let called = match kind {
-            StatementKind::If { condition, .. } => Some(point.condition(condition)),
-            _ => None,
-        };
+        let called =
+            if let StatementKind::If { condition, .. } = kind { Some(point.condition(condition)) } else { None };
         let Returns { condition, is_exact } = returns_of(&mut point, procedure);
         let is_modelled = condition == Condition::False || is_exact && calls.callees().count() == 1;
         let came_back =
             called.as_ref().map_or(condition.clone(), |called| Condition::implies(called, condition.clone()));
-        self.came_back.extend(came_back.conjuncts().iter().cloned());
+        self.exits.note_return(&came_back);
         let behind = Condition::all([reached.clone(), came_back]);
         if is_modelled {
             return behind;
         }
-        self.note_unmodelled_end(id, is_known_to_stop);
+        if is_known_to_stop {
+            self.exits.note_unmodelled_end(id);
+        }
         let constructs = std::iter::successors(tree.construct_of[id], |&construct| tree.constructs[construct].parent);
         let is_branching = |construct: ConstructId| {
             let kind = tree.constructs[construct].kind;
@@ -84,20 +86,10 @@ impl SymbolicUnit<'_> {
     ) -> Condition {
         let region = around.last().copied().unwrap_or_default();
         let origin = PlaceOrigin::Data(reads.into());
-        let place = self.places.add(PlaceInfo { text: "the call returns".into(), region, origin, definition: None });
-        self.leading_to_calls.insert(place, called.clone());
+        let place =
+            self.store.places.add(PlaceInfo { text: "the call returns".into(), region, origin, definition: None });
+        self.exits.leading_to_calls.insert(place, called.clone());
         Condition::Logical(place, true)
-    }
-
-    /// Removes from a condition the constraints that calls in these loops placed on the iterations.
-    pub(super) fn in_each_iteration(&self, condition: &Condition, loops: &[LoopRegionId]) -> Condition {
-        let is_kept = |part: &&Condition| {
-            let mut places = Vec::new();
-            part.places(&mut places);
-            let is_of_loop = places.into_iter().any(|place| loops.contains(&self.places.info(place).region));
-            !is_of_loop || !self.came_back.contains(part)
-        };
-        Condition::all(condition.conjuncts().iter().filter(is_kept).cloned())
     }
 
     /// Returns the variables that a statement's callees may read: their arguments and the shared variables.
@@ -108,11 +100,12 @@ impl SymbolicUnit<'_> {
         around: &[LoopRegionId],
         reached: &Condition,
     ) -> Vec<SymbolicVariable> {
-        let arguments = self.calls(id).arguments();
+        let arguments = self.code.calls(id).arguments();
         let is_read = |symbol: &SymbolId| {
-            self.is_shared(*symbol) && self.resolved.symbol(*symbol).type_.is_none_or(|type_| !type_.base.is_data())
+            self.code.is_shared(*symbol)
+                && self.code.resolved.symbol(*symbol).type_.is_none_or(|type_| !type_.base.is_data())
         };
-        let shared = self.mentioned.iter().filter(|(symbol, _)| is_read(symbol));
+        let shared = self.code.mentioned.iter().filter(|(symbol, _)| is_read(symbol));
         let shared: Vec<ArrayKey> = shared.flat_map(|(_, keys)| keys.iter().cloned()).collect();
         let mut point = self.point_at(state, id, around, reached);
         let mut reads: Vec<_> = arguments.into_iter().flat_map(|argument| point.reads(argument)).collect();
@@ -128,12 +121,6 @@ impl SymbolicUnit<'_> {
         reads
     }
 
-    fn note_unmodelled_end(&mut self, id: StatementId, is_known_to_stop: bool) {
-        if is_known_to_stop {
-            self.unmodelled_end = Some(self.unmodelled_end.map_or(id, |first| first.min(id)));
-        }
-    }
-
     /// Returns the path condition after a statement that may end the unit.
     pub(super) fn after_end(
         &mut self,
@@ -142,7 +129,7 @@ impl SymbolicUnit<'_> {
         reached: Condition,
         around: &[LoopRegionId],
     ) -> Condition {
-        let tree = self.tree;
+        let tree = self.code.tree;
         let kind = &tree.statements[id].kind;
         let is_return = matches!(kind.executed(), StatementKind::Return(_));
         if !is_return && !matches!(kind.executed(), StatementKind::Stop { .. }) {
@@ -151,33 +138,33 @@ impl SymbolicUnit<'_> {
         self.note_end(around, &reached);
         let StatementKind::If { condition, .. } = kind else {
             if is_return {
-                self.exits.push((reached.clone(), state.clone()));
+                self.exits.paths.push((reached.clone(), state.clone()));
             }
             return reached;
         };
         let condition = self.point_at(state, id, around, &reached).condition(condition);
         self.note_end(around, &condition);
         if is_return {
-            self.exits.push((Condition::all([reached.clone(), condition.clone()]), state.clone()));
+            self.exits.paths.push((Condition::all([reached.clone(), condition.clone()]), state.clone()));
         }
         Condition::all([reached, condition.not()])
     }
 
     /// Records that the normal completion of the enclosing loops depends on the condition under which the unit is left.
     fn note_end(&mut self, around: &[LoopRegionId], depends: &Condition) {
-        let ends: Vec<_> = around.iter().filter_map(|&region| self.regions[region].ends_normally).collect();
+        let ends: Vec<_> = around.iter().filter_map(|&region| self.store.regions[region].ends_normally).collect();
         for place in ends {
-            self.places.add_dependence(place, depends);
+            self.store.places.add_dependence(place, depends);
         }
     }
 
     /// Records the path condition at the end of the unit.
     pub(super) fn note_last(&mut self, block: BlockId, reached: &Condition, state: &SymbolicState) {
-        let control = &self.flow.control;
-        let last = &self.tree.statements[self.flow.statements[control.blocks[block].last]].kind;
+        let control = &self.code.flow.control;
+        let last = &self.code.tree.statements[self.code.flow.statements[control.blocks[block].last]].kind;
         let has_ended = matches!(last, StatementKind::Stop { .. } | StatementKind::Return(_));
         if control.successors(block).next().is_none() && !has_ended {
-            self.exits.push((reached.clone(), state.clone()));
+            self.exits.paths.push((reached.clone(), state.clone()));
         }
     }
 
@@ -185,18 +172,19 @@ impl SymbolicUnit<'_> {
     pub fn returns(&mut self) -> Returns {
         let unknown = Returns { condition: Condition::True, is_exact: false };
         // The set of arguments depends on the entry point.
-        let is_entry = |id: &StatementId| matches!(self.tree.statements[*id].kind, StatementKind::Entry { .. });
-        let all = Condition::any(self.exits.iter().map(|(reached, _)| reached.clone()));
-        if limits::exceeds!(all.size(), MAX_RETURN) || self.flow.statements.iter().any(is_entry) {
+        let is_entry = |id: &StatementId| matches!(self.code.tree.statements[*id].kind, StatementKind::Entry { .. });
+        let all = Condition::any(self.exits.paths.iter().map(|(reached, _)| reached.clone()));
+        if limits::exceeds!(all.size(), MAX_RETURN) || self.code.flow.statements.iter().any(is_entry) {
             return unknown;
         }
         let condition = self.follows_for_entry(&all);
         let may_stop = |id: StatementId| {
-            let kind = self.tree.statements[id].kind.executed();
-            matches!(kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_)) || self.calls(id).may_stop()
+            let kind = self.code.tree.statements[id].kind.executed();
+            matches!(kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_))
+                || self.code.calls(id).may_stop()
         };
-        let is_exact =
-            condition == all && !self.flow.effects.calls.iter().any(|&call| may_stop(self.flow.statements[call]));
+        let is_exact = condition == all
+            && !self.code.flow.effects.calls.iter().any(|&call| may_stop(self.code.flow.statements[call]));
         Returns { condition, is_exact }
     }
 
@@ -209,9 +197,9 @@ impl SymbolicUnit<'_> {
             Condition::Compare(..) | Condition::Logical(..) => {
                 let mut places = Vec::new();
                 condition.places(&mut places);
-                let counts = |&place: &_| matches!(self.places.info(place).origin, PlaceOrigin::Counted);
+                let counts = |&place: &_| matches!(self.store.places.info(place).origin, PlaceOrigin::Counted);
                 let counts = places.iter().any(counts);
-                if counts || !self.is_of_entry(condition) { Condition::True } else { condition.clone() }
+                if counts || !self.store.is_of_entry(condition) { Condition::True } else { condition.clone() }
             }
         }
     }
@@ -220,7 +208,7 @@ impl SymbolicUnit<'_> {
 /// Returns a callee's return condition in the caller's terms, as far as it can be expressed.
 fn returns_of(point: &mut Point<'_, '_>, procedure: &Reference) -> Returns {
     let unknown = Returns { condition: Condition::True, is_exact: false };
-    let calls = point.unit.calls(point.statement);
+    let calls = point.unit.code.calls(point.statement);
     let Some(ProcedureCall { site, callees }) = calls.made_by(procedure) else { return unknown };
     let mut of_each = Vec::new();
     let mut is_exact = callees.len() == 1;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use crate::symbolic::{Term, difference};
+use crate::symbolic::{Term, constant, difference, maximum, sum};
 use crate::values::ArrayKey;
 
 /// The bounds of one dimension of an array.
@@ -56,4 +56,28 @@ impl SymbolicState {
     pub fn set_array(&mut self, key: ArrayKey, dimensions: Option<Dimensions>) {
         Rc::make_mut(&mut self.arrays).insert(key, dimensions);
     }
+}
+
+/// Creates a dimension with these bounds.
+pub fn explicit_dimension(lower: Term, upper: Term) -> Option<DimensionBounds> {
+    let extent = extent_between(&lower, &upper)?;
+    Some(DimensionBounds { lower, upper: Some(upper), extent: Some(extent) })
+}
+
+/// Returns the number of integers between two bounds.
+pub fn extent_between(lower: &Term, upper: &Term) -> Option<Term> {
+    maximum(vec![constant(0), difference(upper, lower)?.checked_add_constant(1)?])
+}
+
+/// Creates a dimension from a lower bound and an extent.
+pub fn from_extent(lower: Term, extent: Term) -> Option<DimensionBounds> {
+    let upper = sum(&lower, &extent)?.checked_add_constant(-1)?;
+    Some(DimensionBounds { lower, upper: Some(upper), extent: Some(extent) })
+}
+
+/// Creates dimensions with these extents and lower bounds of 1.
+pub fn dimensions_of_extents(extents: Vec<Term>) -> Option<Dimensions> {
+    let made: Option<Vec<DimensionBounds>> =
+        extents.into_iter().map(|extent| from_extent(constant(1), extent)).collect();
+    made.map(Rc::from)
 }

@@ -7,17 +7,15 @@ use thin_vec::ThinVec;
 use crate::flow::{FlowPosition, canonical, is_statement_function};
 use crate::names::{BaseType, PartClass, SymbolId, SymbolKind};
 use crate::symbolic::{Atom, Condition, constant};
-use crate::syntax::visit::{Access, walk_references};
-use crate::syntax::{Expression, Intent, Reference, StatementId, StatementKind};
+use crate::syntax::{Expression, Intent, Reference, StatementId, StatementKind, declarative};
 use crate::values::ArrayKey;
 
-use super::call_effects::argument_reference;
-use super::called::StatementCalls;
-use super::place::PlaceOrigin;
+use super::code::StatementCalls;
 use super::point::Point;
 use super::region::LoopRegionId;
-use super::state::{DimensionBounds, Dimensions, SymbolicState};
-use super::unit::{SymbolicUnit, from_extent};
+use super::state::{DimensionBounds, Dimensions, SymbolicState, from_extent};
+use super::store::PlaceOrigin;
+use super::unit::SymbolicUnit;
 
 /// The position and path condition of a statement's execution.
 #[derive(Clone)]
@@ -32,8 +30,8 @@ pub struct Execution<'s> {
 impl<'t> SymbolicUnit<'t> {
     /// Executes a statement.
     pub fn step(&mut self, state: &mut SymbolicState, at: &Execution<'_>) {
-        let tree = self.tree;
-        let id = self.flow.statements[at.position];
+        let tree = self.code.tree;
+        let id = self.code.flow.statements[at.position];
         let before = state.clone();
         let kind = &tree.statements[id].kind;
         self.act(&before, state, at, id, kind);
@@ -46,7 +44,7 @@ impl<'t> SymbolicUnit<'t> {
         statement: StatementId,
     ) -> Point<'p, 't> {
         let chain = at.chain.to_vec();
-        let bound = chain.iter().flat_map(|&region| self.regions[region].names.clone()).collect();
+        let bound = chain.iter().flat_map(|&region| self.store.regions[region].names.clone()).collect();
         Point { unit: self, state, statement, chain, reached: at.reached.clone(), bound }
     }
 
@@ -68,40 +66,17 @@ impl<'t> SymbolicUnit<'t> {
             *state = self.join(&[(value.not(), evaluated), (value, changed)], region);
             return;
         }
-        let mut known: BTreeSet<ArrayKey> = BTreeSet::new();
-        match kind {
-            StatementKind::Assignment { target, value } if !is_statement_function(self.resolved, id, target) => {
-                self.assign(before, state, at, id, target, value, &mut known);
+        let known = self.apply(before, state, at, id, kind);
+        // Callers can also enter here.
+        if let StatementKind::Entry { .. } = kind {
+            for &symbol in self.code.mentioned.keys() {
+                self.havoc_variable(state, &ArrayKey { symbol, components: Vec::new() }, at);
+                self.havoc_arrays(before, state, symbol, at);
             }
-            StatementKind::Allocate { objects, options, .. } => {
-                for object in objects {
-                    self.allocate(before, state, at, id, object, options);
-                }
-            }
-            StatementKind::Deallocate { objects, .. } | StatementKind::Nullify(objects) => {
-                for object in objects {
-                    if let Some(key) = self.key_of(id, object) {
-                        state.set_array(key, None);
-                    }
-                }
-            }
-            StatementKind::PointerAssignment { target, value } => {
-                self.point_to(before, state, at, id, target, value);
-            }
-            StatementKind::Associate(_) => self.associate(before, state, at, id, kind),
-            // Callers can also enter here.
-            StatementKind::Entry { .. } => {
-                for symbol in self.mentioned.keys().copied().collect::<Vec<_>>() {
-                    self.havoc_variable(state, &ArrayKey { symbol, components: Vec::new() }, at);
-                    self.havoc_arrays(before, state, symbol, at);
-                }
-            }
-            StatementKind::Block => self.declare_in_block(before, state, id),
-            _ => {}
         }
-        for reference in self.reshaped_by(id, kind) {
-            if let Some(symbol) = self.resolved.symbol_at(id, reference.parts[0].name.name) {
-                self.forget_aliases(state, canonical(self.resolved, symbol));
+        for reference in self.code.reshaped_by(id, kind) {
+            if let Some(symbol) = self.code.resolved.symbol_at(id, reference.parts[0].name.name) {
+                self.code.forget_aliases(state, canonical(self.code.resolved, symbol));
             }
         }
         self.define_what_unknown_may(state, at, id, kind);
@@ -112,15 +87,81 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// Returns the variable and components of a reference, if only its last part has subscripts.
-    pub(super) fn key_of(&self, id: StatementId, reference: &Reference) -> Option<ArrayKey> {
-        let symbol = self.resolved.symbol_at(id, reference.parts.first()?.name.name)?;
-        let (_, before) = reference.parts.split_last()?;
-        let is_one = before.iter().all(|part| part.lists.is_empty());
-        is_one.then(|| ArrayKey::new(canonical(self.resolved, symbol), &reference.parts))
+    /// Applies the effects of a statement that are modelled. Returns the scalars whose new values are known.
+    fn apply(
+        &mut self,
+        before: &SymbolicState,
+        state: &mut SymbolicState,
+        at: &Execution<'_>,
+        id: StatementId,
+        kind: &'t StatementKind,
+    ) -> BTreeSet<ArrayKey> {
+        let mut known: BTreeSet<ArrayKey> = BTreeSet::new();
+        match kind {
+            StatementKind::Assignment { target, value } if !is_statement_function(self.code.resolved, id, target) => {
+                self.assign(before, state, at, id, target, value, &mut known);
+            }
+            StatementKind::Allocate { objects, options, .. } => {
+                for object in objects {
+                    self.allocate(before, state, at, id, object, options);
+                }
+            }
+            StatementKind::Deallocate { objects, .. } | StatementKind::Nullify(objects) => {
+                for object in objects {
+                    if let Some(key) = self.code.key_of(id, object) {
+                        state.set_array(key, None);
+                    }
+                }
+            }
+            StatementKind::PointerAssignment { target, value } => {
+                self.point_to(before, state, at, id, target, value);
+            }
+            StatementKind::Associate(_) => self.associate(before, state, at, id, kind),
+            StatementKind::Block => self.declare_in_block(before, state, id),
+            // The variables that these define get unknown values.
+            StatementKind::End { .. }
+            | StatementKind::CrayPointer(_)
+            | StatementKind::Assignment { .. }
+            | StatementKind::Call { .. }
+            | StatementKind::GoTo(_)
+            | StatementKind::ComputedGoTo(..)
+            | StatementKind::AssignedGoTo(..)
+            | StatementKind::Assign(..)
+            | StatementKind::ArithmeticIf(..)
+            | StatementKind::Continue
+            | StatementKind::Cycle(_)
+            | StatementKind::Exit(_)
+            | StatementKind::Return(_)
+            | StatementKind::Stop { .. }
+            | StatementKind::Pause(_)
+            | StatementKind::InputOutput(_)
+            | StatementKind::ImageControl { .. }
+            | StatementKind::If { .. }
+            | StatementKind::IfThen(_)
+            | StatementKind::ElseIf(..)
+            | StatementKind::Else(_)
+            | StatementKind::Do { .. }
+            | StatementKind::SelectCase(_)
+            | StatementKind::Case { .. }
+            | StatementKind::SelectType(_)
+            | StatementKind::TypeGuard(..)
+            | StatementKind::SelectRank(_)
+            | StatementKind::RankCase(..)
+            | StatementKind::Where { .. }
+            | StatementKind::WhereConstruct(_)
+            | StatementKind::ElseWhere(..)
+            | StatementKind::Forall { .. }
+            | StatementKind::ForallConstruct(_)
+            | StatementKind::Critical(_)
+            | StatementKind::ChangeTeam { .. }
+            | StatementKind::MacroStatement(_)
+            | StatementKind::Unparsed(_)
+            | declarative!() => {}
+        }
+        known
     }
 
-    #[allow(clippy::too_many_arguments, reason = "they are the statement and where it stands")]
+    #[allow(clippy::too_many_arguments, reason = "they are the statement and its position")]
     fn assign(
         &mut self,
         before: &SymbolicState,
@@ -131,19 +172,19 @@ impl<'t> SymbolicUnit<'t> {
         value: &'t Expression,
         known: &mut BTreeSet<ArrayKey>,
     ) {
-        let Some(key) = self.key_of(id, target) else { return };
+        let Some(key) = self.code.key_of(id, target) else { return };
         let last_has_list = target.parts.last().is_some_and(|part| !part.lists.is_empty());
-        let class = self.resolved.classify(self.tree, id, target).last().copied();
-        let type_ = self.resolved.type_of(self.tree, id, target).filter(|_| !last_has_list);
+        let class = self.code.resolved.classify(self.code.tree, id, target).last().copied();
+        let type_ = self.code.resolved.type_of(self.code.tree, id, target).filter(|_| !last_has_list);
         let is_logical = type_.is_some_and(|type_| type_.base == BaseType::Logical);
         let is_integer = type_.is_some_and(|type_| type_.is_integer());
         match class {
-            Some(PartClass::Scalar) if is_logical && !self.tree.hides(id) => {
+            Some(PartClass::Scalar) if is_logical && !self.code.tree.hides(id) => {
                 let truth = self.point(before, at, id).truth(value);
                 state.set_scalar(key.clone(), truth);
                 known.insert(key.clone());
             }
-            Some(PartClass::Scalar) if is_integer && !self.tree.hides(id) => {
+            Some(PartClass::Scalar) if is_integer && !self.code.tree.hides(id) => {
                 let mut point = self.point(before, at, id);
                 let is_number = point.is_integer(value);
                 let term = if is_number { Some(point.integer(value)) } else { None };
@@ -152,7 +193,7 @@ impl<'t> SymbolicUnit<'t> {
                     known.insert(key.clone());
                 }
             }
-            Some(PartClass::Array { rank: 1.. }) if !last_has_list && self.is_allocatable(id, target) => {
+            Some(PartClass::Array { rank: 1.. }) if !last_has_list && self.code.is_allocatable(id, target) => {
                 let mut point = self.point(before, at, id);
                 let (old, whole) = (point.dimensions(target), point.whole_array(value));
                 let shape = point.shape(value).filter(|_| !point.is_defined_assignment(target, value));
@@ -167,68 +208,8 @@ impl<'t> SymbolicUnit<'t> {
             _ => {}
         }
         // The components of a structure are reallocated or get new targets (10.2.1.3).
-        if self.is_structure(id, target) {
-            self.forget_components(state, &key);
-        }
-    }
-
-    /// Forgets the shapes of components that may alias the reshaped object, because one of the two is an associate
-    /// name, a pointer or a target.
-    fn forget_aliases(&mut self, state: &mut SymbolicState, symbol: SymbolId) {
-        for alias in self.associated_with(&ArrayKey { symbol, components: Vec::new() }) {
-            self.forget_components(state, &alias);
-        }
-        let is_seen_twice = |symbol: SymbolId| {
-            let of = self.resolved.symbol(symbol);
-            of.is_pointer || of.is_target
-        };
-        if !is_seen_twice(symbol) {
-            return;
-        }
-        let others: Vec<SymbolId> =
-            self.mentioned.keys().copied().filter(|&other| other != symbol && is_seen_twice(other)).collect();
-        for symbol in others {
-            self.forget_components(state, &ArrayKey { symbol, components: Vec::new() });
-        }
-    }
-
-    /// Returns the aliases that ASSOCIATE creates for a variable or its parts.
-    fn associated_with(&self, key: &ArrayKey) -> Vec<ArrayKey> {
-        let others = self.associations.iter().filter_map(|(name, selector)| {
-            if *name == key.symbol {
-                return Some(ArrayKey {
-                    symbol: selector.symbol,
-                    components: [&selector.components[..], &key.components].concat(),
-                });
-            }
-            let overlaps = selector.symbol == key.symbol
-                && selector.components.iter().zip(&key.components).all(|(one, other)| one == other);
-            overlaps.then(|| ArrayKey {
-                symbol: *name,
-                components: key.components.iter().skip(selector.components.len()).copied().collect(),
-            })
-        });
-        others.collect()
-    }
-
-    /// Returns whether a reference is a structure or has an unknown type.
-    pub(super) fn is_structure(&self, id: StatementId, reference: &Reference) -> bool {
-        let type_ = self.resolved.type_of(self.tree, id, reference);
-        type_.is_none_or(|type_| type_.derived().is_some() || type_.base == BaseType::Unknown)
-    }
-
-    /// Returns the references that a statement may reshape.
-    fn reshaped_by(&self, id: StatementId, kind: &'t StatementKind) -> Vec<&'t Reference> {
-        match kind {
-            StatementKind::Allocate { objects, .. }
-            | StatementKind::Deallocate { objects, .. }
-            | StatementKind::Nullify(objects) => objects.iter().collect(),
-            StatementKind::PointerAssignment { target, .. } => vec![target],
-            StatementKind::Assignment { target, .. } => {
-                let is_reshaped = self.is_structure(id, target) || self.assigned_array(id, kind).is_some();
-                if is_reshaped { vec![target] } else { Vec::new() }
-            }
-            _ => Vec::new(),
+        if self.code.is_structure(id, target) {
+            self.code.forget_components(state, &key);
         }
     }
 
@@ -240,27 +221,27 @@ impl<'t> SymbolicUnit<'t> {
         at: &Execution<'_>,
         known: &BTreeSet<ArrayKey>,
     ) {
-        let id = self.flow.statements[at.position];
-        let calls = self.flow.effects.calls.binary_search(&at.position).is_ok();
-        let definitions = &self.flow.effects.definitions;
+        let id = self.code.flow.statements[at.position];
+        let calls = self.code.flow.effects.calls.binary_search(&at.position).is_ok();
+        let definitions = &self.code.flow.effects.definitions;
         let first = definitions.as_raw_slice().partition_point(|definition| definition.position < at.position);
         let defined: Vec<ArrayKey> = definitions
             .iter()
             .skip(first)
             .take_while(|definition| definition.position == at.position)
             .map(|definition| ArrayKey {
-                symbol: canonical(self.resolved, self.flow.effects.variables.symbol(definition.variable)),
-                components: self.flow.effects.variables.components(definition.variable).to_vec(),
+                symbol: canonical(self.code.resolved, self.code.flow.effects.variables.symbol(definition.variable)),
+                components: self.code.flow.effects.variables.components(definition.variable).to_vec(),
             })
-            .chain(self.changed_arrays.get(&at.position).into_iter().flatten().cloned())
+            .chain(self.code.changed_arrays.get(&at.position).into_iter().flatten().cloned())
             .collect();
         if defined.is_empty() && !calls {
             return;
         }
-        let called = self.calls(id);
+        let called = self.code.calls(id);
         let StatementCalls { kept, shared_changes: changed, reshaped, objects, .. } = &*called;
         for key in defined.into_iter().chain(objects.iter().cloned()) {
-            for alias in self.associated_with(&key).iter().filter(|_| !kept.contains(&key)) {
+            for alias in self.code.associated_with(&key).iter().filter(|_| !kept.contains(&key)) {
                 self.havoc_variable(state, alias, at);
             }
             // An assignment to a component counts as a definition of the structure, but changes no other component.
@@ -277,12 +258,12 @@ impl<'t> SymbolicUnit<'t> {
         }
         if calls && !changed.is_empty() {
             let is_changed = |&symbol: &SymbolId| {
-                let in_common = self.resolved.symbol(symbol).in_common;
-                self.is_shared(symbol)
+                let in_common = self.code.resolved.symbol(symbol).in_common;
+                self.code.is_shared(symbol)
                     && !self.is_constant_in(symbol, at)
-                    && changed.has(in_common, || self.root(symbol))
+                    && changed.has(in_common, || self.code.root(symbol))
             };
-            let shared: Vec<SymbolId> = self.mentioned.keys().copied().filter(is_changed).collect();
+            let shared: Vec<SymbolId> = self.code.mentioned.keys().copied().filter(is_changed).collect();
             for symbol in shared {
                 self.havoc_variable(state, &ArrayKey { symbol, components: Vec::new() }, at);
                 self.havoc_arrays(before, state, symbol, at);
@@ -290,7 +271,7 @@ impl<'t> SymbolicUnit<'t> {
         }
         if calls {
             for &symbol in reshaped {
-                self.forget_aliases(state, symbol);
+                self.code.forget_aliases(state, symbol);
                 self.havoc_arrays(before, state, symbol, at);
             }
         }
@@ -305,26 +286,11 @@ impl<'t> SymbolicUnit<'t> {
         id: StatementId,
         kind: &StatementKind,
     ) {
-        for key in self.arguments_of_undeclared(id, kind) {
+        for key in self.code.arguments_of_undeclared(id, kind) {
             if !self.is_constant_in(key.symbol, at) {
                 self.havoc_variable(state, &key, at);
             }
         }
-    }
-
-    /// Returns the variables in the parentheses after names whose declarations are missing.
-    pub(super) fn arguments_of_undeclared(&self, id: StatementId, kind: &StatementKind) -> Vec<ArrayKey> {
-        let mut found: Vec<ArrayKey> = Vec::new();
-        walk_references(&self.tree.names, kind, &mut |reference, access| {
-            let [part] = reference.parts.as_slice() else { return };
-            let symbol = self.resolved.symbol_at(id, part.name.name);
-            let is_unknown = symbol.is_some_and(|symbol| self.resolved.symbol(symbol).is_doubtful);
-            if is_unknown && matches!(access, Access::Read | Access::Output) {
-                let arguments = part.lists.iter().flat_map(|list| &list.items).filter_map(argument_reference);
-                found.extend(arguments.filter_map(|argument| self.key_of(id, argument)));
-            }
-        });
-        found
     }
 
     /// Records that a truth value defined by a call may depend on every number that the call can read.
@@ -335,30 +301,30 @@ impl<'t> SymbolicUnit<'t> {
         at: &Execution<'_>,
         key: &ArrayKey,
     ) {
-        let of = self.resolved.symbol(key.symbol);
+        let of = self.code.resolved.symbol(key.symbol);
         let is_logical = key.components.is_empty() && of.type_.is_some_and(|type_| type_.base == BaseType::Logical);
         let place = state.scalars.get(key).and_then(|term| match term.single_term() {
             Some((Atom::SymbolicVariable(place), 1)) => Some(*place),
             _ => None,
         });
         let Some(place) = place.filter(|_| is_logical) else { return };
-        let id = self.flow.statements[at.position];
-        let arguments = self.calls(id).arguments();
+        let id = self.code.flow.statements[at.position];
+        let arguments = self.code.calls(id).arguments();
         let mut point = self.point(before, at, id);
         let reads: Vec<_> = arguments.into_iter().flat_map(|argument| point.reads(argument)).collect();
-        self.places.add_reads(place, reads);
+        self.store.places.add_reads(place, reads);
     }
 
     /// Assigns fresh values to everything that the statement at a position may change. Arrays that are assigned as a
     /// whole keep their shapes for now (see `havoc_assigned`).
     pub fn havoc_at(&mut self, before: &SymbolicState, state: &mut SymbolicState, at: &Execution<'_>) {
-        let id = self.flow.statements[at.position];
+        let id = self.code.flow.statements[at.position];
         self.havoc_defined(before, state, at, &BTreeSet::new());
-        let kind = self.tree.statements[id].kind.executed();
-        if self.assigned_array(id, kind).is_some() {
+        let kind = self.code.tree.statements[id].kind.executed();
+        if self.code.assigned_array(id, kind).is_some() {
             return;
         }
-        for reference in self.reshaped_by(id, kind) {
+        for reference in self.code.reshaped_by(id, kind) {
             self.havoc_shape(before, state, at, reference);
         }
     }
@@ -371,46 +337,36 @@ impl<'t> SymbolicUnit<'t> {
         at: &Execution<'_>,
         reference: &Reference,
     ) {
-        let id = self.flow.statements[at.position];
-        let symbol = reference.parts.first().and_then(|part| self.resolved.symbol_at(id, part.name.name));
+        let id = self.code.flow.statements[at.position];
+        let symbol = reference.parts.first().and_then(|part| self.code.resolved.symbol_at(id, part.name.name));
         if let Some(symbol) = symbol {
-            self.havoc_arrays(before, state, canonical(self.resolved, symbol), at);
-            self.forget_aliases(state, canonical(self.resolved, symbol));
+            self.havoc_arrays(before, state, canonical(self.code.resolved, symbol), at);
+            self.code.forget_aliases(state, canonical(self.code.resolved, symbol));
         }
     }
 
     /// Whether a variable keeps its value: a dummy argument with INTENT(IN), the variable of an enclosing loop, or a
     /// module variable that no callee changes.
     fn is_constant_in(&self, symbol: SymbolId, at: &Execution<'_>) -> bool {
-        let of = self.resolved.symbol(symbol);
+        let of = self.code.resolved.symbol(symbol);
         let is_counter = at.chain.iter().any(|&region| {
-            let id = self.regions[region].of_loop;
+            let id = self.store.regions[region].of_loop;
             id.is_some_and(|id| {
-                let of = &self.flow.loops.loops[id];
-                of.first != at.position && self.counted_by(of.header) == Some(symbol)
+                let of = &self.code.flow.loops.loops[id];
+                of.first != at.position && self.code.counted_by(of.header) == Some(symbol)
             })
         });
         is_counter
-            || self.applied.is_fixed(symbol)
+            || self.entry.applied.is_fixed(symbol)
             || of.intent == Some(Intent::In)
             || matches!(of.kind, SymbolKind::Parameter(_))
-    }
-
-    /// Returns the loop variable of a DO statement.
-    pub fn counted_by(&self, header: StatementId) -> Option<SymbolId> {
-        let StatementKind::Do { control: crate::syntax::DoControl::Counted { variable, .. }, .. } =
-            &self.tree.statements[header].kind
-        else {
-            return None;
-        };
-        let symbol = self.resolved.symbol_at(header, variable.as_name()?.name)?;
-        Some(canonical(self.resolved, symbol))
     }
 
     /// Assigns fresh values to a variable and all its components.
     pub fn havoc_variable(&mut self, state: &mut SymbolicState, key: &ArrayKey, at: &Execution<'_>) {
         let region = at.chain.last().copied().unwrap_or_default();
         let keys: Vec<ArrayKey> = self
+            .code
             .mentioned
             .get(&key.symbol)
             .into_iter()
@@ -420,18 +376,10 @@ impl<'t> SymbolicUnit<'t> {
             .chain([key.clone()])
             .collect();
         for key in keys {
-            let text = self.name_of(&key);
-            let term = self.places.term(text, region, PlaceOrigin::Opaque(ThinVec::new()));
+            let text = self.code.name_of(&key);
+            let term = self.store.places.term(text, region, PlaceOrigin::Opaque(ThinVec::new()));
             state.set_scalar(key, term);
         }
-    }
-
-    /// Formats the name of a variable with its components.
-    pub fn name_of(&self, key: &ArrayKey) -> String {
-        let names = &self.tree.names;
-        let mut text = names.text(self.resolved.symbol(key.symbol).name).to_owned();
-        key.components.iter().for_each(|&component| text += &format!("%{}", names.text(component)));
-        text
     }
 
     /// Forgets the shapes of the allocatable and pointer arrays in a variable, including the variable itself.
@@ -442,9 +390,9 @@ impl<'t> SymbolicUnit<'t> {
         symbol: SymbolId,
         at: &Execution<'_>,
     ) {
-        let of = self.resolved.symbol(symbol);
+        let of = self.code.resolved.symbol(symbol);
         let is_deferred = of.is_allocatable || of.is_pointer;
-        let keys: Vec<ArrayKey> = self.mentioned.get(&symbol).into_iter().flatten().cloned().collect();
+        let keys: Vec<ArrayKey> = self.code.mentioned.get(&symbol).into_iter().flatten().cloned().collect();
         for key in keys {
             if key.components.is_empty() && !is_deferred {
                 continue;
@@ -457,7 +405,9 @@ impl<'t> SymbolicUnit<'t> {
             };
             let mut new = rank.map(|rank| self.fresh_dimensions(&key, rank, at));
             if key.components.is_empty() {
-                new = new.map(|unknown| self.with_allocation_bounds(&key, unknown, Some(state)));
+                new = new.map(|unknown| {
+                    self.entry.with_allocation_bounds(&mut self.store.places, &key, unknown, Some(state))
+                });
             }
             if new.is_some() || !key.components.is_empty() {
                 state.set_array(key, new);
@@ -468,17 +418,20 @@ impl<'t> SymbolicUnit<'t> {
     /// Creates dimensions with unknown bounds.
     pub(super) fn fresh_dimensions(&mut self, key: &ArrayKey, rank: usize, at: &Execution<'_>) -> Dimensions {
         let region = at.chain.last().copied().unwrap_or_default();
-        let name = self.name_of(key);
+        let name = self.code.name_of(key);
         let mut dimensions = Vec::with_capacity(rank);
         for dimension in 1..=rank {
-            let lower =
-                self.places.term(format!("lbound({name},{dimension})"), region, PlaceOrigin::Opaque(ThinVec::new()));
+            let lower = self.store.places.term(
+                format!("lbound({name},{dimension})"),
+                region,
+                PlaceOrigin::Opaque(ThinVec::new()),
+            );
             let text = if rank == 1 { format!("size({name})") } else { format!("size({name},{dimension})") };
-            let extent = self.places.term(text, region, PlaceOrigin::Opaque(ThinVec::new()));
+            let extent = self.store.places.term(text, region, PlaceOrigin::Opaque(ThinVec::new()));
             if let (Some(definition), Some((Atom::SymbolicVariable(place), _))) =
                 (Condition::at_most(&constant(0), &extent), extent.single_term())
             {
-                self.places.define(*place, definition);
+                self.store.places.define(*place, definition);
             }
             dimensions.push(from_extent(lower, extent).unwrap_or(DimensionBounds {
                 lower: constant(1),
@@ -487,15 +440,5 @@ impl<'t> SymbolicUnit<'t> {
             }));
         }
         dimensions.into()
-    }
-
-    /// Forgets the components of an array that is reshaped.
-    pub(super) fn forget_components(&mut self, state: &mut SymbolicState, key: &ArrayKey) {
-        let mentioned = self.mentioned.get(&key.symbol).into_iter().flatten();
-        for other in mentioned {
-            if other.components.len() > key.components.len() && other.components.starts_with(&key.components) {
-                state.set_array(other.clone(), None);
-            }
-        }
     }
 }

@@ -8,13 +8,13 @@ use thin_vec::ThinVec;
 use crate::limits;
 use crate::symbolic::{Condition, SymbolicVariable, Term, place_term, substitute};
 
+use super::check::{CheckedStatement, Verdict};
 use super::footprint::{Footprint, LastAccess};
-use super::place::{PlaceInfo, PlaceOrigin};
 use super::region::LoopRegionId;
 use super::state::DimensionBounds;
+use super::store::{PlaceInfo, PlaceOrigin};
 use super::summary::{Assumption, CalleeAllocation, DummySummary, ProcedureSummary, Returns, SummaryParts};
 use super::unit::SymbolicUnit;
-use super::verdict::{CheckedStatement, Verdict};
 
 /// The maximum number of preconditions that a procedure exports to its callers.
 const MAX_ASSUMPTIONS: usize = 40;
@@ -41,11 +41,11 @@ impl Numbering {
                 continue;
             }
             self.numbers.insert(place, SymbolicVariable(self.places.len() as u32));
-            let definition = unit.definition(place);
+            let definition = unit.store.definition(place);
             if let Some(definition) = &definition {
                 definition.places(&mut pending);
             }
-            let info = unit.places.info(place).clone();
+            let info = unit.store.places.info(place).clone();
             let origin = match info.origin {
                 PlaceOrigin::Element | PlaceOrigin::Opaque(_) | PlaceOrigin::Data(_) => {
                     PlaceOrigin::Opaque(ThinVec::new())
@@ -139,7 +139,7 @@ pub fn summarise(
     let condition = numbering.numbered(unit, &returns.condition);
     let is_exact = returns.is_exact && condition.is_some();
     let returns = Returns { condition: condition.unwrap_or(Condition::True), is_exact };
-    let unmodelled_end = unit.unmodelled_end;
+
     let mut assumptions = Vec::new();
     for of in judged {
         if !matches!(of.verdict, Verdict::Assumed | Verdict::Undecided(_)) {
@@ -154,9 +154,9 @@ pub fn summarise(
             // An earlier call may end the program under conditions that are not exported.
             let is_exact = matches!(of.verdict, Verdict::Assumed)
                 && !limits::exceeds!(guard.size() + condition.size(), MAX_ASSUMPTION)
-                && unmodelled_end.is_none_or(|first| first >= of.statement)
+                && !unit.exits.may_end_before(of.statement)
                 && of.open.iter().all(|&number| of.demands[number].tolerance.is_none())
-                && unit.is_of_entry(&guard);
+                && unit.store.is_of_entry(&guard);
             if limits::reached!(MAX_ASSUMPTIONS, assumptions.len() >= MAX_ASSUMPTIONS) {
                 continue;
             }

@@ -11,8 +11,8 @@ use crate::symbolic::{Condition, Term};
 use crate::syntax::StatementId;
 
 use super::footprint::Footprint;
-use super::place::{EntryVariable, PlaceInfo};
 use super::state::DimensionBounds;
+use super::store::{EntryVariable, PlaceInfo};
 
 /// The summary of a procedure, as its callers use it.
 #[derive(Clone, Debug)]

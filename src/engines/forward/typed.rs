@@ -43,7 +43,11 @@ impl Point<'_, '_> {
                 || function.result == ResultType::OfArgument
                     && first().is_some_and(|argument| self.is_integer(argument));
         }
-        self.unit.resolved.type_of(self.unit.tree, self.statement, reference).is_some_and(|type_| type_.is_integer())
+        self.unit
+            .code
+            .resolved
+            .type_of(self.unit.code.tree, self.statement, reference)
+            .is_some_and(|type_| type_.is_integer())
     }
 
     /// Returns whether a logical expression tests data: it compares characters or reals, or tests allocation or
@@ -80,7 +84,7 @@ impl Point<'_, '_> {
                         && list.items.iter().filter_map(|item| item.expression()).any(|argument| self.is_data(argument))
                 }
                 None => {
-                    let type_ = self.unit.resolved.type_of(self.unit.tree, self.statement, reference);
+                    let type_ = self.unit.code.resolved.type_of(self.unit.code.tree, self.statement, reference);
                     type_.is_some_and(|type_| type_.base.is_data())
                 }
             },

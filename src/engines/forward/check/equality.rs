@@ -5,18 +5,26 @@ use std::collections::BTreeSet;
 
 use rustc_hash::FxHashSet;
 
+use crate::engines::forward::obligation::NamedArray;
+use crate::engines::forward::store::{Aspect, EntryValue, PlaceOrigin};
 use crate::solve::conditions::Satisfiable;
 use crate::symbolic::{Atom, Condition, Relation, SymbolicVariable, Term, any_place, constant, place_term, places_of};
 
-use super::obligation::NamedArray;
-use super::place::{Aspect, EntryValue, PlaceOrigin};
-use super::unit::SymbolicUnit;
+use super::checker::ObligationChecker;
 use super::verdict::{Equality, within};
 
 /// The largest difference between extents that count as nearly equal. Stencil borders are not wider than this.
 const MAX_SLACK: i64 = 8;
 /// A size above the usual tests for small cases. Extents that are nearly equal only below it are not reported.
 const LARGE: i64 = 1000;
+
+/// The arrays between whose extents a statement may require an equality.
+pub(super) struct CandidateArrays {
+    /// The arrays that the statement names.
+    pub(super) named: Vec<NamedArray>,
+    /// The dummy arrays of the unit that have an explicit shape and a rank of 2 or more.
+    pub(super) dummies: Vec<NamedArray>,
+}
 
 /// An equality that a statement may require.
 struct Candidate {
@@ -43,14 +51,14 @@ impl Candidate {
     }
 }
 
-impl SymbolicUnit<'_> {
+impl ObligationChecker<'_> {
     /// Returns an equality that the obligations force between two extents of an array, or between an extent and 1.
     pub(super) fn forced_equality(
         &mut self,
         reached: &Condition,
         premises: &[Condition],
         parts: &[Condition],
-        arrays: &[NamedArray],
+        arrays: &CandidateArrays,
     ) -> Option<Equality> {
         let asked: Vec<Condition> = premises.iter().chain(parts).chain([reached]).cloned().collect();
         let known = self.known_of(&asked, true);
@@ -98,17 +106,17 @@ impl SymbolicUnit<'_> {
     }
 
     /// Returns conditions under which none of a statement's candidate equalities holds, even approximately.
-    pub(super) fn unequal_extents(&mut self, arrays: &[NamedArray], parts: &[Condition]) -> Vec<Condition> {
+    pub(super) fn unequal_extents(&self, arrays: &CandidateArrays, parts: &[Condition]) -> Vec<Condition> {
         self.candidates(arrays, parts).into_iter().map(|candidate| candidate.far).collect()
     }
 
     /// Returns the candidate equalities that the obligations mention, for the statement's arrays and the unit's dummy
     /// arrays.
-    fn candidates(&mut self, named: &[NamedArray], parts: &[Condition]) -> Vec<Candidate> {
-        let of_unit = self.shaped_dummies();
+    fn candidates(&self, arrays: &CandidateArrays, parts: &[Condition]) -> Vec<Candidate> {
+        let CandidateArrays { named, dummies } = arrays;
         let arrays = || named.iter().filter(|array| !array.is_contract);
         let mut pairs = Vec::new();
-        for array in arrays().chain(&of_unit) {
+        for array in arrays().chain(dummies) {
             for (at, left) in known_extents(array).enumerate() {
                 pairs.extend(known_extents(array).skip(at + 1).map(|right| (array, left, Some(right))));
             }
@@ -192,9 +200,11 @@ impl SymbolicUnit<'_> {
             places
         });
         let is_reread = |&one: &SymbolicVariable| {
-            right.iter().any(|&other| other != one && self.places.info(other).text == self.places.info(one).text)
+            right
+                .iter()
+                .any(|&other| other != one && self.store.places.info(other).text == self.store.places.info(one).text)
         };
-        left.iter().chain(&right).any(|&place| self.may_be_named_constant(place)) || left.iter().any(is_reread)
+        left.iter().chain(&right).any(|&place| self.entry.may_be_named_constant(place)) || left.iter().any(is_reread)
     }
 
     /// Returns whether an extent was chosen by the code that created the array.
@@ -212,7 +222,7 @@ impl SymbolicUnit<'_> {
     /// Returns the origin of a term that is a single symbolic variable.
     fn origin(&self, term: &Term) -> Option<&PlaceOrigin> {
         match term.single_term() {
-            Some((Atom::SymbolicVariable(place), 1)) => Some(&self.places.info(*place).origin),
+            Some((Atom::SymbolicVariable(place), 1)) => Some(&self.store.places.info(*place).origin),
             _ => None,
         }
     }
@@ -226,10 +236,10 @@ fn known_extents(array: &NamedArray) -> impl Iterator<Item = (usize, &Term)> {
 /// Returns whether two extents are each required to equal the same third term, which makes the equality intentional.
 fn are_both_equal_to_another(parts: &[Condition], left: &Term, right: &Term) -> bool {
     let others = |extent: &Term| -> BTreeSet<Term> {
-        let zeros = parts.iter().flat_map(Condition::conjuncts).filter_map(|part| match part {
-            Condition::Compare(Relation::Zero, term) => Some(&**term),
-            _ => None,
-        });
+        let zeros = parts
+            .iter()
+            .flat_map(Condition::conjuncts)
+            .filter_map(|part| if let Condition::Compare(Relation::Zero, term) = part { Some(&**term) } else { None });
         let solved = zeros.filter_map(|term| {
             let factor = extent.atoms().next().map(|atom| term.coefficient(atom)).filter(|factor| factor.abs() == 1)?;
             extent.clone().checked_add_multiple(term, -factor)

@@ -1,15 +1,15 @@
 //! Estimates of terms and conditions that depend only on values on entry, so that a caller can evaluate them.
 
+use crate::engines::forward::region::LoopRegionId;
 use crate::symbolic::{Atom, Condition, SymbolicVariable, Term, any_place, substitute};
 
 use super::place::PlaceOrigin;
-use super::region::LoopRegionId;
-use super::unit::SymbolicUnit;
+use super::table::ValueStore;
 
 /// The maximum number of comparisons in a part of the guard of an access.
 const MAX_GUARD_PART: usize = 4;
 
-impl SymbolicUnit<'_> {
+impl ValueStore {
     /// Returns the short parts of a conjunction that depend only on values on entry.
     pub fn tests_of_entry(&self, condition: &Condition) -> Condition {
         let is_kept =

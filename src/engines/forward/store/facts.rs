@@ -15,12 +15,12 @@ pub type Implication = (Condition, Condition);
 #[derive(Default)]
 pub struct Facts {
     /// The facts, oldest first.
-    pub noted: Vec<Fact>,
+    pub(super) noted: Vec<Fact>,
     known: FxHashSet<Implication>,
 }
 
 /// A fact with its symbolic variables.
-pub struct Fact {
+pub(super) struct Fact {
     /// The condition that holds.
     pub condition: Condition,
     /// Its variables, sorted.

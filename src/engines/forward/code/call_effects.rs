@@ -2,18 +2,18 @@
 
 use std::collections::BTreeSet;
 
+use crate::engines::forward::summary::{ProcedureSummary, SharedChanges};
 use crate::flow::canonical;
 use crate::intrinsics::{LibraryProcedure, library_procedure};
 use crate::names::{SymbolId, SymbolKind};
 use crate::program::calls::{CallForm, CallResolution, CallSite};
-use crate::syntax::{Argument, DoControl, ExpressionKind, Intent, Reference, StatementId, StatementKind};
+use crate::syntax::{DoControl, Intent, StatementId, StatementKind, declarative};
 use crate::values::ArrayKey;
 
 use super::called::{ProcedureCall, StatementCalls};
-use super::summary::{ProcedureSummary, SharedChanges};
-use super::unit::SymbolicUnit;
+use super::unit::UnitCode;
 
-impl<'t> SymbolicUnit<'t> {
+impl<'t> UnitCode<'t> {
     /// Collects the calls of a statement.
     pub(super) fn found_calls(&self, id: StatementId) -> StatementCalls<'t> {
         let callees = self.callees;
@@ -55,11 +55,53 @@ impl<'t> SymbolicUnit<'t> {
 
     /// Returns whether a function in the condition of a logical IF, or in the bounds of a loop, may change a variable
     /// before the rest of the statement is executed.
-    pub(super) fn changes_in_condition(&self, id: StatementId) -> bool {
+    pub fn changes_in_condition(&self, id: StatementId) -> bool {
         let end = match &self.tree.statements[id].kind {
             StatementKind::If { condition, .. } => condition.span.end,
             StatementKind::Do { control: DoControl::Counted { .. }, .. } => u32::MAX,
-            _ => return false,
+            StatementKind::End { .. }
+            | StatementKind::CrayPointer(_)
+            | StatementKind::Assignment { .. }
+            | StatementKind::PointerAssignment { .. }
+            | StatementKind::Call { .. }
+            | StatementKind::Allocate { .. }
+            | StatementKind::Deallocate { .. }
+            | StatementKind::Nullify(_)
+            | StatementKind::GoTo(_)
+            | StatementKind::ComputedGoTo(..)
+            | StatementKind::AssignedGoTo(..)
+            | StatementKind::Assign(..)
+            | StatementKind::ArithmeticIf(..)
+            | StatementKind::Continue
+            | StatementKind::Cycle(_)
+            | StatementKind::Exit(_)
+            | StatementKind::Return(_)
+            | StatementKind::Stop { .. }
+            | StatementKind::Pause(_)
+            | StatementKind::InputOutput(_)
+            | StatementKind::ImageControl { .. }
+            | StatementKind::IfThen(_)
+            | StatementKind::ElseIf(..)
+            | StatementKind::Else(_)
+            | StatementKind::Do { .. }
+            | StatementKind::SelectCase(_)
+            | StatementKind::Case { .. }
+            | StatementKind::SelectType(_)
+            | StatementKind::TypeGuard(..)
+            | StatementKind::SelectRank(_)
+            | StatementKind::RankCase(..)
+            | StatementKind::Where { .. }
+            | StatementKind::WhereConstruct(_)
+            | StatementKind::ElseWhere(..)
+            | StatementKind::Forall { .. }
+            | StatementKind::ForallConstruct(_)
+            | StatementKind::Associate(_)
+            | StatementKind::Block
+            | StatementKind::Critical(_)
+            | StatementKind::ChangeTeam { .. }
+            | StatementKind::MacroStatement(_)
+            | StatementKind::Unparsed(_)
+            | declarative!() => return false,
         };
         self.calls(id).all.iter().filter(|call| call.site.span.start < end).any(|call| {
             let mut shared = SharedChanges::default();
@@ -152,12 +194,4 @@ fn changed_by_library(site: &CallSite<'_>) -> Option<Vec<bool>> {
 /// Returns which arguments of a call a procedure may change; `None` if the arguments do not fit the procedure.
 fn changed_arguments(callee: &ProcedureSummary, site: &CallSite<'_>) -> Option<Vec<bool>> {
     callee.positions(site).into_iter().map(|position| Some(callee.dummies.get(position?)?.is_changed)).collect()
-}
-
-/// Returns an argument's expression, if it is a reference.
-pub fn argument_reference(argument: &Argument) -> Option<&Reference> {
-    match &argument.expression()?.kind {
-        ExpressionKind::Reference(reference) => Some(reference),
-        _ => None,
-    }
 }

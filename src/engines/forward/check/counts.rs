@@ -1,7 +1,8 @@
 //! Counts of obligations, by verdict.
 
-use super::verdict::{CheckedStatement, Verdict};
 use crate::diagnostics::counts::Additive;
+
+use super::verdict::{CheckedStatement, Verdict};
 
 /// The number of obligations with each verdict.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]

@@ -3,9 +3,8 @@
 
 use std::rc::Rc;
 
+use crate::engines::forward::region::ReplacementId;
 use crate::symbolic::{Condition, SymbolicVariable, Term};
-
-use super::region::ReplacementId;
 
 /// The inputs from which a symbolic variable's definition is built on demand.
 pub enum Deferred {
@@ -45,4 +44,13 @@ fn is_exclusive(conditions: &[Condition]) -> bool {
         .iter()
         .enumerate()
         .all(|(at, left)| conditions[at + 1..].iter().all(|right| excludes(left, right) || excludes(right, left)))
+}
+
+/// Returns the variables of a condition that represent truth values.
+pub fn truths(condition: &Condition) -> Vec<SymbolicVariable> {
+    match condition {
+        Condition::Logical(place, _) => vec![*place],
+        Condition::All(parts) | Condition::Any(parts) => parts.iter().flat_map(truths).collect(),
+        Condition::True | Condition::False | Condition::Compare(..) => Vec::new(),
+    }
 }

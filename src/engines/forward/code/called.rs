@@ -3,12 +3,11 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use crate::engines::forward::summary::{ProcedureSummary, SharedChanges};
 use crate::names::SymbolId;
 use crate::program::calls::CallSite;
 use crate::syntax::{Argument, Expression, Reference};
 use crate::values::ArrayKey;
-
-use super::summary::{ProcedureSummary, SharedChanges};
 
 /// A call site with the summaries of its procedures.
 pub struct ProcedureCall<'t> {

@@ -23,13 +23,13 @@ impl<'t> InitialValues<'t> {
             if tree.source.is_in_ambiguous_include(statement.span) {
                 continue;
             }
+            #[expect(clippy::wildcard_enum_match_arm, reason = "an initial value that is not found here is unknown")]
             match &statement.kind {
                 StatementKind::TypeDeclaration(declaration) => {
-                    let of_type = match resolved.scope_kind(resolved.scope_of(id)) {
-                        ScopeKind::Type(construct) => {
-                            type_name(tree, tree.constructs[construct].headers.first().copied())
-                        }
-                        _ => None,
+                    let of_type = if let ScopeKind::Type(construct) = resolved.scope_kind(resolved.scope_of(id)) {
+                        type_name(tree, tree.constructs[construct].headers.first().copied())
+                    } else {
+                        None
                     };
                     for entity in &declaration.entities {
                         let Some(Initializer::Value(value)) = &entity.initial else { continue };
@@ -95,8 +95,6 @@ impl<'t> InitialValues<'t> {
 }
 
 fn type_name(tree: &Tree, header: Option<StatementId>) -> Option<String> {
-    match &tree.statements[header?].kind {
-        StatementKind::DerivedType { name, .. } => Some(tree.names.text(name.name).to_owned()),
-        _ => None,
-    }
+    let StatementKind::DerivedType { name, .. } = &tree.statements[header?].kind else { return None };
+    Some(tree.names.text(name.name).to_owned())
 }

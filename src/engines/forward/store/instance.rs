@@ -7,13 +7,15 @@ use std::rc::Rc;
 
 use smallvec::SmallVec;
 
+use crate::engines::forward::region::{
+    Iteration, Iterations, LoopRegionId, ReachedThere, Replacement, ReplacementId, is_within,
+};
 use crate::limits;
 use crate::symbolic::{Atom, Condition, SymbolicVariable, Term, place_term, places_of, substitute};
 
 use super::definition::{Deferred, chosen};
 use super::place::PlaceInfo;
-use super::region::{Iteration, Iterations, LoopRegionId, ReachedThere, Replacement, ReplacementId, is_within};
-use super::unit::SymbolicUnit;
+use super::table::ValueStore;
 
 /// The maximum number of instances of one obligation.
 const MAX_INSTANCES: usize = 24;
@@ -35,12 +37,27 @@ pub struct Instance {
     pub reached: Condition,
 }
 
-impl SymbolicUnit<'_> {
+/// The assumption about calls in a loop that may end the program.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum CalleeStops {
+    /// The loop need not reach its last iteration.
+    Possible,
+    /// All calls return.
+    Ignored,
+}
+
+impl ValueStore {
     /// Instantiates an obligation for the first and last iterations of the enclosing loops.
-    pub fn instances(&mut self, chain: &[LoopRegionId], reached: &Condition, condition: &Condition) -> Vec<Instance> {
+    pub fn instances(
+        &mut self,
+        chain: &[LoopRegionId],
+        reached: &Condition,
+        condition: &Condition,
+        stops: CalleeStops,
+    ) -> Vec<Instance> {
         let mut found: Vec<Instance> = Vec::new();
         let mut size = 0;
-        for iterations in self.looked_at(chain, reached, condition) {
+        for iterations in self.looked_at(chain, reached, condition, stops) {
             if limits::reached!(MAX_INSTANCES, found.len() >= MAX_INSTANCES) {
                 return found;
             }
@@ -58,7 +75,13 @@ impl SymbolicUnit<'_> {
 
     /// Returns the iterations in which to check an obligation. Those in which only the counters that it mentions are at
     /// their last values come first.
-    fn looked_at(&self, chain: &[LoopRegionId], reached: &Condition, condition: &Condition) -> Vec<Iterations> {
+    fn looked_at(
+        &self,
+        chain: &[LoopRegionId],
+        reached: &Condition,
+        condition: &Condition,
+        stops: CalleeStops,
+    ) -> Vec<Iterations> {
         let counting = self.counting(chain, condition);
         let splits = || (0..chain.len()).rev();
         // The path condition holds in every iteration of a loop on which it does not depend.
@@ -66,7 +89,8 @@ impl SymbolicUnit<'_> {
             self.regions[region].first_values.iter().any(|(place, _)| condition.mentions(*place))
         };
         let is_of_interest = |split: &usize| counting.contains(&chain[*split]) || changes(chain[*split]);
-        let spoken_of = splits().filter(is_of_interest).flat_map(|split| self.choices(&chain[split..], &counting));
+        let spoken_of =
+            splits().filter(is_of_interest).flat_map(|split| self.choices(&chain[split..], &counting, stops));
         let mut all: Vec<Iterations> = spoken_of.collect();
         if counting.len() == chain.len() {
             return all;
@@ -74,7 +98,7 @@ impl SymbolicUnit<'_> {
         let matters =
             |region: &LoopRegionId| counting.contains(region) || self.may_differ_at_last(*region, reached, condition);
         let with_last: Vec<LoopRegionId> = chain.iter().copied().filter(matters).collect();
-        for iterations in splits().flat_map(|split| self.choices(&chain[split..], &with_last)) {
+        for iterations in splits().flat_map(|split| self.choices(&chain[split..], &with_last, stops)) {
             if all.len() >= 2 * MAX_INSTANCES {
                 break;
             }
@@ -119,13 +143,13 @@ impl SymbolicUnit<'_> {
     }
 
     /// Returns the combinations of iterations to examine. `with_last` lists the loops whose last iteration is included.
-    fn choices(&self, chain: &[LoopRegionId], with_last: &[LoopRegionId]) -> Vec<Iterations> {
+    fn choices(&self, chain: &[LoopRegionId], with_last: &[LoopRegionId], stops: CalleeStops) -> Vec<Iterations> {
         let mut all: Vec<Iterations> = vec![Iterations::new()];
         for &region in chain {
             let of = &self.regions[region];
             let count = if with_last.contains(&region) { of.counters.len().min(MAX_COUNTERS) } else { 0 };
             // If a callee may end the program, the last iterations need not be executed.
-            let comes_to_end = !of.is_left_early && (self.takes_calls_to_return || !self.may_stop_in(region));
+            let comes_to_end = !of.is_left_early && (stops == CalleeStops::Ignored || !self.may_stop_in(region));
             let is_there = |lasts: usize| {
                 (0..count).all(|at| lasts & (1 << at) == 0 || comes_to_end && of.counters[at].last.is_some())
             };

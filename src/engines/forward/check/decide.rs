@@ -1,96 +1,15 @@
 //! Decides the verdict on the obligations of a statement.
 
-use std::collections::BTreeSet;
-
-use crate::diagnostics::Rule;
+use crate::engines::forward::obligation::{Anomaly, StatementObligations, Subject};
+use crate::engines::forward::point::Point;
+use crate::engines::forward::region::LoopRegionId;
+use crate::engines::forward::store::{CalleeStops, Implication, Instance};
 use crate::limits;
-use crate::solve::conditions::{Model, Satisfiable};
-use crate::symbolic::{Condition, Term, constant, sum, value_of};
-use crate::syntax::StatementId;
+use crate::symbolic::{Condition, Term, constant};
 
-use super::facts::Implication;
-use super::gap::{Gap, truths};
-use super::instance::Instance;
-use super::obligation::{Anomaly, NamedArray, Obligation, StatementObligations, Subject};
-use super::point::Point;
-use super::region::LoopRegionId;
-use super::unit::SymbolicUnit;
-
-/// The result of checking a statement.
-#[derive(Clone, Debug)]
-pub enum Verdict {
-    /// All obligations hold for all values.
-    Holds,
-    /// The obligation with this index fails whenever it is reached. The instance is set if particular iterations fail.
-    Fails(usize, Option<Instance>),
-    /// No obligation fails alone, but they contradict each other or, if `true`, those of earlier statements.
-    Contradicts(bool),
-    /// The obligations hold only if two extents of an array are equal or nearly equal, or if one is 1.
-    OnlyIf(Equality),
-    /// The result depends on values that the unit does not know.
-    Assumed,
-    /// The statement is unreachable.
-    Unreachable,
-    /// A failure may be certain, but that could not be shown.
-    Undecided(Gap),
-}
-
-/// An equality that a statement requires.
-#[derive(Clone, Debug)]
-pub struct Equality {
-    /// The array.
-    pub array: String,
-    /// The first extent: its dimension, counted from 1, and its value.
-    pub left: (usize, Term),
-    /// The second extent, or `None` if the first must be 1.
-    pub right: Option<(usize, Term)>,
-    /// The largest allowed difference. It is positive if a border is excluded.
-    pub slack: i64,
-}
-
-impl Equality {
-    /// Returns the equality as a condition.
-    pub fn condition(&self) -> Condition {
-        let other = self.right.as_ref().map_or_else(|| constant(1), |(_, term)| term.clone());
-        within(&self.left.1, &other, self.slack).unwrap_or(Condition::False)
-    }
-}
-
-/// Builds the condition that two terms differ by at most `slack`.
-pub(super) fn within(left: &Term, right: &Term, slack: i64) -> Option<Condition> {
-    if slack == 0 {
-        return Condition::equal(left, right);
-    }
-    let (above, below) = (sum(right, &constant(slack))?, sum(left, &constant(slack))?);
-    Some(Condition::all([Condition::at_most(left, &above)?, Condition::at_most(right, &below)?]))
-}
-
-/// A statement with its obligations and their verdict.
-#[derive(Clone, Debug)]
-pub struct CheckedStatement {
-    /// The statement.
-    pub statement: StatementId,
-    /// The enclosing loops.
-    pub chain: Vec<LoopRegionId>,
-    /// The path condition.
-    pub reached: Condition,
-    /// All its obligations.
-    pub demands: Vec<Obligation>,
-    /// The indices of the obligations that do not always hold.
-    pub open: Vec<usize>,
-    /// The instances of these obligations for the examined iterations.
-    pub parts: Vec<Condition>,
-    /// The anomalies that are certain.
-    pub oddities: Vec<Anomaly>,
-    /// The verdict.
-    pub verdict: Verdict,
-    /// The index of an open obligation, and values for which it fails.
-    pub counterexample: Option<(usize, Model)>,
-    /// The arrays that it names, if the verdict is reported.
-    pub arrays: Vec<NamedArray>,
-    /// A condition on the arguments that makes the finding void or harmless if every call satisfies it.
-    pub proviso: Option<Condition>,
-}
+use super::checker::ObligationChecker;
+use super::equality::CandidateArrays;
+use super::verdict::{CheckedStatement, Equality, Gap, Verdict};
 
 /// An obligation with its instances for the examined iterations.
 struct InstantiatedDemand {
@@ -136,93 +55,83 @@ fn wanted(operands: &[Term], guards: &[Condition]) -> Vec<Condition> {
 /// The maximum number of comparisons in the combined obligations of one statement. Instances beyond it are omitted.
 const MAX_COMPARISONS: usize = 200;
 
-impl CheckedStatement {
-    /// Returns the array that the statement certainly accesses out of bounds.
-    pub fn leaves_bounds_of(&self) -> Option<&str> {
-        let Verdict::Fails(number, _) = &self.verdict else { return None };
-        match &self.demands[*number].subject {
-            Subject::Subscript(of) => Some(&of.array),
-            Subject::Shapes { .. } | Subject::Sizes { .. } | Subject::Callee { .. } => None,
-        }
+/// Checks the obligations of the statement at a point. Returns `None` if it has none. If `wants_examples` is set, also
+/// searches for a counterexample.
+pub fn check_statement(
+    point: &mut Point<'_, '_>,
+    obligations: StatementObligations,
+    wants_examples: bool,
+) -> Option<CheckedStatement> {
+    let StatementObligations { demands, operands, arrays: mut named, oddities, .. } = obligations;
+    if demands.is_empty() && oddities.is_empty() {
+        return None;
     }
-
-    /// Counts the subscripts of an array that are not always within its bounds.
-    pub fn open_subscripts_of(&self, name: &str) -> usize {
-        let is_of_array =
-            |&&number: &&usize| matches!(&self.demands[number].subject, Subject::Subscript(of) if of.array == name);
-        self.open.iter().filter(is_of_array).count()
+    let mut judged = CheckedStatement {
+        statement: point.statement,
+        chain: point.chain.clone(),
+        reached: point.reached.clone(),
+        demands,
+        open: Vec::new(),
+        parts: Vec::new(),
+        oddities: Vec::new(),
+        verdict: Verdict::Holds,
+        counterexample: None,
+        arrays: Vec::new(),
+        proviso: None,
+    };
+    let mut checker = point.unit.checker();
+    if checker.solver.is_exhausted() {
+        judged.open = (0..judged.demands.len()).collect();
+        judged.verdict = Verdict::Undecided(Gap::Limit);
+        return Some(judged);
     }
+    checker.find_open(&mut judged);
+    judged.oddities = checker.certain_oddities(&judged.reached, oddities);
+    if !judged.open.is_empty() {
+        // An equality is reported for the array with the most open obligations.
+        named.sort_by_key(|array| std::cmp::Reverse(judged.open_subscripts_of(&array.name)));
+        let arrays = CandidateArrays { named, dummies: point.unit.shaped_dummies() };
+        point.unit.checker().conclude(&mut judged, &operands, arrays, wants_examples);
+    }
+    Some(judged)
 }
 
-impl<'t> SymbolicUnit<'t> {
-    /// Checks a statement. If `wants_examples` is set, also searches for a counterexample.
-    pub fn judge(
-        point: &mut Point<'_, 't>,
-        demands: StatementObligations,
+impl ObligationChecker<'_> {
+    /// Sets the verdict of a statement with open obligations, and records them as facts for later statements.
+    fn conclude(
+        &mut self,
+        judged: &mut CheckedStatement,
+        operands: &[Term],
+        arrays: CandidateArrays,
         wants_examples: bool,
-    ) -> Option<CheckedStatement> {
-        let StatementObligations { demands, operands, mut arrays, oddities, .. } = demands;
-        if demands.is_empty() && oddities.is_empty() {
-            return None;
+    ) {
+        let facts = self.decide(judged, operands, &arrays);
+        if is_reported(&judged.verdict) && self.rests_on_empty_loop(judged) {
+            judged.verdict = Verdict::Assumed;
         }
-        let (reached, chain) = (point.reached.clone(), point.chain.clone());
-        let (statement, unit) = (point.statement, &mut *point.unit);
-        let mut judged = CheckedStatement {
-            statement,
-            chain,
-            reached,
-            demands,
-            open: Vec::new(),
-            parts: Vec::new(),
-            oddities: Vec::new(),
-            verdict: Verdict::Holds,
-            counterexample: None,
-            arrays: Vec::new(),
-            proviso: None,
-        };
-        if unit.solver.is_exhausted() {
-            judged.open = (0..judged.demands.len()).collect();
-            judged.verdict = Verdict::Undecided(Gap::Limit);
-            return Some(judged);
-        }
-        unit.find_open(&mut judged);
-        let is_of_interest = !judged.open.is_empty() || !oddities.is_empty();
-        if !is_of_interest {
-            return Some(judged);
-        }
-        judged.oddities = unit.certain_oddities(&judged.reached, oddities);
-        if !judged.open.is_empty() {
-            // An equality is reported for the array with the most open obligations.
-            arrays.sort_by_key(|array| std::cmp::Reverse(judged.open_subscripts_of(&array.name)));
-            let facts = unit.decide(&mut judged, &operands, &arrays);
-            if is_reported(&judged.verdict) && unit.rests_on_empty_loop(&judged) {
-                judged.verdict = Verdict::Assumed;
-            }
-            unit.blame_harmful(&mut judged);
-            // In unreachable code every claim is vacuously certain.
-            if is_reported(&judged.verdict) {
-                let guard = match &judged.verdict {
-                    Verdict::Fails(number, _) => judged.demands[*number].guard.clone(),
-                    _ => Condition::True,
-                };
-                let known = unit.with_definitions(Condition::all([judged.reached.clone(), guard]));
-                match unit.solver.can_hold(&[known]) {
-                    Some(true) => judged.arrays = arrays,
-                    Some(false) => {
-                        judged.verdict = Verdict::Unreachable;
-                        judged.open.clear();
-                        return Some(judged);
-                    }
-                    None => judged.verdict = Verdict::Undecided(Gap::Unreached),
+        self.blame_harmful(judged);
+        // In unreachable code every claim is vacuously certain.
+        if is_reported(&judged.verdict) {
+            let guard = if let Verdict::Fails(number, _) = judged.verdict {
+                judged.demands[number].guard.clone()
+            } else {
+                Condition::True
+            };
+            let known = self.store.with_definitions(Condition::all([judged.reached.clone(), guard]));
+            match self.solver.can_hold(&[known]) {
+                Some(true) => judged.arrays = arrays.named,
+                Some(false) => {
+                    judged.verdict = Verdict::Unreachable;
+                    judged.open.clear();
+                    return;
                 }
+                None => judged.verdict = Verdict::Undecided(Gap::Unreached),
             }
-            if wants_examples && matches!(judged.verdict, Verdict::Assumed) {
-                judged.counterexample = unit.counterexample(&judged);
-            }
-            // Later statements may assume the obligations of this one.
-            facts.into_iter().for_each(|(reached, what)| unit.facts.add(reached, what));
         }
-        Some(judged)
+        if wants_examples && matches!(judged.verdict, Verdict::Assumed) {
+            judged.counterexample = self.counterexample(judged);
+        }
+        facts.into_iter().for_each(|(reached, what)| self.facts.add(reached, what));
     }
 
     /// Finds the obligations that do not always hold.
@@ -235,7 +144,7 @@ impl<'t> SymbolicUnit<'t> {
             if self.facts.contains(&judged.reached, &Condition::implies(&demand.guard, demand.condition.clone())) {
                 continue;
             }
-            let reached = self.relevant(&judged.reached, &[demand.guard.clone(), broken.clone()]);
+            let reached = self.store.relevant(&judged.reached, &[demand.guard.clone(), broken.clone()]);
             let question = self.with_known([reached, demand.guard.clone(), broken], false);
             if !self.solver.is_impossible(&question) {
                 judged.open.push(number);
@@ -289,14 +198,19 @@ impl<'t> SymbolicUnit<'t> {
     }
 
     /// Sets the verdict and returns the facts that hold after the statement.
-    fn decide(&mut self, judged: &mut CheckedStatement, operands: &[Term], arrays: &[NamedArray]) -> Vec<Implication> {
+    fn decide(
+        &mut self,
+        judged: &mut CheckedStatement,
+        operands: &[Term],
+        arrays: &CandidateArrays,
+    ) -> Vec<Implication> {
         judged.verdict = Verdict::Assumed;
         let open = judged.open.clone();
         let asked: Vec<InstantiatedDemand> =
-            open.into_iter().map(|number| self.asked(judged, &judged.reached, number)).collect();
+            open.into_iter().map(|number| self.asked(judged, &judged.reached, number, CalleeStops::Possible)).collect();
         let spoken_of: Vec<Condition> =
             asked.iter().flat_map(|one| [one.guard.clone(), judged.demands[one.number].condition.clone()]).collect();
-        let context = self.relevant(&judged.reached, &spoken_of);
+        let context = self.store.relevant(&judged.reached, &spoken_of);
         let binding = asked.iter().filter(|one| judged.demands[one.number].tolerance.is_none());
         let facts = binding.flat_map(|one| one.facts(&judged.reached)).collect();
         let guards: Vec<Condition> = asked.iter().map(|one| one.guard.clone()).collect();
@@ -347,33 +261,40 @@ impl<'t> SymbolicUnit<'t> {
         &mut self,
         judged: &CheckedStatement,
         premises: &[Condition],
-        arrays: &[NamedArray],
+        arrays: &CandidateArrays,
     ) -> Option<Equality> {
-        let may_stop = |&region: &LoopRegionId| self.may_stop_in(region) && !self.regions[region].is_left_early;
-        if arrays.is_empty() || !judged.chain.iter().any(may_stop) {
+        let may_stop =
+            |&region: &LoopRegionId| self.store.may_stop_in(region) && !self.store.regions[region].is_left_early;
+        if arrays.named.is_empty() || !judged.chain.iter().any(may_stop) {
             return None;
         }
-        let reached = self.in_each_iteration(&judged.reached, &judged.chain);
-        self.takes_calls_to_return = true;
+        let reached = self.exits.in_each_iteration(&self.store.places, &judged.reached, &judged.chain);
         let asked: Vec<InstantiatedDemand> =
-            judged.open.iter().map(|&number| self.asked(judged, &reached, number)).collect();
-        self.takes_calls_to_return = false;
+            judged.open.iter().map(|&number| self.asked(judged, &reached, number, CalleeStops::Ignored)).collect();
         let (parts, _) = together(&asked);
         // The same instances cannot force anything new.
         if parts == judged.parts {
             return None;
         }
-        let premises: Vec<Condition> =
-            premises.iter().map(|premise| self.in_each_iteration(premise, &judged.chain)).collect();
+        let premises: Vec<Condition> = premises
+            .iter()
+            .map(|premise| self.exits.in_each_iteration(&self.store.places, premise, &judged.chain))
+            .collect();
         self.forced_equality(&reached, &premises, &parts, arrays)
     }
 
     /// Instantiates an obligation under a path condition.
-    fn asked(&mut self, judged: &CheckedStatement, reached: &Condition, number: usize) -> InstantiatedDemand {
+    fn asked(
+        &mut self,
+        judged: &CheckedStatement,
+        reached: &Condition,
+        number: usize,
+        stops: CalleeStops,
+    ) -> InstantiatedDemand {
         let demand = &judged.demands[number];
         let chain: Vec<LoopRegionId> = judged.chain.iter().chain(&demand.regions).copied().collect();
         let reached = Condition::all([reached.clone(), demand.guard.clone()]);
-        let mut instances = self.instances(&chain, &reached, &demand.condition);
+        let mut instances = self.store.instances(&chain, &reached, &demand.condition, stops);
         // The instances apply only under the guard, which other parts of the statement need not share.
         for instance in &mut instances {
             instance.condition = Condition::implies(&demand.guard, instance.condition.clone());
@@ -401,7 +322,7 @@ impl<'t> SymbolicUnit<'t> {
             // A loop-invariant failure is not attributed to an iteration.
             let varies = judged.demands[number]
                 .condition
-                .any_place(&mut |place| self.places.info(place).region != LoopRegionId::default());
+                .any_place(&mut |place| self.store.places.info(place).region != LoopRegionId::default());
             let guilty = instances.into_iter().filter(|_| varies).find(|instance| {
                 let question = self.with_known(premises.iter().cloned().chain([instance.condition.clone()]), false);
                 self.solver.is_impossible(&question)
@@ -429,43 +350,6 @@ impl<'t> SymbolicUnit<'t> {
         let gap = if is_reached { self.gap(guarded, parts) } else { Some(Gap::Unreached) };
         Some(gap.map_or(Verdict::Contradicts(with_facts), Verdict::Undecided))
     }
-
-    /// Returns the value of a term, if a condition determines it uniquely.
-    pub fn only_value(&mut self, reached: &Condition, term: &Term) -> Option<i64> {
-        let with =
-            |unit: &mut Self, of_term: Condition| unit.with_definitions(Condition::all([reached.clone(), of_term]));
-        // This bound holds for every realistic value. It only brings the term's variables into the query.
-        let any = with(self, Condition::at_most(term, &constant(1 << 40))?);
-        let Satisfiable::Model(model) = self.solver.satisfiable(&any) else { return None };
-        let value = value_of(term, &|place| model.get(&place).copied().unwrap_or_default())?;
-        let another = with(self, Condition::equal(term, &constant(value))?.not());
-        self.solver.is_impossible(&[another]).then_some(value)
-    }
-
-    /// Returns values for which an open obligation fails, preferring small ones.
-    fn counterexample(&mut self, judged: &CheckedStatement) -> Option<(usize, Model)> {
-        for &number in &judged.open {
-            let demand = &judged.demands[number];
-            let broken = demand.condition.not();
-            let parts = [judged.reached.clone(), demand.guard.clone(), broken];
-            let question = Condition::all(self.with_known(parts, true));
-            let mut places = Vec::new();
-            question.places(&mut places);
-            let truths = truths(&question);
-            let numbers = places.into_iter().filter(|place| !truths.contains(place)).collect::<BTreeSet<_>>();
-            let small = numbers.into_iter().flat_map(|place| {
-                let term = crate::symbolic::place_term(place);
-                [Condition::at_most(&constant(-1), &term), Condition::at_most(&term, &constant(8))]
-            });
-            let bounded = Condition::all(small.flatten().chain([question.clone()]));
-            for question in [bounded, question] {
-                if let Satisfiable::Model(model) = self.solver.satisfiable(&question) {
-                    return Some((number, model));
-                }
-            }
-        }
-        None
-    }
 }
 
 /// Returns whether a verdict is reported as certain.
@@ -474,9 +358,4 @@ fn is_reported(verdict: &Verdict) -> bool {
         Verdict::Fails(..) | Verdict::Contradicts(_) | Verdict::OnlyIf(_) => true,
         Verdict::Holds | Verdict::Assumed | Verdict::Unreachable | Verdict::Undecided(_) => false,
     }
-}
-
-/// Returns whether all open obligations of a statement belong to `rule`.
-pub fn is_of_callee(judged: &CheckedStatement, rule: &'static Rule) -> bool {
-    judged.open.iter().all(|&number| judged.demands[number].rule == rule)
 }

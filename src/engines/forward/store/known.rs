@@ -7,7 +7,9 @@ use rustc_hash::{FxBuildHasher, FxHashSet};
 use crate::limits;
 use crate::symbolic::{Condition, SymbolicVariable};
 
-use super::unit::SymbolicUnit;
+use super::facts::Facts;
+use super::place::PlaceOrigin;
+use super::table::ValueStore;
 
 /// The maximum number of facts in one solver query, not counting definitions.
 const MAX_FACTS: usize = 10;
@@ -21,7 +23,7 @@ const FEW_PARTS: usize = 6;
 /// The maximum number of comparisons in a conjunct that is selected from a longer path condition.
 const MAX_PART: usize = 12;
 
-impl SymbolicUnit<'_> {
+impl ValueStore {
     /// Returns the conjuncts of a path condition that are related to `conditions`: directly, through definitions, or
     /// through one other conjunct.
     pub fn relevant(&mut self, reached: &Condition, conditions: &[Condition]) -> Condition {
@@ -51,28 +53,19 @@ impl SymbolicUnit<'_> {
         Condition::all(parts.iter().zip(taken).filter(|(_, taken)| *taken).map(|(part, _)| part.clone()))
     }
 
-    /// Extends conditions with the definitions of their variables and, if `with_facts` is set, the obligations of
-    /// earlier statements.
-    pub fn with_known(&mut self, conditions: impl IntoIterator<Item = Condition>, with_facts: bool) -> Vec<Condition> {
-        let mut all: Vec<Condition> = conditions.into_iter().collect();
-        let known = self.known_of(&all, with_facts);
-        all.extend(known);
-        all
-    }
-
     /// Extends a condition with the definitions of all variables on which it depends, without a size limit.
     pub fn with_definitions(&mut self, condition: Condition) -> Condition {
-        let known = self.known_within(std::slice::from_ref(&condition), false, usize::MAX);
+        let known = self.known_within(std::slice::from_ref(&condition), None, usize::MAX);
         Condition::all(known.into_iter().chain([condition]))
     }
 
-    /// Returns the definitions and facts about the variables of the given conditions.
-    pub fn known_of(&mut self, conditions: &[Condition], with_facts: bool) -> Vec<Condition> {
-        self.known_within(conditions, with_facts, MAX_DEFINED)
+    /// Returns the definitions of the variables of some conditions, and the latest `facts` about them.
+    pub fn known_of(&mut self, conditions: &[Condition], facts: Option<&Facts>) -> Vec<Condition> {
+        self.known_within(conditions, facts, MAX_DEFINED)
     }
 
     /// Like `known_of`, with at most `most_defined` comparisons in definitions.
-    fn known_within(&mut self, conditions: &[Condition], with_facts: bool, most_defined: usize) -> Vec<Condition> {
+    fn known_within(&mut self, conditions: &[Condition], facts: Option<&Facts>, most_defined: usize) -> Vec<Condition> {
         let mut known = Vec::new();
         let mut met: FxHashSet<SymbolicVariable> = FxHashSet::with_capacity_and_hasher(56, FxBuildHasher);
         let mut pending: Vec<SymbolicVariable> = Vec::with_capacity(128);
@@ -91,11 +84,12 @@ impl SymbolicUnit<'_> {
                     known.push(definition);
                 }
             }
-            if !with_facts || limits::reached!(MAX_FACTS, taken.len() >= MAX_FACTS) {
+            let Some(facts) = facts else { break };
+            if limits::reached!(MAX_FACTS, taken.len() >= MAX_FACTS) {
                 break;
             }
             // The latest facts are the most relevant.
-            let mut left = self.facts.noted.iter().enumerate().rev().filter(|(at, _)| !taken.contains(at));
+            let mut left = facts.noted.iter().enumerate().rev().filter(|(at, _)| !taken.contains(at));
             let Some((at, fact)) = left.find(|(_, fact)| fact.places.iter().any(|place| met.contains(place))) else {
                 break;
             };
@@ -120,5 +114,31 @@ impl SymbolicUnit<'_> {
             }
         }
         met.into_iter().collect()
+    }
+
+    /// Returns whether a condition mentions only entry values, loop counters and variables defined from these.
+    pub fn is_of_entry(&mut self, condition: &Condition) -> bool {
+        let mut places = Vec::new();
+        condition.places(&mut places);
+        self.defined_by(places).into_iter().all(|place| match self.places.info(place).origin {
+            PlaceOrigin::Entry(_) | PlaceOrigin::Counted => true,
+            PlaceOrigin::Joined => self.definition(place).is_some(),
+            PlaceOrigin::Element | PlaceOrigin::Opaque(_) | PlaceOrigin::Data(_) => false,
+        })
+    }
+
+    /// Returns variables together with all variables in their definitions.
+    pub fn defined_by(&mut self, places: Vec<SymbolicVariable>) -> BTreeSet<SymbolicVariable> {
+        let mut met = BTreeSet::new();
+        let mut pending = places;
+        while let Some(place) = pending.pop() {
+            if met.insert(place)
+                && let Some(definition) = self.definition(place)
+            {
+                // The definition of a joined value equates it with others.
+                definition.places(&mut pending);
+            }
+        }
+        met
     }
 }

@@ -1,21 +1,24 @@
 //! Recognises failures that are probably harmless.
 
+use crate::engines::forward::obligation::{Obligation, Subject, Tolerance};
+use crate::engines::forward::store::{CalleeStops, PlaceOrigin, truths};
 use crate::symbolic::{Condition, constant, place_term};
 
-use super::gap::truths;
-use super::obligation::{Obligation, Subject, Tolerance};
-use super::place::PlaceOrigin;
-use super::unit::SymbolicUnit;
+use super::checker::ObligationChecker;
 use super::verdict::{CheckedStatement, Verdict};
 
-impl SymbolicUnit<'_> {
+impl ObligationChecker<'_> {
     /// Returns whether a called procedure certainly accesses elements that its actual argument lacks.
     pub fn exceeds_tolerance(&mut self, judged: &CheckedStatement, demand: &Obligation) -> bool {
         let Some(Tolerance::UnusedSurplus(fits)) = &demand.tolerance else { return false };
         let reached = Condition::all([judged.reached.clone(), demand.guard.clone()]);
         let chain = [judged.chain.as_slice(), &demand.regions].concat();
-        let instances = self.instances(&chain, &reached, fits).into_iter().map(|instance| instance.condition);
-        let context = self.relevant(&reached, std::slice::from_ref(fits));
+        let instances = self
+            .store
+            .instances(&chain, &reached, fits, CalleeStops::Possible)
+            .into_iter()
+            .map(|instance| instance.condition);
+        let context = self.store.relevant(&reached, std::slice::from_ref(fits));
         let question = self.with_known(instances.chain([context, fits.clone()]), false);
         self.solver.is_impossible(&question)
     }
@@ -35,10 +38,8 @@ impl SymbolicUnit<'_> {
     /// Returns whether a verdict assumes that a loop of a called procedure runs, although it runs only for a size that
     /// is not positive. `do k = have + 1, want` is meant to be empty in a call that passes 1 for `want`.
     pub(super) fn rests_on_empty_loop(&mut self, judged: &CheckedStatement) -> bool {
-        let blamed = match &judged.verdict {
-            Verdict::Fails(number, _) => std::slice::from_ref(number),
-            _ => &judged.open,
-        };
+        let blamed =
+            if let Verdict::Fails(number, _) = &judged.verdict { std::slice::from_ref(number) } else { &judged.open };
         let mut demands = blamed.iter().map(|&at| &judged.demands[at]);
         demands.any(|demand| {
             matches!(demand.subject, Subject::Callee { .. })
@@ -49,12 +50,12 @@ impl SymbolicUnit<'_> {
     fn needs_size_below_one(&mut self, reached: &Condition, guard: &Condition) -> bool {
         let (mut sizes, truths) = (Vec::new(), truths(guard));
         guard.places(&mut sizes);
-        sizes.retain(|place| !truths.contains(place) && self.places.info(*place).origin != PlaceOrigin::Counted);
+        sizes.retain(|place| !truths.contains(place) && self.store.places.info(*place).origin != PlaceOrigin::Counted);
         if sizes.is_empty() {
             return false;
         }
         let positive = sizes.into_iter().filter_map(|size| Condition::at_most(&constant(1), &place_term(size)));
-        let context = Condition::all(positive.chain([self.relevant(reached, std::slice::from_ref(guard))]));
+        let context = Condition::all(positive.chain([self.store.relevant(reached, std::slice::from_ref(guard))]));
         let with_guard = self.with_known([context.clone(), guard.clone()], false);
         let without_guard = self.with_known([context], false);
         self.solver.is_impossible(&with_guard) && !self.solver.is_impossible(&without_guard)

@@ -4,9 +4,8 @@ use std::sync::Arc;
 
 use thin_vec::ThinVec;
 
+use crate::engines::forward::region::LoopRegionId;
 use crate::symbolic::{Atom, Condition, Operation, SymbolicVariable, Term, place_term};
-
-use super::region::LoopRegionId;
 
 /// The description of a symbolic variable. It must be cheap to clone, because each examined iteration gets a copy.
 #[derive(Clone, Debug)]

@@ -2,8 +2,9 @@
 
 use std::fmt::Write;
 
-use super::obligation::Obligation;
-use super::unit::SymbolicUnit;
+use crate::engines::forward::obligation::Obligation;
+use crate::engines::forward::unit::SymbolicUnit;
+
 use super::verdict::{CheckedStatement, Verdict};
 
 /// Prints the obligations of each statement with their rule, condition, guard and verdict.
@@ -14,7 +15,7 @@ pub fn dump(
 ) -> String {
     let mut out = String::new();
     for of in judged {
-        let line = unit.tree.source.texts.locate(unit.tree.statements[of.statement].span).1.line;
+        let line = unit.code.tree.source.texts.locate(unit.code.tree.statements[of.statement].span).1.line;
         let verdict = match &of.verdict {
             Verdict::Holds => "holds".to_owned(),
             Verdict::Fails(number, _) => format!("fails (demand {})", number + 1),
@@ -22,7 +23,7 @@ pub fn dump(
             Verdict::OnlyIf(equality) => format!("only if '{}' is degenerate", equality.array),
             Verdict::Assumed => "assumed".to_owned(),
             Verdict::Unreachable => "unreachable".to_owned(),
-            Verdict::Undecided(gap) => format!("undecided ({})", gap.text(&unit.places)),
+            Verdict::Undecided(gap) => format!("undecided ({})", gap.text(&unit.store.places)),
         };
         let _ = writeln!(out, "line {line}: {verdict}");
         for (number, demand) in of.demands.iter().enumerate() {

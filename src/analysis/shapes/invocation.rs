@@ -1,0 +1,190 @@
+//! The obligations of calls: the preconditions of callees, and the sizes of actual arguments.
+
+use crate::engines::forward::{
+    Amount, ExplicitArgument, Obligation, Point, ProcedureCall, Subject, Tolerance, callee_demands, explicit_arguments,
+    is_at_least, unclamped,
+};
+use crate::names::{BaseType, PartClass};
+use crate::symbolic::{Condition, Term, constant, difference, product, sum};
+use crate::syntax::{Expression, ExpressionKind, Reference};
+
+use super::collect::DemandCollector;
+use super::rules;
+
+impl DemandCollector {
+    /// Visits a CALL statement.
+    pub fn call(&mut self, point: &mut Point<'_, '_>, procedure: &Reference) {
+        let mut shapes = Vec::new();
+        for item in procedure.parts.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items) {
+            let shape = self.argument(point, item);
+            self.found.operands.extend(shape.iter().flatten().cloned());
+            shapes.extend(item.expression().map(|actual| (shape, actual)));
+        }
+        let symbol = point.symbol(procedure).filter(|_| procedure.parts.len() == 1);
+        let interface = symbol.and_then(|symbol| point.unit.code.resolved.symbol(symbol).kind.interface());
+        if interface.is_some_and(|interface| interface.is_elemental) {
+            self.elemental_arguments(point, shapes);
+        }
+        self.procedure(point, procedure);
+    }
+
+    /// Requires a callee's preconditions, and enough elements for each explicit-shape dummy argument (15.5.2.12).
+    pub fn procedure(&mut self, point: &mut Point<'_, '_>, procedure: &Reference) {
+        if let Some(call) = point.unit.code.calls(point.statement).made_by(procedure) {
+            self.invocation(point, call);
+        }
+    }
+
+    /// Adds the same obligations for the defined operation or assignment whose last operand is an expression.
+    pub fn defined_operation(&mut self, point: &mut Point<'_, '_>, last_operand: &Expression) {
+        if let Some(call) = point.unit.code.calls(point.statement).ending_with(last_operand) {
+            self.invocation(point, call);
+        }
+    }
+
+    fn invocation(&mut self, point: &mut Point<'_, '_>, call: &ProcedureCall<'_>) {
+        for Obligation { rule, span, guard, condition, subject, .. } in
+            callee_demands(point, call, &rules::CALL_BREAKS_ASSUMPTION)
+        {
+            self.under(guard, |collector| collector.demand(rule, span, Some(condition), subject));
+        }
+        self.record_passed_on(point, call);
+        self.library_counts(point, call);
+        self.string_lengths(point, call);
+        for argument in explicit_arguments(point, call) {
+            self.dummy_bounds(point, &argument);
+            let ExplicitArgument { dummy, actual, extents, accessed, .. } = argument;
+            if let Some(message) = permuted(point, &self.guard(), &dummy, actual, &extents) {
+                self.oddity(&rules::PERMUTED_EXTENTS, actual.span, Condition::False, message);
+            }
+            let Some((available, has_elements)) = available(point, actual) else { continue };
+            let Some(needed) = extents.iter().try_fold(constant(1), |count, extent| product(&count, extent)) else {
+                continue;
+            };
+            let wants_elements = extents.iter().filter_map(|extent| Condition::at_most(&constant(1), extent));
+            let guard = Condition::all(wants_elements);
+            let condition = Condition::at_most(&needed, &available)
+                .map(|enough| Condition::all(has_elements.into_iter().chain([enough])));
+            let tolerance = unused_surplus(&extents, &needed, &accessed, &available);
+            let text = point.text(actual.span);
+            let subject = Subject::Sizes {
+                there: Amount::of_elements(format!("'{text}' has"), available),
+                needed: Amount::new(format!("the dummy argument '{dummy}' needs"), needed),
+            };
+            self.under(guard, |collector| {
+                collector.tolerant_demand(&rules::ARGUMENT_TOO_SMALL, actual.span, condition, subject, tolerance);
+            });
+        }
+    }
+}
+
+/// Reports a whole array whose extents are a permutation of those of the dummy argument, unless they are known to be
+/// equal.
+fn permuted(
+    point: &mut Point<'_, '_>,
+    guard: &Condition,
+    dummy: &str,
+    actual: &Expression,
+    wanted: &[Term],
+) -> Option<String> {
+    let ExpressionKind::Reference(reference) = &actual.kind else { return None };
+    let is_whole = reference.parts.last().is_some_and(|part| part.lists.is_empty());
+    let PartClass::Array { rank: 2.. } = *point.classes(reference).last()? else { return None };
+    let dimensions = point.dimensions(reference).filter(|_| is_whole)?;
+    let own = dimensions.iter().map(|dimension| dimension.distance()).collect::<Option<Vec<Term>>>()?;
+    let sorted = |extents: &[Term]| {
+        let mut extents = extents.to_vec();
+        extents.sort();
+        extents
+    };
+    if own == wanted || sorted(&own) != sorted(wanted) {
+        return None;
+    }
+    let same = own.iter().zip(wanted).map(|(own, wanted)| Condition::equal(own, wanted)).collect::<Option<Vec<_>>>()?;
+    let differing = [point.reached.clone(), guard.clone(), Condition::all(same).not()];
+    let differing = point.unit.checker().with_known(differing, true);
+    if point.unit.solver.is_impossible(&differing) {
+        return None;
+    }
+    let list = |extents: &[Term]| {
+        let texts: Vec<String> = extents.iter().map(|extent| point.unit.store.places.text(extent)).collect();
+        texts.join(", ")
+    };
+    let text = point.text(actual.span);
+    Some(format!(
+        "'{text}' has extents ({}), but the dummy argument '{dummy}' has them in a different order: ({})",
+        list(&own),
+        list(wanted)
+    ))
+}
+
+/// Returns the tolerance for an actual argument with `available` elements, unless the procedure accesses all `size`
+/// elements of its dummy argument.
+fn unused_surplus(extents: &[Term], size: &Term, accessed: &[Term], available: &Term) -> Option<Tolerance> {
+    if accessed.iter().any(|end| is_at_least(end, size)) {
+        return None;
+    }
+    // A leading extent that is too large shifts every column but the first, so an extent of 1 proves nothing.
+    let variable_extents = extents.iter().filter(|extent| extent.as_constant().is_none());
+    let has_columns = variable_extents.filter_map(|extent| Condition::at_most(&constant(2), extent));
+    let fits = accessed.iter().filter_map(|end| Condition::at_most(end, available));
+    Some(Tolerance::UnusedSurplus(Condition::all(fits.chain(has_columns))))
+}
+
+/// Returns the number of elements that an actual argument passes, provided that it is not empty.
+pub fn storage(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
+    let (count, _) = available(point, actual)?;
+    match point.shape(actual).filter(|extents| !extents.is_empty()) {
+        Some(extents) => extents.iter().try_fold(constant(1), |count, extent| product(&count, unclamped(extent))),
+        None => Some(count),
+    }
+}
+
+/// Returns the number of elements that an actual argument passes, and the conditions under which that number is valid.
+fn available(point: &mut Point<'_, '_>, actual: &Expression) -> Option<(Term, Vec<Condition>)> {
+    let ExpressionKind::Reference(reference) = &actual.kind else {
+        let extents = point.shape(actual).filter(|extents| !extents.is_empty())?;
+        return count(extents);
+    };
+    let type_ = point.unit.code.resolved.type_of(point.unit.code.tree, point.statement, reference);
+    if type_.is_none_or(|type_| matches!(type_.base, BaseType::Character | BaseType::Unknown | BaseType::Unlimited)) {
+        return None;
+    }
+    let last = reference.parts.last()?;
+    let class = *point.classes(reference).last()?;
+    let PartClass::Array { rank: 1.. } = class else {
+        let extents = point.shape(actual).filter(|extents| !extents.is_empty())?;
+        return count(extents);
+    };
+    let Some(list) = last.lists.first() else {
+        let dimensions = point.dimensions(reference)?;
+        let distances = dimensions.iter().map(|dimension| dimension.distance()).collect::<Option<Vec<_>>>()?;
+        return count(distances);
+    };
+    let subscripts: Option<Vec<&Expression>> = list.items.iter().map(|item| item.expression()).collect();
+    let extents = point.shape(actual)?;
+    if !extents.is_empty() {
+        return count(extents);
+    }
+    // An array element also passes all elements after it in array element order.
+    let dimensions = point.dimensions(reference)?;
+    let subscripts = subscripts.filter(|subscripts| subscripts.len() == dimensions.len())?;
+    let mut stride = constant(1);
+    let mut before = constant(0);
+    let mut guards = Vec::new();
+    for (subscript, dimension) in subscripts.into_iter().zip(dimensions.iter()) {
+        let distance = dimension.distance()?;
+        let offset = difference(&point.integer(subscript), &dimension.lower)?;
+        before = sum(&before, &product(&offset, &stride)?)?;
+        stride = product(&stride, &distance)?;
+        guards.push(Condition::at_most(&constant(1), &distance)?);
+    }
+    Some((difference(&stride, &before)?, guards))
+}
+
+/// Returns the product of extents, and the conditions that each is at least 1.
+fn count(extents: Vec<Term>) -> Option<(Term, Vec<Condition>)> {
+    let count = extents.iter().try_fold(constant(1), |count, extent| product(&count, extent))?;
+    let guards = extents.iter().filter_map(|extent| Condition::at_most(&constant(1), extent)).collect();
+    Some((count, guards))
+}

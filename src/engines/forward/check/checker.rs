@@ -1,0 +1,83 @@
+//! Queries to the solver, extended with the definitions and facts that are relevant to them.
+
+use std::collections::BTreeSet;
+
+use crate::engines::forward::entry::EntryValues;
+use crate::engines::forward::exits::UnitExits;
+use crate::engines::forward::store::{Facts, ValueStore, truths};
+use crate::engines::forward::unit::SymbolicUnit;
+use crate::solve::conditions::{ConditionSolver, Model, Satisfiable};
+use crate::symbolic::{Condition, Term, constant, place_term, value_of};
+
+use super::verdict::CheckedStatement;
+
+/// The parts of a unit that are needed to decide obligations.
+pub struct ObligationChecker<'u> {
+    pub(super) store: &'u mut ValueStore,
+    pub(super) solver: &'u mut ConditionSolver,
+    pub(super) facts: &'u mut Facts,
+    pub(super) entry: &'u EntryValues<'u>,
+    pub(super) exits: &'u UnitExits,
+}
+
+impl SymbolicUnit<'_> {
+    /// Returns the checker for the obligations of this unit.
+    pub fn checker(&mut self) -> ObligationChecker<'_> {
+        let SymbolicUnit { store, solver, facts, entry, exits, .. } = self;
+        ObligationChecker { store, solver, facts, entry, exits }
+    }
+}
+
+impl ObligationChecker<'_> {
+    /// Extends conditions with the definitions of their variables and, if `with_facts` is set, the obligations of
+    /// earlier statements.
+    pub fn with_known(&mut self, conditions: impl IntoIterator<Item = Condition>, with_facts: bool) -> Vec<Condition> {
+        let mut all: Vec<Condition> = conditions.into_iter().collect();
+        let known = self.known_of(&all, with_facts);
+        all.extend(known);
+        all
+    }
+
+    /// Returns the definitions and facts about the variables of the given conditions.
+    pub(super) fn known_of(&mut self, conditions: &[Condition], with_facts: bool) -> Vec<Condition> {
+        self.store.known_of(conditions, with_facts.then_some(&*self.facts))
+    }
+
+    /// Returns the value of a term, if a condition determines it uniquely.
+    pub fn only_value(&mut self, reached: &Condition, term: &Term) -> Option<i64> {
+        let with = |checker: &mut Self, of_term: Condition| {
+            checker.store.with_definitions(Condition::all([reached.clone(), of_term]))
+        };
+        // This bound holds for every realistic value. It only brings the term's variables into the query.
+        let any = with(self, Condition::at_most(term, &constant(1 << 40))?);
+        let Satisfiable::Model(model) = self.solver.satisfiable(&any) else { return None };
+        let value = value_of(term, &|place| model.get(&place).copied().unwrap_or_default())?;
+        let another = with(self, Condition::equal(term, &constant(value))?.not());
+        self.solver.is_impossible(&[another]).then_some(value)
+    }
+
+    /// Returns values for which an open obligation fails, preferring small ones.
+    pub(super) fn counterexample(&mut self, judged: &CheckedStatement) -> Option<(usize, Model)> {
+        for &number in &judged.open {
+            let demand = &judged.demands[number];
+            let broken = demand.condition.not();
+            let parts = [judged.reached.clone(), demand.guard.clone(), broken];
+            let question = Condition::all(self.with_known(parts, true));
+            let mut places = Vec::new();
+            question.places(&mut places);
+            let truths = truths(&question);
+            let numbers = places.into_iter().filter(|place| !truths.contains(place)).collect::<BTreeSet<_>>();
+            let small = numbers.into_iter().flat_map(|place| {
+                let term = place_term(place);
+                [Condition::at_most(&constant(-1), &term), Condition::at_most(&term, &constant(8))]
+            });
+            let bounded = Condition::all(small.flatten().chain([question.clone()]));
+            for question in [bounded, question] {
+                if let Satisfiable::Model(model) = self.solver.satisfiable(&question) {
+                    return Some((number, model));
+                }
+            }
+        }
+        None
+    }
+}

@@ -1,0 +1,16 @@
+//! Decides whether the obligations of a statement hold, fail, or hold only for degenerate arrays.
+
+mod checker;
+mod counts;
+mod decide;
+mod dump;
+mod equality;
+mod gap;
+mod harmless;
+mod verdict;
+
+pub use checker::ObligationChecker;
+pub use counts::VerdictCounts;
+pub use decide::check_statement;
+pub use dump::dump;
+pub use verdict::{CheckedStatement, Equality, Gap, Verdict, is_of_callee};

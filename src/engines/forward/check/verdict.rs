@@ -1,0 +1,130 @@
+//! The verdicts on the obligations of a statement.
+
+use crate::diagnostics::Rule;
+use crate::engines::forward::obligation::{Anomaly, NamedArray, Obligation, Subject};
+use crate::engines::forward::region::LoopRegionId;
+use crate::engines::forward::store::{Instance, Places};
+use crate::solve::conditions::Model;
+use crate::symbolic::{Condition, SymbolicVariable, Term, constant, sum};
+use crate::syntax::StatementId;
+
+/// The result of checking a statement.
+#[derive(Clone, Debug)]
+pub enum Verdict {
+    /// All obligations hold for all values.
+    Holds,
+    /// The obligation with this index fails whenever it is reached. The instance is set if particular iterations fail.
+    Fails(usize, Option<Instance>),
+    /// No obligation fails alone, but they contradict each other or, if `true`, those of earlier statements.
+    Contradicts(bool),
+    /// The obligations hold only if two extents of an array are equal or nearly equal, or if one is 1.
+    OnlyIf(Equality),
+    /// The result depends on values that the unit does not know.
+    Assumed,
+    /// The statement is unreachable.
+    Unreachable,
+    /// A failure may be certain, but that could not be shown.
+    Undecided(Gap),
+}
+
+/// An equality that a statement requires.
+#[derive(Clone, Debug)]
+pub struct Equality {
+    /// The array.
+    pub array: String,
+    /// The first extent: its dimension, counted from 1, and its value.
+    pub left: (usize, Term),
+    /// The second extent, or `None` if the first must be 1.
+    pub right: Option<(usize, Term)>,
+    /// The largest allowed difference. It is positive if a border is excluded.
+    pub slack: i64,
+}
+
+impl Equality {
+    /// Returns the equality as a condition.
+    pub fn condition(&self) -> Condition {
+        let other = self.right.as_ref().map_or_else(|| constant(1), |(_, term)| term.clone());
+        within(&self.left.1, &other, self.slack).unwrap_or(Condition::False)
+    }
+}
+
+/// Builds the condition that two terms differ by at most `slack`.
+pub(super) fn within(left: &Term, right: &Term, slack: i64) -> Option<Condition> {
+    if slack == 0 {
+        return Condition::equal(left, right);
+    }
+    let (above, below) = (sum(right, &constant(slack))?, sum(left, &constant(slack))?);
+    Some(Condition::all([Condition::at_most(left, &above)?, Condition::at_most(right, &below)?]))
+}
+
+/// A statement with its obligations and their verdict.
+#[derive(Clone, Debug)]
+pub struct CheckedStatement {
+    /// The statement.
+    pub statement: StatementId,
+    /// The enclosing loops.
+    pub chain: Vec<LoopRegionId>,
+    /// The path condition.
+    pub reached: Condition,
+    /// All its obligations.
+    pub demands: Vec<Obligation>,
+    /// The indices of the obligations that do not always hold.
+    pub open: Vec<usize>,
+    /// The instances of these obligations for the examined iterations.
+    pub parts: Vec<Condition>,
+    /// The anomalies that are certain.
+    pub oddities: Vec<Anomaly>,
+    /// The verdict.
+    pub verdict: Verdict,
+    /// The index of an open obligation, and values for which it fails.
+    pub counterexample: Option<(usize, Model)>,
+    /// The arrays that it names, if the verdict is reported.
+    pub arrays: Vec<NamedArray>,
+    /// A condition on the arguments that makes the finding void or harmless if every call satisfies it.
+    pub proviso: Option<Condition>,
+}
+
+impl CheckedStatement {
+    /// Returns the array that the statement certainly accesses out of bounds.
+    pub fn leaves_bounds_of(&self) -> Option<&str> {
+        let Verdict::Fails(number, _) = &self.verdict else { return None };
+        match &self.demands[*number].subject {
+            Subject::Subscript(of) => Some(&of.array),
+            Subject::Shapes { .. } | Subject::Sizes { .. } | Subject::Callee { .. } => None,
+        }
+    }
+
+    /// Counts the subscripts of an array that are not always within its bounds.
+    pub fn open_subscripts_of(&self, name: &str) -> usize {
+        let is_of_array =
+            |&&number: &&usize| matches!(&self.demands[number].subject, Subject::Subscript(of) if of.array == name);
+        self.open.iter().filter(is_of_array).count()
+    }
+}
+
+/// Returns whether all open obligations of a statement belong to `rule`.
+pub fn is_of_callee(judged: &CheckedStatement, rule: &'static Rule) -> bool {
+    judged.open.iter().all(|&number| judged.demands[number].rule == rule)
+}
+
+/// The reason why a failure cannot be shown to be certain.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Gap {
+    /// The unit's solver budget was already spent.
+    Limit,
+    /// Reachability depends on this unmodelled value, which may be related to the obligation.
+    Opaque(SymbolicVariable),
+    /// No path to the statement is known that satisfies the obligations of earlier statements.
+    Unreached,
+}
+
+impl Gap {
+    /// Formats the reason as a clause.
+    pub fn text(self, places: &Places) -> String {
+        match self {
+            Gap::Limit => "the limit on solver queries for this procedure was reached".to_owned(),
+            Gap::Opaque(place) => format!("depends on '{}', whose value is unknown", places.info(place).text),
+            Gap::Unreached => "no input is known to reach the statement".to_owned(),
+        }
+    }
+}

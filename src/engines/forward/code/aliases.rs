@@ -1,0 +1,145 @@
+//! The arrays that a statement may reshape, and the other names under which they are known.
+
+use crate::engines::forward::state::SymbolicState;
+use crate::names::{Properties, SymbolId};
+use crate::syntax::{Expression, Reference, StatementId, StatementKind, declarative};
+use crate::values::ArrayKey;
+
+use super::unit::UnitCode;
+
+impl<'t> UnitCode<'t> {
+    /// Returns whether a reference denotes an allocatable variable or component.
+    pub fn is_allocatable(&self, id: StatementId, reference: &Reference) -> bool {
+        let [part] = reference.parts.as_slice() else {
+            return self.component_properties(id, reference).is_some_and(|properties| properties.allocatable);
+        };
+        let symbol = self.resolved.symbol_at(id, part.name.name);
+        // An associate name does not inherit the ALLOCATABLE attribute of its selector (11.1.3.3).
+        symbol.is_some_and(|symbol| self.resolved.symbol(symbol).is_allocatable)
+    }
+
+    /// Returns the target and value of a whole-array assignment that may reallocate the target. The target is
+    /// allocatable and not a structure.
+    pub fn assigned_array(&self, id: StatementId, kind: &'t StatementKind) -> Option<(&'t Reference, &'t Expression)> {
+        let StatementKind::Assignment { target, value } = kind else { return None };
+        let is_whole = target.parts.last().is_some_and(|part| part.lists.is_empty());
+        let is_reshaped = is_whole && self.is_allocatable(id, target) && !self.is_structure(id, target);
+        is_reshaped.then_some((target, value))
+    }
+
+    /// Returns whether any component in a reference may be a pointer.
+    pub fn has_pointer_component(&self, id: StatementId, reference: &Reference) -> bool {
+        self.resolved.has_pointer_component(self.tree, id, reference)
+    }
+
+    /// Returns the properties of the last component of a reference.
+    pub fn component_properties(&self, id: StatementId, reference: &Reference) -> Option<Properties> {
+        let (last, before) = reference.parts.split_last()?;
+        let owner = Reference { parts: before.iter().cloned().collect() };
+        let type_ = self.resolved.type_of(self.tree, id, &owner)?.derived()?;
+        Some(self.resolved.component(type_, self.tree.names.text(last.name.name))?.properties)
+    }
+
+    /// Returns the references that a statement may reshape.
+    pub fn reshaped_by(&self, id: StatementId, kind: &'t StatementKind) -> Vec<&'t Reference> {
+        match kind {
+            StatementKind::Allocate { objects, .. }
+            | StatementKind::Deallocate { objects, .. }
+            | StatementKind::Nullify(objects) => objects.iter().collect(),
+            StatementKind::PointerAssignment { target, .. } => vec![target],
+            StatementKind::Assignment { target, .. } => {
+                let is_reshaped = self.is_structure(id, target) || self.assigned_array(id, kind).is_some();
+                if is_reshaped { vec![target] } else { Vec::new() }
+            }
+            // The calls of a statement list the arguments that they reshape.
+            StatementKind::End { .. }
+            | StatementKind::CrayPointer(_)
+            | StatementKind::Call { .. }
+            | StatementKind::GoTo(_)
+            | StatementKind::ComputedGoTo(..)
+            | StatementKind::AssignedGoTo(..)
+            | StatementKind::Assign(..)
+            | StatementKind::ArithmeticIf(..)
+            | StatementKind::Continue
+            | StatementKind::Cycle(_)
+            | StatementKind::Exit(_)
+            | StatementKind::Return(_)
+            | StatementKind::Stop { .. }
+            | StatementKind::Pause(_)
+            | StatementKind::InputOutput(_)
+            | StatementKind::ImageControl { .. }
+            | StatementKind::If { .. }
+            | StatementKind::IfThen(_)
+            | StatementKind::ElseIf(..)
+            | StatementKind::Else(_)
+            | StatementKind::Do { .. }
+            | StatementKind::SelectCase(_)
+            | StatementKind::Case { .. }
+            | StatementKind::SelectType(_)
+            | StatementKind::TypeGuard(..)
+            | StatementKind::SelectRank(_)
+            | StatementKind::RankCase(..)
+            | StatementKind::Where { .. }
+            | StatementKind::WhereConstruct(_)
+            | StatementKind::ElseWhere(..)
+            | StatementKind::Forall { .. }
+            | StatementKind::ForallConstruct(_)
+            | StatementKind::Associate(_)
+            | StatementKind::Block
+            | StatementKind::Critical(_)
+            | StatementKind::ChangeTeam { .. }
+            | StatementKind::MacroStatement(_)
+            | StatementKind::Unparsed(_)
+            | declarative!() => Vec::new(),
+        }
+    }
+
+    /// Returns the aliases that ASSOCIATE creates for a variable or its parts.
+    pub fn associated_with(&self, key: &ArrayKey) -> Vec<ArrayKey> {
+        let others = self.associations.iter().filter_map(|(name, selector)| {
+            if *name == key.symbol {
+                return Some(ArrayKey {
+                    symbol: selector.symbol,
+                    components: [&selector.components[..], &key.components].concat(),
+                });
+            }
+            let overlaps = selector.symbol == key.symbol
+                && selector.components.iter().zip(&key.components).all(|(one, other)| one == other);
+            overlaps.then(|| ArrayKey {
+                symbol: *name,
+                components: key.components.iter().skip(selector.components.len()).copied().collect(),
+            })
+        });
+        others.collect()
+    }
+
+    /// Forgets the shapes of components that may alias the reshaped object, because one of the two is an associate
+    /// name, a pointer or a target.
+    pub fn forget_aliases(&self, state: &mut SymbolicState, symbol: SymbolId) {
+        for alias in self.associated_with(&ArrayKey { symbol, components: Vec::new() }) {
+            self.forget_components(state, &alias);
+        }
+        let is_seen_twice = |symbol: SymbolId| {
+            let of = self.resolved.symbol(symbol);
+            of.is_pointer || of.is_target
+        };
+        if !is_seen_twice(symbol) {
+            return;
+        }
+        let others: Vec<SymbolId> =
+            self.mentioned.keys().copied().filter(|&other| other != symbol && is_seen_twice(other)).collect();
+        for symbol in others {
+            self.forget_components(state, &ArrayKey { symbol, components: Vec::new() });
+        }
+    }
+
+    /// Forgets the components of an array that is reshaped.
+    pub fn forget_components(&self, state: &mut SymbolicState, key: &ArrayKey) {
+        let mentioned = self.mentioned.get(&key.symbol).into_iter().flatten();
+        for other in mentioned {
+            if other.components.len() > key.components.len() && other.components.starts_with(&key.components) {
+                state.set_array(other.clone(), None);
+            }
+        }
+    }
+}

@@ -1,0 +1,110 @@
+//! The integers to which every iteration of a loop adds a constant.
+
+use crate::engines::forward::region::LoopRegion;
+use crate::flow::FlowPosition;
+use crate::syntax::{BinaryOperator, ExpressionKind, StatementId, StatementKind, declarative};
+use crate::values::{ArrayKey, ExpressionContext};
+
+use super::unit::UnitCode;
+
+impl UnitCode<'_> {
+    /// Returns the local integers to which every iteration of a loop adds the same constant, with that constant.
+    pub fn increments(&self, of: &LoopRegion) -> Vec<(ArrayKey, i64)> {
+        let (tree, flow) = (self.tree, self.flow);
+        let Some(header) = of.of_loop.map(|id| flow.loops.loops[id].header) else { return Vec::new() };
+        let body = || (of.first.raw() + 1..=of.end.raw()).map(FlowPosition::from_raw);
+        let mut steps: Vec<(ArrayKey, FlowPosition, i64)> = Vec::new();
+        for position in body() {
+            let id = flow.statements[position];
+            if tree.construct_of[id] == tree.construct_of[header] {
+                steps.extend(self.increment(id).map(|(key, step)| (key, position, step)));
+            }
+        }
+        // An iteration may skip the statements after a jump.
+        if steps.is_empty() || body().any(|position| may_jump(&tree.statements[flow.statements[position]].kind)) {
+            return Vec::new();
+        }
+        let mut found: Vec<(ArrayKey, i64)> = Vec::new();
+        for (key, ..) in &steps {
+            let own = || steps.iter().filter(|(other, ..)| other == key);
+            let is_changed_otherwise = flow.effects.changes.iter().any(|&(symbol, at)| {
+                let is_step = || own().any(|&(_, position, _)| position == at);
+                let is_kept = || self.calls(flow.statements[at]).kept.contains(key);
+                symbol == key.symbol && of.first <= at && at <= of.end && !is_step() && !is_kept()
+            });
+            if !is_changed_otherwise && found.iter().all(|(other, _)| other != key) {
+                let total = own().try_fold(0_i64, |total, &(.., step)| total.checked_add(step));
+                found.extend(total.map(|total| (key.clone(), total)));
+            }
+        }
+        found
+    }
+
+    /// Returns the variable and the constant of a statement `n = n + c` or `n = n - c`, if only this unit changes `n`.
+    fn increment(&self, id: StatementId) -> Option<(ArrayKey, i64)> {
+        let StatementKind::Assignment { target, value } = &self.tree.statements[id].kind else { return None };
+        let (name, ExpressionKind::Binary(sum)) = (target.as_name()?.name, &value.kind) else { return None };
+        let (ExpressionKind::Reference(first), [(operator, step)]) = (&sum.first.kind, sum.rest.as_slice()) else {
+            return None;
+        };
+        let key = self.key_of(id, target).filter(|_| first.as_name().is_some_and(|first| first.name == name))?;
+        let variable = self.resolved.symbol(key.symbol);
+        let is_counter = variable.is_scalar_variable() && variable.type_.is_some_and(|type_| type_.is_integer());
+        if !is_counter || self.is_shared(key.symbol) || !self.has_own_values(key.symbol) || self.tree.hides(id) {
+            return None;
+        }
+        let context = ExpressionContext { tree: self.tree, resolved: self.resolved, statement: id, paper: false };
+        let sign = i64::from(*operator == BinaryOperator::Add) - i64::from(*operator == BinaryOperator::Subtract);
+        Some((key, context.constant(step).filter(|_| sign != 0)?.checked_mul(sign)?))
+    }
+}
+
+/// Returns whether a statement may transfer control to a later statement of its loop, or to the next iteration.
+fn may_jump(kind: &StatementKind) -> bool {
+    match kind.executed() {
+        StatementKind::InputOutput(transfer) => transfer.control.iter().any(|control| control.keyword.is_some()),
+        StatementKind::Call { procedure } => procedure.arguments().any(|argument| argument.expression().is_none()),
+        StatementKind::Cycle(_)
+        | StatementKind::GoTo(_)
+        | StatementKind::ComputedGoTo(..)
+        | StatementKind::AssignedGoTo(..)
+        | StatementKind::ArithmeticIf(..)
+        | StatementKind::Unparsed(_)
+        | StatementKind::MacroStatement(_) => true,
+        StatementKind::End { .. }
+        | StatementKind::CrayPointer(_)
+        | StatementKind::Assignment { .. }
+        | StatementKind::PointerAssignment { .. }
+        | StatementKind::Allocate { .. }
+        | StatementKind::Deallocate { .. }
+        | StatementKind::Nullify(_)
+        | StatementKind::Assign(..)
+        | StatementKind::Continue
+        | StatementKind::Exit(_)
+        | StatementKind::Return(_)
+        | StatementKind::Stop { .. }
+        | StatementKind::Pause(_)
+        | StatementKind::ImageControl { .. }
+        | StatementKind::If { .. }
+        | StatementKind::IfThen(_)
+        | StatementKind::ElseIf(..)
+        | StatementKind::Else(_)
+        | StatementKind::Do { .. }
+        | StatementKind::SelectCase(_)
+        | StatementKind::Case { .. }
+        | StatementKind::SelectType(_)
+        | StatementKind::TypeGuard(..)
+        | StatementKind::SelectRank(_)
+        | StatementKind::RankCase(..)
+        | StatementKind::Where { .. }
+        | StatementKind::WhereConstruct(_)
+        | StatementKind::ElseWhere(..)
+        | StatementKind::Forall { .. }
+        | StatementKind::ForallConstruct(_)
+        | StatementKind::Associate(_)
+        | StatementKind::Block
+        | StatementKind::Critical(_)
+        | StatementKind::ChangeTeam { .. }
+        | declarative!() => false,
+    }
+}

@@ -1,0 +1,15 @@
+//! The static view of a unit: its declarations, its calls and their side effects. Nothing here has a symbolic value.
+
+mod aliases;
+mod call_effects;
+mod called;
+mod declared;
+mod increments;
+mod initial;
+mod unchanged;
+mod unit;
+
+pub use called::{ProcedureCall, StatementCalls};
+pub use declared::DeclaredArrays;
+pub use initial::InitialValues;
+pub use unit::{UnitCode, UnitParts, argument_reference};

@@ -1,0 +1,181 @@
+//! The bounds of arrays: from their declarations, from the state, or from the facts of the program.
+
+use crate::names::{ScopeKind, SymbolId};
+use crate::symbolic::{Condition, constant, place_term};
+use crate::syntax::{ArraySpec, DimensionSpec, Expression, Reference, StatementId};
+use crate::values::ArrayKey;
+
+use super::obligation::NamedArray;
+use super::point::Point;
+use super::state::{DimensionBounds, Dimensions, SymbolicState, explicit_dimension, from_extent};
+use super::store::Aspect;
+use super::unit::SymbolicUnit;
+
+impl<'t> SymbolicUnit<'t> {
+    /// Returns the dimensions of an array or component, if they have been evaluated or changed already.
+    pub fn known_dimensions(&mut self, state: &SymbolicState, key: &ArrayKey) -> Option<Dimensions> {
+        match state.arrays.get(key) {
+            Some(known) => known.clone(),
+            None if key.components.is_empty() => self.entry_dimensions(key),
+            None => self.entry_arrays.get(key).cloned().flatten(),
+        }
+    }
+
+    /// Returns the dimensions of a referenced array in a state. `symbol` is the symbol of the reference's first name.
+    pub fn dimensions(
+        &mut self,
+        state: &SymbolicState,
+        statement: StatementId,
+        symbol: SymbolId,
+        reference: &Reference,
+    ) -> Option<Dimensions> {
+        let key = ArrayKey::new(symbol, &reference.parts);
+        let (_, before) = reference.parts.split_last()?;
+        let is_one_array = before.iter().all(|part| part.lists.is_empty());
+        if is_one_array && let Some(known) = state.arrays.get(&key) {
+            return known.clone().or_else(|| self.entry.dimensions_from_facts(&mut self.store.places, &key, state));
+        }
+        if reference.parts.len() == 1 {
+            return self.entry_dimensions(&key);
+        }
+        let shapes = self.code.resolved.shapes(self.code.tree, statement, reference);
+        let shape = (*shapes.last()?)?.clone();
+        let is_constant = !shape.bounds.is_empty()
+            && shape.bounds.iter().all(|bounds| bounds.lower.is_some() && bounds.upper.is_some());
+        if is_constant {
+            return shape.bounds.iter().map(|bounds| constant_dimension(bounds.lower?, bounds.upper?)).collect();
+        }
+        if !is_one_array {
+            return None;
+        }
+        if let Some(known) = self.entry_arrays.get(&key) {
+            return known.clone();
+        }
+        let made = self.deferred_dimensions(&key, usize::from(shape.rank));
+        self.entry_arrays.insert(key, made.clone());
+        made
+    }
+
+    /// Returns the dimensions on entry of an array that is not a component.
+    pub fn entry_dimensions(&mut self, key: &ArrayKey) -> Option<Dimensions> {
+        if let Some(known) = self.entry_arrays.get(key) {
+            return known.clone();
+        }
+        // The bounds may refer to the array itself.
+        self.entry_arrays.insert(key.clone(), None);
+        let made = self.make_dimensions(key);
+        self.entry_arrays.insert(key.clone(), made.clone());
+        made
+    }
+
+    fn make_dimensions(&mut self, key: &ArrayKey) -> Option<Dimensions> {
+        let of = self.code.resolved.symbol(key.symbol);
+        let shape = of.shape.as_ref()?;
+        let known: Option<Dimensions> =
+            shape.bounds.iter().map(|bounds| constant_dimension(bounds.lower?, bounds.upper?)).collect();
+        let rank = usize::from(shape.rank);
+        if !key.components.is_empty() || rank == 0 {
+            return None;
+        }
+        let (is_dummy, in_common, is_overlaid) = (of.is_dummy, of.in_common, of.equivalenced);
+        let is_deferred = of.is_allocatable || of.is_pointer;
+        match self.code.declared.spec(key.symbol) {
+            Some((statement, spec)) if spec.dimensions.len() == rank => {
+                if is_deferred {
+                    return self.deferred_dimensions(key, rank);
+                }
+                let owner = self.code.resolved.scope_kind(of.scope);
+                let is_own = matches!(owner, ScopeKind::Unit(unit) if unit == self.code.flow.unit);
+                if !is_own && known.is_none() {
+                    return None;
+                }
+                // For an array that overlays other storage (EQUIVALENCE, a Cray pointer), an extent of 1 is not a limit
+                // either.
+                let has_open_end =
+                    is_dummy || is_overlaid || (in_common && self.code.declared.is_last_in_common(key.symbol));
+                self.declared_dimensions(&SymbolicState::default(), statement, spec, key, has_open_end)
+            }
+            _ if is_deferred => self.deferred_dimensions(key, rank),
+            _ if shape.bounds.len() == rank => known,
+            _ => None,
+        }
+    }
+
+    /// Evaluates the declared dimensions of an array in a state.
+    pub fn declared_dimensions(
+        &mut self,
+        state: &SymbolicState,
+        statement: StatementId,
+        spec: &ArraySpec,
+        key: &ArrayKey,
+        has_open_end: bool,
+    ) -> Option<Dimensions> {
+        let rank = spec.dimensions.len();
+        let mut dimensions = Vec::with_capacity(rank);
+        for (at, dimension) in spec.dimensions.iter().enumerate() {
+            let mut bound = |expression: &Expression| {
+                let mut point = self.point_on_entry(state, statement);
+                if point.is_integer(expression) { Some(point.integer(expression)) } else { None }
+            };
+            let is_last = at + 1 == rank;
+            dimensions.push(match dimension {
+                DimensionSpec::Explicit(lower, upper) => {
+                    let is_one = lower.is_none() && is_last && has_open_end;
+                    let lower = lower.as_ref().map_or(Some(constant(1)), &mut bound)?;
+                    let upper = bound(upper)?;
+                    let is_open = is_one && upper.as_constant() == Some(1);
+                    let made = explicit_dimension(lower, upper)?;
+                    if is_open { DimensionBounds { upper: None, ..made } } else { made }
+                }
+                DimensionSpec::Star(lower) => {
+                    let lower = lower.as_ref().map_or(Some(constant(1)), &mut bound)?;
+                    DimensionBounds { lower, upper: None, extent: None }
+                }
+                DimensionSpec::Colon(lower) => {
+                    let lower = lower.as_ref().map_or(Some(constant(1)), &mut bound)?;
+                    let extent = place_term(self.entry_place(key, Aspect::Extent(at)));
+                    from_extent(lower, extent)?
+                }
+            });
+        }
+        Some(dimensions.into())
+    }
+
+    /// Returns the dimensions that an allocation or a pointer assignment gave an array before the unit was entered.
+    fn deferred_dimensions(&mut self, key: &ArrayKey, rank: usize) -> Option<Dimensions> {
+        let unknown = (0..rank).map(|at| {
+            let lower = place_term(self.entry_place(key, Aspect::Lower(at)));
+            from_extent(lower, place_term(self.entry_place(key, Aspect::Extent(at))))
+        });
+        let unknown = unknown.collect::<Option<Dimensions>>()?;
+        Some(self.entry.with_allocation_bounds(&mut self.store.places, key, unknown, None))
+    }
+
+    /// Creates a point at which declarations are evaluated.
+    fn point_on_entry<'p>(&'p mut self, state: &'p SymbolicState, statement: StatementId) -> Point<'p, 't> {
+        Point { unit: self, state, statement, chain: Vec::new(), reached: Condition::True, bound: Vec::new() }
+    }
+
+    /// Returns the dummy arrays of rank 2 or more whose declarations specify their shape.
+    pub fn shaped_dummies(&mut self) -> Vec<NamedArray> {
+        let mut found = Vec::new();
+        for symbol in self.code.dummies.clone().into_iter().flatten() {
+            let of = self.code.resolved.symbol(symbol);
+            let is_shaped = of.shape.as_ref().is_some_and(|shape| shape.rank >= 2 && shape.is_explicit);
+            if !is_shaped {
+                continue;
+            }
+            let name = self.code.tree.names.text(of.name).to_owned();
+            if let Some(dimensions) = self.entry_dimensions(&ArrayKey { symbol, components: Vec::new() }) {
+                let extents = dimensions.iter().map(|dimension| dimension.extent.clone()).collect();
+                found.push(NamedArray { name, extents, is_contract: false, has_named_bounds: false });
+            }
+        }
+        found
+    }
+}
+
+/// Creates a dimension with constant bounds.
+fn constant_dimension(lower: i64, upper: i64) -> Option<DimensionBounds> {
+    explicit_dimension(constant(lower), constant(upper))
+}

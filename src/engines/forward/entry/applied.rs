@@ -1,0 +1,99 @@
+//! The record of the facts of the whole program that a unit has used.
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use crate::engines::forward::code::UnitCode;
+use crate::engines::forward::store::{Places, ValueStore};
+use crate::names::SymbolId;
+use crate::program::data::{DataClass, DataFacts, StatedFact, data_class};
+use crate::symbolic::{Condition, SymbolicVariable, Term};
+
+/// The derived and the stated facts of a program.
+#[derive(Clone, Copy)]
+pub struct ProgramFacts<'t> {
+    /// The facts that were derived from the code.
+    pub derived: &'t DataFacts,
+    /// The facts of the configuration.
+    pub stated: &'t [StatedFact],
+}
+
+/// The use of the facts of the program in one unit.
+pub struct AppliedFacts<'t> {
+    /// The facts.
+    pub program: ProgramFacts<'t>,
+    /// The name of the unit.
+    pub(super) procedure: &'t str,
+    /// The entry values of module variables by data name. The unit need not be able to name them.
+    pub(super) variables: FxHashMap<String, SymbolicVariable>,
+    /// The module variables of the unit that cannot change while it runs.
+    fixed: FxHashSet<SymbolId>,
+    /// For each entry value, a sentence about each fact in its definition.
+    value_sources: FxHashMap<SymbolicVariable, Vec<String>>,
+    /// The same for the bounds of arrays, by their names in the unit.
+    pub(super) array_sources: FxHashMap<String, String>,
+}
+
+impl<'t> AppliedFacts<'t> {
+    pub(super) fn new(code: &UnitCode<'t>, program: ProgramFacts<'t>) -> Self {
+        let procedure = code.tree.unit_name(code.flow.unit).map_or("", |name| code.tree.names.text(name));
+        let is_fixed = |&symbol: &SymbolId| {
+            let class = data_class(code.tree, code.resolved, symbol, &[]);
+            matches!(class, DataClass::Size(name) if program.derived.is_fixed_in(&name, procedure))
+        };
+        let fixed = code.mentioned.keys().copied().filter(is_fixed).collect();
+        let (variables, value_sources, array_sources) = Default::default();
+        AppliedFacts { program, procedure, variables, fixed, value_sources, array_sources }
+    }
+
+    /// Adds a condition to the definition of an entry value. `source` is the sentence that says why it holds.
+    pub fn add_fact(&mut self, places: &mut Places, place: SymbolicVariable, condition: Condition, source: String) {
+        let known = places.info(place).definition.clone();
+        places.define(place, Condition::all(known.into_iter().chain([condition])));
+        self.value_sources.entry(place).or_default().push(source);
+    }
+
+    /// Describes each whole-program fact on which the given conditions and arrays depend, in one sentence each.
+    pub fn sources(&self, store: &mut ValueStore, conditions: &[Condition], arrays: &[&str]) -> Vec<String> {
+        let places = store.closure(conditions);
+        let of_arrays = arrays.iter().filter_map(|&array| self.array_sources.get(array));
+        let of_values = places.iter().filter_map(|place| self.value_sources.get(place)).flatten();
+        let mut sources: Vec<String> = Vec::new();
+        for source in of_arrays.chain(of_values) {
+            if !sources.contains(source) {
+                sources.push(source.clone());
+            }
+        }
+        sources
+    }
+
+    /// Returns whether a variable is a size of a module that cannot change while the unit runs.
+    pub fn is_fixed(&self, symbol: SymbolId) -> bool {
+        self.fixed.contains(&symbol)
+    }
+
+    pub(super) fn is_fixed_name(&self, name: &str) -> bool {
+        self.program.derived.is_fixed_in(name, self.procedure)
+    }
+}
+
+/// A stated fact that a unit contradicts.
+#[derive(Clone, Debug)]
+pub struct FactContradiction<'t> {
+    /// The fact.
+    pub fact: &'t StatedFact,
+    /// Whether the assignments of the unit make it false. Otherwise it is false on entry.
+    pub is_assigned: bool,
+    /// A sentence about each other fact that it contradicts.
+    pub sources: Vec<String>,
+}
+
+/// The state of the stated facts in one unit.
+#[derive(Default)]
+pub struct StatedInUnit<'t> {
+    /// The facts that are assumed on entry.
+    pub assumed: Vec<&'t StatedFact>,
+    /// The values of the names that the unit does not have.
+    pub unknown: FxHashMap<&'t str, Term>,
+    /// The facts that are false on entry.
+    pub contradictions: Vec<FactContradiction<'t>>,
+}

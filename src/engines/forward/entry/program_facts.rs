@@ -1,0 +1,216 @@
+//! Applies the facts of the whole program to one unit.
+//!
+//! A fact about a size becomes part of the definition of the size's entry value, so messages keep the names of the
+//! source. The known bounds of a deferred array replace its unknown bounds. Each use records the origin of the fact, so
+//! that a finding can show it.
+
+use crate::engines::forward::region::LoopRegionId;
+use crate::engines::forward::state::{
+    ArrayElement, DimensionBounds, Dimensions, SymbolicState, explicit_dimension, from_extent,
+};
+use crate::engines::forward::store::{Aspect, EntryValue, EntryVariable, PlaceInfo, PlaceOrigin, Places};
+use crate::names::{SymbolId, SymbolKind};
+use crate::program::data::{DataClass, DataFact, DataFactKind, SizeOperand, SizeSum, data_class};
+use crate::symbolic::{Condition, SymbolicVariable, Term, constant, maximum, place_term};
+use crate::values::ArrayKey;
+
+use super::values::EntryValues;
+
+impl EntryValues<'_> {
+    /// Returns the entry value of a variable if it is a size of a module.
+    pub(super) fn module_size(&mut self, places: &mut Places, key: &ArrayKey, text: &str) -> Option<SymbolicVariable> {
+        let class = key.components.is_empty().then(|| data_class(self.code.tree, self.code.resolved, key.symbol, &[]));
+        let Some(DataClass::Size(name)) = class else { return None };
+        let place = self.variable_place(places, &name);
+        places.rename(place, text);
+        Some(place)
+    }
+
+    /// Returns the value of a size of a module by its data name, if it cannot change while the unit runs.
+    pub fn fixed_value(&mut self, places: &mut Places, name: &str) -> Option<Term> {
+        self.applied.is_fixed_name(name).then(|| place_term(self.variable_place(places, name)))
+    }
+
+    fn variable_place(&mut self, places: &mut Places, name: &str) -> SymbolicVariable {
+        if let Some(&known) = self.applied.variables.get(name) {
+            return known;
+        }
+        let root = EntryVariable::Global(name.to_owned());
+        let origin = PlaceOrigin::Entry(EntryValue { root, components: Vec::new(), aspect: Aspect::Value }.into());
+        let text = name.rsplit(':').next().unwrap_or(name).into();
+        let place = places.add(PlaceInfo { text, region: LoopRegionId::new(0), origin, definition: None });
+        self.applied.variables.insert(name.to_owned(), place);
+        if let Some(fact) = self.applied.program.derived.fact(name) {
+            self.define_size(places, place, fact, None);
+        }
+        place
+    }
+
+    /// Adds the facts about a new entry value, other than a module variable, to its definition.
+    pub(super) fn apply_facts(&mut self, places: &mut Places, key: &ArrayKey, aspect: Aspect, place: SymbolicVariable) {
+        match aspect {
+            Aspect::Value if !key.components.is_empty() => {
+                if let DataClass::Size(name) =
+                    data_class(self.code.tree, self.code.resolved, key.symbol, &key.components)
+                    && let Some(fact) = self.applied.program.derived.fact(&name)
+                {
+                    self.define_size(places, place, fact, Some(key));
+                }
+            }
+            Aspect::Extent(dimension) if key.components.is_empty() && self.code.dummies.contains(&Some(key.symbol)) => {
+                self.define_extent(places, place, key, dimension);
+            }
+            Aspect::Value | Aspect::Extent(_) | Aspect::Lower(_) | Aspect::Present | Aspect::Storage => {}
+        }
+    }
+
+    fn define_size(
+        &mut self,
+        places: &mut Places,
+        place: SymbolicVariable,
+        fact: &DataFact,
+        component: Option<&ArrayKey>,
+    ) -> Option<()> {
+        let (value, name, origin) = (place_term(place), places.info(place).text.clone(), &fact.origin);
+        let (condition, source) = match &fact.kind {
+            DataFactKind::Initial(initial) => (
+                Condition::equal(&value, &constant(*initial))?,
+                format!("'{name}' is initialised to {initial} at {origin} and never changed"),
+            ),
+            DataFactKind::Range(least, most) => {
+                let limits =
+                    [Condition::at_most(&constant(*least), &value)?, Condition::at_most(&value, &constant(*most))?];
+                let values =
+                    if least == most { least.to_string() } else { format!("constants from {least} to {most}") };
+                (Condition::all(limits), format!("'{name}' is only ever set to {values}, as at {origin}"))
+            }
+            DataFactKind::Relation(sum) => {
+                let term = self.sum_term(places, sum, component, None)?;
+                (Condition::equal(&value, &term)?, format!("'{name}' is set to {} at {origin}", places.text(&term)))
+            }
+            DataFactKind::Bounds(_) => return None,
+        };
+        self.applied.add_fact(places, place, condition, source);
+        Some(())
+    }
+
+    fn define_extent(
+        &mut self,
+        places: &mut Places,
+        place: SymbolicVariable,
+        dummy: &ArrayKey,
+        dimension: usize,
+    ) -> Option<()> {
+        let name = self.code.name_of(dummy);
+        let facts = self.applied.program.derived.caller_facts(self.applied.procedure);
+        let fact = facts.iter().find(|fact| fact.dummy == name && fact.dimension == dimension)?;
+        let extent = self.sum_term(places, &fact.extent, None, None)?;
+        let source = format!(
+            "every call passes an array '{name}' with the extent {} in dimension {}, as at {}",
+            places.text(&extent),
+            dimension + 1,
+            fact.origin
+        );
+        self.applied.add_fact(
+            places,
+            place,
+            Condition::equal(&place_term(place), &maximum(vec![constant(0), extent])?)?,
+            source,
+        );
+        Some(())
+    }
+
+    /// Converts a sum to a term. Siblings are those of `component`. Without a state, all values are those on entry.
+    fn sum_term(
+        &mut self,
+        places: &mut Places,
+        sum: &SizeSum,
+        component: Option<&ArrayKey>,
+        state: Option<&SymbolicState>,
+    ) -> Option<Term> {
+        let mut term = constant(sum.constant_term());
+        for (operand, factor) in sum.terms() {
+            let value = match operand {
+                SizeOperand::Variable(name) if state.is_some() => self.fixed_value(places, name)?,
+                SizeOperand::Variable(name) => place_term(self.variable_place(places, name)),
+                SizeOperand::Sibling(name) => {
+                    let mut key = component?.clone();
+                    *key.components.last_mut()? = self.code.tree.names.get(name.rsplit('%').next()?)?;
+                    self.value(places, state.unwrap_or(&SymbolicState::default()), &key)?
+                }
+                SizeOperand::Local(name, element) => self.dummy_value(places, name, *element)?,
+                SizeOperand::Extent(..) => return None,
+            };
+            term = term.checked_add_multiple(&value, factor)?;
+        }
+        Some(term)
+    }
+
+    /// Returns the entry value of a dummy argument, or of one of its elements.
+    fn dummy_value(&mut self, places: &mut Places, name: &str, element: Option<i64>) -> Option<Term> {
+        let is_named = |&symbol: &SymbolId| {
+            let dummy = self.code.resolved.symbol(symbol);
+            self.code.tree.names.text(dummy.name) == name && matches!(dummy.kind, SymbolKind::Variable)
+        };
+        let array =
+            ArrayKey { symbol: self.code.dummies.iter().flatten().copied().find(is_named)?, components: Vec::new() };
+        let Some(subscript) = element else { return self.value(places, &SymbolicState::default(), &array) };
+        let element = ArrayElement { array, values: None, subscripts: vec![constant(subscript)] };
+        let new = || places.term(format!("{name}({subscript})"), LoopRegionId::new(0), PlaceOrigin::Element);
+        Some(self.elements.entry(element).or_insert_with(new).clone())
+    }
+
+    /// Returns the bounds that every allocation gives a deferred array, lower and upper for each dimension. Without a
+    /// state they are in terms of entry values.
+    fn allocation_bounds(
+        &mut self,
+        places: &mut Places,
+        key: &ArrayKey,
+        state: Option<&SymbolicState>,
+    ) -> Option<Vec<Option<Term>>> {
+        let (DataClass::Allocatable(name) | DataClass::Pointer(name)) =
+            data_class(self.code.tree, self.code.resolved, key.symbol, &key.components)
+        else {
+            return None;
+        };
+        let DataFact { kind: DataFactKind::Bounds(bounds), origin } = self.applied.program.derived.fact(&name)? else {
+            return None;
+        };
+        let array = self.code.name_of(key);
+        self.applied.array_sources.entry(array).or_insert_with_key(|it| format!("'{it}' is allocated at {origin}"));
+        Some(bounds.iter().map(|bound| self.sum_term(places, bound.as_ref()?, Some(key), state)).collect())
+    }
+
+    /// Replaces the unknown bounds of a deferred array by those that every allocation gives it. Without a state
+    /// they are the bounds on entry.
+    pub fn with_allocation_bounds(
+        &mut self,
+        places: &mut Places,
+        key: &ArrayKey,
+        unknown: Dimensions,
+        state: Option<&SymbolicState>,
+    ) -> Dimensions {
+        let bounds = self.allocation_bounds(places, key, state).filter(|bounds| bounds.len() == 2 * unknown.len());
+        let Some(bounds) = bounds else { return unknown };
+        let known = |(unknown, bounds): (&DimensionBounds, &[Option<Term>])| {
+            let dimension = match (bounds[0].clone(), bounds[1].clone()) {
+                (lower, Some(upper)) => explicit_dimension(lower.unwrap_or_else(|| unknown.lower.clone()), upper),
+                (Some(lower), None) => unknown.extent.clone().and_then(|extent| from_extent(lower, extent)),
+                (None, None) => None,
+            };
+            dimension.unwrap_or_else(|| unknown.clone())
+        };
+        unknown.iter().zip(bounds.chunks(2)).map(known).collect()
+    }
+
+    /// Returns the dimensions of a component after a change of its object, if the facts give all its bounds.
+    pub fn dimensions_from_facts(
+        &mut self,
+        places: &mut Places,
+        key: &ArrayKey,
+        state: &SymbolicState,
+    ) -> Option<Dimensions> {
+        let bounds = self.allocation_bounds(places, key, Some(state))?;
+        bounds.chunks(2).map(|pair| explicit_dimension(pair[0].clone()?, pair[1].clone()?)).collect()
+    }
+}

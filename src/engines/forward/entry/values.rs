@@ -1,0 +1,115 @@
+//! The symbolic variables that stand for values on entry to a unit.
+
+use rustc_hash::FxHashMap;
+
+use crate::engines::forward::code::UnitCode;
+use crate::engines::forward::region::LoopRegionId;
+use crate::engines::forward::state::{ArrayElement, SymbolicState};
+use crate::engines::forward::store::{Aspect, EntryValue, PlaceInfo, PlaceOrigin, Places};
+use crate::names::{BaseType, SymbolId, SymbolKind};
+use crate::symbolic::{Condition, SymbolicVariable, Term, constant, place_term};
+use crate::syntax::{Reference, StatementId};
+use crate::values::ArrayKey;
+
+use super::applied::{AppliedFacts, ProgramFacts};
+
+/// The entry values that a unit has used so far. Each is created on first use, with the facts that apply to it.
+pub struct EntryValues<'t> {
+    pub(super) code: &'t UnitCode<'t>,
+    /// The use of the facts of the whole program.
+    pub applied: AppliedFacts<'t>,
+    /// The values of the array elements that were read. Those of arrays that have changed are here too.
+    pub elements: FxHashMap<ArrayElement, Term>,
+    variables: FxHashMap<(ArrayKey, Aspect), SymbolicVariable>,
+    /// The variable or named constant that each entry value represents.
+    symbols: FxHashMap<SymbolicVariable, SymbolId>,
+}
+
+impl<'t> EntryValues<'t> {
+    /// Creates the empty table of a unit.
+    pub fn new(code: &'t UnitCode<'t>, program: ProgramFacts<'t>) -> Self {
+        let (elements, variables, symbols) = Default::default();
+        EntryValues { code, applied: AppliedFacts::new(code, program), elements, variables, symbols }
+    }
+
+    /// Returns the value of a scalar in a state, or `None` if it may change without being named.
+    pub fn value(&mut self, places: &mut Places, state: &SymbolicState, key: &ArrayKey) -> Option<Term> {
+        if !self.code.has_own_values(key.symbol) {
+            return None;
+        }
+        if let Some(term) = state.scalars.get(key) {
+            return Some(term.clone());
+        }
+        // A component that only callees name has changed whenever its parent has.
+        let whole = |length: usize| ArrayKey { symbol: key.symbol, components: key.components[..length].to_vec() };
+        let is_mentioned = || self.code.mentioned.get(&key.symbol).is_some_and(|keys| keys.contains(key));
+        if (0..key.components.len()).any(|length| state.scalars.contains_key(&whole(length))) && !is_mentioned() {
+            return None;
+        }
+        Some(place_term(self.place(places, key, Aspect::Value)))
+    }
+
+    /// Returns the symbolic variable for an entry value.
+    pub fn place(&mut self, places: &mut Places, key: &ArrayKey, aspect: Aspect) -> SymbolicVariable {
+        if let Some(&known) = self.variables.get(&(key.clone(), aspect)) {
+            return known;
+        }
+        let names = &self.code.tree.names;
+        let components: Vec<String> = key.components.iter().map(|&name| names.text(name).to_owned()).collect();
+        let mut name = names.text(self.code.resolved.symbol(key.symbol).name).to_owned();
+        components.iter().for_each(|component| name += &format!("%{component}"));
+        let text = match aspect {
+            Aspect::Value => name,
+            Aspect::Extent(dimension) => match self.code.rank_of(key) {
+                Some(1) => format!("size({name})"),
+                _ => format!("size({name},{})", dimension + 1),
+            },
+            Aspect::Lower(dimension) => format!("lbound({name},{})", dimension + 1),
+            Aspect::Present => format!("present({name})"),
+            Aspect::Storage => format!("the storage of {name}"),
+        };
+        let module_size = if aspect == Aspect::Value { self.module_size(places, key, &text) } else { None };
+        let place = module_size.unwrap_or_else(|| {
+            let origin = PlaceOrigin::Entry(EntryValue { root: self.code.root(key.symbol), components, aspect }.into());
+            places.add(PlaceInfo { text: text.into(), region: LoopRegionId::new(0), origin, definition: None })
+        });
+        if let Aspect::Extent(_) = aspect
+            && let Some(definition) = Condition::at_most(&constant(0), &place_term(place))
+        {
+            places.define(place, definition);
+        }
+        self.symbols.insert(place, key.symbol);
+        self.variables.insert((key.clone(), aspect), place);
+        self.apply_facts(places, key, aspect, place);
+        place
+    }
+
+    /// Returns the value of a reference to a scalar named constant. An unknown value is the same at every reference.
+    pub fn named_constant(
+        &mut self,
+        places: &mut Places,
+        statement: StatementId,
+        reference: &Reference,
+    ) -> Option<Term> {
+        let symbol = self.code.resolved.symbol_at(statement, reference.as_name()?.name)?;
+        let declared = self.code.resolved.symbol(symbol);
+        let is_data = declared.type_.is_none_or(|type_| !type_.is_integer() && type_.base != BaseType::Logical);
+        if !matches!(declared.kind, SymbolKind::Parameter(None)) || declared.shape.is_some() || is_data {
+            return None;
+        }
+        let key = ArrayKey { symbol, components: Vec::new() };
+        Some(self.code.initial_value(symbol).unwrap_or_else(|| place_term(self.place(places, &key, Aspect::Value))))
+    }
+
+    /// Returns whether a symbolic variable is a named constant of unknown value.
+    pub fn is_named_constant(&self, place: SymbolicVariable) -> bool {
+        let symbol = self.symbols.get(&place).map(|&symbol| self.code.resolved.symbol(symbol));
+        symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::Parameter(_)))
+    }
+
+    /// Returns whether a symbolic variable is such a constant, or may be one because its declaration is missing.
+    pub fn may_be_named_constant(&self, place: SymbolicVariable) -> bool {
+        self.is_named_constant(place)
+            || self.symbols.get(&place).is_some_and(|&symbol| self.code.resolved.symbol(symbol).is_doubtful)
+    }
+}

@@ -1,0 +1,47 @@
+//! The ways in which control leaves a unit: its own exits, and calls that may end the program.
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use crate::symbolic::{Condition, SymbolicVariable};
+use crate::syntax::StatementId;
+
+use super::region::LoopRegionId;
+use super::state::SymbolicState;
+use super::store::Places;
+
+/// The exits of a unit and the conditions under which its calls return, as far as execution has found them.
+#[derive(Default)]
+pub struct UnitExits {
+    /// The path condition and the state at each exit of the unit.
+    pub paths: Vec<(Condition, SymbolicState)>,
+    /// The guard of each conditional call, keyed by the truth variable for "the call returns".
+    pub leading_to_calls: FxHashMap<SymbolicVariable, Condition>,
+    /// The first statement with a call that may end the program under unknown conditions.
+    unmodelled_end: Option<StatementId>,
+    /// The conditions that hold because calls returned.
+    came_back: FxHashSet<Condition>,
+}
+
+impl UnitExits {
+    /// Records a condition that holds because a call returned.
+    pub fn note_return(&mut self, condition: &Condition) {
+        self.came_back.extend(condition.conjuncts().iter().cloned());
+    }
+
+    /// Records that a statement may end the program under unknown conditions.
+    pub fn note_unmodelled_end(&mut self, id: StatementId) {
+        self.unmodelled_end = Some(self.unmodelled_end.map_or(id, |first| first.min(id)));
+    }
+
+    /// Returns whether a statement before this one may end the program under unknown conditions.
+    pub fn may_end_before(&self, id: StatementId) -> bool {
+        self.unmodelled_end.is_some_and(|first| first < id)
+    }
+
+    /// Removes from a condition the constraints that calls in these loops placed on the iterations.
+    pub fn in_each_iteration(&self, places: &Places, condition: &Condition, loops: &[LoopRegionId]) -> Condition {
+        let is_of_loop = |part: &Condition| part.any_place(&mut |place| loops.contains(&places.info(place).region));
+        let is_kept = |part: &&Condition| !is_of_loop(part) || !self.came_back.contains(*part);
+        Condition::all(condition.conjuncts().iter().filter(is_kept).cloned())
+    }
+}

@@ -1,0 +1,177 @@
+//! The effect of a loop on the symbolic state: the values in an arbitrary iteration, and those after the last.
+
+use thin_vec::ThinVec;
+
+use crate::flow::FlowPosition;
+use crate::symbolic::{Atom, Condition, maximum, minimum, place_term};
+use crate::syntax::{ConcurrentHeader, DoControl, Expression, Reference, StatementId, StatementKind};
+
+use super::point::Point;
+use super::region::LoopRegionId;
+use super::state::SymbolicState;
+use super::step::Execution;
+use super::store::{Aspect, PlaceInfo, PlaceOrigin};
+use super::unit::SymbolicUnit;
+
+/// The two ways to continue from the header of a counted loop.
+pub(super) struct LoopEntry {
+    /// The path condition and the state at the start of an iteration.
+    pub(super) inside: (Condition, SymbolicState),
+    /// The path condition and the state after all iterations.
+    pub(super) after: (Condition, SymbolicState),
+}
+
+impl SymbolicUnit<'_> {
+    /// Executes the header of a counted loop. `around` are the regions around its body, outermost first.
+    pub(super) fn enter_counted_loop(
+        &mut self,
+        id: StatementId,
+        around: &[LoopRegionId],
+        state: &SymbolicState,
+        reached: &Condition,
+    ) -> Option<LoopEntry> {
+        let (&region, outer) = around.split_last()?;
+        let StatementKind::Do { control, .. } = &self.code.tree.statements[id].kind else { return None };
+        let (mut inside, mut after) = (state.clone(), state.clone());
+        self.begin_region(&mut inside, region, around);
+        self.havoc_changed(state, &mut after, region, outer);
+        let mut point = self.point_at(state, id, outer, reached);
+        let range = match control {
+            DoControl::Counted { variable, lower, upper, step } => {
+                count(&mut point, region, (variable, lower, upper, step.as_deref()), (&mut inside, &mut after))
+            }
+            DoControl::Concurrent(header) => {
+                point.chain = around.to_vec();
+                concurrent(&mut point, region, header)
+            }
+            DoControl::Forever | DoControl::While(_) => Condition::True,
+        };
+        let mut completes = reached.clone();
+        if self.store.regions[region].is_left_early {
+            let (text, origin) = ("the loop ends".into(), PlaceOrigin::Opaque(ThinVec::new()));
+            let info = PlaceInfo { text, region: outer.last().copied().unwrap_or_default(), origin, definition: None };
+            let place = self.store.places.add(info);
+            self.store.places.add_dependence(place, &range);
+            self.store.regions[region].ends_normally = Some(place);
+            completes = Condition::all([completes, Condition::Logical(place, true)]);
+        }
+        Some(LoopEntry { inside: (Condition::all([reached.clone(), range]), inside), after: (completes, after) })
+    }
+
+    /// Returns whether a region is a counted loop.
+    pub(super) fn is_counted(&self, region: LoopRegionId) -> bool {
+        let Some(id) = self.store.regions[region].of_loop else { return false };
+        let header = self.code.flow.loops.loops[id].header;
+        let StatementKind::Do { control, .. } = &self.code.tree.statements[header].kind else { return false };
+        matches!(control, DoControl::Counted { .. } | DoControl::Concurrent(_))
+    }
+
+    /// Assigns fresh per-iteration values to the variables that a region changes.
+    pub(super) fn begin_region(&mut self, state: &mut SymbolicState, region: LoopRegionId, around: &[LoopRegionId]) {
+        let before = state.clone();
+        self.havoc_changed(&before, state, region, around);
+        let mut first_values = Vec::new();
+        for (key, term) in state.scalars.iter() {
+            let entry = match before.scalars.get(key) {
+                Some(entry) => entry.clone(),
+                None => place_term(self.entry_place(key, Aspect::Value)),
+            };
+            if *term != entry
+                && let Some((Atom::SymbolicVariable(place), 1)) = term.single_term()
+            {
+                first_values.push((*place, entry));
+            }
+        }
+        for (key, dimensions) in state.arrays.iter() {
+            let (Some(new), Some(old)) = (dimensions, before.arrays.get(key).cloned().flatten()) else { continue };
+            for (new, old) in new.iter().zip(old.iter()) {
+                let pairs = [(Some(&new.lower), Some(&old.lower)), (new.extent.as_ref(), old.extent.as_ref())];
+                for (new, old) in pairs.into_iter().filter_map(|(new, old)| Some((new?, old?))) {
+                    if new != old
+                        && let Some((Atom::SymbolicVariable(place), 1)) = new.single_term()
+                    {
+                        first_values.push((*place, old.clone()));
+                    }
+                }
+            }
+        }
+        self.store.regions[region].first_values = first_values;
+    }
+
+    /// Assigns fresh values to everything that may change in a region.
+    pub(super) fn havoc_changed(
+        &mut self,
+        before: &SymbolicState,
+        state: &mut SymbolicState,
+        region: LoopRegionId,
+        around: &[LoopRegionId],
+    ) {
+        let (first, end) = (self.store.regions[region].first, self.store.regions[region].end);
+        let reached = Condition::True;
+        let positions = (first.raw()..=end.raw()).map(FlowPosition::from_raw);
+        let places: Vec<Execution<'_>> =
+            positions.map(|position| Execution { position, chain: around, reached: &reached }).collect();
+        for at in &places {
+            self.havoc_at(before, state, at);
+        }
+        self.havoc_assigned(before, state, &places);
+    }
+}
+
+/// Adds the counter of `do variable = lower, upper, step` to a region, and gives the variable its values inside and
+/// after the loop. Returns the counter's range condition.
+fn count(
+    point: &mut Point<'_, '_>,
+    region: LoopRegionId,
+    (variable, lower, upper, step): (&Reference, &Expression, &Expression, Option<&Expression>),
+    (inside, after): (&mut SymbolicState, &mut SymbolicState),
+) -> Condition {
+    let code = point.unit.code;
+    let (lower, upper) = (point.integer(lower), point.integer(upper));
+    let step = step.map_or(Some(1), |step| step_of(point, step));
+    let name = match variable.as_name() {
+        Some(name) => code.tree.names.text(name.name).to_owned(),
+        None => point.text(code.tree.statements[point.statement].span),
+    };
+    let (range, value) = point.unit.store.counter(region, name, lower.clone(), upper.clone(), step);
+    if !code.resolved.type_of(code.tree, point.statement, variable).is_some_and(|type_| type_.is_integer()) {
+        return Condition::True;
+    }
+    if let Some(key) = point.scalar_key(variable) {
+        inside.set_scalar(key.clone(), value);
+        let left_with = match step {
+            Some(1) => upper.checked_add_constant(1).and_then(|next| maximum(vec![next, lower])),
+            Some(-1) => upper.checked_add_constant(-1).and_then(|next| minimum(vec![next, lower])),
+            _ => None,
+        };
+        if let Some(value) = left_with {
+            after.set_scalar(key, value);
+        }
+    }
+    point.unit.advance_counters(region, point.state, inside, after);
+    range
+}
+
+/// Returns a step that is a non-zero constant.
+pub fn step_of(point: &mut Point<'_, '_>, step: &Expression) -> Option<i64> {
+    point.integer(step).as_constant().filter(|&step| step != 0)
+}
+
+/// Evaluates the counters and the mask of DO CONCURRENT or FORALL.
+pub fn concurrent(point: &mut Point<'_, '_>, region: LoopRegionId, header: &ConcurrentHeader) -> Condition {
+    let mut parts = Vec::new();
+    for control in &header.controls {
+        let (lower, upper) = (point.integer(&control.lower), point.integer(&control.upper));
+        let step = control.step.as_ref().map_or(Some(1), |step| step_of(point, step));
+        let name = point.unit.code.tree.names.text(control.variable.name).to_owned();
+        let (range, value) = point.unit.store.counter(region, name, lower, upper, step);
+        parts.push(range);
+        let named = (control.variable.name, value);
+        point.unit.store.regions[region].names.push(named.clone());
+        point.bound.push(named);
+    }
+    if let Some(mask) = &header.mask {
+        parts.push(point.condition(mask));
+    }
+    Condition::all(parts)
+}

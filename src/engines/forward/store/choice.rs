@@ -1,0 +1,72 @@
+//! Values that depend on the path by which control reaches a join.
+
+use std::rc::Rc;
+
+use crate::engines::forward::region::LoopRegionId;
+use crate::limits;
+use crate::symbolic::{Condition, Term, place_term, places_of};
+
+use super::definition::{Deferred, size_of_choice};
+use super::place::{PlaceInfo, PlaceOrigin};
+use super::table::ValueStore;
+
+/// The maximum number of comparisons in the definition of a joined value. Larger values become opaque.
+const MAX_DEFINITION: usize = 120;
+
+/// The conditions of the paths that join, without their common conjuncts.
+pub struct BranchConditions {
+    ways: Rc<[Condition]>,
+    /// Whether values are tracked through the join.
+    is_followed: bool,
+}
+
+impl BranchConditions {
+    /// Takes the path condition of each path.
+    pub fn new<'c>(paths: impl Iterator<Item = &'c Condition> + Clone) -> Self {
+        let ways = without_common(paths);
+        let is_followed =
+            !limits::exceeds!(ways.len(), MAX_DEFINITION) && !limits::exceeds!(size_of_choice(&ways), MAX_DEFINITION);
+        BranchConditions { ways: ways.into(), is_followed }
+    }
+}
+
+impl ValueStore {
+    /// Builds the value that equals each term under its condition.
+    pub fn joined(
+        &mut self,
+        name: &str,
+        conditions: &BranchConditions,
+        terms: Vec<Term>,
+        region: LoopRegionId,
+    ) -> Term {
+        if terms.iter().all(|term| *term == terms[0]) {
+            return terms[0].clone();
+        }
+        let place =
+            self.places.add(PlaceInfo { text: name.into(), region, origin: PlaceOrigin::Joined, definition: None });
+        if conditions.is_followed {
+            self.deferred.insert(place, Deferred::Join(Rc::clone(&conditions.ways), terms));
+        } else {
+            let mut reads = Vec::new();
+            conditions.ways.iter().for_each(|condition| condition.places(&mut reads));
+            terms.iter().for_each(|term| places_of(term, &mut reads));
+            reads.sort_unstable();
+            reads.dedup();
+            self.places.give_up(place, reads);
+        }
+        place_term(place)
+    }
+}
+
+/// Removes the conjuncts that all conditions share.
+fn without_common<'c>(conditions: impl Iterator<Item = &'c Condition> + Clone) -> Vec<Condition> {
+    let mut all = conditions.clone();
+    let Some(first) = all.next() else { return Vec::new() };
+    let others: Vec<&Condition> = all.collect();
+    let is_common = |part: &&Condition| others.iter().all(|other| other.conjuncts().contains(part));
+    let common: Vec<&Condition> = first.conjuncts().iter().filter(is_common).collect();
+    let rest = |condition: &Condition| {
+        Condition::all(condition.conjuncts().iter().filter(|part| !common.contains(part)).cloned())
+    };
+    conditions.map(rest).collect()
+}

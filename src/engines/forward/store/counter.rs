@@ -1,0 +1,99 @@
+//! The counters of loops: their ranges, and their values in the first and the last iteration.
+
+use crate::engines::forward::region::{Counter, LoopRegionId};
+use crate::symbolic::{Condition, Term, constant, difference, place_term, places_of, product, sum};
+
+use super::place::{PlaceInfo, PlaceOrigin};
+use super::table::ValueStore;
+
+impl ValueStore {
+    /// Adds a counter to a region. Returns the counter's range condition and the value of the loop variable.
+    pub fn counter(
+        &mut self,
+        region: LoopRegionId,
+        name: String,
+        lower: Term,
+        upper: Term,
+        step: Option<i64>,
+    ) -> (Condition, Term) {
+        let place = self.places.add(PlaceInfo {
+            text: name.as_str().into(),
+            region,
+            origin: PlaceOrigin::Counted,
+            definition: None,
+        });
+        let number = place_term(place);
+        let runs = step.and_then(|step| {
+            if step > 0 { Condition::at_most(&lower, &upper) } else { Condition::at_most(&upper, &lower) }
+        });
+        let direct = |first: Term, last: Option<Term>, value: Term| Counter {
+            place,
+            name: name.clone(),
+            value,
+            first,
+            last,
+            lower: lower.clone(),
+            upper: upper.clone(),
+            runs: runs.clone().unwrap_or(Condition::True),
+            is_descending: step == Some(-1),
+        };
+        let in_order = |parts: [Option<Condition>; 2]| Condition::all(parts.into_iter().flatten());
+        let (range, counter) = match step {
+            Some(1) => {
+                let parts = [Condition::at_most(&lower, &number), Condition::at_most(&number, &upper)];
+                (in_order(parts), direct(lower.clone(), Some(upper.clone()), number))
+            }
+            Some(-1) => {
+                let parts = [Condition::at_most(&number, &lower), Condition::at_most(&upper, &number)];
+                (in_order(parts), direct(lower.clone(), Some(upper.clone()), number))
+            }
+            Some(step) if step != 0 => {
+                let value = number.clone().checked_mul(step).and_then(|way| sum(&lower, &way));
+                let value = value.unwrap_or_else(|| number.clone());
+                let within =
+                    if step > 0 { Condition::at_most(&value, &upper) } else { Condition::at_most(&upper, &value) };
+                let parts = [Condition::at_most(&constant(0), &number), within];
+                let last = self.last_iteration(region, &lower, &upper, step);
+                (in_order(parts), direct(constant(0), last, value))
+            }
+            // Whether the loop runs at all depends on the step.
+            _ => {
+                let mut reads = Vec::new();
+                [&lower, &upper].into_iter().for_each(|bound| places_of(bound, &mut reads));
+                let origin = PlaceOrigin::Opaque(reads.into());
+                let info =
+                    PlaceInfo { text: format!("an iteration for {name}").into(), region, origin, definition: None };
+                let is_one = Condition::Logical(self.places.add(info), true);
+                (is_one, direct(lower.clone(), None, number))
+            }
+        };
+        let value = counter.value.clone();
+        self.regions[region].counters.push(counter);
+        (range, value)
+    }
+
+    /// Returns the index of the last iteration, counted from 0: the range divided by the step, rounded down.
+    fn last_iteration(&mut self, region: LoopRegionId, lower: &Term, upper: &Term, step: i64) -> Option<Term> {
+        let distance = difference(upper, lower)?;
+        if let Some(distance) = distance.as_constant() {
+            let (distance, step) = if step > 0 { (distance, step) } else { (-distance, -step) };
+            return Some(constant(distance.div_euclid(step)));
+        }
+        let parent = self.regions[region].parent.unwrap_or_default();
+        let place = self.places.add(PlaceInfo {
+            text: "the last iteration".into(),
+            region: parent,
+            origin: PlaceOrigin::Joined,
+            definition: None,
+        });
+        let number = place_term(place);
+        let (distance, size) = if step > 0 { (distance, step) } else { (distance.checked_mul(-1)?, -step) };
+        let reached = product(&number, &constant(size))?;
+        let next = reached.clone().checked_add_constant(size)?;
+        self.places.define(
+            place,
+            Condition::all([Condition::at_most(&reached, &distance)?, Condition::less(&distance, &next)?]),
+        );
+        Some(number)
+    }
+}

@@ -1,0 +1,20 @@
+//! The symbolic variables of a unit: their origins, their definitions, and their instances in the iterations of loops.
+
+mod choice;
+mod counter;
+mod definition;
+mod estimate;
+mod facts;
+mod instance;
+mod known;
+mod place;
+mod table;
+#[cfg(test)]
+mod tests;
+
+pub use choice::BranchConditions;
+pub use definition::truths;
+pub use facts::{Facts, Implication};
+pub use instance::{CalleeStops, Instance};
+pub use place::{Aspect, EntryValue, EntryVariable, PlaceInfo, PlaceOrigin, Places, unclamped};
+pub use table::ValueStore;

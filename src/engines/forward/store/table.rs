@@ -1,0 +1,98 @@
+//! The symbolic variables of a unit, with the loops in which they vary.
+
+use rustc_hash::FxHashMap;
+
+use crate::engines::forward::region::{LoopRegion, LoopRegionId, LoopRegions, Replacements};
+use crate::flow::FlowPosition;
+use crate::limits;
+use crate::symbolic::{Atom, Condition, SymbolicVariable, Term};
+
+use super::definition::Deferred;
+use super::place::{PlaceInfo, PlaceOrigin, Places};
+
+/// The symbolic variables of a unit and their definitions. It knows nothing of the unit's syntax.
+pub struct ValueStore {
+    /// The symbolic variables.
+    pub places: Places,
+    /// The loops.
+    pub regions: LoopRegions,
+    /// The symbolic variables whose definitions have not been built yet.
+    pub(super) deferred: FxHashMap<SymbolicVariable, Deferred>,
+    pub(super) replacements: Replacements,
+    /// The sorted positions of calls that may end the program.
+    pub(super) stopping_calls: Vec<FlowPosition>,
+    inquired_bounds: FxHashMap<(LoopRegionId, Term, Term), Term>,
+}
+
+/// The size beyond which a condition is replaced by a named truth variable.
+const MAX_PARTS: usize = 60;
+
+impl ValueStore {
+    /// Creates a store without variables. `stopping_calls` are the positions of calls that may end the program.
+    pub fn new(regions: LoopRegions, stopping_calls: Vec<FlowPosition>) -> Self {
+        let (places, deferred, replacements, inquired_bounds) = Default::default();
+        ValueStore { places, regions, deferred, replacements, stopping_calls, inquired_bounds }
+    }
+
+    /// Adds a region inside a statement, for FORALL or an implied DO.
+    pub fn local_region(&mut self, parent: LoopRegionId) -> LoopRegionId {
+        let (first, end) = (FlowPosition::new(1), FlowPosition::new(0));
+        self.regions.push(LoopRegion { parent: Some(parent), first, end, ..LoopRegion::default() })
+    }
+
+    /// Returns the inputs of an opaque variable.
+    pub fn read_behind(&self, place: SymbolicVariable) -> &[SymbolicVariable] {
+        match &self.places.info(place).origin {
+            PlaceOrigin::Opaque(reads) | PlaceOrigin::Data(reads) => reads,
+            PlaceOrigin::Entry(_) | PlaceOrigin::Element | PlaceOrigin::Counted | PlaceOrigin::Joined => &[],
+        }
+    }
+
+    /// Returns variables together with the inputs of the opaque ones, sorted.
+    pub fn with_read_behind(&self, mut places: Vec<SymbolicVariable>) -> Vec<SymbolicVariable> {
+        let behind: Vec<SymbolicVariable> = places.iter().flat_map(|&place| self.read_behind(place)).copied().collect();
+        places.extend(behind);
+        places.sort_unstable();
+        places.dedup();
+        places
+    }
+
+    /// Returns the symbolic variable for the result of a bound inquiry. The first request creates and defines it.
+    pub fn inquired_bound(
+        &mut self,
+        of: (LoopRegionId, Term, Term),
+        make: impl FnOnce(&mut Self) -> (Term, Condition),
+    ) -> Term {
+        if let Some(known) = self.inquired_bounds.get(&of) {
+            return known.clone();
+        }
+        let (term, definition) = make(self);
+        if let Some((Atom::SymbolicVariable(place), 1)) = term.single_term() {
+            self.places.define(*place, definition);
+        }
+        self.inquired_bounds.insert(of, term.clone());
+        term
+    }
+
+    /// Returns whether a variable has an unmodelled value.
+    pub fn is_opaque(&self, place: SymbolicVariable) -> bool {
+        matches!(self.places.info(place).origin, PlaceOrigin::Opaque(_) | PlaceOrigin::Data(_))
+    }
+
+    /// Replaces a long condition by an equivalent truth variable.
+    pub fn named_if_long(&mut self, condition: Condition, region: LoopRegionId) -> Condition {
+        if !limits::exceeds!(condition.size(), MAX_PARTS) {
+            return condition;
+        }
+        let info = PlaceInfo { text: "a branch".into(), region, origin: PlaceOrigin::Joined, definition: None };
+        let place = self.places.add(info);
+        let same = Condition::any([
+            Condition::all([Condition::Logical(place, true), condition.clone()]),
+            Condition::all([Condition::Logical(place, false), condition.not()]),
+        ]);
+        if same.size() <= 4 * MAX_PARTS {
+            self.places.define(place, same);
+        }
+        Condition::Logical(place, true)
+    }
+}

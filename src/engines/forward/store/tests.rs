@@ -1,0 +1,120 @@
+//! Tests of the store against the enumeration of small values.
+
+use crate::engines::forward::region::{LoopRegion, LoopRegionId, LoopRegions};
+use crate::flow::FlowPosition;
+use crate::symbolic::{Condition, SymbolicVariable, Term, constant, difference, place_term, value_of};
+
+use super::{BranchConditions, CalleeStops, Facts, PlaceInfo, PlaceOrigin, ValueStore};
+
+/// Returns a store for a unit whose statements 1 to 5 are a loop, and that loop.
+fn store_with_loop(stopping_calls: &[usize]) -> (ValueStore, LoopRegionId) {
+    let (first, end, parent) = (FlowPosition::new(1), FlowPosition::new(5), Some(LoopRegionId::new(0)));
+    let regions = vec![LoopRegion::default(), LoopRegion { parent, first, end, ..LoopRegion::default() }];
+    let stopping_calls = stopping_calls.iter().map(|&position| FlowPosition::new(position)).collect();
+    (ValueStore::new(LoopRegions::from_vec(regions), stopping_calls), LoopRegionId::new(1))
+}
+
+fn variable(store: &mut ValueStore, name: &str) -> SymbolicVariable {
+    let (region, origin) = (LoopRegionId::new(0), PlaceOrigin::Element);
+    store.places.add(PlaceInfo { text: name.into(), region, origin, definition: None })
+}
+
+fn at_most(left: &Term, right: &Term) -> Condition {
+    Condition::at_most(left, right).unwrap()
+}
+
+#[test]
+fn a_counter_takes_the_values_of_its_loop() {
+    for (lower, upper, step, expected) in [
+        (1, 3, 1, &[1, 2, 3][..]),
+        (3, 1, -1, &[1, 2, 3]),
+        (1, 8, 3, &[1, 4, 7]),
+        (8, 1, -3, &[8, 5, 2]),
+        (2, 1, 1, &[]),
+        (1, 2, -2, &[]),
+    ] {
+        let (mut store, region) = store_with_loop(&[]);
+        let (range, value) = store.counter(region, "i".into(), constant(lower), constant(upper), Some(step));
+        let at = |number: i64| value_of(&value, &|_| number).unwrap();
+        let values: Vec<i64> = (-20..=20).filter(|&number| range.holds(&|_| number).unwrap()).map(at).collect();
+        assert_eq!(values, expected, "do i = {lower}, {upper}, {step}");
+        let counter = &store.regions[region].counters[0];
+        assert_eq!(counter.runs == Condition::True, !expected.is_empty());
+        if !expected.is_empty() {
+            let ends = [&counter.first, counter.last.as_ref().unwrap()].map(|end| at(end.as_constant().unwrap()));
+            assert_eq!(ends, [lower, lower + (upper - lower) / step * step]);
+        }
+    }
+}
+
+/// Returns the `n` from 2 to 9 for which all instances of `2 <= i + offset <= 6` hold in `do i = 2, n`.
+fn sizes_that_pass(offset: i64, stopping_calls: &[usize], stops: CalleeStops) -> Vec<i64> {
+    let (mut store, region) = store_with_loop(stopping_calls);
+    let size = place_term(variable(&mut store, "n"));
+    let (range, value) = store.counter(region, "i".into(), constant(2), size, Some(1));
+    let subscript = value.checked_add_constant(offset).unwrap();
+    let within = Condition::all([at_most(&constant(2), &subscript), at_most(&subscript, &constant(6))]);
+    let instances = store.instances(&[region], &range, &within, stops);
+    (2..=9).filter(|&size| instances.iter().all(|it| it.condition.holds(&|_| size).unwrap())).collect()
+}
+
+#[test]
+fn instances_cover_both_ends_of_a_loop() {
+    assert_eq!(sizes_that_pass(0, &[], CalleeStops::Possible), [2, 3, 4, 5, 6]);
+    assert_eq!(sizes_that_pass(2, &[], CalleeStops::Possible), [2, 3, 4]);
+    assert_eq!(sizes_that_pass(-1, &[], CalleeStops::Possible), [0; 0]);
+}
+
+#[test]
+fn a_call_that_may_stop_hides_the_last_iteration_of_its_own_loop() {
+    assert_eq!(sizes_that_pass(2, &[3], CalleeStops::Possible), [2, 3, 4, 5, 6, 7, 8, 9]);
+    assert_eq!(sizes_that_pass(2, &[3], CalleeStops::Ignored), [2, 3, 4]);
+    assert_eq!(sizes_that_pass(2, &[0, 6], CalleeStops::Possible), [2, 3, 4]);
+}
+
+#[test]
+fn a_joined_value_is_that_of_a_path_whose_condition_holds() {
+    // The paths are taken for `x <= limit` and for `1 <= x`, so they overlap, complement each other, or leave a gap.
+    for limit in [-1, 0, 1] {
+        let (mut store, _) = store_with_loop(&[]);
+        let tested = variable(&mut store, "x");
+        let paths = [at_most(&place_term(tested), &constant(limit)), at_most(&constant(1), &place_term(tested))];
+        let conditions = BranchConditions::new(paths.iter());
+        let joined = store.joined("y", &conditions, vec![constant(7), constant(8)], LoopRegionId::new(0));
+        let known = store.with_definitions(at_most(&constant(0), &joined));
+        for x in -2..=2 {
+            let is_possible = |&y: &i64| known.holds(&|place| if place == tested { x } else { y }).unwrap();
+            let expected: &[i64] = match (x <= limit, 1 <= x) {
+                (true, true) => &[7, 8],
+                (true, false) => &[7],
+                (false, true) => &[8],
+                (false, false) => &[6, 7, 8],
+            };
+            assert_eq!((6..=8).filter(is_possible).collect::<Vec<_>>(), expected, "x = {x}, limit = {limit}");
+        }
+    }
+}
+
+#[test]
+fn a_query_gets_the_facts_that_are_connected_to_its_variables() {
+    let (mut store, _) = store_with_loop(&[]);
+    let [a, b, c, d, e] = ["a", "b", "c", "d", "e"].map(|name| place_term(variable(&mut store, name)));
+    let mut facts = Facts::default();
+    for (left, right) in [(&b, &c), (&d, &e), (&a, &b)] {
+        facts.add(Condition::True, at_most(left, right));
+    }
+    let query = [at_most(&a, &constant(0))];
+    assert_eq!(store.known_of(&query, Some(&facts)), [at_most(&a, &b), at_most(&b, &c)]);
+    assert_eq!(store.known_of(&query, None), []);
+}
+
+#[test]
+fn the_largest_value_is_at_the_end_that_the_slope_selects() {
+    for (lower, upper, step) in [(2, 9, 1), (9, 2, -1)] {
+        let (mut store, region) = store_with_loop(&[]);
+        let (_, value) = store.counter(region, "i".into(), constant(lower), constant(upper), Some(step));
+        assert_eq!(store.largest_in_loops(&[region], &value), Some(constant(9)));
+        let falling = difference(&constant(10), &value).unwrap();
+        assert_eq!(store.largest_in_loops(&[region], &falling), Some(constant(8)));
+    }
+}
