@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::engines::forward::{
-    CheckedStatement, DummySummary, Footprint, ProcedureSummary, SharedChanges, SummaryParts, SymbolicUnit, summarise,
+    AssumptionOptions, CheckedStatement, DummySummary, Footprint, ProcedureSummary, SharedChanges, SummaryParts,
+    SymbolicUnit, summarise,
 };
 use crate::names::SymbolId;
 use crate::symbolic::Term;
@@ -26,7 +27,6 @@ impl UnitAnalysis<'_> {
         judged: &[CheckedStatement],
         mut footprints: BTreeMap<SymbolId, Footprint>,
     ) -> Option<ProcedureSummary> {
-        let tree = self.context.tree;
         let subprogram = self.context.calls.procedures.subprogram(id)?;
         let last = *unit.code.flow.statements.last()?;
         let mut parts = SummaryParts {
@@ -40,14 +40,9 @@ impl UnitAnalysis<'_> {
         for (dummy, symbol) in parts.dummies.iter_mut().zip(&unit.code.dummies) {
             dummy.footprint = symbol.and_then(|symbol| footprints.remove(&symbol)).unwrap_or_default();
         }
-        let line = |unit: &SymbolicUnit<'_>, of: &CheckedStatement| {
-            let line = text::line_of(unit, tree.statements[of.statement].span);
-            (self.path.to_path_buf(), line)
-        };
-        let text = |unit: &SymbolicUnit<'_>, of: &CheckedStatement, number: usize| {
-            text::demand_text(unit, &of.demands[number])
-        };
-        Some(summarise(unit, parts, judged, &text, &line))
+        let options =
+            AssumptionOptions { file: self.path, text: &text::demand_text, includes_possible: self.asked.possible };
+        Some(summarise(unit, parts, judged, &options))
     }
 
     /// Seeds the summaries of mutually recursive procedures. Each may change everything that any of them or their other
@@ -112,6 +107,7 @@ impl UnitAnalysis<'_> {
                 dummies.push(DummySummary {
                     name: "*".to_owned(),
                     is_changed: true,
+                    is_deferred: false,
                     type_: None,
                     is_explicit: false,
                     dimensions: None,
@@ -130,6 +126,7 @@ impl UnitAnalysis<'_> {
             dummies.push(DummySummary {
                 name: names.text(name.name).to_owned(),
                 is_changed,
+                is_deferred: of.is_none_or(|of| of.is_allocatable || of.is_pointer),
                 type_: type_.filter(|_| !is_structure),
                 is_explicit,
                 dimensions,

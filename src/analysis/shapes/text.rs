@@ -3,7 +3,8 @@
 use crate::diagnostics::counts::capitalised;
 use crate::diagnostics::{Finding, Location, Mark, Rule, Severity};
 use crate::engines::forward::{
-    BoundedSubscript, CheckedStatement, Equality, Instance, Obligation, Subject, SymbolicUnit, Verdict, is_of_callee,
+    BoundedSubscript, CheckedStatement, Equality, Instance, Obligation, PlaceOrigin, Subject, SymbolicUnit, Verdict,
+    is_of_callee, truths,
 };
 use crate::solve::conditions::Model;
 use crate::source::Span;
@@ -11,6 +12,9 @@ use crate::symbolic::{Condition, SymbolicVariable, Term, substitute, value_of};
 
 use super::listed::UndecidedStatement;
 use super::rules;
+
+/// The maximum number of obligations that one finding lists.
+const MAX_REQUIREMENTS: usize = 6;
 
 /// Returns the finding for a statement, if its verdict is reportable.
 pub fn finding(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, is_outermost: bool) -> Option<Finding> {
@@ -240,13 +244,18 @@ fn hint(
     Some(format!("to stay within the bounds, run the loop {word} {better}, or make the {side} bound {wider}"))
 }
 
-/// Adds a remark for each open obligation. The two bounds of one subscript have the same text, which is shown once.
+/// Adds a remark for each of the first open obligations. The two bounds of one subscript have the same text, which is
+/// shown once.
 fn list_requirements(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, finding: &mut Finding) {
-    for &number in &judged.open {
-        let remark = format!("the statement requires: {}", demand_text(unit, &judged.demands[number]));
-        if !finding.remarks().any(|earlier| earlier == remark) {
-            finding.remark(remark);
+    let mut texts: Vec<String> = Vec::new();
+    for text in judged.open.iter().map(|&number| demand_text(unit, &judged.demands[number])) {
+        if !texts.contains(&text) {
+            texts.push(text);
         }
+    }
+    texts.iter().take(MAX_REQUIREMENTS).for_each(|text| finding.remark(format!("the statement requires: {text}")));
+    if texts.len() > MAX_REQUIREMENTS {
+        finding.remark(format!("and {} more", texts.len() - MAX_REQUIREMENTS));
     }
 }
 
@@ -323,7 +332,8 @@ fn may_fail(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, number: usize, m
     demand.condition.places(&mut places);
     places.sort_unstable();
     places.dedup();
-    let truths: Vec<SymbolicVariable> = crate::engines::forward::truths(&judged.reached);
+    let mut truths: Vec<SymbolicVariable> = truths(&judged.reached);
+    truths.extend(places.iter().filter(|&&place| matches!(unit.store.places.info(place).origin, PlaceOrigin::Data(_))));
     for place in places.into_iter().filter(|place| !truths.contains(place)) {
         values.push(format!("{} = {}", unit.store.places.info(place).text, value(place)));
     }

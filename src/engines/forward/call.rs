@@ -215,7 +215,7 @@ pub fn callee_demands(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, rule:
     let Some(callee) = call.callee() else { return found };
     let here = &point.unit.code.tree.source.texts.root().path;
     let mut binding = CallSubstitution::new(callee, call.site);
-    for assumption in callee.assumptions.iter().filter(|assumption| assumption.is_exact) {
+    for assumption in callee.assumptions.iter().filter(|assumption| assumption.is_exact || assumption.depends_on_data) {
         let is_counter = |place: SymbolicVariable| callee.places[place.0 as usize].origin == PlaceOrigin::Counted;
         let (loops, branches): (Vec<_>, Vec<_>) =
             assumption.guard.conjuncts().iter().cloned().partition(|part| part.any_place(&mut |it| is_counter(it)));
@@ -227,6 +227,13 @@ pub fn callee_demands(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, rule:
         let (equalities, loops): (Vec<_>, Vec<_>) = loops.conjuncts().iter().cloned().partition(is_equality);
         let guard = Condition::implies(&branches, Condition::all(loops));
         let condition = Condition::implies(&Condition::all(equalities.into_iter().chain([branches])), condition);
+        // Other data may avoid the statement, so the call is never certain to fail.
+        let avoided = assumption.depends_on_data.then(|| {
+            let origin = PlaceOrigin::Data(ThinVec::new());
+            let info = PlaceInfo { text: "the data".into(), region: point.region(), origin, definition: None };
+            Condition::Logical(point.unit.store.places.add(info), true)
+        });
+        let condition = Condition::any(avoided.into_iter().chain([condition]));
         let span = call.site.span;
         let file = (assumption.file != *here).then(|| assumption.file.clone());
         let procedure = callee.name.clone();

@@ -1,13 +1,14 @@
 //! The effect of a loop on the symbolic state: the values in an arbitrary iteration, and those after the last.
 
+use rustc_hash::FxHashSet;
 use thin_vec::ThinVec;
 
-use crate::flow::FlowPosition;
+use crate::flow::{BlockId, FlowPosition, UnitFlow};
 use crate::symbolic::{Atom, Condition, maximum, minimum, place_term};
 use crate::syntax::{ConcurrentHeader, DoControl, Expression, Reference, StatementId, StatementKind};
 
 use super::point::Point;
-use super::region::LoopRegionId;
+use super::region::{LoopRegion, LoopRegionId};
 use super::state::SymbolicState;
 use super::step::Execution;
 use super::store::{Aspect, PlaceInfo, PlaceOrigin};
@@ -98,7 +99,7 @@ impl SymbolicUnit<'_> {
         self.store.regions[region].first_values = first_values;
     }
 
-    /// Assigns fresh values to everything that may change in a region.
+    /// Assigns fresh values to everything that one iteration of a region may change for the next.
     pub(super) fn havoc_changed(
         &mut self,
         before: &SymbolicState,
@@ -106,9 +107,8 @@ impl SymbolicUnit<'_> {
         region: LoopRegionId,
         around: &[LoopRegionId],
     ) {
-        let (first, end) = (self.store.regions[region].first, self.store.regions[region].end);
         let reached = Condition::True;
-        let positions = (first.raw()..=end.raw()).map(FlowPosition::from_raw);
+        let positions = repeated_positions(self.code.flow, &self.store.regions[region]).into_iter();
         let places: Vec<Execution<'_>> =
             positions.map(|position| Execution { position, chain: around, reached: &reached }).collect();
         for at in &places {
@@ -116,6 +116,24 @@ impl SymbolicUnit<'_> {
         }
         self.havoc_assigned(before, state, &places);
     }
+}
+
+/// Returns the statements of a region after which another iteration may begin. The others lead out of it, as those in
+/// `if (found) then; top = k; exit; end if` do. No iteration sees their effects, and neither does the normal end.
+fn repeated_positions(flow: &UnitFlow, region: &LoopRegion) -> Vec<FlowPosition> {
+    let all = (region.first.raw()..=region.end.raw()).map(FlowPosition::from_raw);
+    if !region.is_left_early {
+        return all.collect();
+    }
+    let control = &flow.control;
+    let (header, last) = (control.block_of[region.first], control.block_of[region.end]);
+    let mut leaving: FxHashSet<BlockId> = FxHashSet::default();
+    for block in (header.raw() + 1..=last.raw()).rev().map(BlockId::from_raw) {
+        if control.successors(block).all(|next| next < header || last < next || leaving.contains(&next)) {
+            leaving.insert(block);
+        }
+    }
+    all.filter(|&position| !leaving.contains(&control.block_of[position])).collect()
 }
 
 /// Adds the counter of `do variable = lower, upper, step` to a region, and gives the variable its values inside and

@@ -53,6 +53,8 @@ mod step;
 mod store;
 mod summarise;
 mod summary;
+#[cfg(test)]
+mod tests;
 mod typed;
 mod unit;
 mod walk;
@@ -78,7 +80,7 @@ pub use state::{DimensionBounds, Dimensions, SymbolicState, explicit_dimension, 
 pub use store::{
     Aspect, EntryValue, EntryVariable, Instance, PlaceInfo, PlaceOrigin, Places, ValueStore, truths, unclamped,
 };
-pub use summarise::summarise;
+pub use summarise::{AssumptionOptions, summarise};
 pub use summary::{Assumption, Callees, DummySummary, ProcedureSummary, SharedChanges, SummaryParts};
 pub use unit::SymbolicUnit;
 pub use walk::PointVisitor;

@@ -1,6 +1,6 @@
 //! Builds the summary of an analysed unit for its callers.
 
-use std::path::PathBuf;
+use std::path::Path;
 
 use rustc_hash::FxHashMap;
 use thin_vec::ThinVec;
@@ -10,6 +10,7 @@ use crate::symbolic::{Condition, SymbolicVariable, Term, place_term, substitute}
 
 use super::check::{CheckedStatement, Verdict};
 use super::footprint::{Footprint, LastAccess};
+use super::obligation::Obligation;
 use super::region::LoopRegionId;
 use super::state::DimensionBounds;
 use super::store::{PlaceInfo, PlaceOrigin};
@@ -21,6 +22,16 @@ const MAX_ASSUMPTIONS: usize = 40;
 
 /// The maximum number of comparisons in a precondition that is exported as a condition.
 const MAX_ASSUMPTION: usize = 80;
+
+/// How the open obligations of a procedure become preconditions.
+pub struct AssumptionOptions<'o> {
+    /// The file of the procedure.
+    pub file: &'o Path,
+    /// Formats an obligation.
+    pub text: &'o dyn Fn(&SymbolicUnit<'_>, &Obligation) -> String,
+    /// Whether to export the conditions of statements that only some data reach.
+    pub includes_possible: bool,
+}
 
 /// The renumbering of the symbolic variables that a procedure exports.
 #[derive(Default)]
@@ -95,6 +106,63 @@ impl Numbering {
         Some(allocation)
     }
 
+    /// Returns the preconditions of a unit: one for each statement whose obligations are open and not reported.
+    fn assumptions(
+        &mut self,
+        unit: &mut SymbolicUnit<'_>,
+        judged: &[CheckedStatement],
+        options: &AssumptionOptions<'_>,
+    ) -> Vec<Assumption> {
+        let mut assumptions = Vec::new();
+        for statement in judged.iter().filter(|it| matches!(it.verdict, Verdict::Assumed | Verdict::Undecided(_))) {
+            if limits::reached!(MAX_ASSUMPTIONS, assumptions.len() >= MAX_ASSUMPTIONS) {
+                break;
+            }
+            assumptions.extend(self.assumption(unit, statement, options));
+        }
+        assumptions
+    }
+
+    fn assumption(
+        &mut self,
+        unit: &mut SymbolicUnit<'_>,
+        judged: &CheckedStatement,
+        options: &AssumptionOptions<'_>,
+    ) -> Option<Assumption> {
+        let open: Vec<&Obligation> = judged.open.iter().map(|&number| &judged.demands[number]).collect();
+        let (first, others) = open.split_first()?;
+        let guard = Condition::all([judged.reached.clone(), first.guard.clone()]);
+        // The obligations of a statement are checked together, so all their instances are exported together.
+        let condition = Condition::all(judged.parts.iter().cloned());
+        // An earlier call may end the program under conditions that are not exported.
+        let is_exported = matches!(judged.verdict, Verdict::Assumed)
+            && !limits::exceeds!(guard.size() + condition.size(), MAX_ASSUMPTION)
+            && !unit.exits.may_end_before(judged.statement)
+            && open.iter().all(|demand| demand.tolerance.is_none());
+        let is_exact = is_exported && unit.store.is_of_entry(&guard);
+        let depends_on_data = is_exported
+            && !is_exact
+            && options.includes_possible
+            && unit.store.is_of_entry_and_data(&Condition::all([guard.clone(), first.condition.clone()]));
+        let (guard, condition) = if is_exact || depends_on_data {
+            (self.numbered(unit, &guard)?, self.numbered(unit, &condition)?)
+        } else {
+            (Condition::True, Condition::True)
+        };
+        let tree = unit.code.tree;
+        Some(Assumption {
+            rule: first.rule,
+            line: tree.source.texts.locate(tree.statements[judged.statement].span).1.line,
+            file: options.file.to_path_buf(),
+            text: (options.text)(unit, first),
+            others: others.iter().map(|demand| (demand.rule, (options.text)(unit, demand))).collect(),
+            guard,
+            condition,
+            is_exact,
+            depends_on_data,
+        })
+    }
+
     fn numbered(&mut self, unit: &mut SymbolicUnit<'_>, condition: &Condition) -> Option<Condition> {
         let mut places = Vec::new();
         condition.places(&mut places);
@@ -103,13 +171,12 @@ impl Numbering {
     }
 }
 
-/// Builds a procedure's summary. `text` formats an obligation, and `line` returns the line of a statement.
+/// Builds a procedure's summary.
 pub fn summarise(
     unit: &mut SymbolicUnit<'_>,
     mut parts: SummaryParts,
     judged: &[CheckedStatement],
-    text: &dyn Fn(&SymbolicUnit<'_>, &CheckedStatement, usize) -> String,
-    line: &dyn Fn(&SymbolicUnit<'_>, &CheckedStatement) -> (PathBuf, u32),
+    options: &AssumptionOptions<'_>,
 ) -> ProcedureSummary {
     let mut numbering = Numbering::default();
     let dummies = std::mem::take(&mut parts.dummies)
@@ -140,46 +207,7 @@ pub fn summarise(
     let is_exact = returns.is_exact && condition.is_some();
     let returns = Returns { condition: condition.unwrap_or(Condition::True), is_exact };
 
-    let mut assumptions = Vec::new();
-    for of in judged {
-        if !matches!(of.verdict, Verdict::Assumed | Verdict::Undecided(_)) {
-            continue;
-        }
-        let (file, line) = line(unit, of);
-        if let Some(&number) = of.open.first() {
-            let demand = &of.demands[number];
-            let guard = Condition::all([of.reached.clone(), demand.guard.clone()]);
-            // The obligations of a statement are checked together, so all their instances are exported together.
-            let condition = Condition::all(of.parts.iter().cloned());
-            // An earlier call may end the program under conditions that are not exported.
-            let is_exact = matches!(of.verdict, Verdict::Assumed)
-                && !limits::exceeds!(guard.size() + condition.size(), MAX_ASSUMPTION)
-                && !unit.exits.may_end_before(of.statement)
-                && of.open.iter().all(|&number| of.demands[number].tolerance.is_none())
-                && unit.store.is_of_entry(&guard);
-            if limits::reached!(MAX_ASSUMPTIONS, assumptions.len() >= MAX_ASSUMPTIONS) {
-                continue;
-            }
-            let others = of.open[1..].iter().map(|&number| (of.demands[number].rule, text(unit, of, number))).collect();
-            let text = text(unit, of, number);
-            // Only the text of an inexact precondition is exported.
-            let mut exported = |condition: Condition| match is_exact {
-                true => numbering.numbered(unit, &condition),
-                false => Some(Condition::True),
-            };
-            let (Some(guard), Some(condition)) = (exported(guard), exported(condition)) else { continue };
-            assumptions.push(Assumption {
-                rule: demand.rule,
-                line,
-                file: file.clone(),
-                text,
-                others,
-                guard,
-                condition,
-                is_exact,
-            });
-        }
-    }
+    let assumptions = numbering.assumptions(unit, judged, options);
     // A proviso that cannot be expressed is not known to hold at any call.
     let provisos = judged.iter().filter_map(|of| of.proviso.as_ref());
     let provisos = provisos.map(|proviso| numbering.numbered(unit, proviso).unwrap_or(Condition::False)).collect();

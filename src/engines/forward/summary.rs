@@ -185,6 +185,8 @@ pub struct DummySummary {
     pub name: String,
     /// Whether the procedure may change its value.
     pub is_changed: bool,
+    /// Whether it is ALLOCATABLE or a POINTER, so that the procedure may change the bounds of its actual argument.
+    pub is_deferred: bool,
     /// Its type, if it is known. Types that are numbered per file are not exported.
     pub type_: Option<SymbolType>,
     /// Whether it is an array with an explicit shape (or assumed size).
@@ -208,12 +210,14 @@ pub struct Assumption {
     pub text: String,
     /// The statement's other obligations that do not always hold, with their rules.
     pub others: Vec<(&'static Rule, String)>,
-    /// The path condition of the statement. It carries no information unless `is_exact` is set.
+    /// The path condition of the statement. It carries no information unless one of the flags is set.
     pub guard: Condition,
     /// The condition that must hold under the guard.
     pub condition: Condition,
-    /// Whether the guard is exactly the condition for reaching the statement. Otherwise only the text is meaningful.
+    /// Whether the guard is exactly the condition for reaching the statement. Otherwise a violation is not certain.
     pub is_exact: bool,
+    /// Whether the guard is inexact only because it tests data. A call that violates the condition fails for some data.
+    pub depends_on_data: bool,
 }
 
 impl Assumption {

@@ -10,14 +10,14 @@ use rustc_hash::FxHashMap;
 use crate::flow::{BlockId, FlowPosition};
 use crate::limits;
 use crate::symbolic::{Condition, constant, places_of};
-use crate::syntax::{Attribute, DoControl, StatementId, StatementKind};
+use crate::syntax::{Attribute, DoControl, Expression, StatementId, StatementKind};
 use crate::values::ArrayKey;
 
 use super::point::Point;
 use super::region::{LoopRegion, LoopRegionId, chain};
 use super::state::{SymbolicState, from_extent};
 use super::step::Execution;
-use super::store::{PlaceInfo, PlaceOrigin};
+use super::store::{PlaceInfo, PlaceOrigin, truths};
 use super::unit::SymbolicUnit;
 
 /// An edge into a block.
@@ -268,8 +268,7 @@ impl BlockWalk<'_, '_> {
             &point.unit.code.tree.statements[id].kind
             && targets.len() == 2
         {
-            let condition = point.condition(condition);
-            vec![condition.clone(), condition.not()]
+            while_edges(&mut point, condition)
         } else {
             SymbolicUnit::branches(&mut point, last, &targets)
         };
@@ -298,4 +297,20 @@ impl BlockWalk<'_, '_> {
             }
         }
     }
+}
+
+/// Returns the conditions for entering the body of a DO WHILE loop and for leaving the loop.
+///
+/// A loop without other exits is assumed to end. That an unmodelled test of its condition has failed then says nothing
+/// about the later statements, and would only make them look conditional.
+fn while_edges(point: &mut Point<'_, '_>, test: &Expression) -> Vec<Condition> {
+    let first_new = point.unit.store.places.next_variable();
+    let continues = point.condition(test);
+    let (store, ends) = (&point.unit.store, continues.not());
+    let is_left_early = store.regions[point.region()].is_left_early;
+    let is_informative = |part: &&Condition| {
+        is_left_early || !truths(part).into_iter().any(|truth| truth >= first_new && store.is_opaque(truth))
+    };
+    let ends = Condition::all(ends.conjuncts().iter().filter(is_informative).cloned());
+    vec![continues, ends]
 }

@@ -118,7 +118,8 @@ impl<'t> UnitCode<'t> {
         kept: &BTreeSet<ArrayKey>,
     ) -> BTreeSet<SymbolId> {
         let mut found = BTreeSet::new();
-        for &ProcedureCall { site, .. } in calls {
+        for call in calls {
+            let site = call.site;
             let (interface, symbol) = (site.interface, site.symbol);
             // Without an explicit interface no dummy argument can be allocatable or a pointer (15.4.2.2).
             let is_implicit = interface.is_none()
@@ -126,7 +127,7 @@ impl<'t> UnitCode<'t> {
                     let of = self.resolved.symbol(symbol);
                     !of.use_associated && !matches!(of.kind, SymbolKind::Generic { .. })
                 });
-            for (argument, position) in site.arguments.iter().zip(site.positions()) {
+            for (number, (argument, position)) in site.arguments.iter().zip(site.positions()).enumerate() {
                 let Some(of) = argument.reference().filter(|_| !argument.is_object) else { continue };
                 let Some(key) = self.key_of(id, of) else { continue };
                 let dummy = interface.and_then(|interface| interface.dummies.get(position?));
@@ -137,7 +138,9 @@ impl<'t> UnitCode<'t> {
                         let is_derived = dummy.type_.is_none_or(|type_| type_.derived().is_some());
                         properties.intent == Some(Intent::In) && !properties.pointer || is_plain && !is_derived
                     }
-                    None => kept.contains(&key) || is_implicit && !self.is_structure(id, of),
+                    None => {
+                        kept.contains(&key) || (is_implicit || keeps_bounds(call, number)) && !self.is_structure(id, of)
+                    }
                 };
                 if !is_kept {
                     found.insert(key.symbol);
@@ -151,6 +154,16 @@ impl<'t> UnitCode<'t> {
         }
         found
     }
+}
+
+/// Returns whether none of the procedures that a call may invoke can change the bounds of one of its arguments.
+fn keeps_bounds(call: &ProcedureCall<'_>, argument: usize) -> bool {
+    let keeps = |callee: &ProcedureSummary| {
+        let position = callee.positions(call.site)[argument];
+        position.and_then(|position| callee.dummies.get(position)).is_some_and(|dummy| !dummy.is_deferred)
+    };
+    matches!(call.site.resolution, CallResolution::Library(LibraryProcedure::Changes(_)))
+        || !call.callees.is_empty() && call.callees.iter().all(|callee| callee.as_deref().is_some_and(keeps))
 }
 
 /// Returns, for each procedure that a call may invoke, which of the arguments it may change, and adds its other side

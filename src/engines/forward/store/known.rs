@@ -127,6 +127,17 @@ impl ValueStore {
         })
     }
 
+    /// Returns whether entry values and tests of data decide a condition. Data are reals and characters, which can have
+    /// any values, and the outcomes of loops that only such tests end.
+    pub fn is_of_entry_and_data(&mut self, condition: &Condition) -> bool {
+        self.closure(std::slice::from_ref(condition)).into_iter().all(|place| match self.places.info(place).origin {
+            PlaceOrigin::Entry(_) | PlaceOrigin::Counted | PlaceOrigin::Data(_) => true,
+            PlaceOrigin::Joined => self.definition(place).is_some(),
+            PlaceOrigin::Opaque(_) => self.regions.iter().any(|region| region.ends_normally == Some(place)),
+            PlaceOrigin::Element => false,
+        })
+    }
+
     /// Returns variables together with all variables in their definitions.
     pub fn defined_by(&mut self, places: Vec<SymbolicVariable>) -> BTreeSet<SymbolicVariable> {
         let mut met = BTreeSet::new();

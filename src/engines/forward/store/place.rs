@@ -86,6 +86,11 @@ impl Places {
         SymbolicVariable((self.0.len() - 1) as u32)
     }
 
+    /// Returns the variable that will be added next. All later ones compare greater.
+    pub fn next_variable(&self) -> SymbolicVariable {
+        SymbolicVariable(self.0.len() as u32)
+    }
+
     /// Returns the description of a variable.
     pub fn info(&self, place: SymbolicVariable) -> &PlaceInfo {
         &self.0[place.0 as usize]

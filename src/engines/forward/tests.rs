@@ -1,0 +1,158 @@
+//! Tests of symbolic execution, with an analysis in which `print *, CONDITION` requires its condition.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::sync::Arc;
+
+use super::*;
+use crate::diagnostics::rules::STATEMENT_NOT_UNDERSTOOD;
+use crate::flow::unit_flow;
+use crate::procedures::FileProcedures;
+use crate::program::ProgramModel;
+use crate::program::calls::CallSite;
+use crate::solve::DecisionProcedure;
+use crate::solve::conditions::ConditionSolver;
+use crate::symbolic::{Condition, Term, constant};
+use crate::syntax::{Expression, StatementId, StatementKind};
+use crate::workspace::{Project, SourceOptions};
+
+struct PrintedConditions;
+
+impl DemandSource for PrintedConditions {
+    fn demands(&self, point: &mut Point<'_, '_>) -> StatementObligations {
+        let mut found = StatementObligations::default();
+        if let StatementKind::InputOutput(transfer) = &point.unit.code.tree.statements[point.statement].kind {
+            found.demands.extend(transfer.items.iter().map(|item| Obligation {
+                rule: &STATEMENT_NOT_UNDERSTOOD,
+                span: item.span,
+                guard: Condition::True,
+                condition: point.condition(item),
+                regions: Vec::new(),
+                subject: Subject::Sizes { there: Amount::new("", constant(0)), needed: Amount::new("", constant(0)) },
+                tolerance: None,
+            }));
+        }
+        found
+    }
+
+    fn shape(&self, _: &mut Point<'_, '_>, _: &Expression) -> Option<Vec<Term>> {
+        None
+    }
+
+    fn storage(&self, _: &mut Point<'_, '_>, _: &Expression) -> Option<Term> {
+        None
+    }
+}
+
+struct NoCallees;
+
+impl Callees for NoCallees {
+    fn sites(&self, _: StatementId) -> &[CallSite<'_>] {
+        &[]
+    }
+
+    fn summaries(&self, _: &CallSite<'_>) -> Vec<Option<Arc<ProcedureSummary>>> {
+        Vec::new()
+    }
+
+    fn note_call(&self, _: &CallSite<'_>, _: &[bool]) {}
+}
+
+struct VerdictNames(Vec<&'static str>);
+
+impl PointVisitor for VerdictNames {
+    fn statement(&mut self, point: &mut Point<'_, '_>) {
+        let obligations = PrintedConditions.demands(point);
+        self.0.extend(check_statement(point, obligations, false).map(|checked| match checked.verdict {
+            Verdict::Holds => "holds",
+            Verdict::Fails(..) => "fails",
+            Verdict::Contradicts(_) => "contradicts",
+            Verdict::OnlyIf(_) => "only-if",
+            Verdict::Assumed => "assumed",
+            Verdict::Unreachable => "unreachable",
+            Verdict::Undecided(_) => "undecided",
+        }));
+    }
+}
+
+/// Executes a subroutine in which `?` stands for `print *,`. Returns the verdicts, separated by blanks.
+fn verdicts(body: &str) -> String {
+    let text = format!("subroutine s(n, m, x)\nreal x(n)\n{}\nend\n", body.replace('?', "print *,"));
+    let project = Project::new(&[], Vec::new(), SourceOptions::default());
+    let view = project.view(Path::new("s.f90"), text);
+    assert_eq!(view.not_understood(), []);
+    let (tree, resolved) = (view.tree(), view.names());
+    let (procedures, unit) = (FileProcedures::new(tree, resolved), tree.executable_units()[0]);
+    let flow = unit_flow(tree, resolved, unit, procedures.statements(unit).to_vec(), procedures.effects(unit));
+    let (declared, initial) = (DeclaredArrays::new(tree, resolved), InitialValues::new(tree, resolved));
+    let (changed_by_internal, model) = (BTreeSet::new(), ProgramModel::default());
+    let code = UnitCode::new(UnitParts {
+        tree,
+        resolved,
+        flow: &flow,
+        declared: &declared,
+        initial: &initial,
+        callees: &NoCallees,
+        dummies: Vec::new(),
+        changed_by_internal: &changed_by_internal,
+    });
+    let program = ProgramFacts { derived: &model.data, stated: &[] };
+    let solver = ConditionSolver::new(DecisionProcedure::default(), Arc::default());
+    let mut names = VerdictNames(Vec::new());
+    SymbolicUnit::new(&code, regions(tree, &flow).unwrap(), &PrintedConditions, program, solver).walk(&mut names);
+    names.0.join(" ")
+}
+
+#[test]
+fn assignments_are_expressed_by_entry_values() {
+    assert_eq!(verdicts("k = n + 1; n = 2*k; ? n == 2*k; ? n < 2*k; ? k > m"), "holds fails assumed");
+}
+
+#[test]
+fn branches_constrain_their_statements_and_join() {
+    assert_eq!(verdicts("if (n > 3) then; ? n > 2; else; ? n > 3; end if"), "holds fails");
+    assert_eq!(verdicts("k = 1; if (n > 3) k = n; ? k >= 1; ? k == 2; ? k == 1"), "holds fails assumed");
+    assert_eq!(verdicts("select case (n); case (1:2); ? n < 3; case default; ? n == 2; end select"), "holds fails");
+    assert_eq!(verdicts("if (n < 1) return; ? n >= 1"), "holds");
+}
+
+#[test]
+fn obligations_are_facts_for_later_statements() {
+    assert_eq!(verdicts("? n > m; ? n < m"), "assumed contradicts");
+    assert_eq!(verdicts("? n > m; n = n - 5; ? n < m"), "assumed assumed");
+}
+
+#[test]
+fn a_loop_is_checked_at_both_ends() {
+    assert_eq!(verdicts("do i = 1, n; ? i <= n; ? i < n; ? i > 1; ? i <= m; end do"), "holds fails fails assumed");
+    assert_eq!(verdicts("do i = 1, 8, 3; ? i <= 7; ? i <= 6; end do"), "holds fails");
+    assert_eq!(verdicts("do i = 1, n; if (x(i) > 0) exit; ? i < n; end do"), "assumed");
+}
+
+#[test]
+fn variables_that_a_loop_changes_are_counted_or_forgotten() {
+    assert_eq!(verdicts("k = 0; do i = 1, 5; k = k + 2; ? k == 2*i; end do; ? k == 10; ? i == 6"), "holds holds holds");
+    assert_eq!(verdicts("k = 1; do i = 1, n; k = 2*k; end do; ? k == 1"), "assumed");
+    assert_eq!(verdicts("k = 0; do while (k < n); k = k + 1; ? k < n; end do"), "fails");
+}
+
+#[test]
+fn an_assignment_before_an_exit_is_not_seen_by_the_iterations() {
+    let search = |end: &str| format!("k = 0; do i = 1, n; ? k == 0; if (x(i) > 0) then; k = i; {end}; end if; end do");
+    assert_eq!(verdicts(&search("exit")), "holds");
+    assert_eq!(verdicts(&search("cycle")), "assumed");
+    assert_eq!(verdicts(&search("if (m > 0) exit")), "assumed");
+    assert_eq!(verdicts(&(search("exit") + "; ? k == 0")), "holds assumed");
+}
+
+#[test]
+fn a_while_loop_on_data_does_not_hide_the_statements_after_it() {
+    assert_eq!(verdicts("do i = 1, n; do while (x(i) > 1); x(i) = x(i)/2; end do; ? i < n; end do"), "fails");
+    assert_eq!(verdicts("do while (k < n); k = 2*k; end do; ? k >= n"), "holds");
+}
+
+#[test]
+fn a_failure_under_a_related_unknown_test_is_not_certain() {
+    assert_eq!(verdicts("if (btest(n, 0)) then; if (m > 0) then; ? m < 0; end if; end if"), "fails");
+    assert_eq!(verdicts("k = n; if (btest(n, 0)) then; if (n > 0) then; ? k < 0; end if; end if"), "undecided");
+}
