@@ -10,6 +10,7 @@ use super::settings::Settings;
 use super::summary::Summary;
 use super::terminal::Terminal;
 use crate::analysis::Session;
+use crate::analysis::lint::flood;
 use crate::analysis::shapes::{ListedProcedure, ShapeOptions, Shapes, ShapesOutcome, Shown};
 use crate::diagnostics::{Contents, Entry, Report, rules};
 use crate::engines::forward::VerdictCounts;
@@ -74,6 +75,7 @@ impl Task for ShapesTask {
     ) -> FileOutcome<VerdictCounts> {
         let ShapesOutcome { mut findings, counts, mut procedures } = session.analyse(view);
         filter.apply(view, &mut findings, |session, view| session.analyse(view).findings);
+        let findings = flood::merge_repeats(findings);
         let not_understood = view.not_understood();
         let file = file_summary(view, &not_understood);
         procedures.iter_mut().for_each(|procedure| procedure.shown = self.shown);

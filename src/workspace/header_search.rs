@@ -108,8 +108,12 @@ impl HeaderSearch {
             let shared = path.components().zip(source.components()).take_while(|(one, other)| one == other).count();
             (Reverse(shared), path.components().count())
         })?;
-        let is_beside_source = nearest.parent() == source.parent();
-        let rivals = candidates.iter().filter(|(_, other)| other != hash && !is_beside_source);
+        // A header beside the source is the right one, unless it is a default that experiments further down replace.
+        let is_deeper = |other: &PathBuf| other.components().count() > nearest.components().count();
+        let is_default =
+            || candidates.iter().all(|(path, other)| other == hash || is_deeper(path)) && self.has_variants();
+        let is_settled = nearest.parent() == source.parent() && !is_default();
+        let rivals = candidates.iter().filter(|(_, other)| other != hash && !is_settled);
         Some(HeaderChoice { path: shown(nearest), rivals: rivals.map(|(path, _)| shown(path)).collect() })
     }
 }

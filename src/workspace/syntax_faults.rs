@@ -43,7 +43,9 @@ impl SyntaxExcuse {
     /// Returns the remark that explains the excuse.
     pub(super) fn remark(self) -> &'static str {
         match self {
-            SyntaxExcuse::Deliberate => "this text is probably meant to stop the compiler if the branch is selected",
+            SyntaxExcuse::Deliberate => {
+                "this text is probably meant to stop the compiler until the user configures the code"
+            }
             SyntaxExcuse::KernelLaunch => "the kernel launches of CUDA Fortran are not supported",
             SyntaxExcuse::MissingInclude => "a missing include file may complete this code",
             SyntaxExcuse::Included => "another file includes this one, so it need not be valid by itself",
@@ -96,13 +98,14 @@ pub(super) fn fails_only_by_design(tree: &Tree) -> bool {
     unparsed.len() <= MAX_DELIBERATE && unparsed.iter().all(is_deliberate)
 }
 
-/// Returns whether an unparsed statement in a preprocessor branch is a sentence or has the placeholder `???`. Authors
-/// write these in place of `#error`.
+/// Returns whether an unparsed statement in a preprocessor branch or an included file is a sentence or has the
+/// placeholder `???`. Authors write these in place of `#error`.
 fn stops_compiler(tree: &Tree, span: Span) -> bool {
     let texts = &tree.source.texts;
     let code = texts.bytes(span).split(|byte| b"'\"!".contains(byte)).next().unwrap_or_default();
     let before = texts.bytes(Span::new(texts.text_at(span.start).base, span.start));
-    (memchr::memmem::find(code, b"???").is_some() || is_sentence(code)) && ends_in_branch(before)
+    (memchr::memmem::find(code, b"???").is_some() || is_sentence(code))
+        && (!texts.in_root(span) || ends_in_branch(before))
 }
 
 fn is_sentence(text: &[u8]) -> bool {

@@ -94,3 +94,22 @@ fn several_versions_of_many_headers_are_a_convention() {
         assert_eq!(faults(&files), [expected]);
     }
 }
+
+#[test]
+fn a_further_configuration_does_not_trust_a_header_that_experiments_replace() {
+    let main = |line: &str| format!("#include \"h0.h\"\nreal a(n)\n{line}\nend\n");
+    let overruns = |line: &str, experiment: &str| {
+        let version = |number| {
+            [
+                (format!("pkg/h{number}.h"), "integer, parameter :: n = 6\n".to_owned()),
+                (format!("{experiment}/h{number}.h"), "integer, parameter :: n = 9\n".to_owned()),
+            ]
+        };
+        let files: Vec<_> = (0..11).flat_map(version).chain([("pkg/a.F90".to_owned(), main(line))]).collect();
+        let files: Vec<(&str, &str)> = files.iter().map(|(path, text)| (path.as_str(), text.as_str())).collect();
+        Folder::with(&files).run(&["shapes", "--format", "concise"]).output.matches("A004").count()
+    };
+    assert_eq!(overruns("#ifdef MORE\na(7) = 0\n#endif", "tests/more"), 0);
+    assert_eq!(overruns("#ifdef MORE\na(7) = 0\n#endif", "sibling"), 1);
+    assert_eq!(overruns("a(7) = 0", "tests/more"), 1);
+}

@@ -1,6 +1,8 @@
 //! Arguments that do not match their dummy arguments: shifted arrays (A007) and short strings (A008).
 
-use crate::engines::forward::{Amount, CallSubstitution, ExplicitArgument, Point, ProcedureCall, Subject};
+use crate::engines::forward::{
+    Amount, CallSubstitution, DimensionBounds, ExplicitArgument, Point, ProcedureCall, Subject,
+};
 use crate::symbolic::{Condition, Term, constant, sum};
 use crate::syntax::{Expression, ExpressionKind, LiteralKind};
 
@@ -46,8 +48,11 @@ impl DemandCollector {
             wanted.collect::<Option<Vec<_>>>()?.join(",")
         );
         let has_elements = extents.iter().filter_map(|extent| Condition::at_most(&constant(1), extent));
-        let has_columns = extents[1..].iter().filter(|extent| extent.as_constant().is_none());
-        let has_columns = has_columns.filter_map(|extent| Condition::at_most(&constant(2), extent));
+        // Sizes are assumed to be above 1, except where the actual argument shows that 1 is meant.
+        let is_one = |it: &DimensionBounds| it.extent.as_ref().and_then(Term::as_constant) == Some(1);
+        let later = extents.iter().zip(dimensions.iter()).skip(1);
+        let has_columns = later.filter(|(extent, own)| extent.as_constant().is_none() && !is_one(own));
+        let has_columns = has_columns.filter_map(|(extent, _)| Condition::at_most(&constant(2), extent));
         self.under(Condition::all(has_elements.chain(has_columns)), |collector| {
             collector.oddity(&rules::DUMMY_BOUNDS_DIFFER, actual.span, meant, message);
         });

@@ -26,6 +26,8 @@ pub enum Mitigation {
     ConfiguredSize { variable: String, array: String },
     /// The sizes contradict each other only at the size of this array that a named constant sets.
     Placeholder(String),
+    /// The statement is reached only if named constants of unknown value make this array empty.
+    EmptyArray(String),
     /// Whether the statement is reached depends on this named constant, whose value is not known.
     Switch(String),
     /// The statement fails only because of a test of this value, which is not tracked and may never pass the test.
@@ -53,6 +55,9 @@ impl Mitigation {
             Mitigation::Placeholder(array) => {
                 format!("the configured size of '{array}' may be a placeholder in a build that does not run this code")
             }
+            Mitigation::EmptyArray(array) => {
+                format!("the statement is reached only if the configured size of '{array}' is not positive")
+            }
             Mitigation::Switch(name) => format!("the named constant '{name}' may switch this statement off"),
             Mitigation::UntrackedTest(name) => {
                 format!("the statement fails only because of a test of '{name}', which may never be true")
@@ -73,6 +78,7 @@ pub fn mitigation(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement) -> Opt
         let reached = Condition::all([judged.reached.clone(), demand.guard.clone()]);
         let found = tolerated(unit, judged, demand)
             .or_else(|| switch(unit, &reached))
+            .or_else(|| empty_array(unit, demand, &reached))
             .or_else(|| configured_size(unit, judged, demand, &reached));
         if found.is_some() {
             return found;
@@ -111,6 +117,21 @@ fn switch(unit: &SymbolicUnit<'_>, reached: &Condition) -> Option<Mitigation> {
     let mut places = Vec::new();
     reached.conjuncts().iter().filter(is_simple).find(is_constant)?.places(&mut places);
     Some(Mitigation::Switch(unit.store.places.info(*places.first()?).text.to_string()))
+}
+
+/// Recognises a branch for a special value that the size of an array could only have if the array were empty:
+/// `level = nr` or `level = -1` according to a switch, and then `if (level == -1) x = depth(k)` for `depth(nr)`.
+fn empty_array(unit: &mut SymbolicUnit<'_>, demand: &Obligation, reached: &Condition) -> Option<Mitigation> {
+    let Subject::Subscript(BoundedSubscript { array, lower, upper: Some(upper), .. }) = &demand.subject else {
+        return None;
+    };
+    let has_elements =
+        Condition::at_most(lower, upper).filter(|it| !matches!(it, Condition::True | Condition::False))?;
+    if has_elements.any_place(&mut |place| !unit.is_named_constant(place)) {
+        return None;
+    }
+    let question = unit.store.with_definitions(Condition::all([reached.clone(), has_elements]));
+    unit.solver.is_impossible(&[question]).then(|| Mitigation::EmptyArray(array.clone()))
 }
 
 /// Recognises code for a case that is larger than the program is built for: `if (p == 5) x = area(p)` for

@@ -112,7 +112,13 @@ pub(super) fn find_included(
         return Err(obstacle);
     }
     let on_path = paths_of_included(including, name, &options.include_directories);
-    let on_path = on_path.map(|path| HeaderChoice { path, rivals: Vec::new() });
+    // A build with other macros may also replace the header that is beside the including file.
+    let in_further = (!options.configuration.is_primary()).then(|| (options.find_header)(name)).flatten();
+    let on_path = on_path.map(|path| {
+        let is_beside = path.parent() == plain(including).parent();
+        let same = in_further.as_ref().filter(|choice| is_beside && path.ends_with(&choice.path));
+        HeaderChoice { rivals: same.map(|choice| choice.rivals.clone()).unwrap_or_default(), path }
+    });
     let in_project = std::iter::once(name).filter_map(&*options.find_header);
     for HeaderChoice { path, rivals } in on_path.chain(in_project) {
         let read = || match (options.read)(&path) {
