@@ -220,7 +220,7 @@ fn a_branch_may_have_continuation_lines_that_need_free_form() {
     let continued = |next: &str| format!("{:72}&\n{next}\n", "      x = 1 +");
     let (both, free) = (continued("     &    2"), continued("          2"));
     let text = format!("#include \"note.h\"\n      program p\n{both}#ifdef A\n{free}#endif\n      end\n");
-    let ran = shapes(&[("p.F", &text), ("note.h", "      Choose - an application.\n")], &[]);
+    let ran = shapes(&[("p.F", &text), ("note.h", "      Choose - an application.\n")], &["--select", "F001"]);
     assert!(ran.output.lines().count() == 1 && ran.output.starts_with("note.h:1:"), "{}", ran.output);
 }
 

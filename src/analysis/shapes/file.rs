@@ -9,8 +9,8 @@ use crate::diagnostics::counts::Additive;
 use crate::diagnostics::{Finding, Severity};
 use crate::engines::forward::{
     Callees, CheckedStatement, DeclaredArrays, DemandSource, Footprint, InitialValues, NotAnalysed, Point,
-    PointVisitor, ProcedureSummary, ProgramFacts, StatementObligations, Subject, SymbolicUnit, UnitCode, UnitParts,
-    Verdict, VerdictCounts, check_statement, note_provisos, regions,
+    PointVisitor, ProcedureSummary, ProgramFacts, StatementObligations, SymbolicUnit, UnitCode, UnitParts, Verdict,
+    VerdictCounts, check_statement, note_provisos, regions,
 };
 use crate::flow::{canonical, unit_flow};
 use crate::names::{Resolved, SymbolId};
@@ -27,7 +27,7 @@ use crate::workspace::{FileView, SummaryLookup};
 use super::collect::DemandCollector;
 use super::kept::{OutOfBoundsFinding, ShapesOfFile};
 use super::listed::{ListedProcedure, UndecidedStatement};
-use super::mitigation::{Mitigation, mitigation, within_actual};
+use super::mitigation::{Mitigation, ReportedOverruns, mitigation, within_actual};
 use super::storage::element_count;
 use super::{invocation, provenance, rules, statement, text};
 
@@ -344,18 +344,19 @@ impl UnitAnalysis<'_> {
         analysed.walk(&mut judging);
         let Judging { judged, mitigations, footprints, .. } = judging;
         let mut outcome = UnitShapes::default();
-        let mut overrun_arrays = Vec::new();
+        let mut overruns = ReportedOverruns::default();
         for (of, mitigation) in judged.iter().zip(mitigations) {
             outcome.counts.note(of);
             let mut finding = text::finding(analysed, of, is_outermost);
             if let (Some(finding), Some(mitigation)) = (&mut finding, mitigation) {
                 mitigation.apply(finding);
             }
-            let is_reported = finding.as_ref().is_some_and(|finding| finding.severity > Severity::Note);
-            if is_reported && repeats_overrun(of, &mut overrun_arrays) {
-                finding = None;
-            }
             if let Some(finding) = &mut finding {
+                if finding.severity > Severity::Note
+                    && let Some(consequence) = overruns.consequence(of)
+                {
+                    consequence.apply(finding);
+                }
                 provenance::explain(analysed, of, finding);
             }
             outcome.undecided.extend(text::undecided(analysed, of));
@@ -385,26 +386,4 @@ impl UnitAnalysis<'_> {
         }
         outcome
     }
-}
-
-/// Returns whether a contradiction is about an array whose overrun has been reported already. Otherwise adds the arrays
-/// that the statement overruns to `reported`.
-fn repeats_overrun<'j>(judged: &'j CheckedStatement, reported: &mut Vec<&'j str>) -> bool {
-    if !matches!(judged.verdict, Verdict::Contradicts(_)) {
-        reported.extend(judged.leaves_bounds_of());
-        return false;
-    }
-    let array = |&number: &usize| {
-        if let Subject::Subscript(subscript) = &judged.demands[number].subject {
-            Some(subscript.array.as_str())
-        } else {
-            None
-        }
-    };
-    let arrays: Vec<&str> = judged.open.iter().filter_map(array).collect();
-    let is_repeated = arrays.iter().any(|array| reported.contains(array));
-    if !is_repeated {
-        reported.extend(arrays);
-    }
-    is_repeated
 }

@@ -32,6 +32,8 @@ pub enum Mitigation {
     Switch(String),
     /// The statement fails only because of a test of this value, which is not tracked and may never pass the test.
     UntrackedTest(String),
+    /// The finding is about this array, whose overrun an earlier finding of the unit reports.
+    Consequence(String),
     /// An extent must be 1, and the program may well be built that way.
     DeliberateOne,
 }
@@ -62,8 +64,26 @@ impl Mitigation {
             Mitigation::UntrackedTest(name) => {
                 format!("the statement fails only because of a test of '{name}', which may never be true")
             }
+            Mitigation::Consequence(array) => format!("this probably follows from the earlier overrun of '{array}'"),
             Mitigation::DeliberateOne => "the extent may be 1 by design".to_owned(),
         });
+    }
+}
+
+/// The arrays of a unit whose overruns have been reported so far.
+#[derive(Default)]
+pub struct ReportedOverruns<'j>(Vec<&'j str>);
+
+impl<'j> ReportedOverruns<'j> {
+    /// Records a statement that has an error or a warning. Returns a mitigation if it needs particular sizes only
+    /// because of an array that is already known to be too small.
+    pub fn consequence(&mut self, judged: &'j CheckedStatement) -> Option<Mitigation> {
+        if !matches!(judged.verdict, Verdict::Contradicts(_) | Verdict::OnlyIf(_)) {
+            self.0.extend(judged.leaves_bounds_of());
+            return None;
+        }
+        let array = self.0.iter().find(|array| judged.open_subscripts_of(array) > 0)?;
+        Some(Mitigation::Consequence((*array).to_owned()))
     }
 }
 

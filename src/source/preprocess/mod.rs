@@ -163,7 +163,7 @@ impl Prescanner<'_> {
         }
         match name {
             b"define" | b"undef" if self.is_overridden_option(offset - frame.base, frame) => {}
-            // GNU cpp allows `$` in names. Such a macro rewrites the sentinels of directives, which are read as written.
+            // GNU cpp allows `$` in names. Such a macro rewrites directives, which are read as written.
             b"define" if rest.trim_ascii_start().starts_with(b"$") => {}
             b"define" => match Macro::parse(rest) {
                 Ok(definition) => self.preprocessor.macros.define(definition),
