@@ -17,16 +17,17 @@ use super::summary::Summary;
 use super::terminal::Terminal;
 use crate::analysis::Session;
 use crate::analysis::requires::{
-    ProcedureRequirements, REQUIREMENT_UNDOCUMENTED, RequireOptions, RequirementCounts, RequirementsEntry, Requires,
-    RequiresOutcome, schema,
+    REQUIREMENT_UNDOCUMENTED, RequireOptions, RequirementCounts, RequirementSelection, RequirementsEntry, Requires,
+    schema,
 };
-use crate::diagnostics::{Contents, Entry, Level, Report};
+use crate::diagnostics::{Contents, Entry, Format, Level, Report};
 use crate::workspace::FileView;
 
 /// The end of the help of `requires`.
 pub const REQUIRES_EXAMPLES: &str = "\
 Examples:
-  camfort-rs requires src/                              show the preconditions of the procedures
+  camfort-rs requires src/                              show the conditions on arguments and namelist variables
+  camfort-rs requires --all src/                        also show conditions on internal state, and approximate ones
   camfort-rs requires --entry run_model src/            show the preconditions of one procedure
   camfort-rs requires --entry run_model --schema src/   print them as JSON Schema
 
@@ -41,6 +42,11 @@ pub struct RequiresArguments {
     /// Show only this procedure, instead of every procedure that has no caller in its own file
     #[arg(long, value_name = "NAME")]
     pub entry: Option<String>,
+
+    /// Also show the conditions that a caller cannot act on: those on status codes or internal state, approximate
+    /// ones and undecided ones
+    #[arg(long, conflicts_with = "schema")]
+    pub all: bool,
 
     /// Print a JSON Schema for the procedure's input: its arguments, or the namelist groups that it reads
     #[arg(long, requires = "entry", conflicts_with_all = ["format", "undocumented"])]
@@ -72,8 +78,7 @@ struct RequiresTask {
     options: RequireOptions,
     narrowing: NarrowingArguments,
     output_settings: OutputSettings,
-    entry: Option<String>,
-    undecided: bool,
+    selection: RequirementSelection,
     schema: Option<SchemaPrinting>,
 }
 
@@ -90,7 +95,7 @@ impl Task for RequiresTask {
 
     /// An entry procedure is looked up after the run, in results that the task keeps.
     fn is_repeatable(&self) -> bool {
-        self.entry.is_none() && self.narrowing.is_empty()
+        self.selection.entry.is_none() && self.narrowing.is_empty()
     }
 
     fn options(&self) -> RequireOptions {
@@ -103,27 +108,24 @@ impl Task for RequiresTask {
         view: &FileView<'_>,
         filter: &FindingFilter<'_, Requires>,
     ) -> FileOutcome<RequirementCounts> {
-        let RequiresOutcome { mut findings, procedures } = session.analyse(view);
+        let mut outcome = session.analyse(view);
+        let mut findings = std::mem::take(&mut outcome.findings);
         filter.apply(view, &mut findings, |session, view| session.analyse(view).findings);
         let not_understood = view.not_understood();
         let file = file_summary(view, &not_understood);
-        let is_asked = |procedure: &&ProcedureRequirements| Some(&procedure.name) == self.entry.as_ref();
-        let counts_them = |it: &&ProcedureRequirements| self.entry.is_none() || is_asked(it);
-        let summary = Summary::new(view, RequirementCounts::from_procedures(procedures.iter().filter(counts_them)));
+        let (entries, counts) = self.selection.entries(&outcome);
+        let summary = Summary::new(view, counts);
         if let Some(printing) = &self.schema {
-            if let Some(procedure) = procedures.iter().find(is_asked) {
+            if let Some(procedure) =
+                outcome.procedures.iter().find(|it| Some(&it.name) == self.selection.entry.as_ref())
+            {
                 let text = format!("{:#}\n", schema(procedure, printing.approximate));
                 let mut found = printing.found.lock().unwrap_or_else(PoisonError::into_inner);
                 found.insert(view.path().to_path_buf(), text);
             }
             return FileOutcome { summary, ..FileOutcome::default() };
         }
-        let listed = procedures.iter().filter(counts_them).map(|procedure| RequirementsEntry {
-            procedure,
-            is_shown: self.entry.is_some() || procedure.is_outermost,
-            shows_undecided: self.undecided,
-        });
-        let listing = Some((file, listed.collect()));
+        let listing = Some((file, entries));
         let report = Report { path: view.path(), texts: Some(view.texts()), findings, listing };
         let report = self.output_settings.output.render(report);
         FileOutcome { report, summary, ..FileOutcome::default() }
@@ -147,6 +149,7 @@ pub fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> anyhow::Re
     let RequiresArguments {
         paths,
         entry,
+        all,
         schema,
         approximate,
         undecided,
@@ -165,10 +168,13 @@ pub fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> anyhow::Re
     let entry = entry.as_ref().map(|entry| entry.to_ascii_lowercase());
     let options = RequireOptions { schema_entry: entry.clone().filter(|_| *schema), ..settings.require_options() };
     let schema = schema.then(|| SchemaPrinting { approximate: *approximate, found: Mutex::default() });
-    let task =
-        RequiresTask { options, narrowing: narrowing.clone(), output_settings, entry, undecided: *undecided, schema };
+    // Output for programs is complete, and its counts say so.
+    let is_complete = schema.is_some() || matches!(settings.format, Format::Json | Format::Jsonl);
+    let all = *all || is_complete;
+    let selection = RequirementSelection { entry, inner_procedures: is_complete, all, undecided: *undecided || all };
+    let task = RequiresTask { options, narrowing: narrowing.clone(), output_settings, selection, schema };
     let exit = run::run(&task, settings, paths, output_options, false, terminal)?;
-    if let (Some(printing), Some(entry)) = (&task.schema, &task.entry)
+    if let (Some(printing), Some(entry)) = (&task.schema, &task.selection.entry)
         && !output_options.show_settings
     {
         let found = printing.found.lock().unwrap_or_else(PoisonError::into_inner);

@@ -156,7 +156,7 @@ fn what_is_given_up_is_said() {
     source += "5   if (i > 3) stop 'late'\n  end do\nend subroutine\n";
     let folder = Folder::with(&[("given_up.f90", source.as_str())]);
     let ran = folder.run(&["requires", "given_up.f90"]);
-    assert!(ran.output.is_empty() && ran.notes.contains("2 requirements: 2 undecided"), "{} {}", ran.output, ran.notes);
+    assert!(ran.output.is_empty() && ran.notes.contains("2 left out (2 undecided)"), "{} {}", ran.output, ran.notes);
     let ran = folder.run(&["requires", "--undecided", "given_up.f90"]);
     assert!(ran.output.contains("undecided  given_up.f90:24  \"too big\"  (too large)"), "{}", ran.output);
     assert!(ran.output.contains("undecided  given_up.f90:31  \"late\"  (control jumps into a loop)"), "{}", ran.output);
@@ -206,7 +206,7 @@ fn a_long_condition_alone_at_its_failing_place_is_told() {
                   \x20 else if (kl < 0) then\n    info = 4\n  else if (ku < 0) then\n    info = 5\n\
                   \x20 else if (lda < kl + ku + 1) then\n    info = 6\n  else if (incx == 0) then\n    info = 7\n\
                   \x20 end if\n  if (info /= 0) stop 'bad argument'\nend subroutine\n";
-    let told = Folder::with(&[("band.f90", source)]).run(&["requires", "band.f90"]).output;
+    let told = Folder::with(&[("band.f90", source)]).run(&["requires", "--all", "band.f90"]).output;
     assert!(told.contains("approx.") && told.contains("lda >= kl + ku + 1"), "{told}");
     assert!(!told.contains("parts"), "{told}");
 }
@@ -221,7 +221,7 @@ fn what_is_known_of_a_check_is_exact() {
          \x20 else if ({long} .and. .not. is_known(name)) then\n    info = 3\n\
          \x20 end if\n  if (info /= 0) stop 'bad argument'\nend subroutine\n"
     );
-    let told = Folder::with(&[("choose.f90", source.as_str())]).run(&["requires", "choose.f90"]).output;
+    let told = Folder::with(&[("choose.f90", source.as_str())]).run(&["requires", "--all", "choose.f90"]).output;
     let lines: Vec<Vec<&str>> = told.lines().map(|line| line.split_whitespace().collect()).collect();
     let is_told = |words: &Vec<&str>| words.join(" ").starts_with("= n >= 0 .and. lda >= max(1, n) exact");
     assert!(lines.iter().any(is_told) && told.contains("approx."), "{told}");
@@ -289,7 +289,7 @@ fn what_may_change_unseen_is_not_exact() {
                   \x20 other = 7\n  if (x < 1) stop 'low'\nend subroutine\n\
                   subroutine other_way(x, y)\n  integer :: x\n  integer, pointer :: y\n\
                   \x20 y = 7\n  if (x < 1) stop 'low'\nend subroutine\n";
-    let told = Folder::with(&[("unseen.f90", source)]).run(&["requires", "unseen.f90"]).output;
+    let told = Folder::with(&[("unseen.f90", source)]).run(&["requires", "--all", "unseen.f90"]).output;
     let exactness: Vec<&str> = told.split_whitespace().filter(|word| ["exact", "approx."].contains(word)).collect();
     assert_eq!(exactness, ["approx.", "approx.", "approx.", "exact"], "{told}");
 }
@@ -334,7 +334,7 @@ fn the_status_of_a_query_is_known() {
          subroutine solve(n, {names}, work, info)\n  integer :: n, {names}, info\n  real :: work(*)\n\
          \x20 call factor(n, {names}, work, -1, info)\n  if (info == -13) stop 'workspace'\nend subroutine\n"
     );
-    let told = Folder::with(&[("status.f90", source.as_str())]).run(&["requires", "status.f90"]).output;
+    let told = Folder::with(&[("status.f90", source.as_str())]).run(&["requires", "--all", "status.f90"]).output;
     assert!(told.contains("via status.f90") && !told.contains("workspace") && !told.contains("approx."), "{told}");
 }
 
@@ -399,4 +399,46 @@ fn exact_is_only_what_was_followed() {
     let found: Vec<_> = exact.map(|one| (one["at"]["line"].as_u64().unwrap(), one["text"].as_str().unwrap())).collect();
     assert_eq!(found, marks.collect::<Vec<_>>());
     assert_eq!(listed["findings"], serde_json::json!([]));
+}
+
+/// Returns the conditions that `requires` prints for the model in tests/fixtures/requires/actionable, and its notes.
+fn printed_conditions(options: &[&str]) -> (Vec<String>, String) {
+    let folder = Folder::with(&[
+        ("settings.f90", include_str!("../fixtures/requires/actionable/settings.f90")),
+        ("model.f90", include_str!("../fixtures/requires/actionable/model.f90")),
+    ]);
+    let ran = folder.run(&[&["requires", "."], options].concat());
+    let conditions = ran.output.lines().filter_map(|line| line.trim().strip_prefix("= ")?.split("  ").next());
+    (conditions.map(str::to_owned).collect(), ran.notes)
+}
+
+#[test]
+fn only_conditions_that_a_caller_can_act_on_are_printed_by_default() {
+    let (conditions, notes) = printed_conditions(&[]);
+    assert_eq!(
+        conditions,
+        ["steps >= 1", "scheme <= 3", "myid /= 0 .or. halo >= 2", "width >= halo", "mod(nx, 2) == 0"]
+    );
+    assert!(
+        notes.contains("5 requirements: 5 exact; 6 left out (4 exact, 2 approximate), which --all shows"),
+        "{notes}"
+    );
+}
+
+#[test]
+fn all_prints_the_other_conditions_too() {
+    let (conditions, notes) = printed_conditions(&["--all"]);
+    for condition in ["steps >= 1", "is_ready", "steps <= capacity", "myid < 64", "nc_status == 0", "steps <= limit()"]
+    {
+        assert!(conditions.iter().any(|printed| printed == condition), "{condition}: {conditions:?}");
+    }
+    assert!(notes.contains("11 requirements: 9 exact, 2 approximate") && !notes.contains("left out"), "{notes}");
+}
+
+#[test]
+fn json_lists_every_requirement_and_marks_the_actionable_ones() {
+    let listed = run(&serde_json::json!({ "sources": ["actionable"] }), &["--format", "json", "--entry", "advance"]);
+    let requirements = listed["procedures"][0]["requirements"].as_array().unwrap();
+    let marks: Vec<bool> = requirements.iter().map(|one| one["actionable"].as_bool().unwrap()).collect();
+    assert_eq!(marks, [true, true, true, true, false, false, false, false]);
 }

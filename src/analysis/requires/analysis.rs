@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use super::actionable::GlobalInputs;
 use super::data_type::SchemaType;
 use super::entry::{ArgumentRecord, ProcedureRequirements};
 use super::{findings, rules};
@@ -14,7 +15,7 @@ use crate::engines::backward::{
 };
 use crate::procedures::{namelist_read, namelist_symbols};
 use crate::program::calls::FileCalls;
-use crate::program::{Collector, ProgramModel};
+use crate::program::{Collector, FileModel, ProgramModel};
 use crate::solve::DecisionProcedure;
 use crate::syntax::{Intent, StatementKind, UnitId};
 use crate::workspace::{FileView, SummaryLookup};
@@ -42,6 +43,8 @@ pub struct RequiresOutcome {
     pub findings: Vec<Finding>,
     /// The requirements of the procedures, in source order.
     pub procedures: Vec<ProcedureRequirements>,
+    /// The variables of the whole program that are set from outside.
+    pub inputs: Arc<GlobalInputs>,
 }
 
 /// The analysis that finds the conditions under which procedures do not stop.
@@ -50,6 +53,7 @@ pub struct Requires {
     options: RequireOptions,
     conditions: Options,
     program: Arc<ProgramModel>,
+    inputs: Arc<GlobalInputs>,
 }
 
 impl Requires {
@@ -71,11 +75,17 @@ impl Analysis for Requires {
     fn new(options: RequireOptions) -> Self {
         let conditions =
             Options { failures: options.failures.clone(), solver: options.solver, answers: Arc::default() };
-        Requires { options, conditions, program: Arc::default() }
+        Requires { options, conditions, program: Arc::default(), inputs: Arc::default() }
     }
 
     fn prepare(&mut self, collector: &mut Collector<'_, '_>) {
-        self.set_program(Arc::new(ProgramModel::new(collector)));
+        let files = collector.collect(&|view| (FileModel::collect(view), GlobalInputs::collect(view)));
+        self.set_program(Arc::new(ProgramModel::solve(&files.parts(|(model, _)| model), collector.project())));
+        let mut inputs = GlobalInputs::default();
+        for (_, of_file) in files.parts(|(_, inputs)| inputs) {
+            inputs.add(of_file);
+        }
+        self.inputs = Arc::new(inputs);
     }
 
     fn dependencies(&self, view: &FileView<'_>) -> Vec<PathBuf> {
@@ -97,7 +107,7 @@ impl Analysis for Requires {
         let mut procedures = Vec::new();
         for unit in units {
             let Some(outcome) = conditions.outcome(unit) else { continue };
-            findings.extend(findings::of_unit(view.tree(), unit, &outcome));
+            findings.extend(findings::of_unit(view.tree(), unit, &outcome, &self.options.failures));
             let path = view.tree().unit_path(unit);
             let of = &view.tree().units[unit];
             let name = path.rsplit("::").next().unwrap_or_default().to_ascii_lowercase();
@@ -118,7 +128,7 @@ impl Analysis for Requires {
         findings.retain(|finding| is_asked(finding.rule));
         let is_judged = |rule: &Rule| rule.is_reported_by(Self::NAME) && is_asked(rule);
         let findings = Allowances::unsuppressed(&view.tree().source, *rules, levels, findings, is_judged);
-        RequiresOutcome { findings, procedures }
+        RequiresOutcome { findings, procedures, inputs: Arc::clone(&self.inputs) }
     }
 }
 

@@ -1,47 +1,70 @@
-//! Counts of requirements, by kind.
+//! Counts of requirements, for the closing line.
 
-use super::entry::ProcedureRequirements;
 use crate::diagnostics::counts::{Additive, counted};
+use crate::engines::backward::Requirement;
 
-/// The numbers of requirements, by kind.
+/// The numbers of requirements that a run prints and omits.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct RequirementCounts {
+    pub(super) shown: ExactnessCounts,
+    pub(super) omitted: ExactnessCounts,
+}
+
+/// The numbers of requirements, by exactness.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(super) struct ExactnessCounts {
     /// Requirements whose violation is equivalent to the program stopping.
-    pub exact: usize,
+    exact: usize,
     /// Requirements that contain an unknown value.
-    pub approximate: usize,
+    approximate: usize,
     /// Failure points whose condition could not be computed.
     pub undecided: usize,
 }
 
 impl Additive for RequirementCounts {
     fn add(&mut self, other: &RequirementCounts) {
-        self.exact += other.exact;
-        self.approximate += other.approximate;
-        self.undecided += other.undecided;
+        self.shown.add(&other.shown);
+        self.omitted.add(&other.omitted);
     }
 }
 
 impl RequirementCounts {
-    /// Counts the requirements of some procedures.
-    pub fn from_procedures<'p>(procedures: impl IntoIterator<Item = &'p ProcedureRequirements>) -> Self {
-        let mut counts = RequirementCounts::default();
-        for procedure in procedures {
-            let all = procedure.requirements.len();
-            let exact = procedure.requirements.iter().filter(|one| one.condition.unknown().is_none()).count();
-            counts.exact += exact;
-            counts.approximate += all - exact;
-            counts.undecided += procedure.undecided.len();
+    /// Returns the counts as text: `9 requirements: 9 exact; 3 left out (1 exact, 2 approximate), which --all shows`.
+    pub fn sentence(&self) -> String {
+        let mut text = counted(self.shown.total(), "requirement");
+        if self.shown.total() > 0 {
+            text += &format!(": {}", self.shown.list());
         }
-        counts
+        if self.omitted.total() > 0 {
+            text += &format!("; {} left out ({}), which --all shows", self.omitted.total(), self.omitted.list());
+        }
+        text
+    }
+}
+
+impl ExactnessCounts {
+    pub fn add_requirement(&mut self, requirement: &Requirement) {
+        if requirement.condition.has_unknown() {
+            self.approximate += 1;
+        } else {
+            self.exact += 1;
+        }
     }
 
-    /// `12 requirements: 9 exact, 2 approximate, 1 undecided`.
-    pub fn sentence(&self) -> String {
+    fn add(&mut self, other: &ExactnessCounts) {
+        self.exact += other.exact;
+        self.approximate += other.approximate;
+        self.undecided += other.undecided;
+    }
+
+    fn total(&self) -> usize {
+        self.exact + self.approximate + self.undecided
+    }
+
+    /// Lists the counts that are not zero: `9 exact, 2 approximate`.
+    fn list(&self) -> String {
         let named = [(self.exact, "exact"), (self.approximate, "approximate"), (self.undecided, "undecided")];
-        let all = counted(named.iter().map(|(count, _)| count).sum(), "requirement");
-        let parts: Vec<String> =
-            named.iter().filter(|(count, _)| *count > 0).map(|(count, word)| format!("{count} {word}")).collect();
-        if parts.is_empty() { all } else { format!("{all}: {}", parts.join(", ")) }
+        let parts = named.iter().filter(|(count, _)| *count > 0).map(|(count, word)| format!("{count} {word}"));
+        parts.collect::<Vec<_>>().join(", ")
     }
 }

@@ -1,8 +1,8 @@
-//! The listing of a procedure's requirements. Human-readable formats list only procedures without callers, and JSON
-//! lists all.
+//! The listing of a procedure's requirements. Human-readable formats list the selected ones, and JSON lists all.
 
 use serde::Serialize;
 
+use super::actionable::GlobalInputs;
 use super::condition::ConditionRecord;
 use super::data_type::SchemaType;
 use super::requirement_line::{RequirementLine, source_of_undecided};
@@ -45,26 +45,14 @@ pub struct ArgumentRecord {
 }
 
 /// A procedure as it is listed.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub struct RequirementsEntry<'p> {
-    /// The procedure.
-    pub procedure: &'p ProcedureRequirements,
-    /// Whether human-readable formats list it.
-    pub is_shown: bool,
-    /// Whether human-readable formats list its undecided failure points.
-    pub shows_undecided: bool,
-}
-
-impl<'p> RequirementsEntry<'p> {
-    /// Returns the requirements for human-readable formats.
-    fn listed_requirements(&self) -> &'p [Requirement] {
-        if self.is_shown { &self.procedure.requirements } else { &[] }
-    }
-
-    /// Returns the undecided failure points for human-readable formats.
-    fn listed_undecided(&self) -> &'p [Undecided] {
-        if self.shows_undecided { &self.procedure.undecided } else { &[] }
-    }
+    pub(super) procedure: &'p ProcedureRequirements,
+    pub(super) inputs: &'p GlobalInputs,
+    /// The requirements that human-readable formats list.
+    pub(super) requirements: Vec<&'p Requirement>,
+    /// The undecided failure points that human-readable formats list.
+    pub(super) undecided: &'p [Undecided],
 }
 
 impl Entry for RequirementsEntry<'_> {
@@ -80,35 +68,35 @@ impl Entry for RequirementsEntry<'_> {
 
     fn lines(&self, _: &SourceTexts, palette: &Palette) -> Vec<String> {
         let Palette { faint, good, .. } = palette;
-        let listed = RequirementLine::all(self.listed_requirements());
+        let listed = RequirementLine::all(&self.requirements);
         let texts: Vec<String> = listed.iter().map(RequirementLine::condition).collect();
         let width = texts.iter().map(|text| text.chars().count()).filter(|&width| width <= WIDEST).max().unwrap_or(0);
         let line = |(text, one): (&String, &RequirementLine<'_>)| {
             let padding = " ".repeat(width.saturating_sub(text.chars().count()));
             format!("{faint}={faint:#} {good}{text}{good:#}{padding}  {}", one.source())
         };
-        let undecided =
-            self.listed_undecided().iter().map(|one| format!("{faint}={faint:#} {}", source_of_undecided(one)));
+        let undecided = self.undecided.iter().map(|one| format!("{faint}={faint:#} {}", source_of_undecided(one)));
         texts.iter().zip(&listed).map(line).chain(undecided).collect()
     }
 
     fn sentences(&self) -> Vec<(Span, String)> {
         let name = &self.procedure.name;
-        let listed = RequirementLine::all(self.listed_requirements());
+        let listed = RequirementLine::all(&self.requirements);
         let sentences = listed.iter().map(|one| format!("{name} requires {}  {}", one.condition(), one.source()));
-        let undecided = self.listed_undecided().iter();
+        let undecided = self.undecided.iter();
         let undecided = undecided.map(|one| format!("{name} requires what is {}", source_of_undecided(one)));
         sentences.chain(undecided).map(|sentence| (self.procedure.span, sentence)).collect()
     }
 
     fn json<'e>(&'e self, texts: &'e SourceTexts) -> impl Serialize + 'e {
+        let record = |requirement| RequirementRecord::new(requirement, self.inputs);
         ProcedureRecord {
             path: path_text(&texts.root().path),
             procedure: &self.procedure.name,
             unit: &self.procedure.path,
             span: SpanRecord::new(texts, self.procedure.span),
             is_outermost: self.procedure.is_outermost,
-            requirements: self.procedure.requirements.iter().map(RequirementRecord::new).collect(),
+            requirements: self.procedure.requirements.iter().map(record).collect(),
             undecided: self.procedure.undecided.iter().map(GivenUpRecord::new).collect(),
         }
     }
@@ -156,13 +144,15 @@ struct RequirementRecord<'p> {
     via: Vec<PlaceRecord>,
     /// Whether the program stops there exactly when this condition is false and all earlier ones hold.
     exact: bool,
+    /// Whether it is exact and is decided by dummy arguments and namelist variables, so that a caller can act on it.
+    actionable: bool,
     /// The reason why it is approximate.
     #[serde(skip_serializing_if = "Option::is_none")]
     because: Option<CauseRecord>,
 }
 
 impl<'p> RequirementRecord<'p> {
-    fn new(requirement: &'p Requirement) -> Self {
+    fn new(requirement: &'p Requirement, inputs: &GlobalInputs) -> Self {
         let shown = requirement.shown();
         let unknown = requirement.condition.unknown();
         RequirementRecord {
@@ -172,6 +162,7 @@ impl<'p> RequirementRecord<'p> {
             message: requirement.message.as_deref(),
             via: requirement.via.iter().map(PlaceRecord::new).collect(),
             exact: unknown.is_none(),
+            actionable: inputs.is_actionable(&requirement.condition),
             because: unknown.map(|unknown| CauseRecord {
                 at: PlaceRecord::new(&unknown.place),
                 value: Some(unknown.shown.to_string()).filter(|value| !value.is_empty()),

@@ -2,16 +2,27 @@
 
 use super::rules;
 use crate::diagnostics::{Finding, Location, Mark, Note, Severity};
-use crate::engines::backward::{self, Kind, Requirement, SourceLocation, UnitRequirements, VariableRoot};
+use crate::engines::backward::{
+    self, FailureOptions, Kind, Requirement, SourceLocation, UnitRequirements, VariableRoot,
+};
 use crate::source::Span;
 use crate::syntax::{Tree, UnitId};
 
-/// The findings of a unit.
-pub fn of_unit(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Vec<Finding> {
+/// Returns the findings of a unit.
+pub fn of_unit(tree: &Tree, unit: UnitId, outcome: &UnitRequirements, options: &FailureOptions) -> Vec<Finding> {
+    let is_fatal = options.fatal.iter().any(|fatal| fatal.name == outcome.procedure.name);
+    let mut findings = if is_fatal { Vec::new() } else { certain_failures(tree, unit, outcome) };
+    findings.extend(undocumented(tree, unit, outcome));
+    findings
+}
+
+/// Returns the R001 and R002 findings of a unit.
+fn certain_failures(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Vec<Finding> {
     let mut findings = Vec::new();
     let texts = &tree.source.texts;
+    let is_meant_to_stop = outcome.procedure.only_reports && outcome.procedure.always_fails;
     for call in &outcome.failing_calls {
-        if call.is_conditional && call.is_report {
+        if call.is_report && (call.is_conditional || is_meant_to_stop && call.has_message) {
             continue;
         }
         let location = Location::from_span(texts, tree.statements[call.statement].span);
@@ -35,7 +46,6 @@ pub fn of_unit(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Vec<Fin
         finding.notes.extend(outcome.procedure.requirements.iter().map(|one| Note::Remark(needed(one))));
         findings.push(finding);
     }
-    findings.extend(undocumented(tree, unit, outcome));
     findings
 }
 

@@ -2,21 +2,26 @@
 //!
 //! The [backward engine](crate::engines::backward) computes the requirements of each procedure. This module turns them
 //! into findings (`findings`), listings (`entry`, `requirement_line`, `condition`) and a JSON Schema (`schema`).
+//! By default, `listing` selects only the requirements that a caller can act on (`actionable`).
 
+mod actionable;
 mod analysis;
 mod condition;
 mod counts;
 mod data_type;
 mod entry;
 mod findings;
+mod listing;
 mod requirement_line;
 mod rules;
 mod schema;
 #[cfg(test)]
 mod tests;
 
+pub use actionable::GlobalInputs;
 pub use analysis::{RequireOptions, Requires, RequiresOutcome};
 pub use counts::RequirementCounts;
 pub use entry::{ArgumentRecord, ProcedureRequirements, RequirementsEntry};
+pub use listing::RequirementSelection;
 pub use rules::{CALL_ALWAYS_FAILS, REQUIREMENT_UNDOCUMENTED};
 pub use schema::schema;

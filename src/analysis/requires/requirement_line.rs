@@ -31,10 +31,10 @@ pub struct RequirementLine<'p> {
 
 impl<'p> RequirementLine<'p> {
     /// Groups requirements into lines, ordered by their first requirement.
-    pub fn all(requirements: &'p [Requirement]) -> Vec<RequirementLine<'p>> {
+    pub fn all(requirements: &[&'p Requirement]) -> Vec<RequirementLine<'p>> {
         let mut lines: Vec<RequirementLine<'p>> = Vec::new();
         let mut known: HashMap<Key<'_>, usize> = HashMap::new();
-        for requirement in requirements {
+        for &requirement in requirements {
             let formula = requirement.shown();
             let condition = format!("{}{}", text(&formula), left_out(&requirement.condition, &formula));
             let is_exact = !requirement.condition.has_unknown();

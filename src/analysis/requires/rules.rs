@@ -18,7 +18,8 @@ pub static CALL_ALWAYS_FAILS: Rule = Rule {
 contradict the procedure's requirements on its arguments, module variables or COMMON variables. The rule does not
 report a conditional call to an error handler, because that call is meant to stop. An error handler is a procedure
 without a result that either has no lasting side effects, or takes a message and changes variables only through
-other procedures.
+other procedures. Nor does the rule report the call by which an abort routine passes its message to an error
+handler, or a call inside a procedure that `fatal` names in the configuration.
 
 **Why it matters.** The program cannot get past this call. If the branch is rarely taken, tests may never show the
 failure.",
@@ -58,11 +59,12 @@ pub static NEVER_RETURNS: Rule = Rule {
     level: Level::Warning,
     explanation: "\
 **What it does.** Reports a procedure that stops the program for every input, although it has a result, or changes
-an argument or a non-local variable. It does not report an abort routine: a subroutine that changes no argument and
-stops on every path. If the cause is a call inside the procedure, R001 is reported instead.
+an argument or a non-local variable. It does not report a procedure whose purpose is to stop: one that `fatal` names
+in the configuration, or one that stops on every path without computing a result first, such as an abort routine or
+a stub. If the cause is a call inside the procedure, R001 is reported instead.
 
-**Why it matters.** The procedure can never deliver its result. Either its checks contradict each other, or it is
-not implemented yet.",
+**Why it matters.** The procedure can never deliver its result. Either its checks contradict each other, or a RETURN
+is missing before its error branch.",
     bad_example: Example::File(
         "\
 subroutine half(n, m)

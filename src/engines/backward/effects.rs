@@ -230,6 +230,7 @@ impl PreconditionContext<'_> {
             rank: 0,
             is_optional: false,
             is_allocatable: false,
+            is_constant: false,
         };
         let whole = build::value(std::sync::Arc::new(variable));
         let mut key = whole;

@@ -119,6 +119,8 @@ pub struct FormulaVariable {
     pub is_optional: bool,
     /// Whether it is ALLOCATABLE.
     pub is_allocatable: bool,
+    /// Whether it is a named constant whose value is not known.
+    pub is_constant: bool,
 }
 
 /// The identity of a variable.

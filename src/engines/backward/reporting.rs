@@ -1,28 +1,80 @@
-//! Recognises subroutines whose purpose is to check, report and stop. It is not a fault that such a subroutine stops.
+//! Recognises procedures whose purpose is to check, report and stop. It is not a fault that such a procedure stops.
 
+use super::build;
+use super::effects::base;
+use super::failure::Failures;
 use super::formula::{Type, VariableRoot};
 use super::procedure::ProcedureContract;
 use super::unit::PreconditionContext;
-use crate::syntax::{Intent, StatementKind, UnitKind};
+use crate::flow::{BlockId, FlowPosition};
+use crate::syntax::{Intent, StatementId, StatementKind, UnitKind};
 
-/// Returns whether a unit is a subroutine that only checks and reports.
+/// Returns whether a unit is a procedure that only checks and reports.
 ///
-/// That is so if it changes nothing that outlives it, or if it is the program's own abort routine. An abort routine
-/// flushes logs and shuts down MPI, so the side effects of the procedures that it calls do not count. It is recognised
-/// by having no result, and by either always stopping, or taking a message and assigning only its own variables.
-pub fn only_reports(unit: &PreconditionContext<'_>, procedure: &ProcedureContract) -> bool {
+/// There are three kinds: a procedure that only stops, a subroutine that changes nothing that outlives it, and an error
+/// handler. An error handler flushes logs and shuts down MPI, so the side effects of the procedures that it calls do
+/// not count. It is recognised by having no result, taking a message and assigning only its own variables.
+pub fn only_reports(unit: &PreconditionContext<'_>, procedure: &ProcedureContract, failures: &Failures) -> bool {
+    if only_stops(unit, failures) {
+        return true;
+    }
     if unit.tree.units[unit.unit()].kind != UnitKind::Subroutine {
         return false;
     }
     if procedure.changes.is_empty() && procedure.dummies.iter().all(|dummy| !dummy.is_changed) {
         return true;
     }
-    let assigned = assigned_variables(unit);
-    let has_result = assigned.iter().any(|root| matches!(root, VariableRoot::Dummy(_)))
-        || procedure.dummies.iter().any(|dummy| dummy.is_changed && dummy.intent.is_some_and(|it| it != Intent::In));
-    let takes_message = procedure.dummies.iter().any(|dummy| matches!(dummy.type_, Type::Character(_)));
-    let assigns_only_locals = assigned.iter().all(|root| matches!(root, VariableRoot::Local(_)));
-    !has_result && (procedure.always_fails || takes_message && assigns_only_locals)
+    let has_result = procedure.dummies.iter().any(|it| it.is_changed && it.intent.is_some_and(|it| it != Intent::In));
+    let takes_string = procedure.dummies.iter().any(|dummy| matches!(dummy.type_, Type::Character(_)));
+    !has_result && takes_string && assigned_variables(unit).iter().all(|root| matches!(root, VariableRoot::Local(_)))
+}
+
+/// Returns whether a procedure has a character argument that none of its requirements mentions.
+pub fn takes_message(procedure: &ProcedureContract) -> bool {
+    let is_checked = |at| procedure.requirements.iter().any(|it| it.condition.mentions(&VariableRoot::Dummy(at)));
+    (0..).zip(&procedure.dummies).any(|(at, dummy)| matches!(dummy.type_, Type::Character(_)) && !is_checked(at))
+}
+
+/// Returns whether a unit is a procedure that stops the program on every path, without computing a result first.
+fn only_stops(unit: &PreconditionContext<'_>, failures: &Failures) -> bool {
+    let control = &unit.flow.control;
+    if failures.all.is_empty() || unit.procedures.subprogram(unit.unit()).is_none() {
+        return false;
+    }
+    let mut is_visited = vec![false; control.blocks.len()];
+    let mut pending = vec![BlockId::new(0)];
+    'blocks: while let Some(block) = pending.pop() {
+        if std::mem::replace(&mut is_visited[block.index()], true) {
+            continue;
+        }
+        let (first, last) = (control.blocks[block].first, control.blocks[block].last);
+        for position in (first.index()..=last.index()).map(FlowPosition::new) {
+            let id = unit.flow.statements[position];
+            let kind = &unit.tree.statements[id].kind;
+            if matches!(kind, StatementKind::Stop { .. }) || failures.certain.get(&position) == Some(&false) {
+                continue 'blocks;
+            }
+            if matches!(kind.executed(), StatementKind::Return(_)) || computes_result(unit, id) {
+                return false;
+            }
+        }
+        if control.successors(block).next().is_none() {
+            return false;
+        }
+        pending.extend(control.successors(block));
+    }
+    true
+}
+
+/// Returns whether a statement assigns a computed value to a dummy argument or to the result of a function. Stubs
+/// assign constants to them only to silence the compiler.
+fn computes_result(unit: &PreconditionContext<'_>, id: StatementId) -> bool {
+    let StatementKind::Assignment { target, value } = unit.tree.statements[id].kind.executed() else { return false };
+    let Some(subprogram) = unit.procedures.subprogram(unit.unit()) else { return false };
+    let result = subprogram.suffix.result.unwrap_or(subprogram.name).name;
+    let is_result = target.parts.first().is_some_and(|part| part.name.name == result)
+        || matches!(unit.lower_reference(id, target).as_ref().and_then(base), Some(VariableRoot::Dummy(_)));
+    is_result && !build::is_constant(&unit.lower(id, value))
 }
 
 /// Returns the variables that statements other than CALL may change.

@@ -17,12 +17,12 @@ use super::given_back::{is_known_in_part, known_choices};
 use super::inquiries::substitute_values;
 use super::procedure::{CalleeDummy, Ends, GivenUp, ProcedureContract, Requirement, Undecided};
 use super::propagate::{BackwardAnalysis, Goal, Precondition};
-use super::reporting::only_reports;
+use super::reporting::{only_reports, takes_message};
 use super::unit::PreconditionContext;
 use crate::flow::FlowPosition;
 use crate::limits;
 use crate::names::{SymbolId, SymbolKind};
-use crate::syntax::{DimensionSpec, DummyArgument, Intent, StatementKind, Subprogram, UnitKind};
+use crate::syntax::{DimensionSpec, DummyArgument, Intent, StatementId, StatementKind, Subprogram, UnitKind};
 
 /// The result for one unit.
 #[derive(Clone, Debug)]
@@ -39,11 +39,13 @@ pub struct UnitRequirements {
 #[derive(Clone, Debug)]
 pub struct FailingCall {
     /// The statement of the call.
-    pub statement: crate::syntax::StatementId,
+    pub statement: StatementId,
     /// Whether it is reached under a condition.
     pub is_conditional: bool,
     /// Whether the procedure only checks and reports.
     pub is_report: bool,
+    /// Whether the procedure takes a message: a string that it does not check.
+    pub has_message: bool,
     /// The requirements of the call, over the values there.
     pub requirements: Vec<Requirement>,
 }
@@ -75,7 +77,7 @@ pub fn summarise(
     let backward = BackwardAnalysis::new(unit, failures);
     let recursed = backward.at_or_behind(recursive);
     procedure.always_fails = backward.always_fails();
-    procedure.only_reports = only_reports(unit, &procedure);
+    procedure.only_reports = only_reports(unit, &procedure, failures);
     let mut met: BTreeSet<(String, SourceLocation)> = BTreeSet::new();
     let mut on_entry: Vec<Option<Formula>> = Vec::with_capacity(failures.all.len());
     for (failure, need) in failures.all.iter().zip(needs(&backward, failures)) {
@@ -223,8 +225,14 @@ fn failing_calls(
         {
             let requirements = group.iter().map(|failure| failure.requirement(failure.condition.clone())).collect();
             let statement = unit.flow.statements[first.position];
-            let is_report = calls_report(unit, statement);
-            found.push(FailingCall { statement, is_conditional: !reached.is_logical(true), is_report, requirements });
+            let callee = called_subroutine(unit, statement);
+            found.push(FailingCall {
+                statement,
+                is_conditional: !reached.is_logical(true),
+                is_report: callee.as_ref().is_some_and(|callee| callee.only_reports),
+                has_message: callee.is_some_and(|callee| takes_message(&callee)),
+                requirements,
+            });
         }
     }
     found
@@ -251,11 +259,10 @@ pub fn ends_of(unit: &PreconditionContext<'_>, backward: &BackwardAnalysis<'_, '
     }
 }
 
-/// Whether a statement calls a procedure that only checks and reports.
-fn calls_report(unit: &PreconditionContext<'_>, statement: crate::syntax::StatementId) -> bool {
-    let StatementKind::Call { procedure } = unit.tree.statements[statement].kind.executed() else { return false };
-    let callee = unit.callees.callee(statement, procedure).and_then(|callee| callee.procedure);
-    callee.is_some_and(|callee| callee.only_reports)
+/// Returns the contract of the subroutine of a CALL statement.
+fn called_subroutine(unit: &PreconditionContext<'_>, statement: StatementId) -> Option<Arc<ProcedureContract>> {
+    let StatementKind::Call { procedure } = unit.tree.statements[statement].kind.executed() else { return None };
+    unit.callees.callee(statement, procedure)?.procedure
 }
 
 /// Returns the contract that follows from a procedure's declarations and side effects.

@@ -13,7 +13,7 @@ use super::procedure::ProcedureContract;
 use super::substitute::substitute;
 use crate::engines::forward::{DeclaredArrays, InitialValues};
 use crate::flow::{FlowPosition, UnitFlow, canonical};
-use crate::names::{BaseType, Resolved, ScopeKind, SymbolId, SymbolType};
+use crate::names::{BaseType, Resolved, ScopeKind, SymbolId, SymbolKind, SymbolType};
 use crate::procedures::{FileProcedures, ProcedureLocation};
 use crate::program::calls::CallSite;
 use crate::source::Span;
@@ -173,6 +173,7 @@ impl<'t> PreconditionContext<'t> {
             rank: of.shape.as_ref().map_or(0, |shape| shape.rank),
             is_optional: of.is_optional,
             is_allocatable: of.is_allocatable,
+            is_constant: matches!(of.kind, SymbolKind::Parameter(_)),
         };
         let made = build::value(Arc::new(variable));
         self.cache.variables.borrow_mut().insert(symbol, made.clone());

@@ -1,0 +1,125 @@
+//! Decides which requirements a caller or a user can act on.
+//!
+//! Most failure points of a real program test the status of a library call, or state that the program has computed.
+//! Their conditions are true, but nobody can choose an input that satisfies them.
+
+use rustc_hash::FxHashSet;
+use serde::{Deserialize, Serialize};
+
+use crate::engines::backward::{Formula, FormulaVariable, Kind, Type, VariableRoot};
+use crate::engines::forward::DeclaredArrays;
+use crate::flow::canonical;
+use crate::syntax::{ExpressionKind, Name, NameTable, Reference, StatementId, StatementKind};
+use crate::workspace::FileView;
+
+/// The customary names of status codes. A name may add digits, or a prefix that ends with an underscore.
+const STATUS_NAMES: &[&str] = &[
+    "err", "errcode", "errflg", "errno", "error", "ier", "ierr", "ierror", "info", "ios", "iostat", "iret", "istat",
+    "istatus", "mpierr", "ncerr", "rc", "rcode", "retcode", "retval", "stat", "status",
+];
+
+/// The module and COMMON variables that are set from outside the program, by their program-wide names.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct GlobalInputs {
+    /// The members of namelist groups.
+    namelist_variables: FxHashSet<String>,
+    /// The variables that receive the rank of an MPI process.
+    process_ranks: FxHashSet<String>,
+}
+
+/// The source of a value in a condition.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum ValueSource {
+    Argument,
+    Namelist,
+    /// A named constant, or the rank of the process. It is not an input, but it does not change during a run.
+    Fixed,
+    /// A status code, a variable that the program computes, or an unknown value.
+    Internal,
+}
+
+impl GlobalInputs {
+    /// Collects the variables that one file sets from outside.
+    pub fn collect(view: &FileView<'_>) -> Self {
+        let (tree, resolved) = (view.tree(), view.names());
+        let (mut members, mut ranks) = (Vec::new(), Vec::new());
+        for (id, statement) in tree.statements.iter_enumerated() {
+            if let StatementKind::Namelist(groups) = &statement.kind {
+                members.extend(groups.iter().flat_map(|group| &group.entities).map(|member| (id, member.name.name)));
+            } else if let StatementKind::Call { procedure } = statement.kind.executed() {
+                ranks.extend(rank_argument(&tree.names, procedure).map(|name| (id, name)));
+            }
+        }
+        if members.is_empty() && ranks.is_empty() {
+            return GlobalInputs::default();
+        }
+        let declared = DeclaredArrays::new(tree, resolved);
+        let global_name = |&(id, name): &(StatementId, Name)| {
+            declared.global_name(tree, resolved, canonical(resolved, resolved.symbol_at(id, name)?))
+        };
+        GlobalInputs {
+            namelist_variables: members.iter().filter_map(global_name).collect(),
+            process_ranks: ranks.iter().filter_map(global_name).collect(),
+        }
+    }
+
+    /// Adds the variables of another file.
+    pub fn add(&mut self, other: &GlobalInputs) {
+        self.namelist_variables.extend(other.namelist_variables.iter().cloned());
+        self.process_ranks.extend(other.process_ranks.iter().cloned());
+    }
+
+    /// Returns whether a condition is exact, and is decided by dummy arguments and namelist variables. It may also test
+    /// the rank of the process, because parallel programs often validate their input on one process only.
+    pub fn is_actionable(&self, condition: &Formula) -> bool {
+        !self.uses(condition, ValueSource::Internal)
+            && (self.uses(condition, ValueSource::Argument) || self.uses_namelist(condition))
+    }
+
+    /// Returns whether a namelist variable occurs in a condition.
+    pub fn uses_namelist(&self, condition: &Formula) -> bool {
+        self.uses(condition, ValueSource::Namelist)
+    }
+
+    fn uses(&self, condition: &Formula, source: ValueSource) -> bool {
+        condition.any_node(&mut |node| self.source(node) == Some(source))
+    }
+
+    /// Returns the source of a variable or an unknown value, and `None` for any other node.
+    fn source(&self, node: &Formula) -> Option<ValueSource> {
+        let variable = match node.kind() {
+            Kind::Value(variable) => variable,
+            Kind::Input(_) => return Some(ValueSource::Namelist),
+            Kind::Unknown(_) => return Some(ValueSource::Internal),
+            _ => return None,
+        };
+        Some(match &variable.root {
+            _ if variable.is_constant => ValueSource::Fixed,
+            VariableRoot::Dummy(_) if !is_status_code(variable) => ValueSource::Argument,
+            VariableRoot::Global(name) if self.namelist_variables.contains(&**name) => ValueSource::Namelist,
+            VariableRoot::Global(name) if self.process_ranks.contains(&**name) => ValueSource::Fixed,
+            VariableRoot::Dummy(_) | VariableRoot::Global(_) | VariableRoot::Host(..) | VariableRoot::Local(_) => {
+                ValueSource::Internal
+            }
+        })
+    }
+}
+
+/// Returns the variable that receives the rank, if the call is one of MPI_COMM_RANK.
+fn rank_argument(names: &NameTable, call: &Reference) -> Option<Name> {
+    if names.text(call.parts.last()?.name.name) != "mpi_comm_rank" {
+        return None;
+    }
+    let dummies = ["comm", "rank", "ierror"];
+    let mut arguments = call.arguments().enumerate();
+    let (_, rank) = arguments.find(|(at, argument)| argument.dummy(*at, dummies.into_iter(), names) == Some(1))?;
+    let ExpressionKind::Reference(variable) = &rank.expression()?.kind else { return None };
+    Some(variable.as_name()?.name)
+}
+
+fn is_status_code(variable: &FormulaVariable) -> bool {
+    let last_word = variable.name.rsplit('_').next().unwrap_or_default();
+    matches!(variable.type_, Type::Integer(_))
+        && variable.rank == 0
+        && STATUS_NAMES.contains(&last_word.trim_end_matches(|letter: char| letter.is_ascii_digit()))
+}

@@ -1,0 +1,74 @@
+//! Selects the requirements that a run prints.
+
+use rustc_hash::FxHashSet;
+
+use super::actionable::GlobalInputs;
+use super::analysis::RequiresOutcome;
+use super::counts::RequirementCounts;
+use super::entry::{ProcedureRequirements, RequirementsEntry};
+use crate::engines::backward::{Requirement, SourceLocation};
+
+/// A failure point with the calls that lead to it from one procedure.
+type FailurePath<'p> = (&'p SourceLocation, &'p [SourceLocation]);
+
+/// The options that select the printed requirements.
+#[derive(Clone, Debug)]
+pub struct RequirementSelection {
+    /// The lower-case name of the only procedure to list.
+    pub entry: Option<String>,
+    /// Whether the procedures that have a caller in their file are listed in full, like the outermost ones.
+    pub inner_procedures: bool,
+    /// Whether the requirements that nobody can act on are listed too.
+    pub all: bool,
+    /// Whether the failure points without a condition are listed.
+    pub undecided: bool,
+}
+
+impl RequirementSelection {
+    /// Returns the entries for the procedures of a file, and the counts of their printed and omitted requirements.
+    pub fn entries<'p>(&self, outcome: &'p RequiresOutcome) -> (Vec<RequirementsEntry<'p>>, RequirementCounts) {
+        let inputs = &*outcome.inputs;
+        let passed_on = passed_on(&outcome.procedures, inputs);
+        let is_wanted = |it: &&ProcedureRequirements| self.entry.as_ref().is_none_or(|entry| *entry == it.name);
+        let (mut entries, mut counts) = (Vec::new(), RequirementCounts::default());
+        for procedure in outcome.procedures.iter().filter(is_wanted) {
+            let is_listed = self.entry.is_some() || self.inner_procedures || procedure.is_outermost;
+            let mut requirements = Vec::new();
+            for requirement in &procedure.requirements {
+                let Requirement { condition, at, via, .. } = requirement;
+                let is_actionable = inputs.is_actionable(condition);
+                // A check of a namelist concerns the user, even if it becomes approximate in the callers.
+                let is_only_here =
+                    || is_actionable && inputs.uses_namelist(condition) && !passed_on.contains(&(at, via.as_slice()));
+                if !is_listed && !is_only_here() {
+                    continue;
+                }
+                if is_actionable || self.all {
+                    counts.shown.add_requirement(requirement);
+                    requirements.push(requirement);
+                } else {
+                    counts.omitted.add_requirement(requirement);
+                }
+            }
+            let mut undecided = procedure.undecided.as_slice();
+            if self.undecided {
+                counts.shown.undecided += undecided.len();
+            } else {
+                counts.omitted.undecided += std::mem::take(&mut undecided).len();
+            }
+            entries.push(RequirementsEntry { procedure, inputs, requirements, undecided });
+        }
+        (entries, counts)
+    }
+}
+
+/// Returns the paths from procedures to failure points for which a caller has an actionable requirement.
+fn passed_on<'p>(procedures: &'p [ProcedureRequirements], inputs: &GlobalInputs) -> FxHashSet<FailurePath<'p>> {
+    let mut paths = FxHashSet::default();
+    for Requirement { condition, at, via, .. } in procedures.iter().flat_map(|procedure| &procedure.requirements) {
+        if inputs.is_actionable(condition) {
+            paths.extend((1..=via.len()).map(|calls| (at, &via[calls..])));
+        }
+    }
+    paths
+}
