@@ -22,7 +22,8 @@ fn certain_failures(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Ve
     let texts = &tree.source.texts;
     let is_meant_to_stop = outcome.procedure.only_reports && outcome.procedure.always_fails;
     for call in &outcome.failing_calls {
-        if call.is_report && (call.is_conditional || is_meant_to_stop && call.has_message) {
+        let is_intended = call.is_report && (call.is_conditional || is_meant_to_stop && call.has_message);
+        if is_intended || call.is_unavoidable {
             continue;
         }
         let location = Location::from_span(texts, tree.statements[call.statement].span);

@@ -19,7 +19,8 @@ contradict the procedure's requirements on its arguments, module variables or CO
 report a conditional call to an error handler, because that call is meant to stop. An error handler is a procedure
 without a result that either has no lasting side effects, or takes a message and changes variables only through
 other procedures. Nor does the rule report the call by which an abort routine passes its message to an error
-handler, or a call inside a procedure that `fatal` names in the configuration.
+handler, a call inside a procedure that `fatal` names in the configuration, or a call to a subroutine that stops for
+every input.
 
 **Why it matters.** The program cannot get past this call. If the branch is rarely taken, tests may never show the
 failure.",

@@ -46,6 +46,8 @@ pub struct FailingCall {
     pub is_report: bool,
     /// Whether the procedure takes a message: a string that it does not check.
     pub has_message: bool,
+    /// Whether the procedure fails for every input, so that the caller is not at fault.
+    pub is_unavoidable: bool,
     /// The requirements of the call, over the values there.
     pub requirements: Vec<Requirement>,
 }
@@ -230,7 +232,9 @@ fn failing_calls(
                 statement,
                 is_conditional: !reached.is_logical(true),
                 is_report: callee.as_ref().is_some_and(|callee| callee.only_reports),
-                has_message: callee.is_some_and(|callee| takes_message(&callee)),
+                has_message: callee.as_deref().is_some_and(takes_message),
+                is_unavoidable: callee
+                    .is_some_and(|it| it.requirements.iter().any(|it| it.condition.is_logical(false))),
                 requirements,
             });
         }
