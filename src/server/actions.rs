@@ -1,10 +1,11 @@
-//! Code actions: insert, repair or rewrite a specification, or allow a finding.
+//! Code actions: apply a suggested change, insert, repair or rewrite a specification, or allow a finding.
 
 use std::collections::HashMap;
 use std::path::Path;
 
-use gen_lsp_types::{CodeAction, CodeActionKind, Position, Range, TextEdit, Uri, WorkspaceEdit};
+use gen_lsp_types::{CodeAction, CodeActionKind, Position, Range, TextEdit, WorkspaceEdit};
 
+use super::documents::OpenDocument;
 use super::lines::PositionMap;
 use crate::analysis::stencil::AssistOutcome;
 use crate::analysis::stencil::assist::AssistedComputation;
@@ -13,10 +14,12 @@ use crate::diagnostics::{Finding, Location};
 
 /// A document and the results of its analysis.
 pub struct ActionContext<'s> {
-    pub uri: &'s Uri,
+    pub document: &'s OpenDocument,
     pub path: &'s Path,
     pub places: &'s PositionMap<'s>,
     pub outcome: &'s AssistOutcome,
+    /// The findings of the background thread for this version of the document.
+    pub background: &'s [Finding],
 }
 
 /// Returns the code actions for a range.
@@ -26,7 +29,7 @@ pub fn actions(subject: &ActionContext<'_>, range: Range) -> Vec<CodeAction> {
         location.path == subject.path && location.start.line <= last && first <= location.end.line
     };
     let mut actions = Vec::new();
-    for finding in &subject.outcome.findings {
+    for finding in subject.outcome.findings.iter().chain(subject.background) {
         let marks = finding.marks.iter().any(|mark| mark.is_primary && touches(&mark.location));
         if marks || touches(&finding.location) {
             actions.extend(of_finding(subject, finding));
@@ -56,7 +59,7 @@ fn of_finding(subject: &ActionContext<'_>, finding: &Finding) -> Vec<CodeAction>
         let is_preferred = fix.safe_changes.is_some().then_some(true);
         actions.push(CodeAction { is_preferred, ..action(subject, fix.description.to_owned(), edits) });
     }
-    if finding.rule.is_silenceable && finding.location.path == subject.path {
+    if subject.document.is_fortran && finding.rule.is_silenceable && finding.location.path == subject.path {
         actions.push(allow(subject, finding));
     }
     actions
@@ -94,7 +97,7 @@ fn insert<'c>(
 }
 
 fn action(subject: &ActionContext<'_>, title: String, edits: Vec<TextEdit>) -> CodeAction {
-    let changes = HashMap::from([(subject.uri.clone(), edits)]);
+    let changes = HashMap::from([(subject.document.uri.clone(), edits)]);
     let edit = WorkspaceEdit { changes: Some(changes), ..WorkspaceEdit::default() };
     CodeAction { title, kind: Some(CodeActionKind::QuickFix), edit: Some(edit), ..CodeAction::default() }
 }

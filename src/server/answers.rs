@@ -11,13 +11,14 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::actions::{self, ActionContext};
+use super::background::Board;
 use super::documents::DocumentAnalysis;
 use super::hover::hover;
 use super::lines::PositionMap;
 use super::regions::{self, RegionNavigator};
 use super::symbols;
 use crate::analysis::Session;
-use crate::analysis::axes::{ProgramAxes, array_axes};
+use crate::analysis::axes::array_axes;
 use crate::analysis::stencil::Assist;
 
 /// Answers a request about an analysed document.
@@ -26,7 +27,7 @@ pub fn answer(
     path: &Path,
     known: &DocumentAnalysis,
     session: &Session<'_, Assist>,
-    axes: &ProgramAxes,
+    board: &Board,
 ) -> Response {
     let places = PositionMap::new(&known.document.text);
     let outcome = &known.outcome;
@@ -35,10 +36,11 @@ pub fn answer(
         "textDocument/hover" => respond(request, |parameters: HoverParams| {
             let at = places.line_column(parameters.text_document_position_params.position);
             let view = session.project().view(path, known.document.text.as_bytes());
-            Ok(hover(outcome, &array_axes(&view, axes), path, &places, at))
+            Ok(hover(outcome, &array_axes(&view, &board.axes()), path, &places, at))
         }),
         "textDocument/codeAction" => respond(request, |parameters: CodeActionParams| {
-            let subject = ActionContext { uri: &known.document.uri, path, places: &places, outcome };
+            let background = &board.background_findings(path, &known.document);
+            let subject = ActionContext { document: &known.document, path, places: &places, outcome, background };
             let mut actions = actions::actions(&subject, parameters.range);
             if let Some(only) = parameters.context.only {
                 let is_wanted = |kind: &gen_lsp_types::CodeActionKind| {

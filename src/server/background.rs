@@ -100,6 +100,8 @@ struct Published {
     immediate: Vec<Diagnostic>,
     /// The diagnostics of the background thread, which may come from an earlier version.
     background: Vec<Diagnostic>,
+    /// The findings of the background thread, once it has analysed this version. Older fixes would edit the wrong text.
+    findings: Vec<Finding>,
 }
 
 impl Board {
@@ -121,23 +123,33 @@ impl Board {
     pub fn publish(&self, path: &Path, document: &OpenDocument, findings: &[Finding]) {
         let immediate = of_document(path, document, findings);
         let mut published = self.lock();
-        let previous = published.remove(path);
-        let background = previous.map(|old| moved(old.background, &old.document.text, &document.text));
-        let current = Published { document: document.clone(), immediate, background: background.unwrap_or_default() };
+        let (background, findings) = match published.remove(path) {
+            Some(old) if old.document == *document => (old.background, old.findings),
+            Some(old) => (moved(old.background, &old.document.text, &document.text), Vec::new()),
+            None => (Vec::new(), Vec::new()),
+        };
+        let current = Published { document: document.clone(), immediate, background, findings };
         self.send(&current);
         published.insert(path.to_path_buf(), current);
     }
 
     /// Replaces the background diagnostics of a document, unless another version was published in the meantime.
-    fn publish_more(&self, path: &Path, document: &OpenDocument, findings: &[Finding]) {
-        let background = of_document(path, document, findings);
-        if let Some(current) = self.lock().get_mut(path)
-            && current.document == *document
-            && current.background != background
-        {
+    fn publish_more(&self, path: &Path, document: &OpenDocument, findings: Vec<Finding>) {
+        let background = of_document(path, document, &findings);
+        let mut published = self.lock();
+        let Some(current) = published.get_mut(path).filter(|current| current.document == *document) else { return };
+        current.findings = findings;
+        if current.background != background {
             current.background = background;
             self.send(current);
         }
+    }
+
+    /// Returns the findings of the background thread for a version of a document, or none if they are not ready.
+    pub fn background_findings(&self, path: &Path, document: &OpenDocument) -> Vec<Finding> {
+        let published = self.lock();
+        let current = published.get(path).filter(|current| current.document == *document);
+        current.map(|current| current.findings.clone()).unwrap_or_default()
     }
 
     /// Forgets the diagnostics of the documents that are no longer open.
@@ -146,7 +158,7 @@ impl Board {
     }
 
     /// Sends the diagnostics. A failure is ignored, because it means that the editor has disconnected.
-    fn send(&self, Published { document, immediate, background }: &Published) {
+    fn send(&self, Published { document, immediate, background, .. }: &Published) {
         let (uri, version) = (document.uri.clone(), Some(document.version));
         let diagnostics = [&immediate[..], background].concat();
         let parameters = PublishDiagnosticsParams { uri, version, diagnostics };
@@ -186,7 +198,7 @@ impl Look<'_> {
             let findings =
                 catch_unwind(AssertUnwindSafe(|| self.findings(&path, &document, &cache))).unwrap_or_default();
             if self.documents.get(&path).is_some_and(|now| now == document) {
-                self.board.publish_more(&path, &document, &findings);
+                self.board.publish_more(&path, &document, findings);
             }
         }
     }

@@ -192,7 +192,7 @@ impl Worker<'_> {
             }
             if let (Job::Answer(request, _), Some(known)) = (job, state.known.get(&path)) {
                 let id = request.id.clone();
-                let response = answers::answer(request, &path, known, session, &self.board.axes());
+                let response = answers::answer(request, &path, known, session, &self.board);
                 let response = match self.queue.end_request() {
                     true => response,
                     false => cancelled(id),
