@@ -50,7 +50,8 @@ pub fn actions(subject: &ActionContext<'_>, range: Range) -> Vec<CodeAction> {
 fn of_finding(subject: &ActionContext<'_>, finding: &Finding) -> Vec<CodeAction> {
     let mut actions = Vec::new();
     for suggestion in finding.suggestions.iter().filter(|one| one.location.path == subject.path) {
-        let title = format!("Change the code to '{}'", suggestion.replacement);
+        let object = if subject.document.is_fortran { "the code " } else { "" };
+        let title = format!("Change {object}to '{}'", suggestion.replacement);
         let range = subject.places.range(&suggestion.location);
         actions.push(action(subject, title, vec![TextEdit { range, new_text: suggestion.replacement.clone() }]));
     }

@@ -3,8 +3,8 @@
 use std::path::Path;
 
 use gen_lsp_types::{
-    CodeActionParams, CodeActionResponse, DefinitionParams, DocumentSymbolResponse, HoverParams, InlayHintParams,
-    PrepareRenameParams, PrepareRenameResult, RenameParams,
+    CodeActionParams, CodeActionResponse, CompletionList, CompletionParams, DefinitionParams, DocumentSymbolResponse,
+    HoverParams, InlayHintParams, PrepareRenameParams, PrepareRenameResult, RenameParams,
 };
 use lsp_server::{ErrorCode, ExtractError, Request, Response};
 use serde::Serialize;
@@ -15,11 +15,17 @@ use super::background::Board;
 use super::documents::DocumentAnalysis;
 use super::hover::hover;
 use super::lines::PositionMap;
+use super::namelist::NamelistDocument;
 use super::regions::{self, RegionNavigator};
 use super::symbols;
 use crate::analysis::Session;
 use crate::analysis::axes::array_axes;
+use crate::analysis::inputs::namelists::Catalogue;
 use crate::analysis::stencil::Assist;
+use crate::workspace::Files;
+
+/// The requests that have a meaning of their own in a namelist file.
+const NAMELIST_REQUESTS: [&str; 3] = ["textDocument/completion", "textDocument/hover", "textDocument/definition"];
 
 /// Answers a request about an analysed document.
 pub fn answer(
@@ -29,6 +35,10 @@ pub fn answer(
     session: &Session<'_, Assist>,
     board: &Board,
 ) -> Response {
+    if !known.document.is_fortran && NAMELIST_REQUESTS.contains(&request.method.as_str()) {
+        let (catalogue, files) = (board.namelists.catalogue(), &session.project().options().files);
+        return answer_in_namelist(request, &known.document.text, catalogue.as_deref(), files);
+    }
     let places = PositionMap::new(&known.document.text);
     let outcome = &known.outcome;
     let regions = || RegionNavigator { path, uri: &known.document.uri, outcome, places: &places, session };
@@ -51,6 +61,7 @@ pub fn answer(
             }
             Ok(actions.into_iter().map(CodeActionResponse::CodeAction).collect::<Vec<_>>())
         }),
+        "textDocument/completion" => respond(request, |_: CompletionParams| Ok(())),
         "textDocument/documentSymbol" => respond(request, |_: gen_lsp_types::DocumentSymbolParams| {
             Ok(DocumentSymbolResponse::DocumentSymbolList(symbols::symbols(outcome, &places)))
         }),
@@ -73,6 +84,25 @@ pub fn answer(
             let message = format!("'{}' is not supported", request.method);
             Response::new_err(request.id, ErrorCode::MethodNotFound as i32, message)
         }
+    }
+}
+
+/// Answers one of the [`NAMELIST_REQUESTS`]. The answer is empty while there is no catalogue.
+fn answer_in_namelist(request: Request, text: &str, catalogue: Option<&Catalogue>, files: &Files) -> Response {
+    let empty = Catalogue::default();
+    let document = NamelistDocument { text, catalogue: catalogue.unwrap_or(&empty) };
+    match request.method.as_str() {
+        "textDocument/completion" => respond(request, |parameters: CompletionParams| {
+            let items = document.completions(parameters.text_document_position_params.position);
+            // After an incomplete list, the editor asks again at the next keystroke.
+            Ok(CompletionList { is_incomplete: catalogue.is_none(), items, ..CompletionList::default() })
+        }),
+        "textDocument/hover" => respond(request, |parameters: HoverParams| {
+            Ok(document.hover(parameters.text_document_position_params.position))
+        }),
+        _ => respond(request, |parameters: DefinitionParams| {
+            Ok(document.declarations(parameters.text_document_position_params.position, files))
+        }),
     }
 }
 

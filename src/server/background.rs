@@ -1,8 +1,8 @@
 //! The thread for slow analyses, which runs while the user is not typing.
 //!
-//! It lives as long as the project, and runs `guard` and the interprocedural rules of `lint`. The worker's findings are
-//! published at once. They are published again together with these, because the protocol has one list of diagnostics
-//! per document.
+//! It lives as long as the project, runs `guard` and the interprocedural rules of `lint`, and builds the catalogue of
+//! namelist groups. The worker's findings are published at once. They are published again together with these, because
+//! the protocol has one list of diagnostics per document.
 
 use std::collections::{BTreeSet, HashMap};
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -18,9 +18,12 @@ use super::comparison::ProjectComparison;
 use super::diagnostics::{diagnostics, moved};
 use super::documents::{Documents, OpenDocument};
 use super::lines::PositionMap;
+use super::namelist::NamelistIndex;
+use super::queue::{Job, JobQueue};
 use super::settings::DataSettings;
 use crate::analysis::axes::ProgramAxes;
-use crate::analysis::inputs::{self, DataPath, InputOptions, Inputs, data_path};
+use crate::analysis::inputs::namelists::Catalogue;
+use crate::analysis::inputs::{InputFile, InputOptions, Inputs, validate};
 use crate::analysis::lint::{Lint, LintOptions};
 use crate::analysis::stencil::Check;
 use crate::analysis::{Analysis, Session};
@@ -83,13 +86,15 @@ impl WaitingDocuments {
     }
 }
 
-/// The published diagnostics of each document.
+/// The published diagnostics of each document, and the other results that the background thread shares.
 #[derive(Debug)]
 pub struct Board {
     sender: Sender<Message>,
     published: Mutex<HashMap<PathBuf, Published>>,
     /// The axes that the background thread inferred last.
     axes: Mutex<Arc<ProgramAxes>>,
+    /// The namelist groups of the project.
+    pub namelists: NamelistIndex,
 }
 
 /// The diagnostics of one version of a document.
@@ -106,7 +111,7 @@ struct Published {
 
 impl Board {
     pub fn new(sender: Sender<Message>) -> Self {
-        Board { sender, published: Mutex::default(), axes: Mutex::default() }
+        Board { sender, published: Mutex::default(), axes: Mutex::default(), namelists: NamelistIndex::default() }
     }
 
     /// Returns the axes of the project as of the last look at a document.
@@ -135,9 +140,10 @@ impl Board {
 
     /// Replaces the background diagnostics of a document, unless another version was published in the meantime.
     fn publish_more(&self, path: &Path, document: &OpenDocument, findings: Vec<Finding>) {
-        let background = of_document(path, document, &findings);
+        let mut background = of_document(path, document, &findings);
         let mut published = self.lock();
         let Some(current) = published.get_mut(path).filter(|current| current.document == *document) else { return };
+        background.retain(|diagnostic| !current.immediate.contains(diagnostic));
         current.findings = findings;
         if current.background != background {
             current.background = background;
@@ -184,6 +190,7 @@ pub struct Look<'l> {
     pub comparison: Option<ProjectComparison<'l>>,
     pub documents: &'l Documents,
     pub board: &'l Board,
+    pub queue: &'l JobQueue,
     /// The log for messages about the comparison.
     pub log: &'l (dyn Fn(String) + Sync),
 }
@@ -205,6 +212,7 @@ impl Look<'_> {
 
     fn findings(&self, path: &Path, document: &OpenDocument, cache: &FileCache<'_>) -> Vec<Finding> {
         if !document.is_fortran {
+            self.update_catalogue(path, document, cache);
             return self.in_data(path, document, cache);
         }
         let session: Session<'_, Lint> =
@@ -229,20 +237,31 @@ impl Look<'_> {
         findings
     }
 
+    /// Builds the catalogue if a document needs it and the sources have changed. The worker then checks all data files
+    /// again.
+    fn update_catalogue(&self, path: &Path, document: &OpenDocument, cache: &FileCache<'_>) {
+        let file = InputFile::with_text(None, path.to_path_buf(), Arc::clone(&document.text));
+        let build = || Catalogue::new(&mut Collector::new(self.project).with_cache(Some(cache)));
+        if file.has_groups() && self.board.namelists.update(build) {
+            let is_data = |path: &PathBuf| self.documents.get(path).is_some_and(|document| !document.is_fortran);
+            self.documents.paths().into_iter().filter(is_data).for_each(|path| self.queue.add(Job::Check(path)));
+        }
+    }
+
     /// Validates a data file against the programs that the configuration names for it.
     fn in_data(&self, path: &Path, document: &OpenDocument, cache: &FileCache<'_>) -> Vec<Finding> {
-        let mut findings = Vec::new();
+        let (mut findings, catalogue) = (Vec::new(), self.board.namelists.catalogue());
         for DataSettings { name, sources, .. } in self.data.iter().filter(|it| it.path == path) {
             let session: Session<'_, Inputs> =
                 Session::prepared(Collector::new(self.project).with_cache(Some(cache)), self.inputs.clone());
+            let mut plans = Vec::new();
             for source in self.project.paths().iter().filter(|source| source.starts_with(sources)) {
-                let Ok(bytes) = self.project.options().files.read(source) else { continue };
-                for plan in session.analyse(&self.project.view(source, bytes)).plans {
-                    let Some(data) = data_path(&plan, name.as_deref(), path.to_path_buf()) else { continue };
-                    let data = [DataPath { text: Some(Arc::clone(&document.text)), ..data }];
-                    findings.extend(inputs::findings(&plan, &data, &inputs::check(&plan, &data).facts));
-                }
+                let Ok(view) = self.project.read(source) else { continue };
+                plans.extend(session.analyse(&view).plans);
             }
+            let files = [InputFile::with_text(name.as_deref(), path.to_path_buf(), Arc::clone(&document.text))];
+            let validation = validate(catalogue.as_deref(), &plans.iter().collect::<Vec<_>>(), &files);
+            findings.extend(validation.files.into_iter().flat_map(|file| file.findings));
         }
         self.lint.shapes.levels.apply(&mut findings);
         findings

@@ -7,8 +7,10 @@ use std::sync::{Arc, PoisonError, RwLock};
 use gen_lsp_types::{TextDocumentContentChangeEvent, Uri};
 
 use super::lines::LineIndex;
+use crate::analysis::inputs::namelists::NamelistOutline;
 use crate::analysis::stencil::AssistOutcome;
 use crate::diagnostics::paths;
+use crate::workspace::discovery;
 
 /// One version of an open document.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -16,7 +18,7 @@ pub struct OpenDocument {
     pub uri: Uri,
     pub version: i32,
     pub text: Arc<str>,
-    /// Whether the document is Fortran, according to its name or to the editor.
+    /// Whether the document is Fortran, and not a data file.
     pub is_fortran: bool,
 }
 
@@ -60,6 +62,16 @@ impl Documents {
     pub fn paths(&self) -> Vec<PathBuf> {
         self.0.read().unwrap_or_else(PoisonError::into_inner).keys().cloned().collect()
     }
+}
+
+/// Returns whether a document is Fortran, given the editor's lower-case name for its language. Users often set the
+/// language of a namelist file to Fortran to get colours, so the extension and the text take priority.
+pub fn is_fortran(path: &Path, language: &str, text: &str) -> bool {
+    let first_line = text.lines().map(str::trim).find(|line| !line.is_empty() && !line.starts_with(['!', '#']));
+    let is_namelist = language.contains("namelist")
+        || path.extension().is_some_and(|extension| extension == "nml" || extension == "namelist")
+        || first_line.is_some_and(|line| !NamelistOutline::new(line.as_bytes()).groups.is_empty());
+    discovery::is_fortran(path) || language.contains("fortran") && !is_namelist
 }
 
 /// Applies one change to a text.

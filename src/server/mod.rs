@@ -3,7 +3,8 @@
 //! The listening thread ([`serve`]) updates the `documents` and adds jobs to a `queue`. The `worker` thread analyses
 //! the newest text of a document, publishes its diagnostics, and computes the `answers` to requests. The `background`
 //! thread runs slower analyses while the user is not typing. An open document replaces its file everywhere, even if it
-//! is unsaved. Findings in an included file are reported when that file is open.
+//! is unsaved. Findings in an included file are reported when that file is open. A document that is not Fortran is a
+//! data file; `namelist` answers the requests about its groups.
 //!
 //! A *position* here is the protocol's, in UTF-16 code units. `lines` converts it to and from source positions.
 
@@ -15,6 +16,7 @@ mod diagnostics;
 mod documents;
 mod hover;
 mod lines;
+mod namelist;
 mod picture;
 mod queue;
 mod regions;
@@ -28,18 +30,17 @@ use std::path::PathBuf;
 
 use anyhow::Context;
 use gen_lsp_types::{
-    CancelParams, CodeActionKind, CodeActionOptions, DidChangeTextDocumentParams, DidChangeWatchedFilesParams,
-    DidCloseTextDocumentParams, DidOpenTextDocumentParams, DidSaveTextDocumentParams, Id, InitializeParams,
-    InitializeResult, PublishDiagnosticsParams, RenameOptions, Save, ServerCapabilities, ServerInfo, TextDocumentSync,
-    TextDocumentSyncKind, TextDocumentSyncOptions, WorkspaceFolders,
+    CancelParams, CodeActionKind, CodeActionOptions, CompletionOptions, DidChangeTextDocumentParams,
+    DidChangeWatchedFilesParams, DidCloseTextDocumentParams, DidOpenTextDocumentParams, DidSaveTextDocumentParams, Id,
+    InitializeParams, InitializeResult, PublishDiagnosticsParams, RenameOptions, Save, ServerCapabilities, ServerInfo,
+    TextDocumentSync, TextDocumentSyncKind, TextDocumentSyncOptions, WorkspaceFolders,
 };
 use lsp_server::{Connection, ErrorCode, Message, Notification, Request, RequestId, Response};
 use serde::de::DeserializeOwned;
 
-use crate::workspace::discovery;
 use crate::workspace::{Driver, files};
 use background::Board;
-use documents::{Documents, OpenDocument, path_of};
+use documents::{Documents, OpenDocument, is_fortran, path_of};
 use queue::{Job, JobQueue};
 use settings::STACK_BYTES;
 pub use settings::{DataSettings, GuardSettings, LoadSettings, ServerSettings};
@@ -106,6 +107,7 @@ fn roots(parameters: &InitializeParams) -> Vec<PathBuf> {
 fn capabilities(hints: bool) -> ServerCapabilities {
     let kinds = vec![CodeActionKind::QuickFix, CodeActionKind::RefactorRewrite];
     let actions = CodeActionOptions { code_action_kinds: Some(kinds), ..CodeActionOptions::default() };
+    let trigger_characters = Some(["&", "$", "%"].map(str::to_owned).to_vec());
     ServerCapabilities {
         text_document_sync: Some(TextDocumentSync::Options(TextDocumentSyncOptions {
             open_close: Some(true),
@@ -113,6 +115,7 @@ fn capabilities(hints: bool) -> ServerCapabilities {
             save: Some(Save::Bool(true)),
             ..TextDocumentSyncOptions::default()
         })),
+        completion_provider: Some(CompletionOptions { trigger_characters, ..CompletionOptions::default() }),
         hover_provider: Some(true.into()),
         definition_provider: Some(true.into()),
         document_symbol_provider: Some(true.into()),
@@ -196,7 +199,7 @@ impl Listener<'_> {
         let path = path_of(&opened.uri);
         let is_saved = files::read(&path).is_ok_and(|bytes| bytes == opened.text.as_bytes());
         let language = serde_json::to_string(&opened.language_id).unwrap_or_default().to_ascii_lowercase();
-        let is_fortran = discovery::is_fortran(&path) || language.contains("fortran");
+        let is_fortran = is_fortran(&path, &language, &opened.text);
         let (uri, version, text) = (opened.uri, opened.version, opened.text.into());
         let document = OpenDocument { uri, version, text, is_fortran };
         self.documents.open(path.clone(), document);

@@ -7,6 +7,7 @@
 use std::collections::{BTreeSet, HashMap};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use crossbeam_channel::Sender;
 use gen_lsp_types::{LogMessageParams, MessageType};
@@ -18,10 +19,11 @@ use super::comparison::ProjectComparison;
 use super::documents::{DocumentAnalysis, Documents, OpenDocument};
 use super::queue::{Job, JobQueue};
 use super::settings::{DataSettings, GuardSettings, LoadSettings, STACK_BYTES, ServerSettings};
-use crate::analysis::inputs::InputOptions;
+use crate::analysis::inputs::{InputFile, InputOptions, validate};
 use crate::analysis::lint::{LintOptions, with_local_findings};
 use crate::analysis::stencil::{Assist, AssistOptions, AssistOutcome};
 use crate::analysis::{Analysis, Session};
+use crate::diagnostics::Finding;
 use crate::names::ModuleSummary;
 use crate::workspace::{Driver, ModuleSearch, Project, SourceOptions};
 
@@ -60,6 +62,8 @@ struct WorkerState {
     paths: Vec<PathBuf>,
     modules: Vec<Vec<ModuleSummary>>,
     known: HashMap<PathBuf, DocumentAnalysis>,
+    /// Whether a source file or the configuration has changed on disk since the last session began.
+    has_changed_sources: bool,
 }
 
 impl WorkerState {
@@ -92,7 +96,7 @@ impl Worker<'_> {
             let options = SourceOptions { files: source.files.clone().with_overlay(overlay), ..source };
             let search = ModuleSearch::new(&options);
             let modules = self.driver.map(&paths, |path| search.look(path).modules);
-            let mut state = WorkerState { paths, modules, known: HashMap::new() };
+            let mut state = WorkerState { paths, modules, known: HashMap::new(), has_changed_sources: true };
             self.check_all();
             loop {
                 let project = Project::new(&state.paths, state.modules.concat(), options.clone());
@@ -122,8 +126,8 @@ impl Worker<'_> {
             driver: &self.driver,
         });
         let log = |message| self.log(MessageType::Warning, message);
-        let look =
-            Look { project, lint, inputs, data, comparison, documents: self.documents, board: &self.board, log: &log };
+        let (documents, board, queue) = (self.documents, &self.board, self.queue);
+        let look = Look { project, lint, inputs, data, comparison, documents, board, queue, log: &log };
         std::thread::scope(|scope| {
             let builder = std::thread::Builder::new().stack_size(STACK_BYTES);
             if let Err(error) = builder.spawn_scoped(scope, || look.run(&waiting)) {
@@ -131,6 +135,10 @@ impl Worker<'_> {
             }
             let mut next = Next::Session;
             while next == Next::Session {
+                // Only now is it certain that the background thread has the current project.
+                if std::mem::take(&mut state.has_changed_sources) {
+                    self.board.namelists.invalidate();
+                }
                 next = self.serve(&Session::new(project, assist.clone()), state, &waiting);
             }
             waiting.close();
@@ -164,12 +172,13 @@ impl Worker<'_> {
                 continue;
             };
             let is_known = state.known.get(&path).is_some_and(|known| known.document == document);
-            if !is_known {
+            // A data file is checked again when the catalogue has changed.
+            if !is_known || !document.is_fortran && matches!(job, Job::Check(_)) {
                 if edited.as_ref().is_some_and(|edited| *edited != path) {
                     self.queue.put_back(job);
                     return Next::Session;
                 }
-                let is_edit = state.known.contains_key(&path);
+                let is_edit = document.is_fortran && state.known.contains_key(&path);
                 if is_edit && state.reindex(&search, &path) {
                     state.known.retain(|known, _| *known == path);
                     self.check_all();
@@ -182,10 +191,7 @@ impl Worker<'_> {
                         self.queue.refresh_when_idle();
                     }
                 }
-                let outcome = match document.is_fortran {
-                    true => self.analyse(session, &path, &document),
-                    false => AssistOutcome::default(),
-                };
+                let outcome = self.analyse(session, &path, &document);
                 self.board.publish(&path, &document, &outcome.findings);
                 waiting.add(path.clone());
                 state.known.insert(path.clone(), DocumentAnalysis { document, outcome });
@@ -206,6 +212,8 @@ impl Worker<'_> {
     /// Handles files that changed on disk, and returns whether their modules have changed.
     fn refresh(&self, files: &BTreeSet<PathBuf>, search: &ModuleSearch<'_>, state: &mut WorkerState) -> bool {
         let is_new: Vec<bool> = files.iter().map(|path| state.reindex(search, path)).collect();
+        let is_source = |path: &PathBuf| self.documents.get(path).is_none_or(|document| document.is_fortran);
+        state.has_changed_sources |= files.iter().any(is_source);
         state.known.clear();
         self.board.forget_closed(self.documents);
         self.check_all();
@@ -221,10 +229,15 @@ impl Worker<'_> {
         }
     }
 
-    /// Checks the specifications of a document and runs the file-local rules of `lint`. After an internal error, logs
-    /// it and returns an empty outcome.
+    /// Checks the specifications of a document and runs the file-local rules of `lint`, or checks the groups of a
+    /// namelist file. After an internal error, logs it and returns an empty outcome.
     fn analyse(&self, session: &Session<'_, Assist>, path: &Path, document: &OpenDocument) -> AssistOutcome {
         let analyse = || {
+            if !document.is_fortran {
+                let mut findings = self.check_namelist(path, document);
+                session.ask(|assist, _| assist.options().levels.apply(&mut findings));
+                return AssistOutcome { findings, ..AssistOutcome::default() };
+            }
             let view = session.project().view(path, document.text.as_bytes());
             Assist::merge_branches(&view, &|view| {
                 session.ask_about(view, |assist, context| {
@@ -239,6 +252,13 @@ impl Worker<'_> {
             self.log(MessageType::Error, text);
             AssistOutcome::default()
         })
+    }
+
+    /// Returns the findings in the namelist groups of a document, or none while there is no catalogue.
+    fn check_namelist(&self, path: &Path, document: &OpenDocument) -> Vec<Finding> {
+        let Some(catalogue) = self.board.namelists.catalogue() else { return Vec::new() };
+        let files = [InputFile::with_text(None, path.to_path_buf(), Arc::clone(&document.text))];
+        validate(Some(&catalogue), &[], &files).files.into_iter().flat_map(|file| file.findings).collect()
     }
 
     fn log(&self, severity: MessageType, message: String) {

@@ -1,4 +1,4 @@
-// Starts `camfort-rs server` for Fortran documents; the server does the rest.
+// Starts `camfort-rs server` for Fortran and namelist files; the server does the rest.
 
 import { ExtensionContext, workspace } from "vscode";
 import { LanguageClient, LanguageClientOptions, ServerOptions } from "vscode-languageclient/node";

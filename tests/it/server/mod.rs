@@ -13,6 +13,8 @@ use serde_json::{Value, json};
 
 use crate::common::{Folder, KERNEL, git};
 
+mod namelists;
+
 /// Longer than any answer takes.
 const PATIENCE: Duration = Duration::from_secs(60);
 
@@ -453,34 +455,7 @@ fn the_configuration_holds_and_is_read_again_when_it_changes() {
     editor.stop();
 }
 
-/// A document of so many procedures, of 20 lines each, with a specification, a wrong one, and calls of each other.
-/// Data files of the configuration are held against their programs, as they are typed.
-#[test]
-fn data_files_are_held_against_the_program_of_the_configuration() {
-    let program = "program p\n  integer :: n = 1, steps\n  namelist /run/ n, steps\n  open (7, file='run.nml')\n  \
-                   read (7, run)\n  if (n < 1) stop 'n must be positive'\nend program\n";
-    let folder = Folder::with(&[
-        ("camfort.toml", "[inputs]\n\"run.nml\" = \"src/\"\n"),
-        ("src/p.f90", program),
-        ("run.nml", "&run n = 4 /\n"),
-        ("notes.txt", "b(i = 1\n"),
-    ]);
-    let mut editor = Editor::start(&folder, json!({}));
-    let (data, notes) = (folder.path("run.nml"), folder.path("notes.txt"));
-    editor.open_as(&data, "plaintext", "&run n = 4 /\n");
-    assert!(editor.diagnostics(&data, 1).is_empty());
-    editor.change(&data, 2, "&run n = 4\n stesp = -3, n = 0 /\n");
-    assert!(editor.diagnostics(&data, 2).is_empty(), "a first answer comes at once");
-    let found = editor.diagnostics(&data, 2);
-    let codes: Vec<&str> = found.iter().map(|one| one["code"].as_str().unwrap()).collect();
-    assert_eq!(codes, ["I005", "I002"], "{found:?}");
-    assert_eq!(found[1]["range"]["start"], json!({"line": 1, "character": 17}));
-    assert!(found[1]["message"].as_str().unwrap().contains("n must be positive"), "{found:?}");
-    editor.open_as(&notes, "plaintext", "b(i = 1\n");
-    assert!(editor.diagnostics(&notes, 1).is_empty());
-    editor.stop();
-}
-
+/// Returns a document of procedures with 20 lines each.
 fn long_document(procedures: usize) -> String {
     let procedure = |number: usize| {
         format!(
@@ -594,7 +569,7 @@ fn a_document_with_an_unpaired_surrogate_is_analysed() {
 
 #[test]
 fn axes_are_reported_and_shown_under_the_pointer() {
-    let text = include_str!("../fixtures/marked/axes/warm_rain_order.f90");
+    let text = include_str!("../../fixtures/marked/axes/warm_rain_order.f90");
     let folder = Folder::with(&[("a.f90", text)]);
     let (mut editor, path) = (Editor::start(&folder, json!({})), folder.path("a.f90"));
     editor.open(&path, text);
@@ -602,6 +577,24 @@ fn axes_are_reported_and_shown_under_the_pointer() {
     let hover = editor.at("textDocument/hover", &path, (11, 16));
     let axes = "Axes of **ground_rain**:\n\n- dimension 1: the axis of 'nlon'\n- dimension 2: the axis of 'nlat'\n";
     assert_eq!(hover["contents"]["value"], axes);
+    editor.stop();
+}
+
+#[test]
+fn rules_that_need_the_whole_program_have_quick_fixes() {
+    let text = include_str!("../../fixtures/marked/axes/warm_rain_order.f90");
+    let folder = Folder::with(&[("a.f90", text)]);
+    let (mut editor, path) = (Editor::start(&folder, json!({})), folder.path("a.f90"));
+    editor.open(&path, text);
+    while !editor.diagnostics(&path, 1).iter().any(|diagnostic| diagnostic["code"] == "X002") {}
+    let actions = editor.actions(&path, 37);
+    let repaired = edited(text, &titled(&actions, "Change the code to 'k,j'")["edit"], &path);
+    assert_eq!(repaired, text.replace("rho(i,j,k)", "rho(i,k,j)"));
+    let allowed = edited(text, &titled(&actions, "Allow X002 here")["edit"], &path);
+    assert!(allowed.contains("! camfort: allow(X002)\n          rate = "), "{allowed}");
+    // A fix for the previous version is not offered.
+    editor.change(&path, 2, &repaired);
+    assert!(editor.actions(&path, 37).iter().all(|action| action["kind"] != "quickfix"));
     editor.stop();
 }
 

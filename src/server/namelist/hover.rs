@@ -1,0 +1,43 @@
+//! Describes namelist groups and their variables in Markdown.
+
+use crate::analysis::inputs::namelists::{CodeRange, GroupMember, NamelistGroup};
+use crate::diagnostics::counts::counted;
+
+/// Describes a group by its size and the statements that read it.
+pub fn group_text(group: &NamelistGroup) -> String {
+    let reads: Vec<String> = group.reads.iter().map(file_and_line).collect();
+    let variables = counted(group.members.len(), "variable");
+    format!("Namelist group **{}** with {variables}, read at {}", escaped(&group.name), reads.join(", "))
+}
+
+/// Describes a variable or a component: its type and default as a declaration, and then its comment.
+pub fn member_text(member: &GroupMember) -> String {
+    let default = member.default.as_ref().map(|value| format!(" = {value}")).unwrap_or_default();
+    let mut paragraphs = vec![format!("```fortran\n{} :: {}{default}\n```", member.full_type(), member.spelling)];
+    if !member.comment.is_empty() {
+        paragraphs.push(escaped(&member.comment));
+    }
+    if let Some(used) = &member.required_by {
+        paragraphs.push(format!("A value is required: there is no default, and {} uses it.", file_and_line(used)));
+    }
+    paragraphs.join("\n\n")
+}
+
+/// Formats a location without its directory, which would make the hover too wide.
+fn file_and_line(range: &CodeRange) -> String {
+    let location = range.location();
+    let name = location.path.file_name().unwrap_or_default().to_string_lossy();
+    format!("{}:{}", escaped(&name), location.start.line)
+}
+
+/// Escapes the characters that Markdown would take for emphasis, links or tags, as in the unit `[kg*m**-3]`.
+fn escaped(text: &str) -> String {
+    let mut escaped = String::with_capacity(text.len());
+    for character in text.chars() {
+        if matches!(character, '\\' | '*' | '`' | '[' | '<') {
+            escaped.push('\\');
+        }
+        escaped.push(character);
+    }
+    escaped
+}

@@ -1,0 +1,39 @@
+//! The catalogue of namelist groups, shared by the threads of the server.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use crate::analysis::inputs::namelists::Catalogue;
+
+/// The latest catalogue of a project.
+///
+/// Building it reads every source file. The background thread therefore does so only while a namelist file is open, and
+/// only after a source file has changed on disk. Until it has finished, the previous catalogue stays in use.
+#[derive(Debug, Default)]
+pub struct NamelistIndex {
+    catalogue: Mutex<Option<Arc<Catalogue>>>,
+    is_current: AtomicBool,
+}
+
+impl NamelistIndex {
+    /// Returns the latest catalogue, or `None` until the first one is built.
+    pub fn catalogue(&self) -> Option<Arc<Catalogue>> {
+        self.catalogue.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    /// Records that the sources have changed.
+    pub fn invalidate(&self) {
+        self.is_current.store(false, Ordering::SeqCst);
+    }
+
+    /// Replaces the catalogue if the sources have changed, and returns whether it did.
+    pub fn update(&self, build: impl FnOnce() -> Catalogue) -> bool {
+        // The flag is set first, so that a change during the build causes another one.
+        if self.is_current.swap(true, Ordering::SeqCst) {
+            return false;
+        }
+        let catalogue = Arc::new(build());
+        *self.catalogue.lock().unwrap_or_else(PoisonError::into_inner) = Some(catalogue);
+        true
+    }
+}
