@@ -94,7 +94,8 @@ pub enum Command {
     /// Run the language server on standard input and output
     ///
     /// The server reports findings as you type, shows the elements that an array reference reads, and offers to insert
-    /// inferred specifications. Your editor starts it: see editors/ and docs/editors.md.
+    /// inferred specifications. It also checks and completes namelist files. Your editor starts it: see editors/ and
+    /// docs/editors.md.
     Server(ServerArguments),
     /// Explain a rule, with an example and its correction
     Explain(ExplainArguments),
