@@ -20,9 +20,12 @@ pub fn of_unit(tree: &Tree, unit: UnitId, outcome: &UnitRequirements, options: &
 fn certain_failures(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Vec<Finding> {
     let mut findings = Vec::new();
     let texts = &tree.source.texts;
-    let is_meant_to_stop = outcome.procedure.only_reports && outcome.procedure.always_fails;
+    let is_meant_to_stop = outcome.procedure.only_reports && outcome.never_returns;
     for call in &outcome.failing_calls {
-        let is_intended = call.is_report && (call.is_conditional || is_meant_to_stop && call.has_message);
+        // An error handler may do more than report: it may count warnings, or return a status if asked to.
+        let raises_error = call.has_message && call.requirements.iter().any(|it| it.condition.is_logical(false));
+        let is_intended =
+            if call.is_conditional { call.is_report || raises_error } else { is_meant_to_stop && raises_error };
         if is_intended || call.is_unavoidable {
             continue;
         }

@@ -16,11 +16,13 @@ pub static CALL_ALWAYS_FAILS: Rule = Rule {
     explanation: "\
 **What it does.** Reports a call that stops the program whenever it is reached. Earlier assignments and conditions
 contradict the procedure's requirements on its arguments, module variables or COMMON variables. The rule does not
-report a conditional call to an error handler, because that call is meant to stop. An error handler is a procedure
-without a result that either has no lasting side effects, or takes a message and changes variables only through
-other procedures. Nor does the rule report the call by which an abort routine passes its message to an error
-handler, a call inside a procedure that `fatal` names in the configuration, or a call to a subroutine that stops for
-every input.
+report calls that are meant to stop:
+
+- a conditional call to a subroutine that only checks and reports;
+- a call that passes a message, and constants that make the callee stop, if the call is conditional or in an abort
+  routine;
+- a call to a subroutine that stops for every input, and any call inside a procedure that `fatal` names in the
+  configuration.
 
 **Why it matters.** The program cannot get past this call. If the branch is rarely taken, tests may never show the
 failure.",
