@@ -18,6 +18,7 @@ fn variable() -> Formula {
         rank: 0,
         is_optional: false,
         is_allocatable: false,
+        is_constant: false,
     }))
 }
 
