@@ -307,7 +307,7 @@ pub fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyhow::Resu
     let task = InputsTask {
         files,
         reference: namelists.map(|format| if is_json { ReferenceFormat::Schema } else { format }),
-        options: InputOptions { approximate: *approximate, namelists: needs_groups, ..settings.input_options() },
+        options: InputOptions { approximate: *approximate, namelists: needs_groups, caches_plans: !check.is_empty(), ..settings.input_options() },
         is_json,
         output_settings,
         plans: Mutex::default(),

@@ -1,10 +1,11 @@
 //! The per-file analysis of `inputs`: builds the reading plan of each main program.
 
 use std::cell::RefCell;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use rustc_hash::FxHashMap;
+use serde::{Deserialize, Serialize};
 
 use super::code::FileCode;
 use super::infer::{Flow, plan, thread_statuses};
@@ -19,7 +20,7 @@ use crate::engines::backward::FailureOptions;
 use crate::program::Collector;
 use crate::program::calls::{ExternalProcedures, ProgramCalls};
 use crate::syntax::Tree;
-use crate::workspace::{FileView, SummaryLookup};
+use crate::workspace::{FileSummaries, FileView, SummaryLookup};
 
 /// The options of `inputs`.
 #[derive(Clone, Debug, Default)]
@@ -30,6 +31,8 @@ pub struct InputOptions {
     pub approximate: bool,
     /// Whether the namelist groups of the project are collected.
     pub namelists: bool,
+    /// Whether the plans of all programs are built in advance and cached. This suits a user who edits only the data.
+    pub caches_plans: bool,
 }
 
 /// The result of `inputs` for a file.
@@ -45,12 +48,40 @@ pub struct Inputs {
     options: InputOptions,
     program: ProgramCalls,
     catalogue: Catalogue,
+    /// The plans that were built in advance, by the file of their main programs.
+    plans: FxHashMap<PathBuf, Vec<Plan>>,
 }
+
+/// The plans of each file with a main program. They are stored as JSON, because the cache's own format cannot omit
+/// fields.
+#[derive(Default, Serialize, Deserialize)]
+struct StoredPlans(Vec<(PathBuf, String)>);
 
 impl Inputs {
     /// Returns the namelist groups of the project. There are none unless [`InputOptions::namelists`] is set.
     pub fn catalogue(&self) -> &Catalogue {
         &self.catalogue
+    }
+
+    /// Builds the plans of the named files. Also returns the included files, on which the plans depend.
+    fn build_plans(&self, collector: &Collector<'_, '_>) -> (StoredPlans, Vec<PathBuf>) {
+        let (project, summaries) = (collector.project(), FileSummaries::default());
+        let summarise = |view: &FileView<'_>, others: &SummaryLookup<'_, FileCode>| self.summarise(view, others);
+        let files = collector.map(&|view| {
+            let context = Context { project, summaries: SummaryLookup::new(project, &summaries, &summarise, None) };
+            let is_wanted = view.tree().has_main_program() && project.paths().iter().any(|path| path == view.path());
+            let json = is_wanted.then(|| serde_json::to_string(&self.analyse(view, &context).plans).ok()).flatten();
+            let included: Vec<PathBuf> = view.texts().all().iter().skip(1).map(|text| text.path.clone()).collect();
+            (json.map(|json| (view.path().to_path_buf(), json)), included)
+        });
+        let (mut stored, mut all_included) = (StoredPlans::default(), Vec::new());
+        for (plans, included) in files {
+            stored.0.extend(plans);
+            all_included.extend(included);
+        }
+        all_included.sort_unstable();
+        all_included.dedup();
+        (stored, all_included)
     }
 }
 
@@ -62,13 +93,20 @@ impl Analysis for Inputs {
     type Outcome = InputsOutcome;
 
     fn new(options: InputOptions) -> Self {
-        Inputs { options, program: ProgramCalls::default(), catalogue: Catalogue::default() }
+        Inputs { options, program: ProgramCalls::default(), catalogue: Catalogue::default(), plans: FxHashMap::default() }
     }
 
     fn prepare(&mut self, collector: &mut Collector<'_, '_>) {
         self.program = ProgramCalls::new(collector);
         if self.options.namelists {
             self.catalogue = Catalogue::new(collector);
+        }
+        if self.options.caches_plans {
+            let options = (&self.options.failures, self.options.approximate);
+            let StoredPlans(files) = collector.combine(&options, &|collector| self.build_plans(collector));
+            // A plan that JSON cannot represent is built again when its file is analysed.
+            let decoded = |(path, json): (PathBuf, String)| Some((path, serde_json::from_str(&json).ok()?));
+            self.plans = files.into_iter().filter_map(decoded).collect();
         }
     }
 
@@ -77,6 +115,9 @@ impl Analysis for Inputs {
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileCode>) -> InputsOutcome {
+        if let Some(plans) = self.plans.get(view.path()) {
+            return InputsOutcome { plans: plans.clone() };
+        }
         if !view.tree().has_main_program() {
             return InputsOutcome { plans: Vec::new() };
         }
