@@ -46,8 +46,8 @@ pub struct InputsArguments {
     pub paths: PathArguments,
 
     /// Validate a namelist or data file; repeatable. NAME is a unit number, `*` for standard input, or the FILE= value
-    /// of the OPEN statement. Omit NAME for a namelist file, or if the program reads only one file with this name or only
-    /// one file at all
+    /// of the OPEN statement. Omit NAME for a namelist file, or if the program reads only one file with this name or
+    /// only one file at all
     #[arg(long, value_name = "[NAME=]FILE")]
     pub check: Vec<String>,
     /// Load the reading plan from a file written by `--format json`, instead of analysing sources
@@ -307,7 +307,12 @@ pub fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyhow::Resu
     let task = InputsTask {
         files,
         reference: namelists.map(|format| if is_json { ReferenceFormat::Schema } else { format }),
-        options: InputOptions { approximate: *approximate, namelists: needs_groups, caches_plans: !check.is_empty(), ..settings.input_options() },
+        options: InputOptions {
+            approximate: *approximate,
+            namelists: needs_groups,
+            caches_plans: !check.is_empty(),
+            ..settings.input_options()
+        },
         is_json,
         output_settings,
         plans: Mutex::default(),

@@ -1,5 +1,6 @@
 //! The *collect* phase: runs a function on every file of a project.
 
+use std::hash::Hash;
 use std::ops::ControlFlow;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
@@ -7,7 +8,7 @@ use std::path::{Path, PathBuf};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::workspace::{Driver, FileCache, FileView, Project};
+use crate::workspace::{Driver, FileCache, FileView, Project, digest};
 
 /// Visits all files of a project, including those that the run does not report on.
 pub struct Collector<'p, 'c> {
@@ -96,5 +97,28 @@ impl<'p, 'c> Collector<'p, 'c> {
         }
         files.extend(self.replacement.into_iter().flat_map(entries));
         Collected(files)
+    }
+
+    /// Applies `visit` to the primary configuration of every file, without the cache. Files are omitted as in
+    /// [`Collector::collect`].
+    pub fn map<T: Send>(&self, visit: &(dyn Fn(&FileView<'_>) -> T + Sync)) -> Vec<T> {
+        let (project, replaced) = (self.project, self.replacement.map(FileView::path));
+        let paths: Vec<&Path> = project.all_paths().filter(|&path| Some(path) != replaced).collect();
+        let one = |path: &&Path| catch_unwind(AssertUnwindSafe(|| project.read(path).ok().map(|view| visit(&view))));
+        let results = self.driver.map_or_else(|| paths.iter().map(one).collect(), |driver| driver.map(&paths, one));
+        results.into_iter().flatten().flatten().chain(self.replacement.map(visit)).collect()
+    }
+
+    /// Returns a result that depends on `options` and on all files, from the cache if none of them has changed.
+    /// `compute` returns the result and the included files that it has read.
+    pub fn combine<T: Serialize + DeserializeOwned>(
+        &mut self,
+        options: &impl Hash,
+        compute: &dyn Fn(&mut Self) -> (T, Vec<PathBuf>),
+    ) -> T {
+        match self.cache.filter(|_| self.replacement.is_none()) {
+            Some(cache) => cache.get_or_combine(self.project, digest(options), &mut || compute(self)),
+            None => compute(self).0,
+        }
     }
 }

@@ -67,6 +67,12 @@ impl HeaderSearch {
         self.0.as_ref().map(moved).unwrap_or_default()
     }
 
+    /// Returns whether the project has files of this name with different texts. A build may use any of them, even if
+    /// one is beside the including file.
+    pub fn has_versions(&self, name: &str) -> bool {
+        self.0.as_ref().is_some_and(|index| index.candidates(name).windows(2).any(|pair| pair[0].1 != pair[1].1))
+    }
+
     /// Returns the names that were searched for so far, sorted.
     pub(super) fn searched_names(&self) -> Vec<String> {
         let Some(index) = &self.0 else { return Vec::new() };

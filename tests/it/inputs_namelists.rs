@@ -91,6 +91,33 @@ fn a_value_is_wrong_only_if_it_is_wrong_for_every_declaration() {
 }
 
 #[test]
+fn bounds_from_a_header_with_several_versions_are_unknown() {
+    let source = reader("s", "#include \"size.h\"\nreal :: v(n), w(2)\nnamelist /g/ v, w");
+    let sources = [("s.F90", &*source), ("size.h", "parameter (n = 1)\n"), ("run/size.h", "parameter (n = 3)\n")];
+    assert_eq!(findings(&sources[..2], "&g v(3) = 0, w(3) = 0 /\n"), "1:6 I006 error, 1:16 I006 error");
+    assert_eq!(findings(&sources, "&g v(3) = 0, w(3) = 0 /\n"), "1:16 I006 error");
+}
+
+#[test]
+fn a_branch_without_a_declaration_does_not_hide_the_type() {
+    let source = reader("s", "implicit none\n#ifdef PACKAGE\nlogical :: on\n#endif\nnamelist /g/ on");
+    assert_eq!(findings(&[("s.F90", &source)], "&g on = 1 /\n"), "1:9 I001 error");
+}
+
+#[test]
+fn a_cached_check_follows_edits_of_the_data_and_of_the_sources() {
+    let main = |limit: u32| format!("namelist /g/ n\nread (*, g)\nread (*, *) m\nif (m > {limit}) error stop\nend\n");
+    let folder = Folder::with(&[]);
+    for (limit, data, status) in [(5, "&g n = 1 /\n5\n", 0), (5, "&g n = 1 /\n6\n", 1), (6, "&g n = 1 /\n6\n", 0)] {
+        std::fs::write(folder.path("main.f90"), main(limit)).unwrap();
+        std::fs::write(folder.path("run.nml"), data).unwrap();
+        let mut command = folder.command(&["inputs", "--check=run.nml"]);
+        let ran = command.env("CAMFORT_CACHE_DIR", folder.path(".cache")).output().unwrap();
+        assert_eq!(ran.status.code(), Some(status), "{limit} {data}");
+    }
+}
+
+#[test]
 fn missing_declarations_cause_no_findings_and_are_mentioned() {
     let source = reader("s", "use missing, only: p, h, ik\ninteger(ik) :: n\nnamelist /g/ p, n")
         .replace("read (", "read (text, nml=h)\nread (");

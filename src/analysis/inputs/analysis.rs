@@ -93,7 +93,12 @@ impl Analysis for Inputs {
     type Outcome = InputsOutcome;
 
     fn new(options: InputOptions) -> Self {
-        Inputs { options, program: ProgramCalls::default(), catalogue: Catalogue::default(), plans: FxHashMap::default() }
+        Inputs {
+            options,
+            program: ProgramCalls::default(),
+            catalogue: Catalogue::default(),
+            plans: FxHashMap::default(),
+        }
     }
 
     fn prepare(&mut self, collector: &mut Collector<'_, '_>) {

@@ -1,7 +1,7 @@
 //! The options that define which statements are failures.
 
 /// The failures in addition to those that the language defines.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct FailureOptions {
     /// Procedures that end the program.
     pub fatal: Vec<FatalProcedure>,
@@ -10,7 +10,7 @@ pub struct FailureOptions {
 }
 
 /// A procedure that ends the program.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct FatalProcedure {
     /// Its name, lower case.
     pub name: String,
@@ -19,7 +19,7 @@ pub struct FatalProcedure {
 }
 
 /// An argument for which a procedure ends the program.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct FatalArgument {
     /// The keyword or the position of the argument, lower case.
     pub argument: String,

@@ -1,7 +1,7 @@
 //! Stored results of single files, which remain valid while statements in other files are edited.
 
 use std::any::type_name;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use rustc_hash::FxHashMap;
@@ -56,6 +56,29 @@ impl<'c> FileCache<'c> {
         let result = compute();
         let included = view.all_texts().all().iter().skip(1).map(|one| (one.path.clone(), text(&one.path)));
         let sources: SourceDigests = (own, included.collect());
+        self.put(key, &(sources, &result));
+        result
+    }
+
+    /// Returns the stored result for a whole project, or computes and stores it. `compute` also returns the included
+    /// files that the result depends on. The type of the result and `options` identify the computation.
+    pub fn get_or_combine<T: Serialize + DeserializeOwned>(
+        &self,
+        project: &Project,
+        options: u128,
+        compute: &mut dyn FnMut() -> (T, Vec<PathBuf>),
+    ) -> T {
+        let key = digest(&(type_name::<T>(), options, project.paths()));
+        let text = |path: &Path| project.options().files.read(path).as_ref().ok().map(digest);
+        let own = digest(&project.all_paths().map(|path| (path, text(path))).collect::<Vec<_>>());
+        if let Some(((stored_own, included), result)) = self.get::<(SourceDigests, T)>(key)
+            && stored_own == own
+            && included.iter().all(|(path, stored)| text(path) == *stored)
+        {
+            return result;
+        }
+        let (result, included) = compute();
+        let sources: SourceDigests = (own, included.iter().map(|path| (path.clone(), text(path))).collect());
         self.put(key, &(sources, &result));
         result
     }

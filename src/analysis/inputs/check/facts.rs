@@ -125,5 +125,5 @@ pub fn nearest_name<'n>(found: &str, names: &mut dyn Iterator<Item = &'n str>) -
     let found = found.to_ascii_lowercase();
     let (distance, name) =
         names.map(|name| (strsim::damerau_levenshtein(&found, &name.to_ascii_lowercase()), name)).min()?;
-    (distance <= found.len().max(3) / 2).then_some(name)
+    (distance <= found.len().max(name.len()).div_ceil(3)).then_some(name)
 }

@@ -30,6 +30,8 @@ pub(super) struct MemberDeclaration {
     type_with_kind: Option<String>,
     /// The shape as it is written.
     shape: Option<String>,
+    /// Whether its bounds may come from a header that a build replaces.
+    has_configured_bounds: bool,
 }
 
 impl MemberDeclaration {
@@ -39,6 +41,9 @@ impl MemberDeclaration {
         member.spelling.clone_from(&self.spelling);
         member.comment.clone_from(&self.comment);
         member.default = member.default.take().or(self.initial.clone());
+        if self.has_configured_bounds {
+            member.bounds.fill(None);
+        }
         if let Some(shape) = self.shape.as_ref().filter(|_| member.bounds.contains(&None)) {
             member.shape_text.clone_from(shape);
         }
@@ -61,7 +66,7 @@ pub(super) fn declarations(
     initial: &InitialValues<'_>,
 ) -> Vec<MemberDeclaration> {
     let (tree, resolved) = (view.tree(), view.names());
-    let mut comments = None;
+    let (mut comments, mut has_size_header) = (None, None);
     let mut declarations = Vec::new();
     for (id, statement) in tree.statements.iter_enumerated() {
         let StatementKind::TypeDeclaration(declaration) = &statement.kind else { continue };
@@ -78,6 +83,11 @@ pub(super) fn declarations(
             };
             let comments = comments.get_or_insert_with(|| DeclarationComments::new(tree));
             let shape = entity.shape.as_ref().or(declaration.attributes.iter().find_map(Attribute::dimension));
+            let symbol = resolved.symbol_at(id, entity.name.name).filter(|_| structure.is_none());
+            let has_named_bounds = match symbol {
+                Some(symbol) => resolved.symbol(symbol).shape.as_ref().is_some_and(|shape| shape.has_named_bounds),
+                None => shape.is_some(),
+            };
             declarations.push(MemberDeclaration {
                 key,
                 range: CodeRange::new(view.texts(), entity.name.span),
@@ -86,10 +96,25 @@ pub(super) fn declarations(
                 initial: value.map(|value| value_text(tree, value)),
                 type_with_kind: has_kind_expression(declaration).then(|| written(tree, declaration.type_spec.span)),
                 shape: shape.map(|shape| written(tree, shape.span)),
+                has_configured_bounds: has_named_bounds && *has_size_header.get_or_insert_with(|| includes_sizes(view)),
             });
         }
     }
     declarations
+}
+
+/// Returns whether a file takes constants from a header of which the project has other versions. Models keep such a
+/// header with the sizes of each experiment, and their builds prefer it to the one beside the source.
+fn includes_sizes(view: &FileView<'_>) -> bool {
+    view.tree().statements.iter().any(|statement| {
+        let defines_constants = matches!(statement.kind, StatementKind::Parameter(_))
+            || matches!(&statement.kind, StatementKind::TypeDeclaration(declaration)
+                if declaration.attributes.contains(&Attribute::Parameter));
+        let name = || view.texts().text_at(statement.span.start).path.file_name().unwrap_or_default().to_string_lossy();
+        defines_constants
+            && !view.texts().in_root(statement.span)
+            && view.project().options().headers.has_versions(&name())
+    })
 }
 
 /// Returns the Fortran text of a default value.

@@ -88,6 +88,8 @@ pub struct GroupMember {
     pub(super) key: Option<EntityKey>,
     /// Whether it is a number whose declaration has no kind, or one that could not be evaluated.
     pub(super) lacks_kind: bool,
+    /// Whether its type is neither declared nor implicit.
+    pub(super) is_undeclared: bool,
     /// Whether it is a variable that can be defined only by naming it.
     pub(super) is_plain: bool,
 }
@@ -125,6 +127,12 @@ impl GroupMember {
     /// Generalises the member so that it accepts the values that it accepts in another preprocessor branch.
     fn merge(&mut self, other: &GroupMember) {
         let names = |member: &GroupMember| member.components.iter().map(|one| one.name.clone()).collect::<Vec<_>>();
+        // A branch without a declaration is one that cannot be compiled, or whose headers are missing.
+        if self.is_undeclared {
+            return self.clone_from(other);
+        } else if other.is_undeclared {
+            return;
+        }
         if self.bounds.len() != other.bounds.len() || names(self) != names(other) {
             (self.data_type, self.components) = (None, Vec::new());
         }

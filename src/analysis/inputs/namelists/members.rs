@@ -20,7 +20,8 @@ pub(super) fn member(view: &FileView<'_>, id: SymbolId) -> GroupMember {
     let member = typed(view, name, type_, symbol.shape.as_ref(), 0);
     let has_aliases = symbol.in_common || symbol.equivalenced || symbol.is_target || symbol.is_pointer;
     let is_plain = member.data_type.is_some() && !(has_aliases || symbol.is_dummy || symbol.is_volatile);
-    GroupMember { key, is_plain, is_allocatable: symbol.is_allocatable || symbol.is_pointer, ..member }
+    let is_allocatable = symbol.is_allocatable || symbol.is_pointer;
+    GroupMember { key, is_plain, is_allocatable, is_undeclared: type_.is_none(), ..member }
 }
 
 fn typed(
