@@ -89,6 +89,6 @@ impl<'t> DeclarationComments<'t> {
     fn words(&self, index: usize) -> String {
         let bytes = self.tree.source.texts.bytes(self.tree.source.comments[index].span);
         let text = String::from_utf8_lossy(bytes.get(1..).unwrap_or_default());
-        text.trim_start_matches(['!', '<', '>']).split_whitespace().collect::<Vec<_>>().join(" ")
+        text.trim_start_matches(['!', '<', '>', '*', ' ', '\t']).split_whitespace().collect::<Vec<_>>().join(" ")
     }
 }
