@@ -6,6 +6,7 @@
 
 pub mod ast;
 pub mod directives;
+pub mod forms;
 pub mod nesting;
 pub mod parse;
 pub mod print;

@@ -7,8 +7,9 @@ use std::collections::BTreeSet;
 
 use crate::diagnostics::picture::StencilGrid;
 use crate::source::Span;
+use crate::syntax::forms::Shifted;
 use crate::syntax::visit::walk_references;
-use crate::syntax::{Argument, BinaryOperator, Expression, ExpressionKind, LiteralKind, StatementId, Tree};
+use crate::syntax::{Argument, StatementId, Tree};
 
 /// The number of dimensions that a picture can show.
 const MAX_AXES: usize = 3;
@@ -40,20 +41,8 @@ pub fn elements(tree: &Tree, statement: StatementId) -> Vec<SubscriptedElement> 
 }
 
 fn variable_and_offset(tree: &Tree, subscript: &Argument) -> Option<(String, i64)> {
-    let variable = |expression: &Expression| {
-        let ExpressionKind::Reference(reference) = &expression.kind else { return None };
-        Some(tree.names.text(reference.as_name()?.name).to_owned())
-    };
-    let expression = subscript.expression()?;
-    let ExpressionKind::Binary(sum) = &expression.kind else { return Some((variable(expression)?, 0)) };
-    let [(operator, Expression { kind: ExpressionKind::Literal(literal), .. })] = sum.rest.as_slice() else {
-        return None;
-    };
-    match (operator, &literal.kind) {
-        (BinaryOperator::Add, LiteralKind::Integer(Some(offset))) => Some((variable(&sum.first)?, *offset)),
-        (BinaryOperator::Subtract, LiteralKind::Integer(Some(offset))) => Some((variable(&sum.first)?, -offset)),
-        _ => None,
-    }
+    let Shifted { name, offset, .. } = Shifted::new(subscript.expression()?);
+    Some((tree.names.text(name?).to_owned(), offset))
 }
 
 /// A marked element, and all elements of its statement.

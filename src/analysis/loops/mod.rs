@@ -11,7 +11,6 @@
 
 mod duplicate;
 mod file;
-mod forms;
 mod mentions;
 mod missing_subscript;
 mod overwritten;
@@ -24,6 +23,7 @@ mod unit;
 pub use rules::RULES;
 
 use crate::diagnostics::Finding;
+use crate::syntax::forms;
 use crate::workspace::FileView;
 use file::LoopFile;
 use range::RangeCounts;

@@ -1,139 +1,125 @@
 //! Reduces statements to the form in which they are compared.
 //!
-//! A [`Fragment`] is a tree whose leaves are the variables of a statement or of one term of a sum. Signs, numeric
-//! coefficients and redundant parentheses are dropped, and the operands of commutative operators are unordered. Each
-//! node has a *skeleton*: a hash of its structure without names and subscript values. Twins have equal skeletons.
+//! A [`Fragment`] is a tree whose leaves are the sites of a statement or of one term of a sum. Signs and redundant
+//! parentheses are dropped, and the operands of commutative operators are unordered. Each node has a *skeleton*: a hash
+//! of its structure without names, subscript values and numeric coefficients.
 
-use std::hash::{BuildHasher, Hash};
 use std::ops::Range;
-use std::rc::Rc;
 
 use oxc_index::{IndexVec, define_index_type};
-use rustc_hash::FxBuildHasher;
-use smallvec::SmallVec;
+use smallvec::{SmallVec, smallvec};
 
-use super::subscript::{IndexBase, LeafSubscript, NeighbourNames};
-use crate::limits;
+use super::indices::{IndexList, NeighbourNames};
+use super::site::{OffsetIndex, SiteId, SiteKind, SiteReference, TwinSite, key_of, summand};
 use crate::names::{PartClass, Resolved};
 use crate::source::Span;
+use crate::syntax::visit::{Access, walk_references};
 use crate::syntax::{
-    Argument, BinaryOperator, Expression, ExpressionKind, Name, Operations, Part, Reference, StatementId,
-    StatementKind, Tree, UnitId,
+    Argument, ArraySpec, BinaryOperator, DimensionSpec, DoControl, Expression, ExpressionKind, Identifier, Literal,
+    LiteralKind, Name, Operations, Reference, StatementId, StatementKind, Tree, UnaryOperator, UnitId,
 };
 
-/// The maximum number of nodes in a fragment. Aligning two fragments takes time quadratic in this number.
-const MAX_NODES: usize = 400;
+/// The maximum length of an array constructor that is compared. Longer ones are tables of data.
+const MAX_CONSTRUCTOR_LENGTH: usize = 6;
 
 define_index_type! {
-    /// The index of a leaf in [`FileFragments::leaves`].
-    pub struct LeafId = u32;
+    /// The index of a node in [`FileFragments::nodes`].
+    pub struct SkeletonId = u32;
+}
+define_index_type! {
+    /// The index of a fragment in [`FileFragments::fragments`].
+    pub struct FragmentId = u32;
 }
 
-/// One occurrence of a variable or component: `g%dx(i,j)` has two.
-#[derive(Debug)]
-pub struct TwinLeaf<'t> {
-    pub name: Name,
-    pub subscripts: SmallVec<[LeafSubscript; 3]>,
-    pub statement: StatementId,
-    /// The whole reference, and the position of this leaf among its parts.
-    pub reference: &'t Reference,
-    pub position: usize,
-    /// Whether the statement assigns to the reference.
-    pub is_target: bool,
-    /// The start of the innermost sum that contains the leaf.
-    pub sum: Option<u32>,
+type NodeList = SmallVec<[SkeletonId; 4]>;
+
+/// The operations that skeletons distinguish.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum SkeletonLabel {
+    Assignment,
+    /// A condition, and the action of a one-line IF or WHERE.
+    Guard,
+    Loop,
+    /// The declaration or allocation of one array.
+    Shape,
+    /// The references of any other statement, or the values of an array constructor.
+    List,
+    Call,
+    Keyword(Name),
+    Variable,
+    /// An expression without variables.
+    Constant,
+    Sum,
+    Product,
+    Extremum,
+    Logical,
+    Reciprocal,
+    Power,
+    Relation,
 }
 
-impl TwinLeaf<'_> {
-    pub fn part(&self) -> &Part {
-        &self.reference.parts[self.position]
-    }
-
-    /// Returns the location of the name with its subscripts.
-    pub fn span(&self) -> Span {
-        let Part { name, lists, .. } = self.part();
-        Span::new(name.span.start, lists.last().map_or(name.span.end, |list| list.span.end))
-    }
-
-    /// Returns the first subscript that is based on a variable.
-    pub fn subscript(&self, variable: Name) -> Option<&LeafSubscript> {
-        self.subscripts.iter().find(|subscript| subscript.index.base == IndexBase::Variable(variable))
-    }
-
-    /// Returns the offset of that subscript.
-    pub fn offset(&self, variable: Name) -> Option<i64> {
-        self.subscript(variable).map(|subscript| subscript.index.offset)
+impl SkeletonLabel {
+    pub fn is_commutative(self) -> bool {
+        matches!(self, Self::Sum | Self::Product | Self::Extremum | Self::Logical)
     }
 }
 
 /// A node of a fragment.
 #[derive(Debug)]
 pub struct SkeletonNode {
+    pub label: SkeletonLabel,
     pub skeleton: u64,
-    /// The number of nodes in its subtree, including itself.
-    size: usize,
-    pub operands: Operands,
+    /// The name of a variable or procedure. Its indices are its companion.
+    pub name: Option<SiteId>,
+    /// For a component, the reference before it.
+    pub object: Option<SkeletonId>,
+    /// Commutative operands are sorted by skeleton and then by position in the source.
+    pub operands: NodeList,
+    /// The literals that are added to the node or multiply it.
+    pub literals: SmallVec<[SiteId; 2]>,
 }
 
-/// The content of a node.
-#[derive(Debug)]
-pub enum Operands {
-    Leaf(LeafId),
-    Ordered(Vec<Rc<SkeletonNode>>),
-    /// The operands of a commutative operation, sorted by skeleton and then by position in the source.
-    Unordered(Vec<Rc<SkeletonNode>>),
-}
-
-/// The operations that skeletons distinguish.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
-enum SkeletonLabel {
-    Assignment,
-    Guard,
-    Call,
-    Deallocation,
-    Components,
-    Sum,
-    Product,
-    Reciprocal,
-    Power,
-    Relation,
-    Logical,
-    Opaque,
-}
-
-/// A statement, a guarded statement or a term of a sum.
+/// A statement, a term of a sum, or one array of a declaration or allocation.
 #[derive(Debug)]
 pub struct Fragment {
-    pub root: Rc<SkeletonNode>,
-    /// The leaves below the root, in source order.
-    pub leaves: Range<usize>,
+    pub root: SkeletonId,
+    /// The indices of the sites below the root.
+    pub sites: Range<usize>,
     pub statement: StatementId,
     pub unit: UnitId,
     /// For a term, the start of its sum. A term is compared only with the other terms of that sum.
     pub sum: Option<u32>,
+    /// The number of minus signs and of operators `<` and `<=`. It often differs between twins for opposite sides.
+    pub negations: usize,
 }
 
-/// The fragments of a file in source order.
+/// The fragments of a file. They are ordered by statement, and a term precedes the fragment that contains it.
 #[derive(Debug, Default)]
 pub struct FileFragments<'t> {
-    pub leaves: IndexVec<LeafId, TwinLeaf<'t>>,
-    pub fragments: Vec<Fragment>,
+    pub sites: IndexVec<SiteId, TwinSite<'t>>,
+    pub nodes: IndexVec<SkeletonId, SkeletonNode>,
+    pub fragments: IndexVec<FragmentId, Fragment>,
+    /// For each site, the fragment that contains it and is not a term.
+    pub owners: IndexVec<SiteId, FragmentId>,
 }
 
 impl<'t> FileFragments<'t> {
-    /// Reduces the assignments, calls, deallocations and conditions of a file.
+    /// Reduces the statements of a file.
     pub fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
         let (neighbours, mut file) = (NeighbourNames::new(tree), FileFragments::default());
         for (statement, unit) in tree.unit_of.iter_enumerated() {
             let Some(unit) = *unit else { continue };
-            Reducer { tree, resolved, neighbours: &neighbours, file: &mut file, statement, unit, sum: None }.reduce();
+            Reducer { tree, resolved, neighbours: &neighbours, file: &mut file, statement, unit, negations: 0 }.reduce();
         }
         file
     }
 
-    /// Returns the leaves of a fragment.
-    pub fn leaves_of(&self, fragment: &Fragment) -> &[TwinLeaf<'t>] {
-        &self.leaves.raw[fragment.leaves.clone()]
+    pub fn sites_of(&self, fragment: FragmentId) -> &[TwinSite<'t>] {
+        &self.sites.raw[self.fragments[fragment].sites.clone()]
+    }
+
+    pub fn root(&self, fragment: FragmentId) -> &SkeletonNode {
+        &self.nodes[self.fragments[fragment].root]
     }
 }
 
@@ -145,171 +131,264 @@ struct Reducer<'r, 't> {
     file: &'r mut FileFragments<'t>,
     statement: StatementId,
     unit: UnitId,
-    sum: Option<u32>,
+    /// The number of [negations](Fragment::negations) in the statement so far.
+    negations: usize,
 }
 
 impl<'t> Reducer<'_, 't> {
     fn reduce(&mut self) {
-        let first = self.file.leaves.len();
-        let root = match &self.tree.statements[self.statement].kind {
-            StatementKind::If { condition, action } | StatementKind::Where { mask: condition, action } => {
-                let condition = self.operand(condition);
-                let first_of_action = self.file.leaves.len();
-                self.action(&action.kind).map(|action| {
-                    self.add(&action, first_of_action, None);
-                    ordered(SkeletonLabel::Guard, vec![condition, action])
-                })
+        let kind = &self.tree.statements[self.statement].kind;
+        let mut shapes = kind.shapes();
+        // The arrays that share a DIMENSION attribute have the same bounds on purpose.
+        shapes.dedup_by_key(|(_, shape)| shape.span);
+        for (entity, shape) in shapes {
+            if let Some(bounds) = declared_bounds(shape) {
+                self.shape(entity.name, bounds, shape.span);
             }
-            StatementKind::IfThen(condition) | StatementKind::ElseIf(condition, _) => {
-                Some(ordered(SkeletonLabel::Guard, vec![self.operand(condition)]))
+        }
+        if let Some(root) = self.statement(kind) {
+            self.finish(root);
+        }
+        if let StatementKind::Allocate { objects, .. } = kind.executed() {
+            for part in objects.iter().filter_map(|object| object.parts.last()) {
+                if let Some(list) = part.lists.first() {
+                    self.shape(part.name, IndexList::of_allocation(&list.items), list.span);
+                }
             }
-            other => self.action(other),
-        };
-        if let Some(root) = root {
-            self.add(&root, first, None);
         }
     }
 
-    /// Records a fragment whose leaves are those from `first` to the latest.
-    fn add(&mut self, root: &Rc<SkeletonNode>, first: usize, sum: Option<u32>) {
-        let leaves = first..self.file.leaves.len();
-        if leaves.len() >= 2 && !limits::exceeds!(root.size, MAX_NODES) {
-            let (statement, unit) = (self.statement, self.unit);
-            self.file.fragments.push(Fragment { root: Rc::clone(root), leaves, statement, unit, sum });
+    /// Records the fragment of all sites that have no owner yet.
+    fn finish(&mut self, root: SkeletonId) {
+        let first = self.file.owners.len();
+        if first < self.file.sites.len() {
+            let fragment = self.add(root, first, None, self.negations);
+            self.file.owners.resize(self.file.sites.len(), fragment);
         }
     }
 
-    fn action(&mut self, kind: &'t StatementKind) -> Option<Rc<SkeletonNode>> {
-        match kind {
+    fn add(&mut self, root: SkeletonId, first: usize, sum: Option<u32>, negations: usize) -> FragmentId {
+        let sites = first..self.file.sites.len();
+        self.file.fragments.push(Fragment { root, sites, statement: self.statement, unit: self.unit, sum, negations })
+    }
+
+    fn shape(&mut self, array: Identifier, bounds: IndexList<'t>, span: Span) {
+        let name = self.name(SiteKind::Variable, array);
+        let root = self.indexed(SkeletonLabel::Shape, name, bounds, Span::new(array.span.start, span.end));
+        self.join(&[name], false);
+        self.finish(root);
+    }
+
+    #[expect(clippy::wildcard_enum_match_arm, reason = "the visitor lists the references of every other kind")]
+    fn statement(&mut self, kind: &'t StatementKind) -> Option<SkeletonId> {
+        Some(match kind {
             StatementKind::Assignment { target, value } | StatementKind::PointerAssignment { target, value } => {
-                let operands = vec![self.reference(target, true), self.operand(value)];
-                Some(ordered(SkeletonLabel::Assignment, operands))
+                let operands = smallvec![self.reference(target, true), self.expression(value)];
+                self.node(SkeletonLabel::Assignment, operands)
             }
-            StatementKind::Call { procedure } => {
-                let callee = procedure.parts.last()?.name.name;
-                Some(ordered(
-                    (SkeletonLabel::Call, callee, keywords(procedure.arguments())),
-                    self.arguments(procedure.arguments()),
-                ))
+            StatementKind::If { condition, action } | StatementKind::Where { mask: condition, action } => {
+                let mut operands = smallvec![self.expression(condition)];
+                operands.extend(self.statement(&action.kind));
+                self.node(SkeletonLabel::Guard, operands)
             }
-            StatementKind::Deallocate { objects, .. } => {
-                let objects = objects.iter().map(|object| self.reference(object, false)).collect();
-                Some(ordered(SkeletonLabel::Deallocation, objects))
+            StatementKind::IfThen(condition)
+            | StatementKind::ElseIf(condition, _)
+            | StatementKind::WhereConstruct(condition)
+            | StatementKind::Do { control: DoControl::While(condition), .. } => {
+                let operands = smallvec![self.expression(condition)];
+                self.node(SkeletonLabel::Guard, operands)
             }
-            _ => None,
-        }
+            StatementKind::Do { control: DoControl::Counted { variable, lower, upper, .. }, .. } => {
+                let (name, mut bounds) = (self.name(SiteKind::Variable, variable.as_name()?), IndexList::default());
+                bounds.push_range(Some(lower), Some(upper));
+                let root = self.indexed(SkeletonLabel::Loop, name, bounds, Span::new(lower.span.start, upper.span.end));
+                self.join(&[name], true);
+                root
+            }
+            StatementKind::Call { procedure } => self.call(procedure.parts.last()?.name, &mut procedure.arguments()),
+            StatementKind::Allocate { .. } | StatementKind::TypeDeclaration(_) => return None,
+            other => self.references(other)?,
+        })
     }
 
-    fn arguments(&mut self, arguments: impl Iterator<Item = &'t Argument>) -> Vec<Rc<SkeletonNode>> {
-        arguments.filter_map(Argument::expression).map(|argument| self.operand(argument)).collect()
+    /// Reduces a statement to the list of the references that it reads or defines.
+    fn references(&mut self, kind: &'t StatementKind) -> Option<SkeletonId> {
+        let (mut operands, mut end) = (NodeList::new(), 0);
+        walk_references(&self.tree.names, kind, &mut |reference, access| {
+            let (Some(first), Some(last)) = (reference.parts.first(), reference.parts.last()) else { return };
+            if first.name.span.start >= end && !matches!(access, Access::Initialized | Access::Equivalenced) {
+                end = last.lists.last().map_or(last.name.span.end, |list| list.span.end);
+                operands.push(self.reference(reference, access == Access::Input));
+            }
+        });
+        (!operands.is_empty()).then(|| self.node(SkeletonLabel::List, operands))
     }
 
-    fn operand(&mut self, expression: &'t Expression) -> Rc<SkeletonNode> {
-        self.expression(expression).unwrap_or_else(|| ordered(SkeletonLabel::Opaque, Vec::new()))
-    }
-
-    /// Returns `None` for an expression without variables, and for forms that are not compared.
-    fn expression(&mut self, expression: &'t Expression) -> Option<Rc<SkeletonNode>> {
+    #[expect(clippy::wildcard_enum_match_arm, reason = "the other forms are rare, and are not compared")]
+    fn expression(&mut self, expression: &'t Expression) -> SkeletonId {
         match &expression.kind {
-            ExpressionKind::Reference(reference) => Some(self.reference(reference, false)),
-            ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(_, inner) => self.expression(inner),
+            ExpressionKind::Reference(reference) => self.reference(reference, false),
+            ExpressionKind::Parenthesised(inner) => self.expression(inner),
+            ExpressionKind::Unary(operator, inner) => {
+                self.negations += usize::from(*operator != UnaryOperator::Plus);
+                self.expression(inner)
+            }
             ExpressionKind::Binary(operations) => self.operations(operations, expression.span),
-            _ => None,
+            ExpressionKind::Literal(literal) => self.literal(literal, expression.span),
+            ExpressionKind::ArrayConstructor { values, .. } if values.len() <= MAX_CONSTRUCTOR_LENGTH => {
+                let operands = values.iter().map(|value| self.expression(value)).collect();
+                self.node(SkeletonLabel::List, operands)
+            }
+            _ => self.node(SkeletonLabel::Constant, NodeList::new()),
         }
     }
 
-    fn operations(&mut self, operations: &'t Operations, span: Span) -> Option<Rc<SkeletonNode>> {
-        let label = match operations.rest.first()?.0 {
-            BinaryOperator::Add | BinaryOperator::Subtract => SkeletonLabel::Sum,
-            BinaryOperator::Multiply | BinaryOperator::Divide => SkeletonLabel::Product,
-            BinaryOperator::And | BinaryOperator::Or => SkeletonLabel::Logical,
-            BinaryOperator::Power => SkeletonLabel::Power,
+    fn literal(&mut self, literal: &Literal, span: Span) -> SkeletonId {
+        let (kind, value) = match literal.kind {
+            LiteralKind::Integer(Some(value)) => (SiteKind::Number, OffsetIndex::constant(value)),
+            LiteralKind::Real => (SiteKind::Number, OffsetIndex::word(literal.text)),
+            _ => (SiteKind::Text, OffsetIndex::word(literal.text)),
+        };
+        let site = self.file.sites.push(TwinSite::new(kind, smallvec![value], self.statement, span));
+        let node = self.node(SkeletonLabel::Constant, NodeList::new());
+        self.file.nodes[node].literals.push(site);
+        node
+    }
+
+    fn operations(&mut self, operations: &'t Operations, span: Span) -> SkeletonId {
+        let label = match operations.rest.first().map(|(operator, _)| operator) {
+            Some(BinaryOperator::Add | BinaryOperator::Subtract) => SkeletonLabel::Sum,
+            Some(BinaryOperator::Multiply | BinaryOperator::Divide) => SkeletonLabel::Product,
+            Some(BinaryOperator::And | BinaryOperator::Or) => SkeletonLabel::Logical,
+            Some(BinaryOperator::Power) => SkeletonLabel::Power,
             _ => SkeletonLabel::Relation,
         };
-        if matches!(label, SkeletonLabel::Power | SkeletonLabel::Relation) {
-            return Some(ordered(label, operations.operands().map(|operand| self.operand(operand)).collect()));
-        }
-        let outer_sum = self.sum;
-        if label == SkeletonLabel::Sum {
-            self.sum = Some(span.start);
+        let is_negation = |operator| matches!(operator, BinaryOperator::Subtract | BinaryOperator::Less | BinaryOperator::LessEqual);
+        self.negations += operations.rest.iter().filter(|(operator, _)| is_negation(*operator)).count();
+        if !label.is_commutative() {
+            let operands = operations.operands().map(|operand| self.expression(operand)).collect();
+            return self.node(label, operands);
         }
         let operators = std::iter::once(None).chain(operations.rest.iter().map(|(operator, _)| Some(*operator)));
-        let mut operands = Vec::new();
+        let (mut operands, mut literals) = (NodeList::new(), Vec::new());
         for (operator, operand) in operators.zip(operations.operands()) {
-            let first = self.file.leaves.len();
-            let Some(mut node) = self.expression(operand) else { continue };
-            if operator == Some(BinaryOperator::Divide) {
-                node = ordered(SkeletonLabel::Reciprocal, vec![node]);
+            let (first, negations) = (self.file.sites.len(), self.negations);
+            let node = self.expression(operand);
+            if self.file.nodes[node].label == SkeletonLabel::Constant {
+                literals.extend_from_slice(&self.file.nodes[node].literals);
+            } else if operator == Some(BinaryOperator::Divide) {
+                operands.push(self.node(SkeletonLabel::Reciprocal, smallvec![node]));
+            } else {
+                if label != SkeletonLabel::Product && self.file.nodes[node].label != SkeletonLabel::Variable {
+                    self.add(node, first, Some(span.start), self.negations - negations);
+                }
+                operands.push(node);
             }
-            if label != SkeletonLabel::Product {
-                self.add(&node, first, Some(span.start));
-            }
-            operands.push(node);
         }
-        self.sum = outer_sum;
-        if operands.len() <= 1 { operands.pop() } else { Some(unordered(label, operands)) }
+        let node = match operands[..] {
+            [] => self.node(SkeletonLabel::Constant, operands),
+            [only] => only,
+            _ => self.node(label, operands),
+        };
+        self.file.nodes[node].literals.extend(literals);
+        node
     }
 
-    fn reference(&mut self, reference: &'t Reference, is_target: bool) -> Rc<SkeletonNode> {
-        let classes = self.resolved.classify(self.tree, self.statement, reference);
-        let mut parts = Vec::new();
-        for (position, (part, class)) in reference.parts.iter().zip(classes).enumerate() {
-            let items = part.lists.first().into_iter().flat_map(|list| &list.items);
-            let is_call = matches!(
-                class,
+    fn reference(&mut self, reference: &'t Reference, is_target: bool) -> SkeletonId {
+        if let Some(last) = reference.parts.last().filter(|last| !is_target && !last.lists.is_empty())
+            && let Some(
                 PartClass::Function
-                    | PartClass::StatementFunction
-                    | PartClass::Intrinsic
-                    | PartClass::StructureConstructor
-            );
-            if is_call && !is_target {
-                parts.push(if matches!(self.tree.names.text(part.name.name), "min" | "max") {
-                    let operands = items.filter_map(|argument| self.expression(argument.expression()?));
-                    unordered(SkeletonLabel::Call, operands.collect())
-                } else {
-                    ordered((SkeletonLabel::Call, keywords(items.clone())), self.arguments(items))
-                });
-                continue;
-            }
-            let subscripts: SmallVec<_> =
-                items.map(|item| self.neighbours.subscript(self.tree, self.unit, item)).collect();
-            let skeleton = FxBuildHasher.hash_one(subscripts.len() + 1);
-            let (name, statement, sum) = (part.name.name, self.statement, self.sum);
-            let leaf =
-                self.file.leaves.push(TwinLeaf { name, subscripts, statement, reference, position, is_target, sum });
-            parts.push(Rc::new(SkeletonNode { skeleton, size: 1, operands: Operands::Leaf(leaf) }));
+                | PartClass::StatementFunction
+                | PartClass::Intrinsic
+                | PartClass::StructureConstructor,
+            ) = self.resolved.classify(self.tree, self.statement, reference).last()
+        {
+            return self.call(last.name, &mut reference.arguments());
         }
-        if parts.len() == 1 { parts.swap_remove(0) } else { ordered(SkeletonLabel::Components, parts) }
+        let (mut names, mut object) = (SmallVec::<[SiteId; 4]>::new(), None);
+        for (position, part) in reference.parts.iter().enumerate() {
+            let name = self.name(SiteKind::Variable, part.name);
+            self.file.sites[name].object = &reference.parts[..position];
+            let (items, end) = part.lists.first().map_or((&[][..], 0), |list| (&list.items[..], list.span.end));
+            let subscripts = IndexList::of_subscripts(items, self.neighbours, self.unit);
+            let node = self.indexed(SkeletonLabel::Variable, name, subscripts, Span::new(part.name.span.start, end.max(part.name.span.end)));
+            self.file.nodes[node].object = object.replace(node);
+            names.push(name);
+        }
+        self.join(&names, is_target);
+        object.unwrap_or_else(|| self.node(SkeletonLabel::Constant, NodeList::new()))
+    }
+
+    /// Records that some names and their indices form one reference.
+    fn join(&mut self, names: &[SiteId], is_target: bool) {
+        let (sites, mut members) = (&mut self.file.sites, SmallVec::<[(usize, SiteId); 6]>::new());
+        for (part, &name) in names.iter().enumerate() {
+            members.push((2 * part, name));
+            members.extend(sites[name].companion.map(|indices| (2 * part + 1, indices)));
+        }
+        let (mut variable, mut element) = (0_u64, 0_u64);
+        for &(position, site) in &members {
+            let summand = summand(position, sites[site].key);
+            element = element.wrapping_add(summand);
+            if sites[site].kind == SiteKind::Variable {
+                variable = variable.wrapping_add(summand);
+            }
+        }
+        for (position, site) in members {
+            sites[site].reference = SiteReference { variable, element, position, is_target };
+        }
+    }
+
+    fn call(&mut self, procedure: Identifier, arguments: &mut dyn Iterator<Item = &'t Argument>) -> SkeletonId {
+        let (name, mut operands) = (self.name(SiteKind::Procedure, procedure), NodeList::new());
+        for argument in arguments {
+            let Some(expression) = argument.expression() else { continue };
+            let value = self.expression(expression);
+            operands.push(match argument.keyword {
+                Some(keyword) => self.node(SkeletonLabel::Keyword(keyword.name), smallvec![value]),
+                None => value,
+            });
+        }
+        let is_extremum = matches!(self.tree.names.text(procedure.name), "min" | "max");
+        let node = self.node(if is_extremum { SkeletonLabel::Extremum } else { SkeletonLabel::Call }, operands);
+        self.file.nodes[node].name = Some(name);
+        node
+    }
+
+    fn name(&mut self, kind: SiteKind, name: Identifier) -> SiteId {
+        self.file.sites.push(TwinSite::new(kind, smallvec![OffsetIndex::word(name.name)], self.statement, name.span))
+    }
+
+    /// Returns the node of a name with a list of indices, which may be empty.
+    fn indexed(&mut self, label: SkeletonLabel, name: SiteId, indices: IndexList<'t>, span: Span) -> SkeletonId {
+        let IndexList { value, written, compound } = indices;
+        let length = value.len();
+        if length > 0 {
+            let site = TwinSite::new(SiteKind::Indices, value, self.statement, span);
+            let site = self.file.sites.push(TwinSite { written, companion: Some(name), ..site });
+            self.file.sites[name].companion = Some(site);
+        }
+        let operands = compound.into_iter().map(|index| self.expression(index)).collect();
+        let (skeleton, literals) = (key_of((label, length)), SmallVec::new());
+        self.file.nodes.push(SkeletonNode { label, skeleton, name: Some(name), object: None, operands, literals })
+    }
+
+    fn node(&mut self, label: SkeletonLabel, mut operands: NodeList) -> SkeletonId {
+        let nodes = &mut self.file.nodes;
+        if label.is_commutative() {
+            operands.sort_by_key(|&operand| nodes[operand].skeleton);
+        }
+        let skeleton = operands.iter().fold(key_of(label), |hash, &operand| summand(0, key_of((hash, nodes[operand].skeleton))));
+        nodes.push(SkeletonNode { label, skeleton, name: None, object: None, operands, literals: SmallVec::new() })
     }
 }
 
-/// Returns the keywords of some arguments. Arguments with different keywords do not correspond.
-fn keywords<'t>(arguments: impl Iterator<Item = &'t Argument>) -> Vec<Name> {
-    arguments.filter_map(|argument| Some(argument.keyword?.name)).collect()
-}
-
-fn skeleton(label: impl Hash, operands: &[Rc<SkeletonNode>]) -> u64 {
-    let operands: SmallVec<[u64; 8]> = operands.iter().map(|operand| operand.skeleton).collect();
-    FxBuildHasher.hash_one((label, operands))
-}
-
-fn size(operands: &[Rc<SkeletonNode>]) -> usize {
-    1 + operands.iter().map(|operand| operand.size).sum::<usize>()
-}
-
-fn ordered(label: impl Hash, operands: Vec<Rc<SkeletonNode>>) -> Rc<SkeletonNode> {
-    Rc::new(SkeletonNode {
-        skeleton: skeleton(label, &operands),
-        size: size(&operands),
-        operands: Operands::Ordered(operands),
-    })
-}
-
-fn unordered(label: SkeletonLabel, mut operands: Vec<Rc<SkeletonNode>>) -> Rc<SkeletonNode> {
-    operands.sort_by_key(|operand| operand.skeleton);
-    Rc::new(SkeletonNode {
-        skeleton: skeleton(label, &operands),
-        size: size(&operands),
-        operands: Operands::Unordered(operands),
-    })
+/// Returns the bounds of an explicit-shape array.
+fn declared_bounds(shape: &ArraySpec) -> Option<IndexList<'_>> {
+    let mut bounds = IndexList::default();
+    for dimension in &shape.dimensions {
+        let DimensionSpec::Explicit(lower, upper) = dimension else { return None };
+        bounds.push_range(lower.as_ref(), Some(upper));
+    }
+    Some(bounds)
 }

@@ -1,76 +1,245 @@
-//! Chooses the pairs of fragments to compare, and compares them in both directions.
+//! Chooses the pairs of fragments to compare, and aligns them.
+//!
+//! Each fragment is paired with a bounded number of earlier ones, so the work is linear in the size of the file.
 
 use rustc_hash::FxHashMap;
+use smallvec::SmallVec;
 
-use super::align::{LeafAlignment, OperandOrder, align};
-use super::compare::{TwinComparison, TwinContext};
-use super::fragment::Fragment;
-use super::parts::without_axes;
+use super::align::{SiteMatcher, SitePair};
+use super::exchange::AxisExchange;
+use super::fragment::{FileFragments, FragmentId, SkeletonLabel};
+use super::parts::stem;
+use super::site::{SiteKind, TwinSite, key_of};
+use super::substitution::TwinSubstitution;
+use crate::limits;
+use crate::syntax::{NameTable, StatementId};
 
-/// The number of preceding fragments with the same skeleton that a fragment is compared with. The same number is taken
-/// from those that also have a similar first name. The bound keeps the work linear in the size of the file.
-const NEIGHBOURS: usize = 4;
+/// The maximum number of sites in a fragment that is compared. An alignment takes time quadratic in this number.
+const MAX_SITES: usize = 300;
+/// The number of statements on each side of a pair that form its block.
+const BLOCK_RADIUS: usize = 4;
+/// The maximum distance, in statements, between two members of a list of siblings.
+const SIBLING_DISTANCE: usize = 12;
 
-/// Two aligned fragments.
+/// Two aligned fragments. In all arrays of two, the earlier fragment comes first.
 #[derive(Debug)]
-pub struct TwinPair<'t> {
-    /// The indices of the earlier and the later fragment.
-    pub fragments: [usize; 2],
-    pub alignment: LeafAlignment,
-    /// The comparisons in which the earlier and the later fragment is the model.
-    pub comparisons: [TwinComparison<'t>; 2],
+struct TwinPair<'t> {
+    fragments: [FragmentId; 2],
+    sites: Vec<SitePair>,
+    /// The substitutions in which the earlier and the later fragment is the model.
+    substitutions: [TwinSubstitution<'t>; 2],
+    /// See [`TwinComparison::sibling_rank`].
+    sibling_rank: Option<usize>,
 }
 
-impl TwinPair<'_> {
-    /// Returns the number of unexplained differences, counted in both directions.
-    pub fn faults(&self) -> usize {
-        self.comparisons.iter().map(TwinComparison::faults).sum()
+/// A pair in which one fragment is taken to be right, and the other is examined.
+#[derive(Debug)]
+pub struct TwinComparison<'p, 't> {
+    pub model: FragmentId,
+    pub copy: FragmentId,
+    pub substitution: &'p TwinSubstitution<'t>,
+    /// The number of statements between the fragments, plus one; 0 within one statement.
+    pub distance: usize,
+    /// For close fragments with equal skeletons: 0 if no other such fragment lies between them, and 1 if one does.
+    pub sibling_rank: Option<usize>,
+    /// The indices of the comparisons of nearby statements, at equal distances from the model and the copy, that have a
+    /// change in common with this one.
+    pub block: SmallVec<[usize; 4]>,
+    sites: &'p [SitePair],
+}
+
+impl TwinComparison<'_, '_> {
+    /// Returns each site of the model with its counterpart in the copy.
+    pub fn sites(&self) -> impl ExactSizeIterator<Item = SitePair> {
+        self.sites.iter().map(|&[left, right]| if self.model < self.copy { [left, right] } else { [right, left] })
     }
 }
 
-/// Returns the compared pairs of a file, ordered by their later fragments.
-pub fn twin_pairs<'t>(context: TwinContext<'_, 't>) -> Vec<TwinPair<'t>> {
-    let mut earlier: FxHashMap<(u64, Option<u32>, Option<String>), Vec<usize>> = FxHashMap::default();
-    let mut pairs = Vec::new();
-    for (index, fragment) in context.file.fragments.iter().enumerate() {
-        let mut partners: Vec<usize> = Vec::new();
-        for stem in [None, stem(context, fragment)] {
-            let bucket = earlier.entry((fragment.root.skeleton, fragment.sum, stem)).or_default();
-            partners.extend(bucket.iter().rev().take(NEIGHBOURS));
-            bucket.push(index);
+/// The pairs of a file.
+pub struct TwinPairs<'f, 't> {
+    file: &'f FileFragments<'t>,
+    names: &'t NameTable,
+    pairs: Vec<TwinPair<'t>>,
+    /// The index of each pair that was tried; `None` if its fragments are not alike.
+    tried: FxHashMap<[FragmentId; 2], Option<usize>>,
+    /// The last fragment of each statement.
+    of_statement: FxHashMap<StatementId, FragmentId>,
+}
+
+impl<'f, 't> TwinPairs<'f, 't> {
+    pub fn new(file: &'f FileFragments<'t>, names: &'t NameTable) -> Self {
+        let of_statement = file.fragments.iter_enumerated().map(|(id, fragment)| (fragment.statement, id)).collect();
+        let mut pairs = TwinPairs { file, names, pairs: Vec::new(), tried: FxHashMap::default(), of_statement };
+        let mut earlier: FxHashMap<u64, SmallVec<[FragmentId; 4]>> = FxHashMap::default();
+        for fragment in file.fragments.indices().filter(|&fragment| is_comparable(file, fragment)) {
+            for (class, (key, partners)) in pairs.classes(fragment).into_iter().enumerate() {
+                let members = earlier.entry(key_of((class, key, file.fragments[fragment].sum))).or_default();
+                for (rank, &partner) in members.iter().rev().take(partners).enumerate() {
+                    pairs.try_pair([partner, fragment], Some(rank).filter(|_| class == 0 && rank < 2));
+                }
+                members.push(fragment);
+            }
         }
-        partners.sort_unstable();
-        partners.dedup();
-        pairs.extend(partners.into_iter().map(|partner| twin_pair(context, [partner, index])));
+        for seed in 0..pairs.pairs.len() {
+            pairs.grow(seed);
+        }
+        pairs
     }
-    pairs
+
+    /// Returns the keys of the classes of a fragment, each with the number of its latest members that are tried. The
+    /// members of a class have equal skeletons, or similar first names, or both, or only the same kind of statement.
+    fn classes(&self, fragment: FragmentId) -> [(u64, usize); 5] {
+        let (root, sites) = (self.file.root(fragment), self.file.sites_of(fragment));
+        let stem = |site: &TwinSite<'_>| site.value[0].name().map(|name| stem(self.names.text(name)));
+        let names = || sites.iter().filter(|site| matches!(site.kind, SiteKind::Variable | SiteKind::Procedure));
+        // The first name that is not the object of a component.
+        let next_is_component = names().skip(1).map(|site| !site.object.is_empty()).chain([false]);
+        let first = names().zip(next_is_component).find(|(_, is_object)| !is_object).and_then(|(site, _)| stem(site));
+        let all = names().fold(0_u64, |sum, site| sum.wrapping_add(key_of(stem(site))));
+        let inexact = usize::from(root.label == SkeletonLabel::Assignment);
+        [
+            (root.skeleton, 3),
+            (key_of((root.skeleton, first)), 2),
+            (key_of((root.skeleton, all)), 2),
+            (key_of((root.label, first)), inexact),
+            (key_of(root.label), inexact),
+        ]
+    }
+
+    fn distance(&self, [earlier, later]: [FragmentId; 2]) -> usize {
+        self.file.fragments[later].statement.index() - self.file.fragments[earlier].statement.index()
+    }
+
+    /// Returns the fragments of the statements that are `step` statements before or after those of a pair. The two
+    /// blocks must not overlap.
+    fn beside(&self, fragments: [FragmentId; 2], step: isize) -> Option<[FragmentId; 2]> {
+        if step.unsigned_abs() >= self.distance(fragments) {
+            return None;
+        }
+        let [earlier, later] = fragments.map(|fragment| {
+            let statement = self.file.fragments[fragment].statement.index().checked_add_signed(step)?;
+            self.of_statement.get(&StatementId::new(statement)).copied()
+        });
+        Some([earlier?, later?])
+    }
+
+    /// Pairs the statements around a convincing pair. This finds the twins of short statements, such as DO.
+    fn grow(&mut self, seed: usize) {
+        let TwinPair { fragments, substitutions: [substitution, _], .. } = &self.pairs[seed];
+        let is_convincing = substitution.mirrored > 0 || substitution.renamings > substitution.unrelated;
+        if !is_convincing || substitution.unrelated > 1 || self.file.fragments[fragments[0]].sites.len() < 4 {
+            return;
+        }
+        let fragments = *fragments;
+        for direction in [-1, 1] {
+            for step in (1..=BLOCK_RADIUS as isize).map(|step| direction * step) {
+                let Some(beside) = self.beside(fragments, step) else { continue };
+                let [earlier, later] = beside.map(|fragment| self.file.root(fragment).skeleton);
+                if earlier != later || !beside.iter().all(|&fragment| is_comparable(self.file, fragment)) {
+                    break;
+                }
+                self.try_pair(beside, None);
+            }
+        }
+    }
+
+    /// Aligns two fragments, and records them as a pair if they are siblings or look like copies.
+    fn try_pair(&mut self, fragments: [FragmentId; 2], rank: Option<usize>) {
+        if self.tried.contains_key(&fragments) {
+            return;
+        }
+        let [earlier, later] = fragments.map(|fragment| &self.file.fragments[fragment]);
+        let (shorter, longer) = (earlier.sites.len().min(later.sites.len()), earlier.sites.len().max(later.sites.len()));
+        let sibling_rank = rank.filter(|_| self.distance(fragments) <= SIBLING_DISTANCE && earlier.unit == later.unit);
+        let mut index = None;
+        if 3 * shorter >= longer {
+            let (sites, substitution) = self.best_alignment(fragments);
+            let is_alike = 4 * sites.len() >= 3 * shorter && 4 * substitution.dissimilar <= sites.len() + 1;
+            if is_alike || sibling_rank.is_some() {
+                index = Some(self.pairs.len());
+                let reversed = substitution.reversed();
+                self.pairs.push(TwinPair { fragments, sites, substitutions: [substitution, reversed], sibling_rank });
+            }
+        }
+        self.tried.insert(fragments, index);
+    }
+
+    /// Returns the alignment with the simplest substitution. Among equals, it prefers an exchange of axes and the
+    /// written order of operands.
+    fn best_alignment(&self, fragments: [FragmentId; 2]) -> (Vec<SitePair>, TwinSubstitution<'t>) {
+        let matcher = SiteMatcher { file: self.file, names: self.names, exchange: None, reorders: false };
+        let learn = |sites: &[SitePair], exchange| TwinSubstitution::new(self.file, self.names, sites, exchange);
+        let written = matcher.align(fragments);
+        let mut best = (written.clone(), learn(&written, None));
+        if best.1.sites.is_empty() {
+            return best;
+        }
+        let cost = |(sites, substitution): &(Vec<SitePair>, TwinSubstitution<'_>)| {
+            (substitution.complexity() + self.inconsistencies(sites), substitution.exchange.is_none())
+        };
+        let exchanges = AxisExchange::candidates(self.file.sites_of(fragments[0]), self.file.sites_of(fragments[1]));
+        for exchange in exchanges.into_iter().map(Some).chain([None]) {
+            let reordered = SiteMatcher { exchange, reorders: true, ..matcher }.align(fragments);
+            let is_new = reordered.iter().any(|pair| !written.contains(pair));
+            for sites in [exchange.map(|_| written.clone()), Some(reordered).filter(|_| is_new)].into_iter().flatten() {
+                let substitution = learn(&sites, exchange);
+                let candidate = (sites, substitution);
+                if (exchange.is_none() || candidate.1.mirrored > 0) && cost(&candidate) < cost(&best) {
+                    best = candidate;
+                }
+            }
+        }
+        best
+    }
+
+    /// Returns the number of names whose value on one side does not determine their value on the other.
+    fn inconsistencies(&self, sites: &[SitePair]) -> usize {
+        let mut seen = SmallVec::<[[u64; 2]; 16]>::new();
+        let mut count = 0;
+        for pair in sites.iter().filter(|pair| self.file.sites[pair[0]].kind == SiteKind::Variable) {
+            let keys = pair.map(|site| self.file.sites[site].key);
+            if !seen.contains(&keys) {
+                count += usize::from(seen.iter().any(|known| known[0] == keys[0] || known[1] == keys[1]));
+                seen.push(keys);
+            }
+        }
+        count
+    }
+
+    /// Returns both comparisons of each pair. The comparisons `2n` and `2n + 1` belong to the same pair.
+    pub fn comparisons(&self) -> Vec<TwinComparison<'_, 't>> {
+        let mut comparisons = Vec::with_capacity(2 * self.pairs.len());
+        for pair in &self.pairs {
+            let own = &pair.substitutions[0];
+            let radius = BLOCK_RADIUS as isize;
+            let beside = (-radius..=radius).filter(|&step| step != 0).filter_map(|step| self.beside(pair.fragments, step));
+            let is_related = |&index: &usize| {
+                let other = &self.pairs[index].substitutions[0];
+                other.dissimilar <= 1 && (own.sites.is_empty() || own.overlaps(other) || self.is_loop(pair))
+            };
+            let block: SmallVec<[usize; 8]> = beside.filter_map(|fragments| *self.tried.get(&fragments)?).filter(is_related).collect();
+            for (side, substitution) in pair.substitutions.iter().enumerate() {
+                comparisons.push(TwinComparison {
+                    model: pair.fragments[side],
+                    copy: pair.fragments[1 - side],
+                    substitution,
+                    distance: self.distance(pair.fragments),
+                    sibling_rank: pair.sibling_rank,
+                    block: block.iter().map(|index| 2 * index + side).collect(),
+                    sites: &pair.sites,
+                });
+            }
+        }
+        comparisons
+    }
+
+    /// Whether a pair consists of DO statements, whose changes have nothing in common with those of their bodies.
+    fn is_loop(&self, pair: &TwinPair<'_>) -> bool {
+        self.file.root(pair.fragments[0]).label == SkeletonLabel::Loop
+    }
 }
 
-/// Returns the name of the first reference of a fragment without its letters of axes.
-fn stem(context: TwinContext<'_, '_>, fragment: &Fragment) -> Option<String> {
-    let part = context.file.leaves_of(fragment).first()?.reference.parts.last()?;
-    Some(without_axes(context.tree.names.text(part.name.name)))
-}
-
-/// Aligns two fragments in written order. If that leaves faults, the operands may be reordered to leave fewer.
-fn twin_pair<'t>(context: TwinContext<'_, 't>, fragments: [usize; 2]) -> TwinPair<'t> {
-    let aligned = |order| {
-        let all = &context.file.fragments;
-        align(context.file, &context.tree.names, (&all[fragments[0]], &all[fragments[1]]), order)
-    };
-    let compared = |alignment: LeafAlignment| {
-        let comparisons = [context.compare(&alignment), context.compare(&alignment.reversed())];
-        TwinPair { fragments, alignment, comparisons }
-    };
-    let written = compared(aligned(OperandOrder::Written));
-    if written.faults() == 0 {
-        return written;
-    }
-    let reordered = aligned(OperandOrder::Free);
-    if reordered == written.alignment {
-        return written;
-    }
-    let reordered = compared(reordered);
-    let cost = |pair: &TwinPair<'_>| (pair.faults(), pair.comparisons[0].irregularities);
-    if cost(&reordered) < cost(&written) { reordered } else { written }
+fn is_comparable(file: &FileFragments<'_>, fragment: FragmentId) -> bool {
+    let sites = file.fragments[fragment].sites.len();
+    sites >= 2 && !limits::exceeds!(sites, MAX_SITES)
 }

@@ -1,113 +1,170 @@
-//! Substitutions of parts of names: `tau_x` becomes `tau_y` by the substitution of `y` for `x`.
+//! Changes of parts of names: `tau_x` becomes `tau_y` when `y` replaces `x`.
 
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 
 /// The letters that conventionally name the three axes.
-const AXIS_LETTERS: [&str; 3] = ["xyz", "uvw", "ijk"];
+const AXIS_LETTERS: [&[u8; 3]; 3] = [b"xyz", b"uvw", b"ijk"];
+/// The conventional loop variables of the three axes.
+pub const AXIS_VARIABLES: [&str; 3] = ["i", "j", "k"];
+/// The maximum number of letters of axes in a name that are changed independently.
+const MAX_AXIS_LETTERS: usize = 4;
 
-/// The replacement of one part of a name by another. Neither part is empty.
+/// An edit that applies to many names.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct PartSubstitution<'t> {
-    pub from: &'t str,
-    pub to: &'t str,
+pub enum NameChange<'t> {
+    /// The second text replaces the first. One of them may be empty.
+    Part(&'t str, &'t str),
+    /// The letters of the second axis replace those of the first: `u` to `v` implies `x` to `y` and `i` to `j`. Axes
+    /// are numbered from 0 to 2.
+    Axes(usize, usize),
 }
 
-impl<'t> PartSubstitution<'t> {
-    /// Returns the substitutions that turn one name into another. There are none if one name only extends the other.
-    pub fn between(old: &'t str, new: &'t str) -> SmallVec<[Self; 2]> {
-        if !old.is_ascii() || !new.is_ascii() {
-            return SmallVec::new();
-        }
-        let prefix = old.bytes().zip(new.bytes()).take_while(|(left, right)| left == right).count();
-        let (old, new) = (&old[prefix..], &new[prefix..]);
-        let suffix = old.bytes().rev().zip(new.bytes().rev()).take_while(|(left, right)| left == right).count();
-        let (from, to) = (&old[..old.len() - suffix], &new[..new.len() - suffix]);
-        if from.is_empty() || to.is_empty() {
-            return SmallVec::new();
-        }
-        Self::of_letters(from, to).unwrap_or_else(|| smallvec![PartSubstitution { from, to }])
-    }
-
-    /// Returns the substitution between two names that differ in exactly one letter.
-    pub fn of_one_letter(old: &'t str, new: &'t str) -> Option<Self> {
-        if old.len() != new.len() {
-            return None;
-        }
-        let mut differences = old.bytes().zip(new.bytes()).enumerate().filter(|(_, (old, new))| old != new);
-        let (at, _) = differences.next().filter(|_| differences.next().is_none())?;
-        Some(PartSubstitution { from: old.get(at..=at)?, to: new.get(at..=at)? })
-    }
-
-    /// Splits a substitution into those of single letters, if it changes one letter throughout (`xx` to `yy`) or only
-    /// letters of axes (`udx` to `vdy`).
-    fn of_letters(from: &'t str, to: &'t str) -> Option<SmallVec<[Self; 2]>> {
-        if from.len() != to.len() {
-            return None;
-        }
-        let mut letters = SmallVec::<[Self; 2]>::new();
-        for at in 0..from.len() {
-            let letter = PartSubstitution { from: &from[at..=at], to: &to[at..=at] };
-            if letter.from != letter.to && !letters.contains(&letter) {
-                letters.push(letter);
+impl<'t> NameChange<'t> {
+    /// Returns the changes that turn one name into another.
+    pub fn between(old: &'t str, new: &'t str) -> SmallVec<[Self; 3]> {
+        let mut changes = SmallVec::new();
+        let Some((from, to)) = differing_parts(old, new) else { return changes };
+        if from.len() == to.len() {
+            for at in (0..from.len()).filter(|&at| from.as_bytes()[at] != to.as_bytes()[at]) {
+                let letter = NameChange::Part(&from[at..=at], &to[at..=at]);
+                if !changes.contains(&letter) {
+                    changes.push(letter);
+                }
             }
         }
-        (letters.len() == 1 || letters.iter().all(|letter| letter.axes().is_some())).then_some(letters)
-    }
-
-    /// Returns the numbers of the two axes, from 0 to 2, if this replaces the letter of one axis by that of another.
-    pub fn axes(self) -> Option<(usize, usize)> {
-        let (&[from], &[to]) = (self.from.as_bytes(), self.to.as_bytes()) else { return None };
-        let axis = |letters: &str, letter| letters.bytes().position(|known| known == letter);
-        AXIS_LETTERS.iter().find_map(|letters| axis(letters, from).zip(axis(letters, to)))
-    }
-
-    /// Returns the substitutions of all letters for the same two axes: `u` to `v` implies `x` to `y` and `i` to `j`.
-    pub fn for_same_axes(self) -> impl Iterator<Item = Self> {
-        self.axes().into_iter().flat_map(|(from, to)| {
-            AXIS_LETTERS.map(|letters| PartSubstitution { from: &letters[from..=from], to: &letters[to..=to] })
-        })
-    }
-
-    /// Whether a name holds both parts side by side, as the mixed term `txy` does for `x` and `y`.
-    pub fn is_mixed_in(self, name: &str) -> bool {
-        [[self.from, self.to], [self.to, self.from]].iter().any(|parts| name.contains(&parts.concat()))
-    }
-
-    /// Returns the results of applying the substitution to a name: everywhere, and then at each single occurrence.
-    pub fn apply(self, name: &str) -> Vec<String> {
-        let replace_at = |(at, _)| format!("{}{}{}", &name[..at], self.to, &name[at + self.from.len()..]);
-        let mut results: Vec<String> = name.match_indices(self.from).map(replace_at).collect();
-        if results.len() > 1 {
-            results.insert(0, name.replace(self.from, self.to));
+        // `udx` to `vdy` changes only letters of axes, and `xx` to `yy` changes one letter throughout.
+        if let Some(axes) = changes.first().and_then(|first| first.axes())
+            && changes.iter().all(|change| change.axes().is_some())
+        {
+            changes.push(axes);
+        } else if changes.len() != 1 {
+            changes.clear();
+            changes.push(NameChange::Part(from, to));
         }
-        results
+        changes
+    }
+
+    /// Returns the change of a digit that corresponds to the change of a constant, as `x1` corresponds to `x(1)`.
+    pub fn of_digits(old: i64, new: i64) -> Option<Self> {
+        let digit = |value| usize::try_from(value).ok().and_then(|at| "0123456789".get(at..=at));
+        Some(NameChange::Part(digit(old)?, digit(new)?))
+    }
+
+    /// Returns the change of axes, if this change replaces the letter of one axis by that of another.
+    fn axes(self) -> Option<Self> {
+        let NameChange::Part(from, to) = self else { return None };
+        let (&[from], &[to]) = (from.as_bytes(), to.as_bytes()) else { return None };
+        let axis = |letters: &[u8; 3], letter| letters.iter().position(|&known| known == letter);
+        AXIS_LETTERS.iter().find_map(|letters| Some(NameChange::Axes(axis(letters, from)?, axis(letters, to)?)))
+    }
+
+    pub fn reversed(self) -> Self {
+        match self {
+            NameChange::Part(from, to) => NameChange::Part(to, from),
+            NameChange::Axes(from, to) => NameChange::Axes(to, from),
+        }
+    }
+
+    /// Returns the constant that the change makes of a constant: 2 for 1 if `x1` becomes `x2`, or `x` becomes `y`.
+    pub fn apply_to_constant(self, constant: i64) -> Option<i64> {
+        let (from, to) = match self {
+            NameChange::Part(from, to) => (from.parse().ok()?, to.parse().ok()?),
+            NameChange::Axes(from, to) => (i64::try_from(from + 1).ok()?, i64::try_from(to + 1).ok()?),
+        };
+        (from == constant).then_some(to)
+    }
+
+    /// Calls `visit` with each text that the change can make of a name.
+    pub fn apply(self, name: &str, visit: &mut dyn FnMut(&str)) {
+        match self {
+            NameChange::Part(from, to) => {
+                let (mut result, mut count) = (String::new(), 0);
+                for (at, _) in name.match_indices(from) {
+                    result.clear();
+                    result.extend([&name[..at], to, &name[at + from.len()..]]);
+                    visit(&result);
+                    count += 1;
+                }
+                if count > 1 && !from.is_empty() {
+                    visit(&name.replace(from, to));
+                }
+            }
+            NameChange::Axes(from, to) => exchange_letters(name, from, to, visit),
+        }
     }
 }
 
-/// Returns a name with all letters of axes made equal, so that `dudx` and `dvdy` give the same result.
-pub fn without_axes(name: &str) -> String {
-    name.replace(|letter| AXIS_LETTERS.iter().any(|letters| letters.contains(letter)), "?")
+/// Calls `visit` with the names in which some letters of the first axis become those of the second. Letters of the
+/// second axis may change back at the same time, as from `dudy` to `dvdx`.
+fn exchange_letters(name: &str, from: usize, to: usize, visit: &mut dyn FnMut(&str)) {
+    let replacement = |(at, letter): (usize, u8)| {
+        let letters = AXIS_LETTERS.iter().find(|letters| letters[from] == letter || letters[to] == letter)?;
+        let is_forward = letters[from] == letter;
+        Some((at, letters[if is_forward { to } else { from }], is_forward))
+    };
+    let places: SmallVec<[_; MAX_AXIS_LETTERS]> =
+        name.bytes().enumerate().filter_map(replacement).take(MAX_AXIS_LETTERS).collect();
+    for subset in 1..1_usize << places.len() {
+        let (mut result, mut has_forward) = (SmallVec::<[u8; 32]>::from_slice(name.as_bytes()), false);
+        for (_, &(at, letter, is_forward)) in places.iter().enumerate().filter(|(bit, _)| subset >> bit & 1 == 1) {
+            result[at] = letter;
+            has_forward |= is_forward;
+        }
+        if has_forward && let Ok(result) = std::str::from_utf8(&result) {
+            visit(result);
+        }
+    }
+}
+
+/// Returns two different ASCII names without their common prefix and suffix.
+fn differing_parts<'t>(old: &'t str, new: &'t str) -> Option<(&'t str, &'t str)> {
+    if old == new || !old.is_ascii() || !new.is_ascii() {
+        return None;
+    }
+    let prefix = old.bytes().zip(new.bytes()).take_while(|(left, right)| left == right).count();
+    let (old, new) = (&old[prefix..], &new[prefix..]);
+    let suffix = old.bytes().rev().zip(new.bytes().rev()).take_while(|(left, right)| left == right).count();
+    Some((&old[..old.len() - suffix], &new[..new.len() - suffix]))
+}
+
+/// Returns how alike two names are: 3 if equal, 2 if they differ in one letter, 1 if they share half, and else 0.
+pub fn likeness(old: &str, new: &str) -> u32 {
+    let Some((from, to)) = differing_parts(old, new) else { return if old == new { 3 } else { 0 } };
+    match from.len().max(to.len()) {
+        1 => 2,
+        changed => u32::from(2 * changed <= old.len().max(new.len())),
+    }
+}
+
+/// Returns a hash of a name in which all digits and letters of axes are equal, so that `dudx` and `dvdy` agree.
+pub fn stem(name: &str) -> u64 {
+    let is_variable = |letter: u8| matches!(letter, b'0'..=b'9' | b'i'..=b'k' | b'u'..=b'z');
+    name.bytes().fold(0, |hash: u64, letter| hash.wrapping_mul(131).wrapping_add(if is_variable(letter) { 1 } else { letter.into() }))
 }
 
 #[cfg(test)]
 mod tests {
+    use super::NameChange::{Axes, Part};
     use super::*;
 
-    fn between(old: &str, new: &str) -> Vec<String> {
-        PartSubstitution::between(old, new).iter().map(|part| format!("{}>{}", part.from, part.to)).collect()
+    fn results(change: NameChange<'_>, name: &str) -> Vec<String> {
+        let mut results = Vec::new();
+        change.apply(name, &mut |result| results.push(result.to_owned()));
+        results
     }
 
     #[test]
     fn names_are_split_where_they_differ() {
-        assert_eq!(between("tau_x", "tau_y"), ["x>y"]);
-        assert_eq!(between("txx", "tyy"), ["x>y"]);
-        assert_eq!(between("dudx", "dvdy"), ["u>v", "x>y"]);
-        assert_eq!(between("heat_sum", "brine_sum"), ["heat>brine"]);
-        assert!(between("ie", "ieb").is_empty());
+        assert_eq!(NameChange::between("txx", "tyy")[..], [Part("x", "y"), Axes(0, 1)]);
+        assert_eq!(NameChange::between("dudx", "dvdy")[..], [Part("u", "v"), Part("x", "y"), Axes(0, 1)]);
+        assert_eq!(NameChange::between("heat_sum", "brine_sum")[..], [Part("heat", "brine")]);
+        assert_eq!(NameChange::between("ie", "ieb")[..], [Part("", "b")]);
     }
 
     #[test]
-    fn a_substitution_applies_everywhere_or_once() {
-        assert_eq!(PartSubstitution { from: "x", to: "y" }.apply("fluxx"), ["fluyy", "fluyx", "fluxy"]);
+    fn a_change_applies_at_each_place_and_everywhere() {
+        assert_eq!(results(Part("x", "y"), "fluxx"), ["fluyx", "fluxy", "fluyy"]);
+        assert_eq!(results(Part("", "b"), "ie"), ["bie", "ibe", "ieb"]);
+        assert_eq!(results(Axes(0, 1), "dudy"), ["dvdy", "dvdx"]);
     }
 }

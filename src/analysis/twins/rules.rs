@@ -12,9 +12,9 @@ pub static TWIN_OFFSET_DIFFERS: Rule = Rule {
     code: "T001",
     name: "twin-offset-differs",
     explanation: "\
-**What it does.** Compares a statement with its twin for another direction. It reports the one array reference whose
-offsets are not transposed when all the others are. The reference must have kept the twin's offsets, read an element
-that the statement already reads, or differ from two twins that agree.
+**What it does.** Compares a statement with its twin for another direction, level or component. It reports an array
+reference whose subscripts are not transposed or shifted like the others. If no other reference has an offset, a
+renaming such as `u` to `v` shows the direction.
 
 **Why it matters.** The statement for y is usually copied from the one for x. An offset that is not changed reads a
 valid neighbour, so the program runs, but the scheme is no longer symmetric or consistent.",
@@ -56,8 +56,9 @@ pub static TWIN_NAME_NOT_RENAMED: Rule = Rule {
     name: "twin-name-not-renamed",
     explanation: "\
 **What it does.** Learns the renaming that turns a statement or term into its twin, such as `x` to `y` or `heat` to
-`salt`. It reports the one name that the renaming missed, if the renamed form is declared with the same type and rank.
-A name that several twins share is taken to be shared on purpose.
+`salt`. It reports a name that the renaming missed, if the renamed form is declared with the same type and rank. The
+renaming may also come from the surrounding statements, or from other twins in the file. A name that several twins
+share is taken to be shared on purpose.
 
 **Why it matters.** The copy computes one field partly from another. The two fields usually have the same units and
 similar values, so the result looks plausible.",
@@ -90,9 +91,8 @@ pub static TWIN_RANGE_DIFFERS: Rule = Rule {
     code: "T003",
     name: "twin-range-differs",
     explanation: "\
-**What it does.** Compares the bounds of twin loops, declarations and allocations. It reports a copy that keeps the
-bounds of its twin, when all other such pairs in the file change those bounds in the same way. The finding is a
-warning if there are at least three such pairs, and a note if there are two.
+**What it does.** Compares the bounds of twin loops, sections, declarations and allocations. It reports a bound that
+does not follow the renaming between the twins, or that other such pairs in the file change in another way.
 
 **Why it matters.** On a staggered grid, the arrays for each direction have one more point along their own axis. With
 the bounds of the other direction, one row of faces is missing and one column is outside the domain.",
@@ -121,7 +121,6 @@ end subroutine
 ",
     ),
     fix: Some("Use the bounds of the other pairs"),
-    commands: &["lint"],
     ..TWIN_RULE
 };
 
@@ -130,8 +129,8 @@ pub static ODD_ONE_OUT: Rule = Rule {
     code: "T004",
     name: "odd-one-out",
     explanation: "\
-**What it does.** Looks at lists of similar statements, and at the like terms of a sum. It reports a name or subscript
-that breaks a pattern which at least three of its siblings follow.
+**What it does.** Looks at lists of similar statements, and at the like terms of a sum. It reports a name, subscript or
+number that breaks the pattern of its siblings.
 
 **Why it matters.** Such lists are written by copying a line and editing it. A missed edit adds to the wrong sum or
 reads the wrong slot, and is easy to overlook among the correct lines.",

@@ -6,8 +6,8 @@ use std::mem::discriminant;
 use rustc_hash::FxHasher;
 use smallvec::{SmallVec, smallvec};
 
-use crate::syntax::visit::{walk_indices, walk_subexpressions};
-use crate::syntax::{
+use super::visit::{walk_indices, walk_subexpressions};
+use super::ast::{
     Argument, ArgumentValue, BinaryOperator, Expression, ExpressionKind, Literal, LiteralKind, Name, Reference,
     UnaryOperator,
 };

@@ -1,0 +1,197 @@
+//! The kinds of evidence for and against a suspicion.
+
+use std::fmt;
+
+/// A count, or 1 for a condition that holds. "Value" is the value that the suspect has, and "expected" is the value that
+/// it should have. corpus/fit_twins reads the names and their order from this list.
+#[derive(Clone, Copy, Debug)]
+pub enum Clue {
+    // The support of the prediction: the first eleven count the sources of the same names.
+    Repetition,
+    Part,
+    Axis,
+    Shift,
+    Transposition,
+    BlockRepetition,
+    BlockPart,
+    SitePrecedent,
+    PartPrecedent,
+    Constancy,
+    Progression,
+    /// The total support of all sources.
+    Support,
+    /// The pair itself predicts the expected value.
+    IsDirect,
+    /// No particular value is expected.
+    Unknown,
+    /// The number of comparisons that expect the same value.
+    Proposers,
+    /// The number of other values that are expected of the suspect.
+    Rivals,
+    /// The suspect has the model's value wherever it differs from the expected one.
+    Kept,
+    /// The number of other sites at which the pair keeps the model's value.
+    KeptBeside,
+    /// The number of other statements that change the same site, or the same part of a name, and have the value too.
+    SiteCounterexamples,
+    PartCounterexamples,
+    /// The number of pairs in the block, and of those that have the value too.
+    BlockLength,
+    BlockKept,
+    /// The change is shown by the target, or by another occurrence of the same array element.
+    PeerIsTarget,
+    PeerIsSameElement,
+
+    // The likeness of the twins.
+    /// The number of aligned sites, and of sites without a counterpart.
+    Sites,
+    Unmatched,
+    /// The number of distinct changes, and of those in indices.
+    Changes,
+    IndexChanges,
+    /// The numbers of renamings that are related to others, are not, and do not even join similar names.
+    Related,
+    Unrelated,
+    Dissimilar,
+    /// The number of transposed references.
+    Mirrored,
+    /// The number of other values that the copy does not change as predicted.
+    OtherFaults,
+    /// The twins differ in signs or in the direction of a comparison.
+    SignsDiffer,
+    /// The distance in statements.
+    Distance,
+    SameConstruct,
+    OtherUnit,
+    CopyIsLater,
+    /// The twins are terms of one sum.
+    InTerm,
+    /// The twins are declarations or allocations.
+    InShape,
+
+    // The suspect and its correction.
+    IsIndices,
+    IsTarget,
+    /// The suspect is a name with indices, or is the indices.
+    IsArray,
+    /// The twins differ in the indices of the suspect name, or in the name of the suspect indices.
+    CompanionChanges,
+    /// The number of wrong elements.
+    Corrections,
+    /// The correction changes a bound, an integer constant, or the offset from a variable.
+    IsBound,
+    IsConstant,
+    IsOffset,
+    /// The correction changes only letters of axes.
+    ChangesAxis,
+    /// The length of the shorter of the wrong and the expected name.
+    NameLength,
+
+    // The other twins of the suspect and the model; these are the counts of their records.
+    SuspectKept,
+    SuspectKeptBySiblings,
+    SuspectChangedBySiblings,
+    SuspectExplained,
+    ModelKept,
+    ModelKeptBySiblings,
+    ModelChangedBySiblings,
+    ModelExplained,
+    /// The number of other suspicions with the same correction, and at the same place in the same formula.
+    Habit,
+    PlaceHabit,
+    /// The number of nearby statements that do not follow a twin either.
+    Crowd,
+
+    // The number of other occurrences of the value, and of the expected value, in each setting.
+    ValueSeen,
+    ExpectedValueSeen,
+    ElementSeen,
+    ExpectedElementSeen,
+    SubjectSeen,
+    PreviousSeen,
+    ExpectedPreviousSeen,
+    NextSeen,
+    ExpectedNextSeen,
+    StatementSeen,
+    ExpectedStatementSeen,
+    /// The number of other references to the array that have the wrong index, and the expected one, at its position.
+    IndexSeen,
+    ExpectedIndexSeen,
+    /// The factor by which the expected value is more frequent in the setting than the value.
+    ElementGain,
+    SubjectGain,
+
+    // The rest of the two statements.
+    /// The copy reads the suspect element more often than the model reads its own.
+    NewDuplicate,
+    /// The number of further reads of the model's element in its statement.
+    ModelDuplicate,
+    /// The number of occurrences of the expected value.
+    ExpectedInCopy,
+    ExpectedInModel,
+    /// The copy has a wrong index nowhere else, or has all the expected indices elsewhere.
+    StrayIndex,
+    ExpectedIndexInCopy,
+
+    // The uses in the unit.
+    /// The correction leaves equal counts of both names, of their reads or writes, or of both elements.
+    RestoresBalance,
+    AccessesRestoreBalance,
+    ElementsRestoreBalance,
+    /// The suspect target was just written and not read, or is written again before it is read.
+    Overwrites,
+    IsOverwritten,
+    /// The expected name is declared in the unit and never used.
+    ExpectedIsUnusedLocal,
+    /// The expected operand is never read, or has not been read since it was written.
+    ExpectedUnread,
+    ExpectedFresh,
+    /// The expected target is never written, or is read next.
+    ExpectedUnwritten,
+    ExpectedReadNext,
+}
+
+const CLUE_COUNT: usize = Clue::ExpectedReadNext as usize + 1;
+
+/// The count of each clue, up to 255.
+#[derive(Debug)]
+pub struct ClueCounts([u8; CLUE_COUNT]);
+
+impl Default for ClueCounts {
+    fn default() -> Self {
+        ClueCounts([0; CLUE_COUNT])
+    }
+}
+
+impl ClueCounts {
+    pub fn count(&mut self, clue: Clue, count: usize) {
+        self.0[clue as usize] = u8::try_from(count).unwrap_or(u8::MAX);
+    }
+
+    pub fn flag(&mut self, clue: Clue, holds: bool) {
+        self.0[clue as usize] = holds.into();
+    }
+}
+
+/// Two hexadecimal digits for each clue.
+impl fmt::Display for ClueCounts {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.iter().try_for_each(|count| write!(formatter, "{count:02x}"))
+    }
+}
+
+/// A condition on the count of a clue.
+#[derive(Clone, Copy, Debug)]
+pub enum ClueTest {
+    AtLeast(Clue, u8),
+    Below(Clue, u8),
+}
+
+impl ClueTest {
+    pub fn holds(self, counts: &ClueCounts) -> bool {
+        match self {
+            ClueTest::AtLeast(clue, limit) => counts.0[clue as usize] >= limit,
+            ClueTest::Below(clue, limit) => counts.0[clue as usize] < limit,
+        }
+    }
+}

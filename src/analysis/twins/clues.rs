@@ -1,0 +1,314 @@
+//! Measures the evidence for and against a suspicion. [`Clue`] defines each count.
+
+use super::clue::{Clue, ClueCounts};
+use super::context::TwinContext;
+use super::fragment::{FragmentId, SkeletonLabel};
+use super::pairs::TwinComparison;
+use super::parts::NameChange;
+use super::predict::PredictionSource;
+use super::site::{IndexBase, OffsetIndex, SiteId, SiteKind, TwinSite, key_of};
+use super::substitution::SubstitutionCause;
+use super::suspicion::{FileSuspicions, TwinSuspicion};
+use super::usage::{SiteAccess, SiteSetting, replaced, scalar_key};
+use crate::syntax::{Name, StatementId, UnitId};
+
+/// The number of sites on each side of a site that are searched within its statement.
+const SEARCH_RADIUS: usize = 100;
+/// The number of statements on each side of the suspect that count for [`Clue::Crowd`].
+const CROWD_RADIUS: usize = 8;
+
+/// Returns the clues for a suspicion.
+pub fn measure(context: &TwinContext<'_, '_>, found: &FileSuspicions, suspicion: &TwinSuspicion) -> ClueCounts {
+    let (suspect, model) = (context.site(suspicion.suspect), context.site(suspicion.model));
+    let renaming = |(_, old, new): (usize, OffsetIndex, OffsetIndex)| {
+        old.name().zip(new.name()).filter(|(old, new)| old != new && suspect.kind != SiteKind::Number)
+    };
+    let finder = ClueFinder {
+        context,
+        found,
+        suspicion,
+        comparison: &context.comparisons[suspicion.comparison],
+        suspect,
+        model,
+        unit: context.unit_of(suspicion.suspect),
+        expected: suspicion.expected.as_ref().map(key_of),
+        renaming: suspicion.corrections(context).find_map(renaming),
+    };
+    let mut clues = ClueCounts::default();
+    finder.prediction(&mut clues);
+    finder.counterexamples(&mut clues);
+    finder.likeness(&mut clues);
+    finder.correction(&mut clues);
+    finder.other_twins(&mut clues);
+    finder.settings(&mut clues);
+    finder.statements(&mut clues);
+    finder.names(&mut clues);
+    finder.accesses(&mut clues);
+    clues
+}
+
+struct ClueFinder<'c, 't> {
+    context: &'c TwinContext<'c, 't>,
+    found: &'c FileSuspicions,
+    suspicion: &'c TwinSuspicion,
+    comparison: &'c TwinComparison<'c, 't>,
+    suspect: &'c TwinSite<'t>,
+    model: &'c TwinSite<'t>,
+    unit: UnitId,
+    /// The key of the expected value.
+    expected: Option<u64>,
+    /// The first wrong name, and the name that is expected in its place.
+    renaming: Option<(Name, Name)>,
+}
+
+impl<'c, 't> ClueFinder<'c, 't> {
+    fn corrections(&self) -> impl Iterator<Item = (usize, OffsetIndex, OffsetIndex)> {
+        self.suspicion.corrections(self.context)
+    }
+
+    /// Returns the other sites of a fragment that are near a site.
+    fn beside(&self, site: SiteId, fragment: FragmentId) -> impl Iterator<Item = &'c TwinSite<'t>> {
+        let (file, at) = (self.context.file, site.index());
+        let sites = &file.fragments[fragment].sites;
+        let (start, end) = (sites.start.max(at.saturating_sub(SEARCH_RADIUS)), sites.end.min(at + SEARCH_RADIUS));
+        file.sites.raw[start..at].iter().chain(&file.sites.raw[at + 1..end])
+    }
+
+    /// Returns the key that a reference with the key `key` has after the correction.
+    fn after_correction(&self, key: u64) -> Option<u64> {
+        Some(replaced(key, self.suspect.reference.position, self.suspect.key, self.expected?))
+    }
+
+    fn is_in_shape(&self) -> bool {
+        let file = self.context.file;
+        file.root(file.owners[self.suspicion.suspect]).label == SkeletonLabel::Shape
+    }
+
+    fn prediction(&self, clues: &mut ClueCounts) {
+        let TwinSuspicion { support, proposers, kept_beside, suspect, .. } = *self.suspicion;
+        for (clue, source) in [
+            (Clue::Repetition, PredictionSource::Repetition),
+            (Clue::Part, PredictionSource::Part),
+            (Clue::Axis, PredictionSource::Axis),
+            (Clue::Shift, PredictionSource::Shift),
+            (Clue::Transposition, PredictionSource::Transposition),
+            (Clue::BlockRepetition, PredictionSource::BlockRepetition),
+            (Clue::BlockPart, PredictionSource::BlockPart),
+            (Clue::SitePrecedent, PredictionSource::SitePrecedent),
+            (Clue::PartPrecedent, PredictionSource::PartPrecedent),
+            (Clue::Constancy, PredictionSource::Constancy),
+            (Clue::Progression, PredictionSource::Progression),
+        ] {
+            clues.count(clue, support.get(source));
+        }
+        clues.count(Clue::Support, support.total());
+        clues.flag(Clue::IsDirect, support.is_direct());
+        clues.flag(Clue::Unknown, self.expected.is_none());
+        clues.count(Clue::Proposers, proposers);
+        clues.count(Clue::Rivals, self.found.records[suspect].suspicions - 1);
+        clues.flag(Clue::Kept, self.corrections().all(|(at, old, _)| self.model.value[at] == old));
+        clues.count(Clue::KeptBeside, kept_beside);
+        for [model, copy] in self.comparison.sites().map(|pair| pair.map(|site| self.context.site(site))) {
+            if model.key == self.model.key && Some(copy.key) == self.expected {
+                if copy.reference.is_target {
+                    clues.flag(Clue::PeerIsTarget, true);
+                }
+                if model.reference.element == self.model.reference.element {
+                    clues.flag(Clue::PeerIsSameElement, true);
+                }
+            }
+        }
+    }
+
+    fn counterexamples(&self, clues: &mut ClueCounts) {
+        let (context, keys) = (self.context, [self.model.key, self.suspect.key]);
+        let (mut by_site, mut by_part) = (0, 0);
+        for (cause, outcomes) in context.precedents.outcomes(self.suspicion.comparison, keys) {
+            let own = outcomes.iter().find(|outcome| context.site(outcome.example).key == self.suspect.key);
+            // The copy's outcome is missing only if there are too many different ones.
+            let others = own.map_or(2, |outcome| outcome.count as usize - 1);
+            let most = if matches!(cause, SubstitutionCause::Site(_)) { &mut by_site } else { &mut by_part };
+            *most = others.max(*most);
+        }
+        clues.count(Clue::SiteCounterexamples, by_site);
+        clues.count(Clue::PartCounterexamples, by_part);
+        let does_the_same = |&&other: &&usize| {
+            context.comparisons[other].sites().any(|pair| pair.map(|site| context.site(site).key) == keys)
+        };
+        clues.count(Clue::BlockLength, self.comparison.block.len());
+        clues.count(Clue::BlockKept, self.comparison.block.iter().filter(does_the_same).count());
+    }
+
+    fn likeness(&self, clues: &mut ClueCounts) {
+        let (context, comparison, substitution) = (self.context, self.comparison, self.comparison.substitution);
+        let [model, copy] = [comparison.model, comparison.copy].map(|fragment| &context.file.fragments[fragment]);
+        let aligned = comparison.sites().len();
+        clues.count(Clue::Sites, aligned);
+        clues.count(Clue::Unmatched, model.sites.len() + copy.sites.len() - 2 * aligned);
+        let changed = substitution.sites.iter().map(|(change, _)| context.site(change.sites[0]));
+        clues.count(Clue::Changes, changed.len());
+        clues.count(Clue::IndexChanges, changed.filter(|site| site.kind == SiteKind::Indices).count());
+        clues.count(Clue::Related, substitution.renamings - substitution.unrelated);
+        clues.count(Clue::Unrelated, substitution.unrelated);
+        clues.count(Clue::Dissimilar, substitution.dissimilar);
+        clues.count(Clue::Mirrored, substitution.mirrored);
+        let own_faults = usize::from(self.suspicion.support.is_direct());
+        clues.count(Clue::OtherFaults, self.found.faults[self.suspicion.comparison].saturating_sub(own_faults));
+        clues.flag(Clue::SignsDiffer, model.negations != copy.negations);
+        clues.count(Clue::Distance, comparison.distance);
+        let constructs = &context.tree.construct_of;
+        clues.flag(Clue::SameConstruct, constructs[model.statement] == constructs[copy.statement]);
+        clues.flag(Clue::OtherUnit, model.unit != copy.unit);
+        clues.flag(Clue::CopyIsLater, comparison.model < comparison.copy);
+        clues.flag(Clue::InTerm, copy.sum.is_some());
+        clues.flag(Clue::InShape, self.is_in_shape());
+    }
+
+    fn correction(&self, clues: &mut ClueCounts) {
+        let (context, suspect) = (self.context, self.suspect);
+        clues.flag(Clue::IsIndices, suspect.kind == SiteKind::Indices);
+        clues.flag(Clue::IsTarget, suspect.reference.is_target);
+        clues.flag(Clue::IsArray, suspect.companion.is_some());
+        let companions = suspect.companion.zip(self.model.companion);
+        let differ = |(one, other): (SiteId, SiteId)| context.site(one).key != context.site(other).key;
+        clues.flag(Clue::CompanionChanges, companions.is_some_and(differ));
+        clues.count(Clue::Corrections, self.corrections().count());
+        clues.flag(Clue::IsBound, self.suspicion.corrects_bound(context));
+        let kept_bases = || self.corrections().filter(|(_, old, new)| old.base == new.base).map(|(_, old, _)| old.base);
+        clues.flag(Clue::IsConstant, kept_bases().any(|base| base == IndexBase::Zero));
+        clues.flag(Clue::IsOffset, kept_bases().any(|base| base != IndexBase::Zero));
+    }
+
+    fn other_twins(&self, clues: &mut ClueCounts) {
+        let (found, at) = (self.found, self.suspect.statement.index());
+        let (suspect, model) = (&found.records[self.suspicion.suspect], &found.records[self.suspicion.model]);
+        clues.count(Clue::SuspectKept, suspect.kept);
+        clues.count(Clue::SuspectKeptBySiblings, suspect.kept_by_siblings);
+        clues.count(Clue::SuspectChangedBySiblings, suspect.changed_by_siblings);
+        clues.count(Clue::SuspectExplained, suspect.explained);
+        clues.count(Clue::ModelKept, model.kept);
+        clues.count(Clue::ModelKeptBySiblings, model.kept_by_siblings);
+        clues.count(Clue::ModelChangedBySiblings, model.changed_by_siblings);
+        clues.count(Clue::ModelExplained, model.explained);
+        for (clue, habit) in [Clue::Habit, Clue::PlaceHabit].into_iter().zip(self.suspicion.habits(self.context)) {
+            clues.count(clue, habit.and_then(|habit| found.habits.get(&habit)).map_or(0, |count| count - 1));
+        }
+        let before = |limit: usize| found.irregular.partition_point(|statement| statement.index() < limit);
+        let preceding = before(at) - before(at.saturating_sub(CROWD_RADIUS));
+        clues.count(Clue::Crowd, preceding + before(at + 1 + CROWD_RADIUS) - before(at + 1));
+    }
+
+    fn settings(&self, clues: &mut ClueCounts) {
+        let usage = &self.context.usage;
+        for (setting, of_value, of_expected, gain) in [
+            (SiteSetting::Alone, Clue::ValueSeen, Some(Clue::ExpectedValueSeen), None),
+            (SiteSetting::Element, Clue::ElementSeen, Some(Clue::ExpectedElementSeen), Some(Clue::ElementGain)),
+            (SiteSetting::Subject, Clue::SubjectSeen, None, Some(Clue::SubjectGain)),
+            (SiteSetting::Previous, Clue::PreviousSeen, Some(Clue::ExpectedPreviousSeen), None),
+            (SiteSetting::Next, Clue::NextSeen, Some(Clue::ExpectedNextSeen), None),
+            (SiteSetting::Statement, Clue::StatementSeen, Some(Clue::ExpectedStatementSeen), None),
+        ] {
+            let occurrences = |value| usage.occurrences(self.suspicion.suspect, value, setting);
+            let (value, expected) = (occurrences(self.suspect.key), self.expected.map_or(0, occurrences));
+            for (clue, count) in [(Some(of_value), value), (of_expected, expected), (gain, expected / (value + 1))] {
+                if let Some(clue) = clue {
+                    clues.count(clue, count);
+                }
+            }
+        }
+        if let Some((at, old, new)) = self.corrections().next().filter(|_| self.suspect.kind == SiteKind::Indices) {
+            clues.count(Clue::IndexSeen, usage.index_occurrences(self.suspect, at, old));
+            clues.count(Clue::ExpectedIndexSeen, usage.index_occurrences(self.suspect, at, new));
+        }
+    }
+
+    fn statements(&self, clues: &mut ClueCounts) {
+        let TwinSuspicion { suspect, model, .. } = *self.suspicion;
+        let duplicates = |id| {
+            let site = self.context.site(id);
+            let is_same = |other: &&TwinSite<'_>| {
+                (other.kind, other.key, other.reference.element) == (site.kind, site.key, site.reference.element)
+                    && !other.reference.is_target
+                    && !site.reference.is_target
+            };
+            self.beside(id, self.context.file.owners[id]).filter(is_same).count()
+        };
+        let in_model = duplicates(model);
+        clues.flag(Clue::NewDuplicate, duplicates(suspect) > in_model);
+        clues.count(Clue::ModelDuplicate, in_model);
+        let expected = |site, fragment| self.beside(site, fragment).filter(|site| Some(site.key) == self.expected).count();
+        clues.count(Clue::ExpectedInCopy, expected(suspect, self.comparison.copy));
+        clues.count(Clue::ExpectedInModel, expected(model, self.comparison.model));
+        if self.suspect.kind == SiteKind::Indices && self.expected.is_some() {
+            let occurs = |index| self.beside(suspect, self.comparison.copy).any(|site| site.value.contains(&index));
+            clues.flag(Clue::StrayIndex, self.corrections().any(|(_, old, _)| old.offset != 0 && !occurs(old)));
+            clues.flag(Clue::ExpectedIndexInCopy, self.corrections().all(|(_, _, new)| occurs(new)));
+        }
+    }
+
+    fn names(&self, clues: &mut ClueCounts) {
+        let Some((old, new)) = self.renaming else { return };
+        let TwinContext { tree, resolved, usage, .. } = self.context;
+        let (old_text, new_text) = (tree.names.text(old), tree.names.text(new));
+        let changes = NameChange::between(old_text, new_text);
+        clues.flag(Clue::ChangesAxis, changes.iter().any(|change| matches!(change, NameChange::Axes(..))));
+        clues.count(Clue::NameLength, old_text.len().min(new_text.len()));
+        let other_unit = Some(self.context.unit_of(self.suspicion.model)).filter(|&unit| unit != self.unit);
+        let uses = |name| usage.uses(self.unit, name) + other_unit.map_or(0, |unit| usage.uses(unit, name));
+        let is_kept_everywhere = self.suspicion.support.get(PredictionSource::Repetition) == 0;
+        let corrected = 1 + if is_kept_everywhere { self.suspicion.kept_beside } else { 0 };
+        clues.flag(Clue::RestoresBalance, uses(old) == uses(new) + 2 * corrected);
+        let statement = self.suspect.statement;
+        let is_local = resolved.symbol_at(statement, new).map(|symbol| resolved.symbol(symbol)).is_some_and(|symbol| {
+            symbol.scope == resolved.scope_of(statement) && !symbol.use_associated && !symbol.in_common
+        });
+        let is_unused = self.suspect.object.is_empty() && usage.uses(self.unit, new) == 0;
+        clues.flag(Clue::ExpectedIsUnusedLocal, is_local && is_unused);
+    }
+
+    /// Measures the reads and writes in the order of the text, which is only an estimate of the flow of data.
+    fn accesses(&self, clues: &mut ClueCounts) {
+        let (suspect, reference) = (self.suspect, self.suspect.reference);
+        if !matches!(suspect.kind, SiteKind::Variable | SiteKind::Indices) {
+            return;
+        }
+        let history = |key| self.context.usage.history(self.unit, key, suspect.statement);
+        let element = history(reference.element);
+        let expected = self.after_correction(reference.element).map(history).unwrap_or_default();
+        clues.flag(Clue::ElementsRestoreBalance, element.reads + element.writes == expected.reads + expected.writes + 2);
+        if self.is_in_shape() {
+            return;
+        }
+        let (old, new, is_written) = match (suspect.kind, self.renaming) {
+            (SiteKind::Indices, Some((old, new))) => (scalar_key(old), Some(scalar_key(new)), false),
+            (SiteKind::Indices, None) => (reference.element, self.after_correction(reference.element), reference.is_target),
+            _ => (reference.variable, self.after_correction(reference.variable), reference.is_target),
+        };
+        if is_written {
+            let mut operands = self.beside(self.suspicion.suspect, self.context.file.owners[self.suspicion.suspect]);
+            let is_update = operands.any(|site| site.reference.element == reference.element && !site.reference.is_target);
+            clues.flag(Clue::Overwrites, !is_update && self.is_write_in_same_branch(element.previous));
+            clues.flag(Clue::IsOverwritten, self.is_write_in_same_branch(element.next));
+        }
+        let (old, Some(new)) = (history(old), new.map(history)) else { return };
+        if is_written {
+            clues.flag(Clue::AccessesRestoreBalance, old.writes == new.writes + 2);
+            clues.flag(Clue::ExpectedUnwritten, new.writes == 0);
+            clues.flag(Clue::ExpectedReadNext, new.next.is_some_and(|access| !access.is_write));
+        } else {
+            clues.flag(Clue::AccessesRestoreBalance, old.reads == new.reads + 2);
+            clues.flag(Clue::ExpectedUnread, new.reads == 0);
+            clues.flag(Clue::ExpectedFresh, new.previous.is_some_and(|access| access.is_write));
+        }
+    }
+
+    fn is_write_in_same_branch(&self, access: Option<SiteAccess>) -> bool {
+        let Some(SiteAccess { statement, is_write: true }) = access else { return false };
+        let (tree, own) = (self.context.tree, self.suspect.statement);
+        let branch = |statement: StatementId| {
+            let construct = tree.construct_of[statement]?;
+            Some((construct, tree.constructs[construct].headers.partition_point(|&header| header <= statement)))
+        };
+        branch(statement) == branch(own)
+    }
+}

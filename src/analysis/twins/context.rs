@@ -1,0 +1,91 @@
+//! The facts about a file that all comparisons share.
+
+use super::fragment::FileFragments;
+use super::pairs::TwinComparison;
+use super::precedents::TwinPrecedents;
+use super::site::{SiteId, SiteKind, SiteValue, TwinSite, key_of};
+use super::usage::SiteUsage;
+use crate::diagnostics::Location;
+use crate::names::{BaseType, Resolved, Shape, SymbolKind, SymbolType};
+use crate::source::Span;
+use crate::syntax::{Name, Reference, StatementId, Tree, UnitId};
+
+/// A file with its fragments, comparisons and counts.
+pub struct TwinContext<'c, 't> {
+    pub tree: &'t Tree,
+    pub resolved: &'t Resolved,
+    pub file: &'c FileFragments<'t>,
+    pub comparisons: Vec<TwinComparison<'c, 't>>,
+    pub precedents: TwinPrecedents,
+    pub usage: SiteUsage<'c, 't>,
+}
+
+impl<'c, 't> TwinContext<'c, 't> {
+    pub fn site(&self, id: SiteId) -> &'c TwinSite<'t> {
+        &self.file.sites[id]
+    }
+
+    pub fn unit_of(&self, site: SiteId) -> UnitId {
+        self.file.fragments[self.file.owners[site]].unit
+    }
+
+    pub fn location(&self, span: Span) -> Location {
+        Location::from_span(&self.tree.source.texts, span)
+    }
+
+    /// Returns the location of a site for the trace log, from which corpus/fit_twins learns the weights.
+    pub fn describe(&self, site: SiteId) -> String {
+        let Location { path, start, end } = self.location(self.site(site).span);
+        format!("{}:{}:{}:{}:{}", path.display(), start.line, start.column, end.line, end.column)
+    }
+
+    /// Returns the source text of a part of a statement, if it can be quoted and copied: it lies on one line, and no
+    /// macro is used in the statement.
+    pub fn verbatim(&self, statement: StatementId, span: Span) -> Option<String> {
+        if self.tree.is_from_macro(statement) {
+            return None;
+        }
+        let text = std::str::from_utf8(self.tree.source.texts.bytes(span)).ok()?;
+        (!text.contains(['\n', '\r'])).then(|| text.to_owned())
+    }
+
+    /// Whether a site could have another value: its new names are visible, and a variable keeps its type and rank.
+    pub fn admits(&self, id: SiteId, value: &SiteValue) -> bool {
+        let site = self.site(id);
+        let mut changes = site.value.iter().zip(value).filter(|(old, new)| old.base != new.base);
+        changes.all(|(old, new)| match (site.kind, old.name(), new.name()) {
+            (SiteKind::Variable, Some(old), Some(new)) => match self.declaration(site, old) {
+                Some(declaration) => self.declaration(site, new) == Some(declaration),
+                None => self.usage.occurs(key_of(value)) && self.declaration(site, new).is_none(),
+            },
+            (SiteKind::Procedure, _, Some(_)) => self.usage.occurs(key_of(value)),
+            (SiteKind::Indices, _, Some(new)) => {
+                let declaration = self.declaration(site, new);
+                declaration == Some((Some(BaseType::Integer), None))
+                    || declaration.is_none_or(|(base, _)| base.is_none()) && self.usage.uses(self.unit_of(id), new) > 0
+            }
+            (SiteKind::Indices, _, None) => true,
+            (SiteKind::Number, old, new) => old.is_some() == new.is_some(),
+            _ => false,
+        })
+    }
+
+    /// Returns the type and rank that a name has in place of a site, if it is known there as a variable or constant.
+    fn declaration(&self, site: &TwinSite<'_>, name: Name) -> Option<(Option<BaseType>, Option<u8>)> {
+        let describe = |type_: Option<SymbolType>, shape: &Option<Shape>| {
+            (type_.map(|type_| type_.base), shape.as_ref().map(|shape| shape.rank))
+        };
+        if site.object.is_empty() {
+            let symbol = self.resolved.symbol(self.resolved.symbol_at(site.statement, name)?);
+            let is_data = matches!(
+                symbol.kind,
+                SymbolKind::Variable | SymbolKind::Parameter(_) | SymbolKind::AssociateName { .. } | SymbolKind::Unknown
+            );
+            return is_data.then(|| describe(symbol.type_, &symbol.shape));
+        }
+        let object = Reference { parts: site.object.into() };
+        let type_ = self.resolved.type_of(self.tree, site.statement, &object)?.derived()?;
+        let component = self.resolved.component(type_, self.tree.names.text(name))?;
+        Some(describe(component.type_, &component.shape))
+    }
+}

@@ -1,0 +1,87 @@
+//! Writes the expected value of a suspect as source text, in the spelling that the file uses.
+
+use super::context::TwinContext;
+use super::site::{IndexBase, OffsetIndex, SiteKind, SiteValue, TwinSite, key_of};
+use super::suspicion::TwinSuspicion;
+use crate::source::Span;
+
+/// Returns the text that replaces the span of the suspect, if it can be written safely.
+pub fn corrected(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Option<String> {
+    let (suspect, expected) = (context.site(suspicion.suspect), suspicion.expected.as_ref()?);
+    if suspect.kind != SiteKind::Indices {
+        return Some(spelling(context, suspicion, expected[0]));
+    }
+    // A scalar such as `ip1` may be clamped, so `i+1` cannot take its place.
+    let is_indirect = |site: &TwinSite<'_>| site.written.iter().any(|written| written.is_indirect);
+    if is_indirect(suspect) || is_indirect(context.site(suspicion.model)) {
+        return None;
+    }
+    with_indices(context, suspicion, expected).or_else(|| {
+        // A bound has to be added or removed. Another list with the expected value shows how it is written.
+        let key = key_of(expected);
+        let is_example = |site: &&TwinSite<'_>| site.key == key && site.kind == SiteKind::Indices && !is_indirect(site);
+        let example = nearest_first(context, suspicion).find(is_example)?;
+        let list = |site: &TwinSite<'_>| {
+            let name = context.site(site.companion?).span;
+            (name.start == site.span.start).then(|| Span::new(name.end, site.span.end))
+        };
+        let name = context.verbatim(suspect.statement, Span::new(suspect.span.start, list(suspect)?.start))?;
+        Some(name + &context.verbatim(example.statement, list(example)?)?)
+    })
+}
+
+/// Returns the text of a list of indices in which only the wrong ones are replaced.
+fn with_indices(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, expected: &SiteValue) -> Option<String> {
+    let suspect = context.site(suspicion.suspect);
+    let (mut text, mut position) = (String::new(), suspect.span.start);
+    for ((&old, &new), written) in suspect.value.iter().zip(expected).zip(&suspect.written) {
+        if old != new {
+            let span = written.span?;
+            text += &context.verbatim(suspect.statement, Span::new(position, span.start))?;
+            text += &index_text(context, suspicion, new)?;
+            position = span.end;
+        }
+    }
+    Some(text + &context.verbatim(suspect.statement, Span::new(position, suspect.span.end))?)
+}
+
+fn index_text(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, index: OffsetIndex) -> Option<String> {
+    let base = match index.base {
+        IndexBase::Zero => return Some(index.offset.to_string()),
+        IndexBase::Omitted => return Some(String::new()),
+        IndexBase::Word(name) => written_base(context, suspicion, index.base)
+            .unwrap_or_else(|| spelling(context, suspicion, OffsetIndex::word(name))),
+        IndexBase::Other(_) => written_base(context, suspicion, index.base)?,
+    };
+    Some(if index.offset == 0 { base } else { format!("{base}{:+}", index.offset) })
+}
+
+/// Returns the text of a base in the nearest index that has it, which is often in the suspect.
+fn written_base(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, base: IndexBase) -> Option<String> {
+    nearest_first(context, suspicion).find_map(|site| {
+            let mut indices = site.value.iter().zip(&site.written).filter(|(_, written)| !written.is_indirect);
+            let (known, written) = indices.find(|(known, _)| known.base == base)?;
+            let text = context.verbatim(site.statement, written.span?)?;
+            if known.offset == 0 {
+                return Some(text);
+            }
+            let sign = if known.offset < 0 { '-' } else { '+' };
+            let rest = text.strip_suffix(&known.offset.unsigned_abs().to_string())?;
+            Some(rest.trim_end().strip_suffix(sign)?.trim_end().to_owned())
+    })
+}
+
+/// Returns a number, or a name in the letter case of its nearest occurrence.
+pub fn spelling(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, value: OffsetIndex) -> String {
+    let Some(name) = value.name() else { return value.offset.to_string() };
+    let text = context.tree.names.text(name);
+    let mut occurrences = nearest_first(context, suspicion).filter(|site| site.value[..] == [value]);
+    let written = occurrences.find_map(|site| context.verbatim(site.statement, site.span).filter(|written| written.eq_ignore_ascii_case(text)));
+    written.unwrap_or_else(|| text.to_owned())
+}
+
+/// Returns the suspect, the sites before it from the last to the first, and then the sites after it.
+fn nearest_first<'c, 't>(context: &TwinContext<'c, 't>, suspicion: &TwinSuspicion) -> impl Iterator<Item = &'c TwinSite<'t>> {
+    let (before, after) = context.file.sites.raw.split_at(suspicion.suspect.index() + 1);
+    before.iter().rev().chain(after)
+}

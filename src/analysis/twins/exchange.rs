@@ -1,0 +1,89 @@
+//! The exchange of two loop variables between the twins for two directions.
+
+use smallvec::SmallVec;
+
+use super::site::{IndexBase, OffsetIndex, SiteKind, SiteValue, TwinSite};
+use crate::syntax::Name;
+
+/// The maximum number of variables of a fragment that are tried as axes.
+const MAX_AXES: usize = 3;
+
+/// Two loop variables that exchange their roles between twins.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct AxisExchange(pub Name, pub Name);
+
+/// How two lists of subscripts relate to an exchange of axes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Mirroring {
+    /// The offsets differ, and the exchange explains the difference.
+    Mirrored,
+    /// The exchange does not affect these subscripts.
+    Neutral,
+    /// The exchange predicts other offsets.
+    Contradicted,
+}
+
+impl AxisExchange {
+    /// Returns the exchanges of a variable that has an offset on the left with one that has an offset on the right.
+    pub fn candidates(left: &[TwinSite<'_>], right: &[TwinSite<'_>]) -> SmallVec<[Self; 3]> {
+        let (mut exchanges, on_right) = (SmallVec::new(), shifted_variables(right));
+        for one in shifted_variables(left) {
+            for &other in on_right.iter().filter(|&&other| other != one) {
+                if !exchanges.contains(&AxisExchange(other, one)) {
+                    exchanges.push(AxisExchange(one, other));
+                }
+            }
+        }
+        exchanges
+    }
+
+    /// Returns the other variable of the exchange, or `None` for an index that does not take part in it.
+    pub fn partner(self, index: OffsetIndex) -> Option<Name> {
+        let name = index.name()?;
+        [(self.0, self.1), (self.1, self.0)].into_iter().find(|pair| pair.0 == name).map(|pair| pair.1)
+    }
+
+    /// Returns the subscripts of the copy with the offsets that the exchange predicts from the model. An array without
+    /// the other axis, such as a layer thickness, cannot be transposed and keeps its subscript.
+    pub fn transposed(self, model: &TwinSite<'_>, copy: &TwinSite<'_>) -> SiteValue {
+        let predict = |(&old, &new): (&OffsetIndex, &OffsetIndex)| match self.partner(old) {
+            Some(partner) if new.base == IndexBase::Word(partner) => OffsetIndex { offset: old.offset, ..new },
+            Some(partner) => model.offset(partner).map_or(new, |offset| OffsetIndex { offset, ..old }),
+            None => new,
+        };
+        model.value.iter().zip(&copy.value).map(predict).collect()
+    }
+
+    /// Compares the subscripts of a copy with the prediction of the exchange.
+    pub fn test(self, model: &TwinSite<'_>, copy: &TwinSite<'_>) -> Mirroring {
+        let mut mirroring = Mirroring::Neutral;
+        for ((old, new), predicted) in model.value.iter().zip(&copy.value).zip(self.transposed(model, copy)) {
+            let is_exchanged = self.partner(*old).is_some();
+            let is_along_third_axis = !is_exchanged && old.name().is_some() && old.base == new.base && old != new;
+            if predicted != *new || is_along_third_axis {
+                return Mirroring::Contradicted;
+            }
+            let has_moved = self.partner(*old).is_some_and(|partner| copy.offset(partner) == Some(old.offset));
+            if has_moved && old != new && old.offset != 0 {
+                mirroring = Mirroring::Mirrored;
+            }
+        }
+        mirroring
+    }
+}
+
+/// Returns the variables that have an offset in some subscript.
+fn shifted_variables(sites: &[TwinSite<'_>]) -> SmallVec<[Name; MAX_AXES]> {
+    let mut variables = SmallVec::new();
+    for site in sites.iter().filter(|site| site.kind == SiteKind::Indices) {
+        for (index, written) in site.value.iter().zip(&site.written) {
+            if let Some(variable) = index.name().filter(|_| index.offset != 0 && !written.is_bound)
+                && variables.len() < MAX_AXES
+                && !variables.contains(&variable)
+            {
+                variables.push(variable);
+            }
+        }
+    }
+    variables
+}

@@ -1,0 +1,123 @@
+//! Reduces subscripts and bounds to a base and a constant offset.
+
+use rustc_hash::FxHashMap;
+use smallvec::SmallVec;
+
+use super::site::{IndexBase, OffsetIndex, SiteValue, WrittenIndex};
+use crate::syntax::forms::{Shifted, as_reference, terms};
+use crate::syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Name, StatementKind, Tree, UnitId};
+
+/// The scalars that name a neighbour of a loop variable, such as `ip` after `ip = i + 1` or `ip = min(i + 1, n)`.
+#[derive(Default, Debug)]
+pub struct NeighbourNames(FxHashMap<(UnitId, Name), Option<OffsetIndex>>);
+
+impl NeighbourNames {
+    /// Collects the scalars whose assignments within one unit all have the same such form.
+    pub fn new(tree: &Tree) -> Self {
+        let mut names = FxHashMap::default();
+        for (id, statement) in tree.statements.iter_enumerated() {
+            let (Some(unit), StatementKind::Assignment { target, value }) = (tree.unit_of[id], &statement.kind) else {
+                continue;
+            };
+            let Some(target) = target.as_name() else { continue };
+            let neighbour = neighbour(tree, value).filter(|index| index.name() != Some(target.name));
+            let known = names.entry((unit, target.name)).or_insert(neighbour);
+            if *known != neighbour {
+                *known = None;
+            }
+        }
+        NeighbourNames(names)
+    }
+}
+
+/// Returns the value of a variable plus a constant other than zero. MIN or MAX may clamp it.
+fn neighbour(tree: &Tree, value: &Expression) -> Option<OffsetIndex> {
+    let shifted = |expression| {
+        let Shifted { name, offset, .. } = Shifted::new(expression);
+        name.filter(|_| offset != 0).map(|name| OffsetIndex { base: IndexBase::Word(name), offset })
+    };
+    if let Some(call) = as_reference(value) {
+        if !matches!(tree.names.text(call.parts.first()?.name.name), "min" | "max" | "min0" | "max0") {
+            return None;
+        }
+        let mut neighbours = call.arguments().filter_map(|argument| shifted(argument.expression()?));
+        return neighbours.next().filter(|_| neighbours.next().is_none());
+    }
+    shifted(value)
+}
+
+/// A list of indices that is being built.
+#[derive(Default)]
+pub struct IndexList<'t> {
+    pub value: SiteValue,
+    pub written: SmallVec<[WrittenIndex; 3]>,
+    /// The indices that are more than a scalar plus a constant. Their own tokens are compared too.
+    pub compound: SmallVec<[&'t Expression; 2]>,
+}
+
+impl<'t> IndexList<'t> {
+    /// Returns the subscripts of a reference in `unit`. The name of a neighbour is replaced by its value.
+    pub fn of_subscripts(items: &'t [Argument], neighbours: &NeighbourNames, unit: UnitId) -> Self {
+        let mut list = IndexList::default();
+        for item in items {
+            if let ArgumentValue::Section(section) = &item.value {
+                for bound in [&section.lower, &section.upper] {
+                    list.push_bound(bound.as_deref(), OffsetIndex { base: IndexBase::Omitted, offset: 0 });
+                }
+            } else if let Some(subscript) = item.expression() {
+                let mut index = list.index(subscript);
+                let neighbour = index.name().and_then(|name| *neighbours.0.get(&(unit, name))?);
+                if let Some(neighbour) = neighbour {
+                    index = OffsetIndex { base: neighbour.base, offset: neighbour.offset.saturating_add(index.offset) };
+                }
+                list.value.push(index);
+                let (span, is_indirect) = (Some(subscript.span), neighbour.is_some());
+                list.written.push(WrittenIndex { span, is_bound: false, is_indirect });
+            }
+        }
+        list
+    }
+
+    /// Returns the bounds of an object of an ALLOCATE statement.
+    pub fn of_allocation(items: &'t [Argument]) -> Self {
+        let mut list = IndexList::default();
+        for item in items {
+            match &item.value {
+                ArgumentValue::Section(section) => list.push_range(section.lower.as_deref(), section.upper.as_deref()),
+                _ => list.push_range(None, item.expression()),
+            }
+        }
+        list
+    }
+
+    /// Appends the bounds of a loop or dimension. A missing bound is 1.
+    pub fn push_range(&mut self, lower: Option<&'t Expression>, upper: Option<&'t Expression>) {
+        self.push_bound(lower, OffsetIndex::constant(1));
+        self.push_bound(upper, OffsetIndex::constant(1));
+    }
+
+    fn push_bound(&mut self, bound: Option<&'t Expression>, default: OffsetIndex) {
+        let index = bound.map_or(default, |bound| self.index(bound));
+        self.value.push(index);
+        self.written.push(WrittenIndex { span: bound.map(|bound| bound.span), is_bound: true, is_indirect: false });
+    }
+
+    fn index(&mut self, expression: &'t Expression) -> OffsetIndex {
+        let Shifted { base, name, offset } = Shifted::new(expression);
+        let Some(form) = base else { return OffsetIndex::constant(offset) };
+        let base = name.or_else(|| scalar_component(expression)).map_or(IndexBase::Other(form), IndexBase::Word);
+        if matches!(base, IndexBase::Other(_)) {
+            self.compound.push(expression);
+        }
+        OffsetIndex { base, offset }
+    }
+}
+
+/// Returns the last name of a component without subscripts, to which constants may be added: `isc` for `g%isc - 1`.
+fn scalar_component(expression: &Expression) -> Option<Name> {
+    let mut variables = terms(expression);
+    variables.retain(|(_, term)| !matches!(term.kind, ExpressionKind::Literal(_)));
+    let [(false, term)] = variables[..] else { return None };
+    let parts = &as_reference(term)?.parts;
+    parts.last().filter(|_| parts.iter().all(|part| part.lists.is_empty())).map(|part| part.name.name)
+}

@@ -1,0 +1,249 @@
+//! Predicts the value of each site of a copy from its model and from the changes at all other sites.
+
+use rustc_hash::FxHashMap;
+use smallvec::SmallVec;
+
+use super::align::SitePair;
+use super::context::TwinContext;
+use super::exchange::AxisExchange;
+use super::parts::{AXIS_VARIABLES, NameChange};
+use super::site::{IndexBase, OffsetIndex, SiteKind, SiteValue, TwinSite};
+use super::substitution::{SubstitutionCause, TwinSubstitution};
+use crate::syntax::Name;
+
+/// A reason to expect a value.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum PredictionSource {
+    /// The model repeats the value, and the other occurrences change in this way.
+    Repetition,
+    /// Other names of the pair change in the same part.
+    Part,
+    /// Other names of the pair change from the same axis to the same axis.
+    Axis,
+    /// Other indices with the same base are shifted or reflected in this way.
+    Shift,
+    /// The references of the pair are transposed. The count is one more than the number of the others that show it.
+    Transposition,
+    /// The statements around the pair change the value in this way.
+    BlockRepetition,
+    /// The statements around the pair change names or indices in the same manner.
+    BlockPart,
+    /// Other pairs of the file make this change, and change one of the same sites as this pair.
+    SitePrecedent,
+    /// Other pairs of the file make this change, and change the same part of a name as this pair.
+    PartPrecedent,
+    /// No other indices of the pair change.
+    Constancy,
+    /// A constant advances by the same step from sibling to sibling.
+    Progression,
+}
+
+/// The number of sites, renamings or statements that give each reason.
+#[derive(Clone, Copy, Default, Debug)]
+pub struct PredictionSupport([u8; PredictionSource::Progression as usize + 1]);
+
+impl PredictionSupport {
+    pub fn get(&self, source: PredictionSource) -> usize {
+        self.0[source as usize].into()
+    }
+
+    /// Raises the count of a source to at least `count`.
+    pub fn raise(&mut self, source: PredictionSource, count: usize) {
+        let known = &mut self.0[source as usize];
+        *known = u8::try_from(count).unwrap_or(u8::MAX).max(*known);
+    }
+
+    /// Whether the pair itself gives a reason.
+    pub fn is_direct(&self) -> bool {
+        self.0[..=PredictionSource::Transposition as usize].iter().any(|&count| count > 0)
+    }
+
+    /// Returns the sum of all counts, of which each contributes at most 3.
+    pub fn total(&self) -> usize {
+        self.0.iter().map(|&count| usize::from(count.min(3))).sum()
+    }
+}
+
+/// The result of comparing one site with its predictions.
+#[derive(Default)]
+pub struct SitePrediction {
+    /// Whether the site differs from the model in the predicted way.
+    pub is_explained: bool,
+    /// The predicted values that the site does not have.
+    pub alternatives: SmallVec<[(SiteValue, PredictionSupport); 2]>,
+}
+
+impl SitePrediction {
+    pub fn add(&mut self, value: SiteValue, source: PredictionSource, count: usize) {
+        let known = self.alternatives.iter().position(|(known, _)| *known == value);
+        let at = known.unwrap_or_else(|| {
+            self.alternatives.push((value, PredictionSupport::default()));
+            self.alternatives.len() - 1
+        });
+        self.alternatives[at].1.raise(source, count);
+    }
+}
+
+/// Predicts the sites of one comparison after another.
+pub struct SitePredictor<'c, 't> {
+    context: &'c TwinContext<'c, 't>,
+    comparison: usize,
+    /// The changes in the block of the comparison.
+    block: TwinSubstitution<'t>,
+    exchange: Option<AxisExchange>,
+    /// The names of the file that each change makes of each name.
+    renamed: FxHashMap<(NameChange<'t>, Name), SmallVec<[Name; 2]>>,
+}
+
+impl<'c, 't> SitePredictor<'c, 't> {
+    pub fn new(context: &'c TwinContext<'c, 't>) -> Self {
+        SitePredictor { context, comparison: 0, block: TwinSubstitution::default(), exchange: None, renamed: FxHashMap::default() }
+    }
+
+    /// Turns to the comparison with this index.
+    pub fn begin(&mut self, comparison: usize) {
+        let comparisons = &self.context.comparisons;
+        (self.comparison, self.block) = (comparison, TwinSubstitution::default());
+        comparisons[comparison].block.iter().for_each(|&other| self.block.merge(comparisons[other].substitution));
+        self.exchange = expected_exchange(self.context, comparison);
+    }
+
+    /// Compares a site of the copy with the values that are predicted from its counterpart in the model.
+    pub fn predict(&mut self, pair: SitePair) -> SitePrediction {
+        let [model, copy] = pair.map(|site| self.context.site(site));
+        let mut prediction = SitePrediction::default();
+        self.predict_whole(model, copy, &mut prediction);
+        // One precedent may be the same slip again.
+        let is_predicted = |(value, support): &(SiteValue, PredictionSupport)| {
+            *value == copy.value && (support.is_direct() || support.total() > 2)
+        };
+        if model.key != copy.key && prediction.alternatives.iter().any(is_predicted) {
+            return SitePrediction { is_explained: true, ..SitePrediction::default() };
+        }
+        prediction.is_explained = model.key != copy.key;
+        for at in 0..copy.value.len() {
+            let (old, new) = (model.value[at], copy.value[at]);
+            let elements = self.predict_element(copy.kind, old, new);
+            if elements.iter().any(|(predicted, ..)| *predicted == new) {
+                continue;
+            }
+            prediction.is_explained &= old == new;
+            for (predicted, source, count) in elements {
+                let mut value = copy.value.clone();
+                value[at] = predicted;
+                prediction.add(value, source, count);
+            }
+        }
+        prediction.alternatives.retain(|(value, _)| *value != copy.value);
+        prediction
+    }
+
+    /// Adds the predictions for a site as a whole.
+    fn predict_whole(&self, model: &TwinSite<'_>, copy: &TwinSite<'_>, prediction: &mut SitePrediction) {
+        let (context, own) = (self.context, self.context.comparisons[self.comparison].substitution);
+        for (cause, outcomes) in context.precedents.outcomes(self.comparison, [model.key, copy.key]) {
+            let total: u32 = outcomes.iter().map(|outcome| outcome.count).sum();
+            for outcome in outcomes {
+                let example = context.site(outcome.example);
+                let others = outcome.count - u32::from(example.key == copy.key);
+                if others > 0 && 2 * others + 1 >= total && example.kind == copy.kind {
+                    let is_site = matches!(cause, SubstitutionCause::Site(_));
+                    let source = if is_site { PredictionSource::SitePrecedent } else { PredictionSource::PartPrecedent };
+                    prediction.add(example.value.clone(), source, others as usize);
+                }
+            }
+        }
+        if copy.kind != SiteKind::Indices {
+            return;
+        }
+        for (changes, source) in [(own, PredictionSource::Repetition), (&self.block, PredictionSource::BlockRepetition)] {
+            for (change, count) in changes.sites.iter().filter(|(change, _)| change.keys[0] == model.key) {
+                let others = count - usize::from(source == PredictionSource::Repetition && change.keys[1] == copy.key);
+                if others > 0 {
+                    prediction.add(context.site(change.sites[1]).value.clone(), source, others);
+                }
+            }
+        }
+        if let Some(exchange) = self.exchange {
+            let moves = |value: &SiteValue| value.iter().zip(&model.value).any(|(new, old)| new != old && exchange.partner(*old).is_some());
+            let transposed = exchange.transposed(model, copy);
+            if moves(&transposed) || transposed != copy.value {
+                prediction.add(transposed, PredictionSource::Transposition, own.mirrored + 1);
+            }
+        }
+        let mut changed = own.sites.iter().filter(|(change, _)| context.site(change.sites[0]).kind == SiteKind::Indices);
+        if model.key != copy.key && matches!((changed.next(), changed.next()), (Some((_, 1)), None)) {
+            prediction.add(model.value.clone(), PredictionSource::Constancy, 1);
+        }
+    }
+
+    /// Returns the predictions for one name, number or index that is `old` in the model and `new` in the copy.
+    fn predict_element(&mut self, kind: SiteKind, old: OffsetIndex, new: OffsetIndex) -> SmallVec<[(OffsetIndex, PredictionSource, usize); 4]> {
+        use PredictionSource as Source;
+        let (context, mut predictions) = (self.context, SmallVec::new());
+        let (own, names) = (context.comparisons[self.comparison].substitution, &context.tree.names);
+        if old.base == IndexBase::Omitted || own.exchange.is_some_and(|exchange| exchange.partner(old).is_some()) {
+            return predictions;
+        }
+        let own_parts = match (old.name(), new.name()) {
+            (Some(old), Some(new)) if old != new => NameChange::between(names.text(old), names.text(new)),
+            (None, None) if old != new => NameChange::of_digits(old.offset, new.offset).into_iter().collect(),
+            _ => SmallVec::new(),
+        };
+        for (changes, is_own) in [(own, true), (&self.block, false)] {
+            let mut add = |predicted: OffsetIndex, source, count: usize, is_itself: bool| {
+                let others = count - usize::from(is_own && is_itself);
+                let in_block = if source == Source::Repetition { Source::BlockRepetition } else { Source::BlockPart };
+                if others > 0 && predicted != old {
+                    predictions.push((predicted, if is_own { source } else { in_block }, others));
+                }
+            };
+            for &([from, to], count) in changes.elements.iter().filter(|([from, _], _)| from.base == old.base) {
+                let is_itself = [from, to] == [old, new];
+                if from == old {
+                    add(to, Source::Repetition, count, is_itself);
+                } else if from.offset == to.offset {
+                    add(OffsetIndex { base: to.base, ..old }, Source::Repetition, count, is_itself);
+                } else if from.base == to.base && (kind == SiteKind::Indices || old.base == IndexBase::Zero) {
+                    let shifted = old.offset.saturating_add(to.offset.saturating_sub(from.offset));
+                    add(OffsetIndex { offset: shifted, ..old }, Source::Shift, count, is_itself);
+                    if to.offset == from.offset.saturating_neg() {
+                        add(OffsetIndex { offset: old.offset.saturating_neg(), ..old }, Source::Shift, count, is_itself);
+                    }
+                }
+            }
+            for &(part, count) in &changes.parts {
+                let source = if matches!(part, NameChange::Axes(..)) { Source::Axis } else { Source::Part };
+                if old.base == IndexBase::Zero && let Some(constant) = part.apply_to_constant(old.offset) {
+                    add(OffsetIndex::constant(constant), source, count, own_parts.contains(&part));
+                }
+                let Some(name) = old.name().filter(|_| kind != SiteKind::Number) else { continue };
+                let results = self.renamed.entry((part, name)).or_insert_with(|| {
+                    let mut results = SmallVec::new();
+                    part.apply(names.text(name), &mut |result| results.extend(names.get(result)));
+                    results
+                });
+                for &result in results.iter() {
+                    add(OffsetIndex { base: IndexBase::Word(result), ..old }, source, count, own_parts.contains(&part));
+                }
+            }
+        }
+        predictions
+    }
+}
+
+/// Returns the exchange of axes that a comparison shows. If it moves no reference at all, the exchange may follow from
+/// its block, or from a renaming such as `u` to `v`.
+pub fn expected_exchange(context: &TwinContext<'_, '_>, comparison: usize) -> Option<AxisExchange> {
+    let comparison = &context.comparisons[comparison];
+    let own = comparison.substitution;
+    let of_block = || comparison.block.iter().find_map(|&other| context.comparisons[other].substitution.exchange);
+    let of_names = || {
+        let variable = |axis: usize| context.tree.names.get(AXIS_VARIABLES[axis]);
+        own.parts.iter().find_map(|&(part, _)| {
+            let NameChange::Axes(from, to) = part else { return None };
+            Some(AxisExchange(variable(from)?, variable(to)?))
+        })
+    };
+    own.exchange.or_else(of_block).or_else(of_names)
+}

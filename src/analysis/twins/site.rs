@@ -1,0 +1,129 @@
+//! The tokens that twins are compared by: names, numbers and lists of indices.
+
+use std::hash::{BuildHasher, Hash};
+
+use oxc_index::define_index_type;
+use rustc_hash::FxBuildHasher;
+use smallvec::SmallVec;
+
+use crate::source::Span;
+use crate::syntax::forms::ExpressionForm;
+use crate::syntax::{Name, Part, StatementId};
+
+define_index_type! {
+    /// The index of a site in its file. Sites are numbered in source order.
+    pub struct SiteId = u32;
+}
+
+/// The part of a value that is not an integer constant.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum IndexBase {
+    /// The value is an integer constant.
+    Zero,
+    /// A bound that is not written, as in `a(:)`.
+    Omitted,
+    /// A name, the last component of a scalar such as `g%isc`, or the text of a literal that is not an integer.
+    Word(Name),
+    /// Any other expression.
+    Other(ExpressionForm),
+}
+
+/// A base plus a constant: `i+1` has the base `i` and the offset 1.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct OffsetIndex {
+    pub base: IndexBase,
+    pub offset: i64,
+}
+
+impl OffsetIndex {
+    pub const fn word(name: Name) -> Self {
+        OffsetIndex { base: IndexBase::Word(name), offset: 0 }
+    }
+
+    pub const fn constant(offset: i64) -> Self {
+        OffsetIndex { base: IndexBase::Zero, offset }
+    }
+
+    pub fn name(self) -> Option<Name> {
+        if let IndexBase::Word(name) = self.base { Some(name) } else { None }
+    }
+}
+
+/// The content of a site. A name or number has one element, a subscript has one, and a range has two.
+pub type SiteValue = SmallVec<[OffsetIndex; 3]>;
+
+/// Returns a hash that stands for a value, or for a combination of such hashes.
+pub fn key_of(value: impl Hash) -> u64 {
+    FxBuildHasher.hash_one(value)
+}
+
+/// Returns the contribution of a site at some position to the key of a reference or statement. These keys are sums, so
+/// that the key after a correction follows from the key before it.
+pub fn summand(position: usize, key: u64) -> u64 {
+    key_of((position, key, key >> 32))
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum SiteKind {
+    Variable,
+    Procedure,
+    Number,
+    /// A character or logical literal. It helps to learn a renaming, but is never blamed.
+    Text,
+    /// The subscripts of a reference, or the bounds of a loop, declaration or allocation.
+    Indices,
+}
+
+/// The way in which one element of a list of indices is written.
+#[derive(Clone, Copy, Debug)]
+pub struct WrittenIndex {
+    /// `None` for a bound that is left to its default.
+    pub span: Option<Span>,
+    pub is_bound: bool,
+    /// Whether it is written through a scalar that names a neighbour, such as `ip` after `ip = i + 1`.
+    pub is_indirect: bool,
+}
+
+/// The reference that a site belongs to.
+#[derive(Clone, Copy, Default, Debug)]
+pub struct SiteReference {
+    /// The key of its names.
+    pub variable: u64,
+    /// The key of its names and subscripts.
+    pub element: u64,
+    /// The position of the site in these keys.
+    pub position: usize,
+    /// Whether the statement defines the reference.
+    pub is_target: bool,
+}
+
+/// One token of a statement that an edit may change.
+#[derive(Debug)]
+pub struct TwinSite<'t> {
+    pub kind: SiteKind,
+    pub value: SiteValue,
+    /// The key of `value`.
+    pub key: u64,
+    pub statement: StatementId,
+    /// The location of the token. For subscripts, it includes the name of the array.
+    pub span: Span,
+    /// For indices, one entry for each element of `value`.
+    pub written: SmallVec<[WrittenIndex; 3]>,
+    /// The indices of a name, or the name of some indices.
+    pub companion: Option<SiteId>,
+    /// For the name of a component, the parts before it.
+    pub object: &'t [Part],
+    pub reference: SiteReference,
+}
+
+impl TwinSite<'_> {
+    pub fn new(kind: SiteKind, value: SiteValue, statement: StatementId, span: Span) -> Self {
+        let (key, reference) = (key_of(&value), SiteReference::default());
+        TwinSite { kind, value, key, statement, span, written: SmallVec::new(), companion: None, object: &[], reference }
+    }
+
+    /// Returns the offset of the first index that is based on a variable.
+    pub fn offset(&self, variable: Name) -> Option<i64> {
+        self.value.iter().find(|index| index.base == IndexBase::Word(variable)).map(|index| index.offset)
+    }
+}

@@ -1,0 +1,170 @@
+//! Learns the substitution that turns one fragment, the *model*, into its twin, the *copy*.
+
+use smallvec::SmallVec;
+
+use super::align::SitePair;
+use super::exchange::{AxisExchange, Mirroring};
+use super::fragment::FileFragments;
+use super::parts::{NameChange, likeness};
+use super::site::{IndexBase, OffsetIndex, SiteKind, key_of};
+use crate::syntax::NameTable;
+
+/// The maximum numbers of changed sites and of changed parts that identify a substitution.
+const MAX_CAUSES: [usize; 2] = [3, 2];
+
+/// Distinct items in the order of their first occurrence, each with its number of occurrences.
+pub type ChangeCounts<T> = Vec<(T, usize)>;
+
+fn count<T: PartialEq>(items: &mut ChangeCounts<T>, item: T) {
+    match items.iter_mut().find(|(known, _)| *known == item) {
+        Some((_, count)) => *count += 1,
+        None => items.push((item, 1)),
+    }
+}
+
+/// A site of the model and its counterpart with another value. Changes between the same values are equal.
+#[derive(Clone, Copy, Debug)]
+pub struct SiteChange {
+    pub keys: [u64; 2],
+    pub sites: SitePair,
+}
+
+impl PartialEq for SiteChange {
+    fn eq(&self, other: &Self) -> bool {
+        self.keys == other.keys
+    }
+}
+
+/// One change that identifies a substitution. Pairs that share a cause are expected to make the same other changes.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum SubstitutionCause {
+    /// A site changes from one value to another, as `uwind` to `vwind`.
+    Site(u64),
+    /// A part of a name changes, as `u` to `v`.
+    Part(u64),
+}
+
+/// The changes from a model to its copy, at three levels of detail.
+#[derive(Clone, Default, Debug)]
+pub struct TwinSubstitution<'t> {
+    pub sites: ChangeCounts<SiteChange>,
+    /// The changes of single names, numbers and indices, without those that `exchange` explains.
+    pub elements: ChangeCounts<[OffsetIndex; 2]>,
+    /// The changes within names, counted once for each renaming.
+    pub parts: ChangeCounts<NameChange<'t>>,
+    pub exchange: Option<AxisExchange>,
+    /// The numbers of references that confirm and contradict the exchange.
+    pub mirrored: usize,
+    pub contradicted: usize,
+    /// The number of distinct renamings.
+    pub renamings: usize,
+    /// The renamings that share no change with another one, and that change more than letters of axes.
+    pub unrelated: usize,
+    /// The unrelated renamings whose two names have little in common.
+    pub dissimilar: usize,
+}
+
+impl<'t> TwinSubstitution<'t> {
+    /// Learns the substitution from the left sites to the right ones.
+    pub fn new(file: &FileFragments<'_>, names: &'t NameTable, pairs: &[SitePair], exchange: Option<AxisExchange>) -> Self {
+        let mut learned = TwinSubstitution { exchange, ..TwinSubstitution::default() };
+        let mut renamings = SmallVec::<[_; 8]>::new();
+        for &sites in pairs {
+            let [old, new] = sites.map(|site| &file.sites[site]);
+            match exchange.filter(|_| old.kind == SiteKind::Indices).map(|exchange| exchange.test(old, new)) {
+                Some(Mirroring::Mirrored) => learned.mirrored += 1,
+                Some(Mirroring::Contradicted) => learned.contradicted += 1,
+                Some(Mirroring::Neutral) | None => {}
+            }
+            if old.key == new.key {
+                continue;
+            }
+            if old.kind != SiteKind::Text {
+                count(&mut learned.sites, SiteChange { keys: [old.key, new.key], sites });
+            }
+            for (&from, &to) in old.value.iter().zip(&new.value).filter(|(from, to)| from != to) {
+                if exchange.is_some_and(|exchange| exchange.partner(from).is_some()) {
+                    continue;
+                }
+                count(&mut learned.elements, [from, to]);
+                if let (Some(from), Some(to)) = (from.name(), to.name())
+                    && from != to
+                    && old.kind != SiteKind::Number
+                    && !renamings.iter().any(|&(known, _)| known == [from, to])
+                {
+                    renamings.push(([from, to], old.kind));
+                }
+            }
+        }
+        let texts: SmallVec<[_; 8]> = renamings.iter().map(|(pair, kind)| (pair.map(|name| names.text(name)), *kind)).collect();
+        learned.learn_parts(&texts);
+        if let Some(AxisExchange(from, to)) = exchange {
+            let axes = NameChange::between(names.text(from), names.text(to)).pop();
+            // The exchange has no direction of its own, so it only confirms a change of axes.
+            for (part, count) in &mut learned.parts {
+                *count += usize::from(axes == Some(*part) || axes == Some(part.reversed()));
+            }
+        }
+        learned
+    }
+
+    fn learn_parts(&mut self, renamings: &[([&'t str; 2], SiteKind)]) {
+        let changes: SmallVec<[_; 8]> = renamings.iter().map(|([old, new], _)| NameChange::between(old, new)).collect();
+        changes.iter().flatten().for_each(|&change| count(&mut self.parts, change));
+        for ([old, new], _) in self.elements.iter().filter(|(pair, _)| pair.iter().all(|one| one.base == IndexBase::Zero)) {
+            if let Some(digits) = NameChange::of_digits(old.offset, new.offset) {
+                count(&mut self.parts, digits);
+            }
+        }
+        for (([old, new], _), changes) in renamings.iter().zip(&changes).filter(|((_, kind), _)| *kind != SiteKind::Text) {
+            let is_related = |change: &NameChange<'t>| {
+                matches!(change, NameChange::Axes(..)) || self.parts.iter().any(|known| known.0 == *change && known.1 > 1)
+            };
+            let is_unrelated = !changes.iter().any(is_related);
+            self.renamings += 1;
+            self.unrelated += usize::from(is_unrelated);
+            self.dissimilar += usize::from(is_unrelated && likeness(old, new) == 0);
+        }
+    }
+
+    /// Returns the substitution from the copy to the model.
+    pub fn reversed(&self) -> Self {
+        let mut reversed = self.clone();
+        for (change, _) in &mut reversed.sites {
+            change.keys.reverse();
+            change.sites.reverse();
+        }
+        reversed.elements.iter_mut().for_each(|(change, _)| change.reverse());
+        reversed.parts.iter_mut().for_each(|(change, _)| *change = change.reversed());
+        reversed
+    }
+
+    /// Adds the changes of another pair. Each counts once.
+    pub fn merge(&mut self, other: &Self) {
+        other.sites.iter().for_each(|&(change, _)| count(&mut self.sites, change));
+        other.elements.iter().for_each(|&(change, _)| count(&mut self.elements, change));
+        other.parts.iter().for_each(|&(change, _)| count(&mut self.parts, change));
+    }
+
+    /// Whether two substitutions have a change in common.
+    pub fn overlaps(&self, other: &Self) -> bool {
+        self.parts.iter().any(|(part, _)| other.parts.iter().any(|(known, _)| known == part))
+            || self.sites.iter().any(|(site, _)| other.sites.iter().any(|(known, _)| known == site))
+            || self.exchange.is_some() && other.exchange.is_some()
+    }
+
+    /// Returns the length of a description of the substitution. The best alignment has the shortest.
+    pub fn complexity(&self) -> usize {
+        self.elements.len() + self.unrelated + self.dissimilar + 2 * self.contradicted
+    }
+
+    /// Returns the first changes of sites, and the most frequent changes of parts.
+    pub fn causes(&self) -> SmallVec<[SubstitutionCause; 5]> {
+        let sites = self.sites.iter().take(MAX_CAUSES[0]);
+        let mut causes: SmallVec<_> = sites.map(|(change, _)| SubstitutionCause::Site(key_of(change.keys))).collect();
+        let most = self.parts.iter().map(|(_, count)| *count).max();
+        let parts = self.parts.iter().filter(|(_, count)| Some(*count) == most).take(MAX_CAUSES[1]);
+        causes.extend(parts.map(|(part, _)| SubstitutionCause::Part(key_of(part))));
+        causes
+    }
+}

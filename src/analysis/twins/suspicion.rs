@@ -1,0 +1,215 @@
+//! Collects the sites that differ from a prediction, over all comparisons of a file.
+
+use std::cmp::Reverse;
+
+use oxc_index::{IndexVec, index_vec};
+use rustc_hash::FxHashMap;
+
+use super::align::SitePair;
+use super::context::TwinContext;
+use super::predict::{PredictionSource, PredictionSupport, SitePrediction, SitePredictor};
+use super::site::{IndexBase, OffsetIndex, SiteId, SiteKind, SiteValue, key_of};
+use crate::syntax::StatementId;
+
+/// The hypothesis that a site should have another value.
+#[derive(Clone, Debug)]
+pub struct TwinSuspicion {
+    pub suspect: SiteId,
+    /// The expected value; `None` if the site is only expected to differ from its model, as its siblings do.
+    pub expected: Option<SiteValue>,
+    /// The index of the most convincing comparison that raises the suspicion, and the site of its model.
+    pub comparison: usize,
+    pub model: SiteId,
+    pub support: PredictionSupport,
+    /// The number of other sites at which that comparison keeps the model's value.
+    pub kept_beside: usize,
+    /// The number of comparisons that raise the suspicion.
+    pub proposers: usize,
+}
+
+impl TwinSuspicion {
+    /// Whether the suspect has the value of its model, although the pair itself predicts another.
+    fn is_plain(&self, context: &TwinContext<'_, '_>) -> bool {
+        self.support.is_direct() && context.site(self.suspect).key == context.site(self.model).key
+    }
+
+    /// Returns each position at which the suspect differs from the expected value, with both elements.
+    pub fn corrections<'s>(&'s self, context: &TwinContext<'s, '_>) -> impl Iterator<Item = (usize, OffsetIndex, OffsetIndex)> + use<'s> {
+        let pairs = context.site(self.suspect).value.iter().zip(self.expected.iter().flatten()).enumerate();
+        pairs.filter(|(_, (old, new))| old != new).map(|(at, (old, new))| (at, *old, *new))
+    }
+
+    /// Whether the expected value changes a bound of a loop, section, declaration or allocation.
+    pub fn corrects_bound(&self, context: &TwinContext<'_, '_>) -> bool {
+        let written = &context.site(self.suspect).written;
+        self.corrections(context).any(|(at, ..)| written.get(at).is_some_and(|index| index.is_bound))
+    }
+
+    /// Returns the keys under which similar suspicions are counted, because a slip that recurs is a habit. They have
+    /// the same correction, or concern the same place in the same formula within one unit.
+    pub fn habits(&self, context: &TwinContext<'_, '_>) -> [Option<u64>; 2] {
+        let correction = [context.site(self.suspect).key, self.expected.as_ref().map_or(0, key_of)];
+        let copy = context.comparisons[self.comparison].copy;
+        let position = self.suspect.index() - context.file.fragments[copy].sites.start;
+        let place = (context.unit_of(self.suspect), context.file.root(copy).skeleton, position);
+        [Some(key_of(correction)), self.is_plain(context).then(|| key_of(place))]
+    }
+}
+
+/// How a site relates to its counterparts in all twins.
+#[derive(Clone, Copy, Default, Debug)]
+pub struct SiteRecord {
+    /// The number of twins that have the same value, although they differ elsewhere.
+    pub kept: usize,
+    /// The numbers of siblings that have the same value and a different one.
+    pub kept_by_siblings: usize,
+    pub changed_by_siblings: usize,
+    /// The number of twins from which the value is predicted.
+    pub explained: usize,
+    /// The number of suspicions against the site.
+    pub suspicions: usize,
+    /// The counterparts in the nearest siblings before and after the site.
+    pub neighbours: [Option<SiteId>; 2],
+}
+
+/// The suspicions of a file, with the counts that are needed to weigh them.
+pub struct FileSuspicions {
+    pub suspicions: Vec<TwinSuspicion>,
+    pub records: IndexVec<SiteId, SiteRecord>,
+    /// For each comparison, the number of values of its model that the copy does not change as the pair predicts.
+    pub faults: Vec<usize>,
+    /// The number of suspicions with each of their [habits](TwinSuspicion::habits).
+    pub habits: FxHashMap<u64, usize>,
+    /// The statements that keep a value although their own pair predicts another, in ascending order.
+    pub irregular: Vec<StatementId>,
+}
+
+impl FileSuspicions {
+    pub fn new(context: &TwinContext<'_, '_>) -> Self {
+        let (suspicions, faults, habits, irregular) = Default::default();
+        let mut found = FileSuspicions { suspicions, records: site_records(context), faults, habits, irregular };
+        let (mut predictor, mut known) = (SitePredictor::new(context), FxHashMap::default());
+        for comparison in 0..context.comparisons.len() {
+            predictor.begin(comparison);
+            for suspicion in found.compare(context, &mut predictor, comparison) {
+                let key = (suspicion.suspect, suspicion.expected.as_ref().map(key_of));
+                let index = *known.entry(key).or_insert(found.suspicions.len());
+                found.insert(context, index, suspicion);
+            }
+        }
+        for suspicion in &found.suspicions {
+            found.records[suspicion.suspect].suspicions += 1;
+            for habit in suspicion.habits(context).into_iter().flatten() {
+                *found.habits.entry(habit).or_default() += 1;
+            }
+        }
+        let mut is_irregular = index_vec![false; context.tree.statements.len()];
+        for suspicion in found.suspicions.iter().filter(|suspicion| suspicion.is_plain(context)) {
+            is_irregular[context.site(suspicion.suspect).statement] = true;
+        }
+        found.irregular = context.tree.statements.indices().filter(|&statement| is_irregular[statement]).collect();
+        found
+    }
+
+    /// Adds a suspicion, or merges it with the equal one at `index`.
+    fn insert(&mut self, context: &TwinContext<'_, '_>, index: usize, suspicion: TwinSuspicion) {
+        let Some(known) = self.suspicions.get_mut(index) else { return self.suspicions.push(suspicion) };
+        let strength = |one: &TwinSuspicion| {
+            let comparison = &context.comparisons[one.comparison];
+            let doubts = self.faults[one.comparison].max(1) + comparison.substitution.unrelated;
+            let is_kept = context.site(one.model).key == context.site(one.suspect).key;
+            (is_kept, one.support.total().cast_signed() - 2 * doubts.cast_signed(), Reverse(comparison.distance))
+        };
+        let proposers = known.proposers + 1;
+        if strength(&suspicion) > strength(known) {
+            *known = suspicion;
+        }
+        known.proposers = proposers;
+    }
+
+    /// Returns the suspicions that one comparison raises, and records its faults and the sites that it explains.
+    fn compare(&mut self, context: &TwinContext<'_, '_>, predictor: &mut SitePredictor<'_, '_>, index: usize) -> Vec<TwinSuspicion> {
+        let comparison = &context.comparisons[index];
+        let (mut raised, mut faulty) = (Vec::new(), Vec::new());
+        let is_idle = comparison.substitution.sites.is_empty() && comparison.block.is_empty();
+        for pair @ [model, suspect] in comparison.sites().filter(|[model, _]| !is_idle && context.site(*model).kind != SiteKind::Text) {
+            let (old, new) = (context.site(model).key, context.site(suspect).key);
+            let mut prediction = predictor.predict(pair);
+            if prediction.is_explained {
+                self.records[suspect].explained += 1;
+                tracing::trace!("follower {} {}", context.describe(suspect), context.describe(model));
+            }
+            if old != new && comparison.substitution.unrelated > 2 {
+                continue;
+            }
+            let is_odd = old == new && comparison.sibling_rank == Some(0) && self.varies_among_siblings(pair);
+            if is_odd {
+                self.continue_progression(context, pair, &mut prediction);
+            } else if prediction.alternatives.is_empty() {
+                continue;
+            }
+            let is_kept = |other: &SitePair| *other != pair && other.iter().all(|&site| context.site(site).key == old);
+            let kept_beside = comparison.sites().filter(is_kept).count();
+            prediction.alternatives.retain(|(value, support)| {
+                kept_beside <= support.get(PredictionSource::Repetition).max(support.get(PredictionSource::Transposition)).max(2) && context.admits(suspect, value)
+            });
+            if prediction.alternatives.iter().any(|(_, support)| support.is_direct()) && !faulty.contains(&old) {
+                faulty.push(old);
+            }
+            let suspicion = |expected, support| TwinSuspicion { suspect, expected, comparison: index, model, support, kept_beside, proposers: 1 };
+            if is_odd && prediction.alternatives.is_empty() {
+                raised.push(suspicion(None, PredictionSupport::default()));
+            }
+            raised.extend(prediction.alternatives.into_iter().map(|(value, support)| suspicion(Some(value), support)));
+        }
+        self.faults.push(faulty.len());
+        raised
+    }
+
+    /// Whether two equal sites are the only equal ones in their column of a list of siblings.
+    fn varies_among_siblings(&self, pair: SitePair) -> bool {
+        let [model, copy] = pair.map(|site| &self.records[site]);
+        model.kept_by_siblings == 1 && copy.kept_by_siblings == 1 && model.changed_by_siblings + copy.changed_by_siblings >= 2
+    }
+
+    /// Predicts a constant from the step between the model and its other neighbour. The support is 2 if the sibling
+    /// beyond the copy continues the progression.
+    fn continue_progression(&self, context: &TwinContext<'_, '_>, [model, copy]: SitePair, prediction: &mut SitePrediction) {
+        let forward = usize::from(model < copy);
+        let value = |site: Option<SiteId>| site.map(|site| &context.site(site).value);
+        let (before, after) = (value(self.records[model].neighbours[1 - forward]), value(self.records[copy].neighbours[forward]));
+        let current = &context.site(model).value;
+        let advanced = |from: &SiteValue, to: &SiteValue| -> Option<SiteValue> {
+            let advance = |(from, to): (&OffsetIndex, &OffsetIndex)| {
+                let offset = to.offset.checked_add(to.offset.checked_sub(from.offset)?)?;
+                (from.base == to.base && (from == to || to.base != IndexBase::Omitted)).then_some(OffsetIndex { offset, ..*to })
+            };
+            from.iter().zip(to).map(advance).collect()
+        };
+        if let Some(next) = before.and_then(|before| advanced(before, current)).filter(|next| next != current) {
+            let is_continued = after.is_some() && advanced(current, &next).as_ref() == after;
+            prediction.add(next, PredictionSource::Progression, 1 + usize::from(is_continued));
+        }
+    }
+}
+
+/// Returns the record of each site, without the counts that depend on predictions.
+fn site_records(context: &TwinContext<'_, '_>) -> IndexVec<SiteId, SiteRecord> {
+    let mut records = index_vec![SiteRecord::default(); context.file.sites.len()];
+    for comparison in context.comparisons.iter().filter(|comparison| !comparison.substitution.sites.is_empty()) {
+        let is_sibling = usize::from(comparison.sibling_rank.is_some());
+        for [model, copy] in comparison.sites() {
+            let record = &mut records[copy];
+            if context.site(model).key == context.site(copy).key {
+                record.kept += 1;
+                record.kept_by_siblings += is_sibling;
+            } else {
+                record.changed_by_siblings += is_sibling;
+            }
+            if comparison.sibling_rank == Some(0) {
+                record.neighbours[usize::from(model > copy)] = Some(model);
+            }
+        }
+    }
+    records
+}

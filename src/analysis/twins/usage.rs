@@ -1,0 +1,194 @@
+//! Counts how a file uses its names, array elements and combinations of tokens.
+//!
+//! A slip leaves traces outside its statement: the intended variable is set but not read, one name is used more often
+//! than its counterpart, and tokens meet that meet nowhere else.
+
+use oxc_index::IndexVec;
+use rustc_hash::FxHashMap;
+use smallvec::SmallVec;
+
+use super::fragment::{FileFragments, FragmentId, SkeletonLabel};
+use super::site::{OffsetIndex, SiteId, SiteKind, SiteValue, TwinSite, key_of, summand};
+use crate::syntax::{Name, StatementId, UnitId};
+
+/// A combination of a site's value with its surroundings, which is counted over the file.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum SiteSetting {
+    /// The value alone.
+    Alone,
+    /// The whole reference, with its subscripts.
+    Element,
+    /// The value and the first variable of its statement, which is usually the target.
+    Subject,
+    /// The value and the previous site of the same kind in its statement.
+    Previous,
+    /// The value and the next site of the same kind in its statement.
+    Next,
+    /// The whole statement.
+    Statement,
+}
+
+impl SiteSetting {
+    const ALL: [Self; 6] = [Self::Alone, Self::Element, Self::Subject, Self::Previous, Self::Next, Self::Statement];
+}
+
+/// One access to a variable or element.
+#[derive(Clone, Copy, Debug)]
+pub struct SiteAccess {
+    pub statement: StatementId,
+    pub is_write: bool,
+}
+
+/// The accesses of a unit to one variable or element, seen from one statement.
+#[derive(Clone, Copy, Default, Debug)]
+pub struct AccessHistory {
+    pub reads: usize,
+    pub writes: usize,
+    /// The last access before the statement, and the first after it.
+    pub previous: Option<SiteAccess>,
+    pub next: Option<SiteAccess>,
+}
+
+#[derive(Default)]
+struct AccessList {
+    accesses: SmallVec<[SiteAccess; 2]>,
+    writes: usize,
+}
+
+/// The counts for one file.
+pub struct SiteUsage<'f, 't> {
+    file: &'f FileFragments<'t>,
+    /// For each fragment, the key of all its sites and its first variable.
+    summaries: IndexVec<FragmentId, (u64, Option<SiteId>)>,
+    settings: FxHashMap<u64, usize>,
+    names: FxHashMap<(UnitId, Name), usize>,
+    accesses: FxHashMap<(UnitId, u64), AccessList>,
+}
+
+impl<'f, 't> SiteUsage<'f, 't> {
+    pub fn new(file: &'f FileFragments<'t>) -> Self {
+        let summary = |fragment| {
+            let (sites, start) = (file.sites_of(fragment), file.fragments[fragment].sites.start);
+            let key = sites.iter().enumerate().fold(0_u64, |sum, (at, site)| sum.wrapping_add(summand(at, site.key)));
+            let is_subject = |&at: &usize| {
+                sites[at].kind == SiteKind::Variable && sites.get(at + 1).is_none_or(|next| next.object.is_empty())
+            };
+            (key, (0..sites.len()).find(is_subject).map(|at| SiteId::new(start + at)))
+        };
+        let summaries = file.fragments.indices().map(summary).collect();
+        let (settings, names, accesses) = Default::default();
+        let mut usage = SiteUsage { file, summaries, settings, names, accesses };
+        for (id, site) in file.sites.iter_enumerated().filter(|(_, site)| site.kind != SiteKind::Text) {
+            for setting in SiteSetting::ALL {
+                if let Some(key) = usage.setting_key(id, site.key, setting) {
+                    *usage.settings.entry(key).or_default() += 1;
+                }
+            }
+            if site.kind == SiteKind::Indices {
+                for (at, &index) in site.value.iter().enumerate() {
+                    *usage.settings.entry(usage.index_key(site, at, index)).or_default() += 1;
+                }
+            }
+        }
+        for fragment in file.fragments.indices() {
+            if file.fragments[fragment].sum.is_none() {
+                // A statement reads its operands before it writes its target.
+                usage.record(fragment, false);
+                usage.record(fragment, true);
+            }
+        }
+        usage
+    }
+
+    /// Records the reads or the writes of a fragment.
+    fn record(&mut self, fragment: FragmentId, is_write: bool) {
+        let (file, unit) = (self.file, self.file.fragments[fragment].unit);
+        let is_shape = file.root(fragment).label == SkeletonLabel::Shape;
+        for site in file.sites_of(fragment) {
+            let mut add = |key| {
+                let list = self.accesses.entry((unit, key)).or_default();
+                list.accesses.push(SiteAccess { statement: site.statement, is_write });
+                list.writes += usize::from(is_write);
+            };
+            let is_accessed = site.reference.is_target == is_write && !is_shape;
+            if is_accessed && site.kind == SiteKind::Variable && site.reference.position == 0 {
+                add(site.reference.variable);
+                if site.reference.element != site.reference.variable {
+                    add(site.reference.element);
+                }
+            }
+            if is_write || !(site.kind == SiteKind::Indices || site.kind != SiteKind::Text && !is_shape) {
+                continue;
+            }
+            for name in site.value.iter().filter_map(|index| index.name()) {
+                *self.names.entry((unit, name)).or_default() += 1;
+                if site.kind == SiteKind::Indices {
+                    add(scalar_key(name));
+                }
+            }
+        }
+    }
+
+    /// Returns the key of a setting of a site, if the site had the value with the key `value`.
+    fn setting_key(&self, id: SiteId, value: u64, setting: SiteSetting) -> Option<u64> {
+        let (site, fragment) = (&self.file.sites[id], self.file.owners[id]);
+        let (sites, (statement, subject)) = (self.file.sites_of(fragment), self.summaries[fragment]);
+        let at = id.index() - self.file.fragments[fragment].sites.start;
+        let is_like = |other: &&TwinSite<'_>| other.kind == site.kind;
+        let surroundings = match setting {
+            SiteSetting::Alone => 0,
+            SiteSetting::Element => replaced(site.reference.element, site.reference.position, site.key, value),
+            SiteSetting::Subject => self.file.sites[subject.filter(|&subject| subject != id)?].key,
+            SiteSetting::Previous => sites[..at].iter().rev().take(4).find(is_like)?.key,
+            SiteSetting::Next => sites[at + 1..].iter().take(4).find(is_like)?.key,
+            SiteSetting::Statement => key_of((at, replaced(statement, at, site.key, value))),
+        };
+        Some(key_of((setting, surroundings, value)))
+    }
+
+    /// Returns the number of other sites in the same setting as this one, if it had the value with the key `value`.
+    pub fn occurrences(&self, site: SiteId, value: u64, setting: SiteSetting) -> usize {
+        let count = self.setting_key(site, value, setting).and_then(|key| self.settings.get(&key));
+        count.map_or(0, |count| count.saturating_sub(usize::from(value == self.file.sites[site].key)))
+    }
+
+    fn index_key(&self, site: &TwinSite<'_>, at: usize, index: OffsetIndex) -> u64 {
+        key_of((site.companion.map(|name| self.file.sites[name].key), at, index))
+    }
+
+    /// Returns the number of other places at which the array or loop variable of a site has an index at this position.
+    pub fn index_occurrences(&self, site: &TwinSite<'_>, at: usize, index: OffsetIndex) -> usize {
+        let count = self.settings.get(&self.index_key(site, at, index)).copied().unwrap_or(0);
+        count.saturating_sub(usize::from(site.value[at] == index))
+    }
+
+    /// Whether a value occurs anywhere in the file.
+    pub fn occurs(&self, value: u64) -> bool {
+        self.settings.contains_key(&key_of((SiteSetting::Alone, 0_u64, value)))
+    }
+
+    /// Returns the number of occurrences of a name in a unit, apart from its declaration.
+    pub fn uses(&self, unit: UnitId, name: Name) -> usize {
+        self.names.get(&(unit, name)).copied().unwrap_or(0)
+    }
+
+    /// Returns the accesses to the variable or element with some key.
+    pub fn history(&self, unit: UnitId, key: u64, statement: StatementId) -> AccessHistory {
+        let Some(AccessList { accesses, writes }) = self.accesses.get(&(unit, key)) else {
+            return AccessHistory::default();
+        };
+        let before = &accesses[..accesses.partition_point(|access| access.statement < statement)];
+        let next = accesses.get(accesses.partition_point(|access| access.statement <= statement)).copied();
+        AccessHistory { reads: accesses.len() - writes, writes: *writes, previous: before.last().copied(), next }
+    }
+}
+
+/// Returns the key of a variable that is only a name.
+pub fn scalar_key(name: Name) -> u64 {
+    summand(0, key_of(SiteValue::from_slice(&[OffsetIndex::word(name)])))
+}
+
+/// Returns the key of a reference or statement after one of its sites has changed its value.
+pub fn replaced(key: u64, position: usize, old: u64, new: u64) -> u64 {
+    key.wrapping_sub(summand(position, old)).wrapping_add(summand(position, new))
+}

@@ -1,0 +1,76 @@
+//! Decides which suspicions are reported.
+
+use std::cmp::Reverse;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::clues::measure;
+use super::context::TwinContext;
+use super::fragment::SkeletonLabel;
+use super::site::{IndexBase, SiteKind};
+use super::suspicion::{FileSuspicions, TwinSuspicion};
+use super::weights::WEIGHTS;
+use crate::diagnostics::Severity;
+
+/// The least points of a warning and of a note. Ten points multiply the odds of a slip by e. The thresholds were chosen
+/// by reading the findings on public codes; corpus/found.md has the measured precision and recall.
+const WARNING_POINTS: i32 = 30;
+const NOTE_POINTS: i32 = 15;
+/// The least lead in points that shows which of two twins is wrong.
+const DECISIVE_LEAD: i32 = 7;
+
+/// A suspicion that is reported.
+#[derive(Debug)]
+pub struct Accusation<'s> {
+    pub suspicion: &'s TwinSuspicion,
+    pub severity: Severity,
+    /// Whether the evidence against the model is nearly as strong.
+    pub is_undecided: bool,
+}
+
+/// Returns the suspicions that are reported: at most one for each fragment. The strongest are taken first. Two sites
+/// that disagree give one finding, so a blamed site is never the model of another finding, nor the reverse.
+pub fn accusations<'s>(context: &TwinContext<'_, '_>, found: &'s FileSuspicions) -> Vec<Accusation<'s>> {
+    let mut weighed = Vec::new();
+    for suspicion in found.suspicions.iter().filter(|suspicion| !moves_same_target(context, suspicion)) {
+        let clues = measure(context, found, suspicion);
+        tracing::trace!("suspicion {} {clues}", context.describe(suspicion.suspect));
+        let applicable = WEIGHTS.iter().filter(|(_, tests)| tests.iter().all(|test| test.holds(&clues)));
+        let points: i32 = applicable.map(|(points, _)| points).sum();
+        if points >= NOTE_POINTS {
+            weighed.push((points, suspicion));
+        }
+    }
+    // Among equals, the later statement is usually the copy.
+    weighed.sort_by_key(|(points, suspicion)| Reverse((*points, suspicion.suspect)));
+    let strongest: FxHashMap<_, _> = weighed.iter().rev().map(|(points, one)| (one.suspect, *points)).collect();
+    let (mut fragments, mut suspects, mut models) = (FxHashSet::default(), FxHashSet::default(), FxHashSet::default());
+    let mut accusations = Vec::new();
+    for (points, suspicion) in weighed {
+        let TwinSuspicion { suspect, model, .. } = *suspicion;
+        if suspects.contains(&model) || models.contains(&suspect) || !fragments.insert(context.file.owners[suspect]) {
+            continue;
+        }
+        suspects.insert(suspect);
+        models.insert(model);
+        let severity = if points >= WARNING_POINTS { Severity::Warning } else { Severity::Note };
+        let is_undecided = strongest.get(&model).is_some_and(|rival| points - rival < DECISIVE_LEAD);
+        accusations.push(Accusation { suspicion, severity, is_undecided });
+    }
+    accusations
+}
+
+/// Whether a suspicion would shift a target that both twins share, without a renaming that calls for it. Two formulas
+/// for one element are alternatives, or else L006 reports that the first is overwritten.
+fn moves_same_target(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> bool {
+    let suspect = context.site(suspicion.suspect);
+    let is_loop = context.file.root(context.file.owners[suspicion.suspect]).label == SkeletonLabel::Loop;
+    let is_slot_number = suspect.value.iter().any(|index| index.base == IndexBase::Zero)
+        && suspicion.corrections(context).all(|(_, old, _)| old.base == IndexBase::Zero);
+    suspect.kind == SiteKind::Indices
+        && suspect.reference.is_target
+        && suspect.reference.element == context.site(suspicion.model).reference.element
+        && (suspicion.expected.is_none() || context.comparisons[suspicion.comparison].substitution.renamings == 0)
+        && !is_loop
+        && !is_slot_number
+}
