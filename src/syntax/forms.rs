@@ -6,11 +6,11 @@ use std::mem::discriminant;
 use rustc_hash::FxHasher;
 use smallvec::{SmallVec, smallvec};
 
-use super::visit::{walk_indices, walk_subexpressions};
 use super::ast::{
     Argument, ArgumentValue, BinaryOperator, Expression, ExpressionKind, Literal, LiteralKind, Name, Reference,
     UnaryOperator,
 };
+use super::visit::{walk_indices, walk_subexpressions};
 
 /// A hash of an expression. Expressions of one file that are written alike have the same form.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

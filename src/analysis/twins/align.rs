@@ -34,7 +34,9 @@ impl SiteMatcher<'_, '_> {
         let (left, right) = (&self.file.nodes[left_id], &self.file.nodes[right_id]);
         if left.label != right.label {
             // One twin may have a further term or factor: `a` corresponds to one operand of `a + b`.
-            if left.label.is_commutative() && (!right.label.is_commutative() || left.operands.len() >= right.operands.len()) {
+            if left.label.is_commutative()
+                && (!right.label.is_commutative() || left.operands.len() >= right.operands.len())
+            {
                 self.most_similar_first(&left.operands, &[right_id], pairs);
             } else if right.label.is_commutative() {
                 self.most_similar_first(&[left_id], &right.operands, pairs);
@@ -73,7 +75,9 @@ impl SiteMatcher<'_, '_> {
             pairs.extend(indices.map(SitePair::from).filter(is_comparable));
         }
         if left.literals.len() == right.literals.len() {
-            pairs.extend(left.literals.iter().zip(&right.literals).map(|(&left, &right)| [left, right]).filter(is_comparable));
+            pairs.extend(
+                left.literals.iter().zip(&right.literals).map(|(&left, &right)| [left, right]).filter(is_comparable),
+            );
         }
     }
 

@@ -2,11 +2,11 @@
 
 use std::fmt;
 
-/// A count, or 1 for a condition that holds. "Value" is the value that the suspect has, and "expected" is the value that
-/// it should have. corpus/fit_twins reads the names and their order from this list.
+/// A count, or 1 for a condition that holds. "Value" is the value that the suspect has, and "expected" is the value
+/// that it should have. corpus/fit_twins reads the names and their order from this list.
 #[derive(Clone, Copy, Debug)]
 pub enum Clue {
-    // The support of the prediction: the first eleven count the sources of the same names.
+    // The support of the prediction: the first ten count the sources of the same names.
     Repetition,
     Part,
     Axis,
@@ -16,14 +16,11 @@ pub enum Clue {
     BlockPart,
     SitePrecedent,
     PartPrecedent,
-    Constancy,
     Progression,
     /// The total support of all sources.
     Support,
     /// The pair itself predicts the expected value.
     IsDirect,
-    /// No particular value is expected.
-    Unknown,
     /// The number of comparisons that expect the same value.
     Proposers,
     /// The number of other values that are expected of the suspect.
@@ -38,8 +35,7 @@ pub enum Clue {
     /// The number of pairs in the block, and of those that have the value too.
     BlockLength,
     BlockKept,
-    /// The change is shown by the target, or by another occurrence of the same array element.
-    PeerIsTarget,
+    /// The change is shown by another occurrence of the same array element.
     PeerIsSameElement,
 
     // The likeness of the twins.
@@ -70,7 +66,6 @@ pub enum Clue {
     InShape,
 
     // The suspect and its correction.
-    IsIndices,
     IsTarget,
     /// The suspect is a name with indices, or is the indices.
     IsArray,
@@ -78,9 +73,8 @@ pub enum Clue {
     CompanionChanges,
     /// The number of wrong elements.
     Corrections,
-    /// The correction changes a bound, an integer constant, or the offset from a variable.
+    /// The correction changes a bound, or the offset from a variable.
     IsBound,
-    IsConstant,
     IsOffset,
     /// The correction changes only letters of axes.
     ChangesAxis,

@@ -96,28 +96,22 @@ impl<'c, 't> ClueFinder<'c, 't> {
             (Clue::BlockPart, PredictionSource::BlockPart),
             (Clue::SitePrecedent, PredictionSource::SitePrecedent),
             (Clue::PartPrecedent, PredictionSource::PartPrecedent),
-            (Clue::Constancy, PredictionSource::Constancy),
             (Clue::Progression, PredictionSource::Progression),
         ] {
             clues.count(clue, support.get(source));
         }
         clues.count(Clue::Support, support.total());
         clues.flag(Clue::IsDirect, support.is_direct());
-        clues.flag(Clue::Unknown, self.expected.is_none());
         clues.count(Clue::Proposers, proposers);
         clues.count(Clue::Rivals, self.found.records[suspect].suspicions - 1);
         clues.flag(Clue::Kept, self.corrections().all(|(at, old, _)| self.model.value[at] == old));
         clues.count(Clue::KeptBeside, kept_beside);
-        for [model, copy] in self.comparison.sites().map(|pair| pair.map(|site| self.context.site(site))) {
-            if model.key == self.model.key && Some(copy.key) == self.expected {
-                if copy.reference.is_target {
-                    clues.flag(Clue::PeerIsTarget, true);
-                }
-                if model.reference.element == self.model.reference.element {
-                    clues.flag(Clue::PeerIsSameElement, true);
-                }
-            }
-        }
+        let shows_change = |[model, copy]: [&TwinSite<'_>; 2]| {
+            (model.key, model.reference.element) == (self.model.key, self.model.reference.element)
+                && Some(copy.key) == self.expected
+        };
+        let mut pairs = self.comparison.sites().map(|pair| pair.map(|site| self.context.site(site)));
+        clues.flag(Clue::PeerIsSameElement, pairs.any(shows_change));
     }
 
     fn counterexamples(&self, clues: &mut ClueCounts) {
@@ -166,7 +160,6 @@ impl<'c, 't> ClueFinder<'c, 't> {
 
     fn correction(&self, clues: &mut ClueCounts) {
         let (context, suspect) = (self.context, self.suspect);
-        clues.flag(Clue::IsIndices, suspect.kind == SiteKind::Indices);
         clues.flag(Clue::IsTarget, suspect.reference.is_target);
         clues.flag(Clue::IsArray, suspect.companion.is_some());
         let companions = suspect.companion.zip(self.model.companion);
@@ -174,9 +167,10 @@ impl<'c, 't> ClueFinder<'c, 't> {
         clues.flag(Clue::CompanionChanges, companions.is_some_and(differ));
         clues.count(Clue::Corrections, self.corrections().count());
         clues.flag(Clue::IsBound, self.suspicion.corrects_bound(context));
-        let kept_bases = || self.corrections().filter(|(_, old, new)| old.base == new.base).map(|(_, old, _)| old.base);
-        clues.flag(Clue::IsConstant, kept_bases().any(|base| base == IndexBase::Zero));
-        clues.flag(Clue::IsOffset, kept_bases().any(|base| base != IndexBase::Zero));
+        clues.flag(
+            Clue::IsOffset,
+            self.corrections().any(|(_, old, new)| old.base == new.base && old.base != IndexBase::Zero),
+        );
     }
 
     fn other_twins(&self, clues: &mut ClueCounts) {
@@ -236,7 +230,8 @@ impl<'c, 't> ClueFinder<'c, 't> {
         let in_model = duplicates(model);
         clues.flag(Clue::NewDuplicate, duplicates(suspect) > in_model);
         clues.count(Clue::ModelDuplicate, in_model);
-        let expected = |site, fragment| self.beside(site, fragment).filter(|site| Some(site.key) == self.expected).count();
+        let expected =
+            |site, fragment| self.beside(site, fragment).filter(|site| Some(site.key) == self.expected).count();
         clues.count(Clue::ExpectedInCopy, expected(suspect, self.comparison.copy));
         clues.count(Clue::ExpectedInModel, expected(model, self.comparison.model));
         if self.suspect.kind == SiteKind::Indices && self.expected.is_some() {
@@ -275,18 +270,22 @@ impl<'c, 't> ClueFinder<'c, 't> {
         let history = |key| self.context.usage.history(self.unit, key, suspect.statement);
         let element = history(reference.element);
         let expected = self.after_correction(reference.element).map(history).unwrap_or_default();
-        clues.flag(Clue::ElementsRestoreBalance, element.reads + element.writes == expected.reads + expected.writes + 2);
+        clues
+            .flag(Clue::ElementsRestoreBalance, element.reads + element.writes == expected.reads + expected.writes + 2);
         if self.is_in_shape() {
             return;
         }
         let (old, new, is_written) = match (suspect.kind, self.renaming) {
             (SiteKind::Indices, Some((old, new))) => (scalar_key(old), Some(scalar_key(new)), false),
-            (SiteKind::Indices, None) => (reference.element, self.after_correction(reference.element), reference.is_target),
+            (SiteKind::Indices, None) => {
+                (reference.element, self.after_correction(reference.element), reference.is_target)
+            }
             _ => (reference.variable, self.after_correction(reference.variable), reference.is_target),
         };
         if is_written {
             let mut operands = self.beside(self.suspicion.suspect, self.context.file.owners[self.suspicion.suspect]);
-            let is_update = operands.any(|site| site.reference.element == reference.element && !site.reference.is_target);
+            let is_update =
+                operands.any(|site| site.reference.element == reference.element && !site.reference.is_target);
             clues.flag(Clue::Overwrites, !is_update && self.is_write_in_same_branch(element.previous));
             clues.flag(Clue::IsOverwritten, self.is_write_in_same_branch(element.next));
         }

@@ -79,7 +79,10 @@ impl<'c, 't> TwinContext<'c, 't> {
             let symbol = self.resolved.symbol(self.resolved.symbol_at(site.statement, name)?);
             let is_data = matches!(
                 symbol.kind,
-                SymbolKind::Variable | SymbolKind::Parameter(_) | SymbolKind::AssociateName { .. } | SymbolKind::Unknown
+                SymbolKind::Variable
+                    | SymbolKind::Parameter(_)
+                    | SymbolKind::AssociateName { .. }
+                    | SymbolKind::Unknown
             );
             return is_data.then(|| describe(symbol.type_, &symbol.shape));
         }

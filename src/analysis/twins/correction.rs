@@ -59,15 +59,15 @@ fn index_text(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, index: O
 /// Returns the text of a base in the nearest index that has it, which is often in the suspect.
 fn written_base(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, base: IndexBase) -> Option<String> {
     nearest_first(context, suspicion).find_map(|site| {
-            let mut indices = site.value.iter().zip(&site.written).filter(|(_, written)| !written.is_indirect);
-            let (known, written) = indices.find(|(known, _)| known.base == base)?;
-            let text = context.verbatim(site.statement, written.span?)?;
-            if known.offset == 0 {
-                return Some(text);
-            }
-            let sign = if known.offset < 0 { '-' } else { '+' };
-            let rest = text.strip_suffix(&known.offset.unsigned_abs().to_string())?;
-            Some(rest.trim_end().strip_suffix(sign)?.trim_end().to_owned())
+        let mut indices = site.value.iter().zip(&site.written).filter(|(_, written)| !written.is_indirect);
+        let (known, written) = indices.find(|(known, _)| known.base == base)?;
+        let text = context.verbatim(site.statement, written.span?)?;
+        if known.offset == 0 {
+            return Some(text);
+        }
+        let sign = if known.offset < 0 { '-' } else { '+' };
+        let rest = text.strip_suffix(&known.offset.unsigned_abs().to_string())?;
+        Some(rest.trim_end().strip_suffix(sign)?.trim_end().to_owned())
     })
 }
 
@@ -76,12 +76,17 @@ pub fn spelling(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, value:
     let Some(name) = value.name() else { return value.offset.to_string() };
     let text = context.tree.names.text(name);
     let mut occurrences = nearest_first(context, suspicion).filter(|site| site.value[..] == [value]);
-    let written = occurrences.find_map(|site| context.verbatim(site.statement, site.span).filter(|written| written.eq_ignore_ascii_case(text)));
+    let written = occurrences.find_map(|site| {
+        context.verbatim(site.statement, site.span).filter(|written| written.eq_ignore_ascii_case(text))
+    });
     written.unwrap_or_else(|| text.to_owned())
 }
 
 /// Returns the suspect, the sites before it from the last to the first, and then the sites after it.
-fn nearest_first<'c, 't>(context: &TwinContext<'c, 't>, suspicion: &TwinSuspicion) -> impl Iterator<Item = &'c TwinSite<'t>> {
+fn nearest_first<'c, 't>(
+    context: &TwinContext<'c, 't>,
+    suspicion: &TwinSuspicion,
+) -> impl Iterator<Item = &'c TwinSite<'t>> {
     let (before, after) = context.file.sites.raw.split_at(suspicion.suspect.index() + 1);
     before.iter().rev().chain(after)
 }

@@ -109,7 +109,8 @@ impl<'t> FileFragments<'t> {
         let (neighbours, mut file) = (NeighbourNames::new(tree), FileFragments::default());
         for (statement, unit) in tree.unit_of.iter_enumerated() {
             let Some(unit) = *unit else { continue };
-            Reducer { tree, resolved, neighbours: &neighbours, file: &mut file, statement, unit, negations: 0 }.reduce();
+            Reducer { tree, resolved, neighbours: &neighbours, file: &mut file, statement, unit, negations: 0 }
+                .reduce();
         }
         file
     }
@@ -263,7 +264,8 @@ impl<'t> Reducer<'_, 't> {
             Some(BinaryOperator::Power) => SkeletonLabel::Power,
             _ => SkeletonLabel::Relation,
         };
-        let is_negation = |operator| matches!(operator, BinaryOperator::Subtract | BinaryOperator::Less | BinaryOperator::LessEqual);
+        let is_negation =
+            |operator| matches!(operator, BinaryOperator::Subtract | BinaryOperator::Less | BinaryOperator::LessEqual);
         self.negations += operations.rest.iter().filter(|(operator, _)| is_negation(*operator)).count();
         if !label.is_commutative() {
             let operands = operations.operands().map(|operand| self.expression(operand)).collect();
@@ -311,7 +313,12 @@ impl<'t> Reducer<'_, 't> {
             self.file.sites[name].object = &reference.parts[..position];
             let (items, end) = part.lists.first().map_or((&[][..], 0), |list| (&list.items[..], list.span.end));
             let subscripts = IndexList::of_subscripts(items, self.neighbours, self.unit);
-            let node = self.indexed(SkeletonLabel::Variable, name, subscripts, Span::new(part.name.span.start, end.max(part.name.span.end)));
+            let node = self.indexed(
+                SkeletonLabel::Variable,
+                name,
+                subscripts,
+                Span::new(part.name.span.start, end.max(part.name.span.end)),
+            );
             self.file.nodes[node].object = object.replace(node);
             names.push(name);
         }
@@ -378,7 +385,8 @@ impl<'t> Reducer<'_, 't> {
         if label.is_commutative() {
             operands.sort_by_key(|&operand| nodes[operand].skeleton);
         }
-        let skeleton = operands.iter().fold(key_of(label), |hash, &operand| summand(0, key_of((hash, nodes[operand].skeleton))));
+        let skeleton =
+            operands.iter().fold(key_of(label), |hash, &operand| summand(0, key_of((hash, nodes[operand].skeleton))));
         nodes.push(SkeletonNode { label, skeleton, name: None, object: None, operands, literals: SmallVec::new() })
     }
 }

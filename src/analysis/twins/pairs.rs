@@ -149,7 +149,8 @@ impl<'f, 't> TwinPairs<'f, 't> {
             return;
         }
         let [earlier, later] = fragments.map(|fragment| &self.file.fragments[fragment]);
-        let (shorter, longer) = (earlier.sites.len().min(later.sites.len()), earlier.sites.len().max(later.sites.len()));
+        let (shorter, longer) =
+            (earlier.sites.len().min(later.sites.len()), earlier.sites.len().max(later.sites.len()));
         let sibling_rank = rank.filter(|_| self.distance(fragments) <= SIBLING_DISTANCE && earlier.unit == later.unit);
         let mut index = None;
         if 3 * shorter >= longer {
@@ -212,12 +213,14 @@ impl<'f, 't> TwinPairs<'f, 't> {
         for pair in &self.pairs {
             let own = &pair.substitutions[0];
             let radius = BLOCK_RADIUS as isize;
-            let beside = (-radius..=radius).filter(|&step| step != 0).filter_map(|step| self.beside(pair.fragments, step));
+            let beside =
+                (-radius..=radius).filter(|&step| step != 0).filter_map(|step| self.beside(pair.fragments, step));
             let is_related = |&index: &usize| {
                 let other = &self.pairs[index].substitutions[0];
                 other.dissimilar <= 1 && (own.sites.is_empty() || own.overlaps(other) || self.is_loop(pair))
             };
-            let block: SmallVec<[usize; 8]> = beside.filter_map(|fragments| *self.tried.get(&fragments)?).filter(is_related).collect();
+            let block: SmallVec<[usize; 8]> =
+                beside.filter_map(|fragments| *self.tried.get(&fragments)?).filter(is_related).collect();
             for (side, substitution) in pair.substitutions.iter().enumerate() {
                 comparisons.push(TwinComparison {
                     model: pair.fragments[side],

@@ -139,7 +139,9 @@ pub fn likeness(old: &str, new: &str) -> u32 {
 /// Returns a hash of a name in which all digits and letters of axes are equal, so that `dudx` and `dvdy` agree.
 pub fn stem(name: &str) -> u64 {
     let is_variable = |letter: u8| matches!(letter, b'0'..=b'9' | b'i'..=b'k' | b'u'..=b'z');
-    name.bytes().fold(0, |hash: u64, letter| hash.wrapping_mul(131).wrapping_add(if is_variable(letter) { 1 } else { letter.into() }))
+    name.bytes().fold(0, |hash: u64, letter| {
+        hash.wrapping_mul(131).wrapping_add(if is_variable(letter) { 1 } else { letter.into() })
+    })
 }
 
 #[cfg(test)]

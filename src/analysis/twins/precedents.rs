@@ -37,10 +37,13 @@ impl TwinPrecedents {
     pub fn new(file: &FileFragments<'_>, comparisons: &[TwinComparison<'_, '_>]) -> Self {
         let mut precedents = TwinPrecedents { causes: shared_causes(file, comparisons), ..TwinPrecedents::default() };
         // The comparisons of one copy are visited together, so that its statement counts once.
-        let mut order: Vec<(usize, usize)> = comparisons.iter().map(|comparison| comparison.copy.index()).zip(0..).collect();
+        let mut order: Vec<(usize, usize)> =
+            comparisons.iter().map(|comparison| comparison.copy.index()).zip(0..).collect();
         order.sort_unstable();
         for (_, index) in order {
-            for [model, copy] in comparisons[index].sites().filter(|[model, _]| file.sites[*model].kind != SiteKind::Text) {
+            for [model, copy] in
+                comparisons[index].sites().filter(|[model, _]| file.sites[*model].kind != SiteKind::Text)
+            {
                 let site = &file.sites[copy];
                 for cause in &precedents.causes[index] {
                     let outcomes = precedents.outcomes.entry(key_of((cause, file.sites[model].key))).or_default();
@@ -58,7 +61,11 @@ impl TwinPrecedents {
 
     /// Returns each cause of a comparison with the outcomes of the model's value. They include the copy's own value.
     /// `keys` are the values of a site in the model and the copy. That site's own change is not a cause for it.
-    pub fn outcomes(&self, comparison: usize, keys: [u64; 2]) -> impl Iterator<Item = (SubstitutionCause, &[PrecedentOutcome])> {
+    pub fn outcomes(
+        &self,
+        comparison: usize,
+        keys: [u64; 2],
+    ) -> impl Iterator<Item = (SubstitutionCause, &[PrecedentOutcome])> {
         let outcomes = move |&cause| Some((cause, &self.outcomes.get(&key_of((cause, keys[0])))?[..]));
         let own = SubstitutionCause::Site(key_of(keys));
         self.causes[comparison].iter().filter(move |&&cause| cause != own).filter_map(outcomes)
@@ -67,11 +74,15 @@ impl TwinPrecedents {
 
 /// Returns the causes of each comparison, without those that occur in only one statement. A pair that renames nothing
 /// takes the causes of its block too.
-fn shared_causes(file: &FileFragments<'_>, comparisons: &[TwinComparison<'_, '_>]) -> Vec<SmallVec<[SubstitutionCause; 5]>> {
+fn shared_causes(
+    file: &FileFragments<'_>,
+    comparisons: &[TwinComparison<'_, '_>],
+) -> Vec<SmallVec<[SubstitutionCause; 5]>> {
     let mut statements: FxHashMap<SubstitutionCause, Option<StatementId>> = FxHashMap::default();
     let mut all = Vec::with_capacity(comparisons.len());
     for comparison in comparisons {
-        let mut causes = if comparison.substitution.dissimilar <= 2 { comparison.substitution.causes() } else { SmallVec::new() };
+        let mut causes =
+            if comparison.substitution.dissimilar <= 2 { comparison.substitution.causes() } else { SmallVec::new() };
         let block = comparison.block.iter().map(|&index| comparisons[index].substitution);
         let is_bare = comparison.substitution.renamings == 0 || file.root(comparison.copy).label == SkeletonLabel::Loop;
         if let Some(best) = block.filter(|_| is_bare).max_by_key(|other| other.renamings - other.unrelated) {

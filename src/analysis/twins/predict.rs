@@ -97,7 +97,13 @@ pub struct SitePredictor<'c, 't> {
 
 impl<'c, 't> SitePredictor<'c, 't> {
     pub fn new(context: &'c TwinContext<'c, 't>) -> Self {
-        SitePredictor { context, comparison: 0, block: TwinSubstitution::default(), exchange: None, renamed: FxHashMap::default() }
+        SitePredictor {
+            context,
+            comparison: 0,
+            block: TwinSubstitution::default(),
+            exchange: None,
+            renamed: FxHashMap::default(),
+        }
     }
 
     /// Turns to the comparison with this index.
@@ -148,7 +154,8 @@ impl<'c, 't> SitePredictor<'c, 't> {
                 let others = outcome.count - u32::from(example.key == copy.key);
                 if others > 0 && 2 * others + 1 >= total && example.kind == copy.kind {
                     let is_site = matches!(cause, SubstitutionCause::Site(_));
-                    let source = if is_site { PredictionSource::SitePrecedent } else { PredictionSource::PartPrecedent };
+                    let source =
+                        if is_site { PredictionSource::SitePrecedent } else { PredictionSource::PartPrecedent };
                     prediction.add(example.value.clone(), source, others as usize);
                 }
             }
@@ -156,7 +163,8 @@ impl<'c, 't> SitePredictor<'c, 't> {
         if copy.kind != SiteKind::Indices {
             return;
         }
-        for (changes, source) in [(own, PredictionSource::Repetition), (&self.block, PredictionSource::BlockRepetition)] {
+        for (changes, source) in [(own, PredictionSource::Repetition), (&self.block, PredictionSource::BlockRepetition)]
+        {
             for (change, count) in changes.sites.iter().filter(|(change, _)| change.keys[0] == model.key) {
                 let others = count - usize::from(source == PredictionSource::Repetition && change.keys[1] == copy.key);
                 if others > 0 {
@@ -165,20 +173,28 @@ impl<'c, 't> SitePredictor<'c, 't> {
             }
         }
         if let Some(exchange) = self.exchange {
-            let moves = |value: &SiteValue| value.iter().zip(&model.value).any(|(new, old)| new != old && exchange.partner(*old).is_some());
+            let moves = |value: &SiteValue| {
+                value.iter().zip(&model.value).any(|(new, old)| new != old && exchange.partner(*old).is_some())
+            };
             let transposed = exchange.transposed(model, copy);
             if moves(&transposed) || transposed != copy.value {
                 prediction.add(transposed, PredictionSource::Transposition, own.mirrored + 1);
             }
         }
-        let mut changed = own.sites.iter().filter(|(change, _)| context.site(change.sites[0]).kind == SiteKind::Indices);
+        let mut changed =
+            own.sites.iter().filter(|(change, _)| context.site(change.sites[0]).kind == SiteKind::Indices);
         if model.key != copy.key && matches!((changed.next(), changed.next()), (Some((_, 1)), None)) {
             prediction.add(model.value.clone(), PredictionSource::Constancy, 1);
         }
     }
 
     /// Returns the predictions for one name, number or index that is `old` in the model and `new` in the copy.
-    fn predict_element(&mut self, kind: SiteKind, old: OffsetIndex, new: OffsetIndex) -> SmallVec<[(OffsetIndex, PredictionSource, usize); 4]> {
+    fn predict_element(
+        &mut self,
+        kind: SiteKind,
+        old: OffsetIndex,
+        new: OffsetIndex,
+    ) -> SmallVec<[(OffsetIndex, PredictionSource, usize); 4]> {
         use PredictionSource as Source;
         let (context, mut predictions) = (self.context, SmallVec::new());
         let (own, names) = (context.comparisons[self.comparison].substitution, &context.tree.names);
@@ -208,13 +224,20 @@ impl<'c, 't> SitePredictor<'c, 't> {
                     let shifted = old.offset.saturating_add(to.offset.saturating_sub(from.offset));
                     add(OffsetIndex { offset: shifted, ..old }, Source::Shift, count, is_itself);
                     if to.offset == from.offset.saturating_neg() {
-                        add(OffsetIndex { offset: old.offset.saturating_neg(), ..old }, Source::Shift, count, is_itself);
+                        add(
+                            OffsetIndex { offset: old.offset.saturating_neg(), ..old },
+                            Source::Shift,
+                            count,
+                            is_itself,
+                        );
                     }
                 }
             }
             for &(part, count) in &changes.parts {
                 let source = if matches!(part, NameChange::Axes(..)) { Source::Axis } else { Source::Part };
-                if old.base == IndexBase::Zero && let Some(constant) = part.apply_to_constant(old.offset) {
+                if old.base == IndexBase::Zero
+                    && let Some(constant) = part.apply_to_constant(old.offset)
+                {
                     add(OffsetIndex::constant(constant), source, count, own_parts.contains(&part));
                 }
                 let Some(name) = old.name().filter(|_| kind != SiteKind::Number) else { continue };

@@ -61,9 +61,19 @@ fn wording(context: &TwinContext<'_, '_>, found: &FileSuspicions, suspicion: &Tw
     } else if siblings[0] + siblings[1] >= 3 || suspect.kind == SiteKind::Number {
         words(&ODD_ONE_OUT, "breaks the pattern of the code like it", "the odd one", "follows the pattern")
     } else if suspect.kind == SiteKind::Indices {
-        words(&TWIN_OFFSET_DIFFERS, "does not follow the subscripts of its twin", "has an unexpected subscript", "the twin")
+        words(
+            &TWIN_OFFSET_DIFFERS,
+            "does not follow the subscripts of its twin",
+            "has an unexpected subscript",
+            "the twin",
+        )
     } else {
-        words(&TWIN_NAME_NOT_RENAMED, "does not follow the renaming between two twins", "has an unexpected name", "the twin")
+        words(
+            &TWIN_NAME_NOT_RENAMED,
+            "does not follow the renaming between two twins",
+            "has an unexpected name",
+            "the twin",
+        )
     }
 }
 
@@ -74,7 +84,10 @@ fn wrong_sites(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Vec<
     if suspect.kind == SiteKind::Variable && suspicion.support.get(PredictionSource::Repetition) == 0 {
         let pairs = context.comparisons[suspicion.comparison].sites();
         let kept = pairs.filter(|pair| pair.iter().all(|&site| context.site(site).key == suspect.key));
-        sites.extend(kept.map(|[_, copy]| copy).filter(|&copy| copy != suspicion.suspect && context.site(copy).kind == suspect.kind));
+        sites.extend(
+            kept.map(|[_, copy]| copy)
+                .filter(|&copy| copy != suspicion.suspect && context.site(copy).kind == suspect.kind),
+        );
     }
     sites
 }
@@ -94,14 +107,17 @@ fn reasons(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Vec<Stri
         let [old, new] = sites.map(|site| quoted(context, suspicion, site));
         format!("'{old}' becomes '{new}'")
     };
-    let listed: Vec<String> = changes.filter(|[_, copy]| *copy != suspicion.suspect).take(MAX_LISTED_CHANGES).map(describe).collect();
+    let listed: Vec<String> =
+        changes.filter(|[_, copy]| *copy != suspicion.suspect).take(MAX_LISTED_CHANGES).map(describe).collect();
     if !listed.is_empty() {
         reasons.push(format!("Between the two marked twins, {}", listed.join(", ")));
     }
     let precedents = support.get(PredictionSource::SitePrecedent).max(support.get(PredictionSource::PartPrecedent));
     if precedents > 0 {
         reasons.push(format!("The expected value is used in {} like this one", counted(precedents, "other twin")));
-    } else if !support.is_direct() && support.get(PredictionSource::BlockRepetition) + support.get(PredictionSource::BlockPart) > 0 {
+    } else if !support.is_direct()
+        && support.get(PredictionSource::BlockRepetition) + support.get(PredictionSource::BlockPart) > 0
+    {
         reasons.push("The statements around the two twins make the change that is missing here".to_owned());
     }
     reasons

@@ -119,7 +119,17 @@ pub struct TwinSite<'t> {
 impl TwinSite<'_> {
     pub fn new(kind: SiteKind, value: SiteValue, statement: StatementId, span: Span) -> Self {
         let (key, reference) = (key_of(&value), SiteReference::default());
-        TwinSite { kind, value, key, statement, span, written: SmallVec::new(), companion: None, object: &[], reference }
+        TwinSite {
+            kind,
+            value,
+            key,
+            statement,
+            span,
+            written: SmallVec::new(),
+            companion: None,
+            object: &[],
+            reference,
+        }
     }
 
     /// Returns the offset of the first index that is based on a variable.

@@ -66,7 +66,12 @@ pub struct TwinSubstitution<'t> {
 
 impl<'t> TwinSubstitution<'t> {
     /// Learns the substitution from the left sites to the right ones.
-    pub fn new(file: &FileFragments<'_>, names: &'t NameTable, pairs: &[SitePair], exchange: Option<AxisExchange>) -> Self {
+    pub fn new(
+        file: &FileFragments<'_>,
+        names: &'t NameTable,
+        pairs: &[SitePair],
+        exchange: Option<AxisExchange>,
+    ) -> Self {
         let mut learned = TwinSubstitution { exchange, ..TwinSubstitution::default() };
         let mut renamings = SmallVec::<[_; 8]>::new();
         for &sites in pairs {
@@ -96,7 +101,8 @@ impl<'t> TwinSubstitution<'t> {
                 }
             }
         }
-        let texts: SmallVec<[_; 8]> = renamings.iter().map(|(pair, kind)| (pair.map(|name| names.text(name)), *kind)).collect();
+        let texts: SmallVec<[_; 8]> =
+            renamings.iter().map(|(pair, kind)| (pair.map(|name| names.text(name)), *kind)).collect();
         learned.learn_parts(&texts);
         if let Some(AxisExchange(from, to)) = exchange {
             let axes = NameChange::between(names.text(from), names.text(to)).pop();
@@ -111,14 +117,19 @@ impl<'t> TwinSubstitution<'t> {
     fn learn_parts(&mut self, renamings: &[([&'t str; 2], SiteKind)]) {
         let changes: SmallVec<[_; 8]> = renamings.iter().map(|([old, new], _)| NameChange::between(old, new)).collect();
         changes.iter().flatten().for_each(|&change| count(&mut self.parts, change));
-        for ([old, new], _) in self.elements.iter().filter(|(pair, _)| pair.iter().all(|one| one.base == IndexBase::Zero)) {
+        for ([old, new], _) in
+            self.elements.iter().filter(|(pair, _)| pair.iter().all(|one| one.base == IndexBase::Zero))
+        {
             if let Some(digits) = NameChange::of_digits(old.offset, new.offset) {
                 count(&mut self.parts, digits);
             }
         }
-        for (([old, new], _), changes) in renamings.iter().zip(&changes).filter(|((_, kind), _)| *kind != SiteKind::Text) {
+        for (([old, new], _), changes) in
+            renamings.iter().zip(&changes).filter(|((_, kind), _)| *kind != SiteKind::Text)
+        {
             let is_related = |change: &NameChange<'t>| {
-                matches!(change, NameChange::Axes(..)) || self.parts.iter().any(|known| known.0 == *change && known.1 > 1)
+                matches!(change, NameChange::Axes(..))
+                    || self.parts.iter().any(|known| known.0 == *change && known.1 > 1)
             };
             let is_unrelated = !changes.iter().any(is_related);
             self.renamings += 1;

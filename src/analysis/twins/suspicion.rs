@@ -34,7 +34,10 @@ impl TwinSuspicion {
     }
 
     /// Returns each position at which the suspect differs from the expected value, with both elements.
-    pub fn corrections<'s>(&'s self, context: &TwinContext<'s, '_>) -> impl Iterator<Item = (usize, OffsetIndex, OffsetIndex)> + use<'s> {
+    pub fn corrections<'s>(
+        &'s self,
+        context: &TwinContext<'s, '_>,
+    ) -> impl Iterator<Item = (usize, OffsetIndex, OffsetIndex)> + use<'s> {
         let pairs = context.site(self.suspect).value.iter().zip(self.expected.iter().flatten()).enumerate();
         pairs.filter(|(_, (old, new))| old != new).map(|(at, (old, new))| (at, *old, *new))
     }
@@ -128,11 +131,18 @@ impl FileSuspicions {
     }
 
     /// Returns the suspicions that one comparison raises, and records its faults and the sites that it explains.
-    fn compare(&mut self, context: &TwinContext<'_, '_>, predictor: &mut SitePredictor<'_, '_>, index: usize) -> Vec<TwinSuspicion> {
+    fn compare(
+        &mut self,
+        context: &TwinContext<'_, '_>,
+        predictor: &mut SitePredictor<'_, '_>,
+        index: usize,
+    ) -> Vec<TwinSuspicion> {
         let comparison = &context.comparisons[index];
         let (mut raised, mut faulty) = (Vec::new(), Vec::new());
         let is_idle = comparison.substitution.sites.is_empty() && comparison.block.is_empty();
-        for pair @ [model, suspect] in comparison.sites().filter(|[model, _]| !is_idle && context.site(*model).kind != SiteKind::Text) {
+        for pair @ [model, suspect] in
+            comparison.sites().filter(|[model, _]| !is_idle && context.site(*model).kind != SiteKind::Text)
+        {
             let (old, new) = (context.site(model).key, context.site(suspect).key);
             let mut prediction = predictor.predict(pair);
             if prediction.is_explained {
@@ -151,12 +161,25 @@ impl FileSuspicions {
             let is_kept = |other: &SitePair| *other != pair && other.iter().all(|&site| context.site(site).key == old);
             let kept_beside = comparison.sites().filter(is_kept).count();
             prediction.alternatives.retain(|(value, support)| {
-                kept_beside <= support.get(PredictionSource::Repetition).max(support.get(PredictionSource::Transposition)).max(2) && context.admits(suspect, value)
+                kept_beside
+                    <= support
+                        .get(PredictionSource::Repetition)
+                        .max(support.get(PredictionSource::Transposition))
+                        .max(2)
+                    && context.admits(suspect, value)
             });
             if prediction.alternatives.iter().any(|(_, support)| support.is_direct()) && !faulty.contains(&old) {
                 faulty.push(old);
             }
-            let suspicion = |expected, support| TwinSuspicion { suspect, expected, comparison: index, model, support, kept_beside, proposers: 1 };
+            let suspicion = |expected, support| TwinSuspicion {
+                suspect,
+                expected,
+                comparison: index,
+                model,
+                support,
+                kept_beside,
+                proposers: 1,
+            };
             if is_odd && prediction.alternatives.is_empty() {
                 raised.push(suspicion(None, PredictionSupport::default()));
             }
@@ -169,20 +192,29 @@ impl FileSuspicions {
     /// Whether two equal sites are the only equal ones in their column of a list of siblings.
     fn varies_among_siblings(&self, pair: SitePair) -> bool {
         let [model, copy] = pair.map(|site| &self.records[site]);
-        model.kept_by_siblings == 1 && copy.kept_by_siblings == 1 && model.changed_by_siblings + copy.changed_by_siblings >= 2
+        model.kept_by_siblings == 1
+            && copy.kept_by_siblings == 1
+            && model.changed_by_siblings + copy.changed_by_siblings >= 2
     }
 
     /// Predicts a constant from the step between the model and its other neighbour. The support is 2 if the sibling
     /// beyond the copy continues the progression.
-    fn continue_progression(&self, context: &TwinContext<'_, '_>, [model, copy]: SitePair, prediction: &mut SitePrediction) {
+    fn continue_progression(
+        &self,
+        context: &TwinContext<'_, '_>,
+        [model, copy]: SitePair,
+        prediction: &mut SitePrediction,
+    ) {
         let forward = usize::from(model < copy);
         let value = |site: Option<SiteId>| site.map(|site| &context.site(site).value);
-        let (before, after) = (value(self.records[model].neighbours[1 - forward]), value(self.records[copy].neighbours[forward]));
+        let (before, after) =
+            (value(self.records[model].neighbours[1 - forward]), value(self.records[copy].neighbours[forward]));
         let current = &context.site(model).value;
         let advanced = |from: &SiteValue, to: &SiteValue| -> Option<SiteValue> {
             let advance = |(from, to): (&OffsetIndex, &OffsetIndex)| {
                 let offset = to.offset.checked_add(to.offset.checked_sub(from.offset)?)?;
-                (from.base == to.base && (from == to || to.base != IndexBase::Omitted)).then_some(OffsetIndex { offset, ..*to })
+                (from.base == to.base && (from == to || to.base != IndexBase::Omitted))
+                    .then_some(OffsetIndex { offset, ..*to })
             };
             from.iter().zip(to).map(advance).collect()
         };

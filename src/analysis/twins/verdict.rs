@@ -12,12 +12,12 @@ use super::suspicion::{FileSuspicions, TwinSuspicion};
 use super::weights::WEIGHTS;
 use crate::diagnostics::Severity;
 
-/// The least points of a warning and of a note. Ten points multiply the odds of a slip by e. The thresholds were chosen
-/// by reading the findings on public codes; corpus/found.md has the measured precision and recall.
-const WARNING_POINTS: i32 = 30;
-const NOTE_POINTS: i32 = 15;
+/// The least points of a warning and of a note. A hundred points multiply the odds of a slip by e. The thresholds were
+/// chosen by reading the findings on public codes; corpus/found.md has the measurements.
+const WARNING_POINTS: i32 = 300;
+const NOTE_POINTS: i32 = 170;
 /// The least lead in points that shows which of two twins is wrong.
-const DECISIVE_LEAD: i32 = 7;
+const DECISIVE_LEAD: i32 = 70;
 
 /// A suspicion that is reported.
 #[derive(Debug)]
