@@ -114,6 +114,19 @@ impl<'p> FileView<'p> {
         views.map(|data| FileView { project: self.project, data: Arc::clone(data) }).collect()
     }
 
+    /// Returns further views that also activate the branches of headers that have only declarations. A view is omitted
+    /// if it includes a file that is not among [`FileView::all_texts`], so cached results need no further inputs.
+    pub fn declaration_configurations(&self) -> Vec<FileView<'p>> {
+        let limit = self.project.options().max_configurations;
+        if limit == 0 || !self.configuration().is_primary() || self.tree().source.inactive.is_empty() {
+            return Vec::new();
+        }
+        let configurations = self.branch_model().further_configurations(BranchScope::Declarations, limit);
+        let mut views: Vec<_> = configurations.into_iter().map(|further| self.in_configuration(further)).collect();
+        views.retain(|view| view.texts().all().iter().all(|text| self.all_texts().of_path(&text.path).is_some()));
+        views
+    }
+
     /// Returns a new view of the same text in another configuration.
     pub(super) fn in_configuration(&self, configuration: Configuration) -> FileView<'p> {
         tracing::debug!("configuration: {}", configuration.description());

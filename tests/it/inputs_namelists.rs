@@ -105,6 +105,13 @@ fn a_branch_without_a_declaration_does_not_hide_the_type() {
 }
 
 #[test]
+fn the_branches_of_a_header_may_declare_and_add_variables() {
+    let header = "#ifdef PACKAGE\nlogical :: on\ninteger :: extra\nnamelist /g/ extra\n#endif\n";
+    let source = reader("s", "implicit none\n#include \"p.h\"\nnamelist /g/ on");
+    assert_eq!(findings(&[("s.F90", &source), ("p.h", header)], "&g on = 1, extra = 2 /\n"), "1:9 I001 error");
+}
+
+#[test]
 fn a_cached_check_follows_edits_of_the_data_and_of_the_sources() {
     let main = |limit: u32| format!("namelist /g/ n\nread (*, g)\nread (*, *) m\nif (m > {limit}) error stop\nend\n");
     let folder = Folder::with(&[]);

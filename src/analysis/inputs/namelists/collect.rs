@@ -38,8 +38,22 @@ pub(super) struct GroupReadSite {
 }
 
 impl FileNamelists {
-    /// Extracts the facts of a file.
+    /// Extracts the facts of a file. The usual configurations of a file ignore the branches of headers with only
+    /// declarations. Those may declare variables of a group, so they are added for a file that has or reads one.
     pub fn collect(view: &FileView<'_>) -> Self {
+        let mut facts = FileNamelists::of_configuration(view);
+        if view.configuration().is_primary() && view.configurations().iter().any(mentions_group) {
+            for further in view.declaration_configurations().iter().map(FileNamelists::of_configuration) {
+                facts.groups.extend(further.groups);
+                facts.reads.extend(further.reads);
+                facts.declarations.extend(further.declarations);
+                facts.usage.defined.extend(further.usage.defined);
+            }
+        }
+        facts
+    }
+
+    fn of_configuration(view: &FileView<'_>) -> Self {
         let (tree, resolved) = (view.tree(), view.names());
         let initial = InitialValues::new(tree, resolved);
         let (mut groups, mut symbols) = (Vec::new(), FxHashSet::default());
@@ -72,6 +86,12 @@ impl FileNamelists {
             has_decimal_comma: tree.statements.iter().any(|statement| may_select_comma(tree, &statement.kind)),
         }
     }
+}
+
+fn mentions_group(view: &FileView<'_>) -> bool {
+    view.tree().statements.iter_enumerated().any(|(id, statement)| {
+        matches!(statement.kind, StatementKind::Namelist(_)) || namelist_read(view, id).is_some()
+    })
 }
 
 fn may_select_comma(tree: &Tree, kind: &StatementKind) -> bool {

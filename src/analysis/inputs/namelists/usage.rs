@@ -23,7 +23,7 @@ pub(super) type CertainUse = (String, CodeRange);
 pub(super) struct FileUsage {
     /// The module variables and group members that may be defined, by the names of their keys. A name whose declaration
     /// is unknown is not qualified.
-    defined: FxHashSet<String>,
+    pub defined: FxHashSet<String>,
     procedures: Vec<ProcedureUsage>,
 }
 
