@@ -20,7 +20,7 @@ use super::comments::{is_conditional_line, is_directive};
 use super::configuration::Configuration;
 use super::cook::{Cooker, CookingEnd};
 use super::directives::split_sentinel;
-use super::form::{form_of_extension, guess_form, may_be_in};
+use super::form::{form_of_extension, guess_form, is_written_for_both_forms, may_be_in};
 use super::notes::Notes;
 use super::preprocess::Preprocessor;
 use super::prescanned::{Comment, Directive, IncludeObstacle, Prescanned, SourceForm, SourceNote};
@@ -254,7 +254,11 @@ impl<'o> Prescanner<'o> {
             SourceForm::Fixed => SourceForm::Free,
             SourceForm::Free => SourceForm::Fixed,
         };
-        let form = if is_included && may_be_in(other, &bytes) == (true, true) { other } else { self.form };
+        // In a text for both forms, a line that only fixed form accepts is a mistake and not evidence.
+        let has_other_form = is_included
+            && may_be_in(other, &bytes) == (true, true)
+            && !(other == SourceForm::Fixed && is_written_for_both_forms(&bytes));
+        let form = if has_other_form { other } else { self.form };
         self.frames.push(ScanFrame {
             form,
             text: self.texts.len(),

@@ -62,6 +62,14 @@ fn code_for_both_forms_may_leave_the_columns_of_fixed_form() {
 }
 
 #[test]
+fn one_mistake_does_not_change_the_form_of_an_included_file() {
+    let continued = |next: &str| format!("{:72}&\n{next}\n", "      x = 1 +");
+    let part =
+        [continued("     &    2"), continued("          2"), "      x = 1\n     &    x = 2\n".to_owned()].concat();
+    assert_eq!(faults(&[("a.F90", "#include \"part.h\"\nend\n"), ("part.h", &part)]), ["part.h:6 F001 warning"]);
+}
+
+#[test]
 fn a_file_in_free_form_may_include_procedures_in_fixed_form() {
     let part =
         "      SUBROUTINE CUT(A)\n      DIMENSION A(2)\nC\n      DO 10 K=1,2\n   10 A(K)=0\n      END SUBROUTINE\n";

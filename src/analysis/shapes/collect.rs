@@ -28,6 +28,8 @@ pub struct DemandCollector {
     guard: Vec<Condition>,
     /// The loops inside the statement that enclose the current part.
     regions: Vec<LoopRegionId>,
+    /// Whether the current part is inside an operand of a binary operation.
+    pub is_in_operation: bool,
 }
 
 impl DemandCollector {
@@ -102,7 +104,12 @@ impl DemandCollector {
                 self.defined_operation(point, inner);
                 shape.filter(|_| !is_defined)
             }
-            ExpressionKind::Binary(operations) => self.operations(point, operations),
+            ExpressionKind::Binary(operations) => {
+                let was_in_operation = std::mem::replace(&mut self.is_in_operation, true);
+                let shape = self.operations(point, operations);
+                self.is_in_operation = was_in_operation;
+                shape
+            }
             ExpressionKind::Reference(reference) => self.reference(point, reference, expression.span),
             ExpressionKind::ArrayConstructor { values, .. } => self.constructor(point, values),
             ExpressionKind::ImpliedDo(implied) => {

@@ -47,10 +47,14 @@ impl DemandCollector {
                 Some(vec![constant(rank as i64)])
             }
             ResultShape::Shifted => self.shifted(point, &arguments, span),
-            ResultShape::Transposed => match arguments.first_shape()? {
-                [rows, columns] => Some(vec![columns.clone(), rows.clone()]),
-                _ => None,
-            },
+            ResultShape::Transposed => {
+                // A routine that combines a matrix with its transpose is meant for square matrices.
+                if self.is_in_operation {
+                    self.mark_contracts(point, &arguments);
+                }
+                let [rows, columns] = arguments.first_shape()? else { return None };
+                Some(vec![columns.clone(), rows.clone()])
+            }
             ResultShape::Spread => self.spread(point, &arguments, span),
             ResultShape::Reshaped => self.reshaped(point, &arguments, span),
             ResultShape::MatrixProduct => self.matrix_product(point, &arguments, span),
@@ -241,7 +245,7 @@ impl DemandCollector {
         Some(outer.cloned().collect())
     }
 
-    /// Marks dummy arrays without an explicit shape that are multiplied as a whole. The caller must make them conform.
+    /// Marks dummy arrays without an explicit shape that are used as whole matrices. The caller must make them conform.
     fn mark_contracts(&mut self, point: &Point<'_, '_>, arguments: &IntrinsicArguments<'_>) {
         for item in &arguments.list.items {
             let Some(ExpressionKind::Reference(reference)) = item.expression().map(|of| &of.kind) else { continue };

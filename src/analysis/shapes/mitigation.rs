@@ -6,7 +6,7 @@ use crate::engines::forward::{
     SymbolicUnit, Tolerance, Verdict, truths,
 };
 use crate::symbolic::{
-    Condition, Relation, SymbolicVariable, Term, any_place, difference, place_term, places_of, product, sum,
+    Atom, Condition, Relation, SymbolicVariable, Term, any_place, difference, place_term, places_of, product, sum,
 };
 use crate::values::ArrayKey;
 
@@ -28,6 +28,8 @@ pub enum Mitigation {
     Placeholder(String),
     /// The statement is reached only if named constants of unknown value make this array empty.
     EmptyArray(String),
+    /// The subscript is this module variable, which is always 0, and the statement is conditional.
+    UnusedIndex(String),
     /// Whether the statement is reached depends on this named constant, whose value is not known.
     Switch(String),
     /// The statement fails only because of a test of this value, which is not tracked and may never pass the test.
@@ -59,6 +61,9 @@ impl Mitigation {
             }
             Mitigation::EmptyArray(array) => {
                 format!("the statement is reached only if the configured size of '{array}' is not positive")
+            }
+            Mitigation::UnusedIndex(name) => {
+                format!("'{name}' may be 0 because it belongs to an option that is never selected")
             }
             Mitigation::Switch(name) => format!("the named constant '{name}' may switch this statement off"),
             Mitigation::UntrackedTest(name) => {
@@ -99,7 +104,8 @@ pub fn mitigation(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement) -> Opt
         let found = tolerated(unit, judged, demand)
             .or_else(|| switch(unit, &reached))
             .or_else(|| empty_array(unit, demand, &reached))
-            .or_else(|| configured_size(unit, judged, demand, &reached));
+            .or_else(|| configured_size(unit, judged, demand, &reached))
+            .or_else(|| unused_option(unit, judged, demand, &reached));
         if found.is_some() {
             return found;
         }
@@ -188,6 +194,31 @@ fn configured_size(
         }
     }
     None
+}
+
+/// Recognises conditional code for an option that the program has switched off: the index of its field is a module
+/// variable that stays 0, or a named constant limits its table to the upper bound 1.
+fn unused_option(
+    unit: &mut SymbolicUnit<'_>,
+    judged: &CheckedStatement,
+    demand: &Obligation,
+    reached: &Condition,
+) -> Option<Mitigation> {
+    let Subject::Subscript(BoundedSubscript { array, value, upper, .. }) = &demand.subject else { return None };
+    if !reached.conjuncts().iter().any(|part| is_test(unit, part)) {
+        return None;
+    }
+    let is_configured = judged.arrays.iter().any(|named| named.name == *array && named.has_named_bounds);
+    if is_configured && upper.as_ref().and_then(Term::as_constant) == Some(1) && value.as_constant() > Some(1) {
+        return Some(Mitigation::Placeholder(array.clone()));
+    }
+    let (&Atom::SymbolicVariable(place), 1) = value.single_term().filter(|_| value.constant_term() == 0)? else {
+        return None;
+    };
+    let PlaceOrigin::Entry(entry) = &unit.store.places.info(place).origin else { return None };
+    let is_unused =
+        matches!(entry.root, EntryVariable::Global(_)) && unit.checker().only_value(&Condition::True, value) == Some(0);
+    is_unused.then(|| Mitigation::UnusedIndex(unit.store.places.text(value)))
 }
 
 /// Returns the integers in a condition other than loop counters.

@@ -115,8 +115,9 @@ pub(super) fn find_included(
     // A build with other macros may also replace the header that is beside the including file.
     let in_further = (!options.configuration.is_primary()).then(|| (options.find_header)(name)).flatten();
     let on_path = on_path.map(|path| {
+        let is_confirmed = || options.include_directories.iter().any(|directory| plain(&directory.join(name)) == path);
         let is_beside = path.parent() == plain(including).parent();
-        let same = in_further.as_ref().filter(|choice| is_beside && path.ends_with(&choice.path));
+        let same = in_further.as_ref().filter(|choice| is_beside && path.ends_with(&choice.path) && !is_confirmed());
         HeaderChoice { rivals: same.map(|choice| choice.rivals.clone()).unwrap_or_default(), path }
     });
     let in_project = std::iter::once(name).filter_map(&*options.find_header);
