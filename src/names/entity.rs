@@ -192,7 +192,17 @@ fn resolve_shape<N: Clone + Eq + Hash>(
     let bounds: Vec<Bounds> = bounds.collect();
     let has_named_bounds = (shape.dimensions.iter().zip(&bounds))
         .any(|(declared, bounds)| bounds.upper.is_some() && !matches!(declared.upper, Some(Constant::Integer(_))));
-    Shape { rank, bounds, is_explicit, has_named_bounds }
+    let mut uppers = shape.dimensions.iter().filter_map(|dimension| dimension.upper.as_ref());
+    let has_zero_capacity = has_named_bounds && uppers.any(|upper| names_zero(upper, resolver));
+    Shape { rank, bounds, is_explicit, has_named_bounds, has_zero_capacity }
+}
+
+/// Returns whether a constant expression is a named constant with the value 0, or has one as an operand.
+fn names_zero<N: Clone + Eq + Hash>(constant: &Constant<N>, resolver: &impl Resolver<N>) -> bool {
+    if let Constant::Chain(first, rest) = constant {
+        return names_zero(first, resolver) || rest.iter().any(|(_, operand)| names_zero(operand, resolver));
+    }
+    matches!(constant, Constant::Name(_)) && evaluate(constant, resolver) == Some(0)
 }
 
 fn resolve_interface<N: Clone + Eq + Hash>(

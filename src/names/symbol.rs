@@ -263,6 +263,8 @@ pub struct Shape {
     pub is_explicit: bool,
     /// Whether an upper bound is a constant other than a literal, such as a size that the build configures.
     pub has_named_bounds: bool,
+    /// Whether a named constant with the value 0 is an operand of an upper bound.
+    pub has_zero_capacity: bool,
 }
 
 impl Shape {
@@ -273,6 +275,7 @@ impl Shape {
             bounds: Vec::new(),
             is_explicit: false,
             has_named_bounds: false,
+            has_zero_capacity: false,
         }
     }
 }

@@ -8,6 +8,7 @@ use crate::syntax::{Expression, ExpressionKind, LiteralKind};
 
 use super::collect::DemandCollector;
 use super::rules;
+use super::storage::has_same_layout;
 
 impl DemandCollector {
     /// Checks that a whole array and an explicit-shape dummy argument of the same rank agree about the position of the
@@ -18,6 +19,9 @@ impl DemandCollector {
         // An array of one element is a placeholder for an argument that the call does not use.
         if dimensions.iter().all(|it| it.extent.as_ref().and_then(Term::as_constant).is_some_and(|extent| extent <= 1))
         {
+            return None;
+        }
+        if has_same_layout(&dimensions.iter().map(DimensionBounds::distance).collect::<Option<Vec<_>>>()?, extents) {
             return None;
         }
         let mut meant = Vec::new();

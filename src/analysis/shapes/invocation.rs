@@ -10,6 +10,7 @@ use crate::syntax::{Expression, ExpressionKind, Reference};
 
 use super::collect::DemandCollector;
 use super::rules;
+use super::storage::has_same_layout;
 
 impl DemandCollector {
     /// Visits a CALL statement.
@@ -97,7 +98,7 @@ fn permuted(
         extents.sort();
         extents
     };
-    if own == wanted || sorted(&own) != sorted(wanted) {
+    if has_same_layout(&own, wanted) || sorted(&own) != sorted(wanted) {
         return None;
     }
     let same = own.iter().zip(wanted).map(|(own, wanted)| Condition::equal(own, wanted)).collect::<Option<Vec<_>>>()?;

@@ -5,6 +5,7 @@ use crate::engines::forward::{
     Aspect, BoundedSubscript, CheckedStatement, DummyAccess, EntryVariable, Equality, Obligation, PlaceOrigin, Subject,
     SymbolicUnit, Tolerance, Verdict, truths,
 };
+use crate::names::SymbolKind;
 use crate::symbolic::{
     Atom, Condition, Relation, SymbolicVariable, Term, any_place, difference, place_term, places_of, product, sum,
 };
@@ -28,6 +29,8 @@ pub enum Mitigation {
     Placeholder(String),
     /// The statement is reached only if named constants of unknown value make this array empty.
     EmptyArray(String),
+    /// The program is built with a capacity of 0 for this array or argument.
+    ZeroCapacity(String),
     /// The subscript is this module variable, which is always 0, and the statement is conditional.
     UnusedIndex(String),
     /// Whether the statement is reached depends on this named constant, whose value is not known.
@@ -64,6 +67,9 @@ impl Mitigation {
             }
             Mitigation::UnusedIndex(name) => {
                 format!("'{name}' may be 0 because it belongs to an option that is never selected")
+            }
+            Mitigation::ZeroCapacity(name) => {
+                format!("a capacity of 0 for '{name}' may mean that this build does not run the code")
             }
             Mitigation::Switch(name) => format!("the named constant '{name}' may switch this statement off"),
             Mitigation::UntrackedTest(name) => {
@@ -105,7 +111,8 @@ pub fn mitigation(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement) -> Opt
             .or_else(|| switch(unit, &reached))
             .or_else(|| empty_array(unit, demand, &reached))
             .or_else(|| configured_size(unit, judged, demand, &reached))
-            .or_else(|| unused_option(unit, judged, demand, &reached));
+            .or_else(|| unused_option(unit, demand, &reached))
+            .or_else(|| zero_capacity(unit, judged, demand));
         if found.is_some() {
             return found;
         }
@@ -197,21 +204,13 @@ fn configured_size(
 }
 
 /// Recognises conditional code for an option that the program has switched off: the index of its field is a module
-/// variable that stays 0, or a named constant limits its table to the upper bound 1.
-fn unused_option(
-    unit: &mut SymbolicUnit<'_>,
-    judged: &CheckedStatement,
-    demand: &Obligation,
-    reached: &Condition,
-) -> Option<Mitigation> {
-    let Subject::Subscript(BoundedSubscript { array, value, upper, .. }) = &demand.subject else { return None };
+/// variable that stays 0.
+fn unused_option(unit: &mut SymbolicUnit<'_>, demand: &Obligation, reached: &Condition) -> Option<Mitigation> {
+    let Subject::Subscript(BoundedSubscript { value, .. }) = &demand.subject else { return None };
     if !reached.conjuncts().iter().any(|part| is_test(unit, part)) {
         return None;
     }
-    let is_configured = judged.arrays.iter().any(|named| named.name == *array && named.has_named_bounds);
-    if is_configured && upper.as_ref().and_then(Term::as_constant) == Some(1) && value.as_constant() > Some(1) {
-        return Some(Mitigation::Placeholder(array.clone()));
-    }
+
     let (&Atom::SymbolicVariable(place), 1) = value.single_term().filter(|_| value.constant_term() == 0)? else {
         return None;
     };
@@ -219,6 +218,32 @@ fn unused_option(
     let is_unused =
         matches!(entry.root, EntryVariable::Global(_)) && unit.checker().only_value(&Condition::True, value) == Some(0);
     is_unused.then(|| Mitigation::UnusedIndex(unit.store.places.text(value)))
+}
+
+/// Recognises code for a feature that is built with a capacity of 0, as by `parameter (maxnests = 0)`. The constant is
+/// part of a declared bound, or it is passed to the procedure, or every allocation leaves the array empty.
+fn zero_capacity(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, demand: &Obligation) -> Option<Mitigation> {
+    match &demand.subject {
+        Subject::Subscript(BoundedSubscript { array, lower, upper, .. }) => {
+            let is_empty = Condition::at_most(lower, upper.as_ref()?) == Some(Condition::False);
+            let is_unused = judged.arrays.iter().any(|named| named.name == *array && named.has_zero_capacity)
+                || is_empty && !unit.fact_sources(&[], &[array.as_str()]).is_empty();
+            is_unused.then(|| Mitigation::ZeroCapacity(array.clone()))
+        }
+        Subject::Callee { .. } => {
+            let (code, calls) = (unit.code, unit.code.calls(judged.statement));
+            let call = calls.all.iter().find(|call| call.site.span == demand.span)?;
+            let callee = call.callee()?;
+            call.site.arguments.iter().zip(callee.positions(call.site)).find_map(|(argument, position)| {
+                let name = argument.reference()?.as_name()?.name;
+                let symbol = code.resolved.symbol(code.resolved.symbol_at(judged.statement, name)?);
+                let is_zero = matches!(symbol.kind, SymbolKind::Parameter(Some(0)));
+                (is_zero && callee.has_size(position?))
+                    .then(|| Mitigation::ZeroCapacity(code.tree.names.text(name).to_owned()))
+            })
+        }
+        Subject::Shapes { .. } | Subject::Sizes { .. } => None,
+    }
 }
 
 /// Returns the integers in a condition other than loop counters.

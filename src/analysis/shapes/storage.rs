@@ -154,3 +154,9 @@ fn column_count(length: &Term, column: &Term) -> Option<i64> {
     let count = length.coefficient(atom).checked_div(factor)?;
     (count >= 2 && column.clone().checked_mul(count)? == *length).then_some(count)
 }
+
+/// Returns whether two lists of extents differ at most in extents of 1, which do not affect the order of elements.
+pub fn has_same_layout(left: &[Term], right: &[Term]) -> bool {
+    let is_significant = |extent: &&Term| extent.as_constant() != Some(1);
+    left.iter().filter(is_significant).eq(right.iter().filter(is_significant))
+}

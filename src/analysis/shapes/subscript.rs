@@ -65,8 +65,16 @@ impl DemandCollector {
         if self.found.arrays.iter().all(|known| known.name != name) {
             let extents = dimensions.iter().map(|dimension| dimension.extent.clone()).collect();
             let shapes = point.unit.code.resolved.shapes(point.unit.code.tree, point.statement, array);
-            let has_named_bounds = shapes.last().copied().flatten().is_some_and(|shape| shape.has_named_bounds);
-            self.found.arrays.push(NamedArray { name, extents, is_contract: false, has_named_bounds });
+            let shape = shapes.last().copied().flatten();
+            let has_named_bounds = shape.is_some_and(|shape| shape.has_named_bounds);
+            let has_zero_capacity = shape.is_some_and(|shape| shape.has_zero_capacity);
+            self.found.arrays.push(NamedArray {
+                name,
+                extents,
+                is_contract: false,
+                has_named_bounds,
+                has_zero_capacity,
+            });
         }
     }
 

@@ -168,7 +168,13 @@ impl<'t> SymbolicUnit<'t> {
             let name = self.code.tree.names.text(of.name).to_owned();
             if let Some(dimensions) = self.entry_dimensions(&ArrayKey { symbol, components: Vec::new() }) {
                 let extents = dimensions.iter().map(|dimension| dimension.extent.clone()).collect();
-                found.push(NamedArray { name, extents, is_contract: false, has_named_bounds: false });
+                found.push(NamedArray {
+                    name,
+                    extents,
+                    is_contract: false,
+                    has_named_bounds: false,
+                    has_zero_capacity: false,
+                });
             }
         }
         found

@@ -133,6 +133,8 @@ pub struct NamedArray {
     pub is_contract: bool,
     /// Whether its bounds are named constants, which may differ in another build.
     pub has_named_bounds: bool,
+    /// Whether one of these constants is 0.
+    pub has_zero_capacity: bool,
 }
 
 /// The obligations of a statement, and related information.

@@ -7,12 +7,12 @@ use std::sync::Arc;
 use crate::diagnostics::Rule;
 use crate::names::SymbolType;
 use crate::program::calls::CallSite;
-use crate::symbolic::{Condition, Term};
+use crate::symbolic::{Condition, SymbolicVariable, Term, any_place};
 use crate::syntax::StatementId;
 
 use super::footprint::Footprint;
 use super::state::DimensionBounds;
-use super::store::{EntryVariable, PlaceInfo};
+use super::store::{EntryVariable, PlaceInfo, PlaceOrigin};
 
 /// The summary of a procedure, as its callers use it.
 #[derive(Clone, Debug)]
@@ -67,6 +67,16 @@ impl ProcedureSummary {
     /// Returns the position of the dummy argument for each argument of a call of this procedure.
     pub fn positions(&self, site: &CallSite<'_>) -> Vec<Option<usize>> {
         site.associate(self.dummies.iter().map(|dummy| dummy.name.as_str()))
+    }
+
+    /// Returns whether the dummy argument at a position is part of an upper bound of a dummy array.
+    pub fn has_size(&self, position: usize) -> bool {
+        let mut is_dummy = |place: SymbolicVariable| {
+            let origin = self.places.get(place.0 as usize).map(|info| &info.origin);
+            matches!(origin, Some(PlaceOrigin::Entry(entry)) if entry.root == EntryVariable::Dummy(position))
+        };
+        let dimensions = self.dummies.iter().flat_map(|dummy| dummy.dimensions.iter().flatten());
+        dimensions.filter_map(|dimension| dimension.upper.as_ref()).any(|upper| any_place(upper, &mut is_dummy))
     }
 
     /// Creates a summary from the interface alone. The procedure has no preconditions and returns.
