@@ -51,8 +51,11 @@ fn inactive_names(tree: &Tree) -> FxHashMap<Name, Vec<u32>> {
     let mut names: FxHashMap<Name, Vec<u32>> = FxHashMap::default();
     let comments = tree.source.comments.iter().map(|comment| comment.span);
     let lines = comments.chain(tree.source.directives.iter().map(|directive| directive.span));
-    // A line that begins with `!$` is a statement when OpenMP is enabled.
-    let is_conditional = |span: &Span| is_conditional_line(tree.source.texts.bytes(*span));
+    // A line that begins with `!$` is a statement when OpenMP is enabled, and `!@cuf` does the same for CUDA Fortran.
+    let is_conditional = |span: &Span| {
+        let line = tree.source.texts.bytes(*span);
+        is_conditional_line(line) || line.get(1..5).is_some_and(|sentinel| sentinel.eq_ignore_ascii_case(b"@cuf"))
+    };
     for span in tree.source.inactive.iter().copied().chain(lines.filter(is_conditional)) {
         let text = tree.source.texts.bytes(span).to_ascii_lowercase();
         let words = text.split(|&byte| !is_name_byte(byte)).filter_map(|word| std::str::from_utf8(word).ok());

@@ -216,6 +216,11 @@ impl ProgramAxes {
         variables.iter().all(|&variable| self.variables[variable].constant.is_some())
     }
 
+    /// Tests whether one of some variables shares an array with an axis, each in a dimension of its own.
+    pub(super) fn crosses(&self, variables: &[usize], axis: usize) -> bool {
+        variables.iter().any(|&variable| self.neighbours.contains(&(variable, axis)))
+    }
+
     /// Tests whether one of some variables bounds an array, or belongs to a stated axis.
     pub(super) fn has_extent(&self, variables: &[usize]) -> bool {
         variables.iter().any(|&it| self.members[it].is_some_and(|own| own.is_stated || self.variables[it].is_extent))

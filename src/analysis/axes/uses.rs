@@ -152,7 +152,11 @@ impl<'f> IndexUses<'f> {
             AxisBasis::Bounds => expected.deviating <= expected.agreeing.max(1),
             AxisBasis::Subscripts => one.tuple.indices.len() > 1 && expected.deviating <= 1 + expected.agreeing / 10,
             // One named constant is often the capacity of unrelated lists whose lengths are only known at run time.
-            AxisBasis::SubscriptsAgainstBounds => !model.are_constant(found) || model.are_constant(&expected.witnesses),
+            // A list of selected items likewise has room for all items, and no array has both as its dimensions.
+            AxisBasis::SubscriptsAgainstBounds => {
+                (!model.are_constant(found) || model.are_constant(&expected.witnesses))
+                    && (one.tuple.indices.len() > 1 || model.crosses(found, expected.axis))
+            }
         };
         let has_extents =
             model.has_extent(&expected.witnesses) && if is_variable { is_confirmed } else { model.has_extent(found) };

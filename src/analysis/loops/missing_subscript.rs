@@ -47,6 +47,11 @@ impl<'u, 't> LoopStore<'u, 't> {
     fn new(unit: &'u LoopUnit<'u, 't>, mention: &Mention<'t>) -> Option<Self> {
         let (file, position) = (unit.file, mention.position);
         unit.flow.loops.innermost(position)?;
+        // An assignment that is followed by RETURN or STOP is not repeated.
+        let last = unit.flow.control.blocks[unit.flow.control.block_of[position]].last;
+        if matches!(unit.statement(last).kind, StatementKind::Return(_) | StatementKind::Stop { .. }) {
+            return None;
+        }
         let (id, kind) = (unit.flow.statements[position], &unit.statement(position).kind);
         let StatementKind::Assignment { target, value } = kind.executed() else { return None };
         let variable = file.resolved.symbol(mention.symbol);

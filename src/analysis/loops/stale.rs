@@ -178,10 +178,10 @@ fn stale_finding(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[M
         None => is_own_limit(unit, read) || replaces_counter(unit, read),
     };
     let suspects: Vec<&Mention<'_>> = reads.iter().filter(is_suspect).collect();
-    let outside = suspects.iter().find(|read| is_out_of_bounds(unit, finished, read));
+    let outside = suspects.iter().find(|read| excess(unit, finished, read).is_some_and(|excess| excess > 0));
     let first = *suspects.first()?;
     let is_strong = outside.is_some()
-        || suspects.iter().any(is_misplaced)
+        || suspects.iter().any(|read| is_misplaced(read) || replaces_counter(unit, read))
         || !is_epilogue(unit, finished, reads) && suspects.iter().any(|read| !is_output(unit, read));
 
     let (file, statement, span) = (unit.file, unit.flow.statements[first.position], span_of(first.reference));
@@ -232,22 +232,20 @@ fn has_subscript(site: &SubscriptSite<'_>, name: Name) -> bool {
     items.filter_map(|item| item.expression()).any(|subscript| Shifted::new(subscript).name == Some(name))
 }
 
-/// Tests whether the final value of a loop variable lies outside the declared bounds of the array that it subscripts.
-fn is_out_of_bounds(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, read: &Mention<'_>) -> bool {
-    let excess = || {
-        let (site, offset, limit) = (subscript_site(read)?, subscript_offset(read)?, Shifted::new(finished.limit));
-        let (lower, upper) = unit.file.bounds(&site.key(), site.dimension)?;
-        if finished.increment? > 0 {
-            limit.distance_from(upper)?.checked_add(offset)
-        } else {
-            lower.distance_from(limit)?.checked_sub(offset)
-        }
+/// Returns how far a subscript with the final value of a loop variable lies beyond the declared bound of its array.
+fn excess(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, read: &Mention<'_>) -> Option<i64> {
+    let (site, offset, limit) = (subscript_site(read)?, subscript_offset(read)?, Shifted::new(finished.limit));
+    let (lower, upper) = unit.file.bounds(&site.key(), site.dimension)?;
+    let in_last_iteration = if finished.increment? > 0 {
+        limit.distance_from(upper)?.checked_add(offset)
+    } else {
+        lower.distance_from(limit)?.checked_sub(offset)
     };
-    excess().is_some_and(|excess| excess >= 0)
+    in_last_iteration?.checked_add(1)
 }
 
 /// Tests whether the statements after a loop plausibly treat the next element on purpose: the loop stops short, a
-/// statement assigns the next element, or the program uses the final value as a number or a size.
+/// statement assigns the next or the last element, or the program uses the final value as a number or a size.
 fn is_epilogue(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[Mention<'_>]) -> bool {
     let (limit, end) = (Shifted::new(finished.limit), unit.flow.loops.loops[finished.id].end);
     let stops_short = match finished.increment {
@@ -263,7 +261,8 @@ fn is_epilogue(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[Men
         let is_filled = |site: SubscriptSite<'_>| {
             let key = site.key();
             let mut in_loop = unit.mentions.within(&key, unit.body(finished.id));
-            std::ptr::eq(target, site.array) && in_loop.any(|one| one.access == Access::Assigned)
+            std::ptr::eq(target, site.array)
+                && (excess(unit, finished, read) == Some(0) || in_loop.any(|one| one.access == Access::Assigned))
         };
         let mut subscripts = target.arguments().filter_map(|item| item.expression());
         subscript_site(read).is_some_and(is_filled) || subscripts.any(|subscript| Shifted::new(subscript) == next)

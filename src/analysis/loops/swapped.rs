@@ -12,7 +12,9 @@ use crate::names::SymbolId;
 use crate::procedures::ProcedureLocation;
 use crate::source::Span;
 use crate::syntax::visit::{walk_expressions, walk_references};
-use crate::syntax::{Argument, BinaryOperator, Expression, ExpressionKind, StatementId, declarative};
+use crate::syntax::{
+    Argument, BinaryOperator, Expression, ExpressionKind, Intent, StatementId, StatementKind, declarative,
+};
 
 /// Sets of words that mark roles which a caller may exchange on purpose: axes, directions and buffers.
 const EXCHANGEABLE: &[&[&str]] = &[
@@ -117,6 +119,20 @@ fn are_exchangeable(left: &str, right: &str) -> bool {
         || EXCHANGEABLE.iter().any(|words| words.iter().any(|from| words.iter().any(|to| renames(from, to))))
 }
 
+/// Tests whether a dummy argument has an INTENT other than IN, or has none and is assigned in this file.
+fn is_result(file: &LoopFile<'_>, call: &NamedCall<'_>, index: usize) -> bool {
+    let interface = file.resolved.symbol(call.callee).kind.interface();
+    if let Some(intent) = interface.and_then(|interface| interface.dummies.get(index)?.properties.intent) {
+        return intent != Intent::In;
+    }
+    let Some(ProcedureLocation::Here(callee)) = file.procedures.location(call.callee) else { return false };
+    let name = file.tree.names.get(call.dummies[index]);
+    file.procedures.statements(callee).iter().any(|&id| {
+        matches!(file.tree.statements[id].kind.executed(),
+            StatementKind::Assignment { target, .. } if Some(target.parts[0].name.name) == name)
+    })
+}
+
 /// Tests whether a procedure of this file uses two dummy arguments only together, in commutative operations.
 fn is_symmetric(file: &LoopFile<'_>, call: &NamedCall<'_>, left: usize, right: usize) -> bool {
     let Some(ProcedureLocation::Here(callee)) = file.procedures.location(call.callee) else { return false };
@@ -154,7 +170,10 @@ fn finding(file: &LoopFile<'_>, call: &NamedCall<'_>, pairs: &[(usize, usize)]) 
     let (id, (left, right)) = (call.statement, pairs[0]);
     let (first, second) = (call.arguments[left].span, call.arguments[right].span);
     // Several exchanged pairs are a transposition or a reversal.
-    let is_strong = pairs.len() == 1 && !are_exchangeable(call.dummies[left], call.dummies[right]);
+    let is_strong = pairs.len() == 1
+        && !are_exchangeable(call.dummies[left], call.dummies[right])
+        // A caller chooses freely which of its variables is the source and which receives the result.
+        && is_result(file, call, left) == is_result(file, call, right);
     let callee = file.tree.names.text(file.resolved.symbol(call.callee).name);
     let message = format!(
         "Arguments '{}' and '{}' of '{callee}' seem to be swapped",

@@ -12,7 +12,7 @@ use crate::source::{Span, is_name_byte};
 use crate::syntax::directives::{Clause, Directives};
 use crate::syntax::{ConcurrentHeader, DoControl, Identifier, StatementId, StatementKind, Tree};
 use crate::values::ArrayKey;
-use crate::values::accesses::{DataAccess, FileAccesses};
+use crate::values::accesses::{DataAccess, FileAccesses, OuterConstants};
 use crate::workspace::FileView;
 
 /// A file under analysis.
@@ -35,7 +35,7 @@ impl<'t> ParallelFile<'t> {
             return None;
         }
         let (resolved, threadprivate) = (view.names(), Threadprivate::new(view, &directives));
-        let accesses = FileAccesses::new(tree, resolved);
+        let accesses = FileAccesses::new(tree, resolved, OuterConstants::Folded);
         Some(ParallelFile { tree, resolved, directives, accesses, threadprivate, answers: Arc::default() })
     }
 

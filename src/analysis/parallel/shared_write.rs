@@ -10,7 +10,7 @@ use super::uniform::UniformValues;
 use crate::diagnostics::{Finding, Severity};
 use crate::syntax::directives::DirectiveApi;
 use crate::syntax::{BinaryOperator, Expression, ExpressionKind, StatementId, StatementKind};
-use crate::values::accesses::{AccessKind, DataAccess};
+use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess};
 
 /// A write that conflicts with itself.
 pub struct SharedWrite<'a, 'n, 'f, 't> {
@@ -36,10 +36,16 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         if self.conflict.is_selective || is_text && is_status {
             return Severity::Note;
         }
-        if UniformValues::new(self.effects, self.invariance, self.construct).is_uniform(&write.variable) {
+        let mut values = UniformValues::new(self.effects, self.invariance, self.construct);
+        if values.is_uniform(&write.variable) {
             // A work array that is cleared and then passed to a procedure is probably filled there.
             let is_passed = |access: &DataAccess| access.kind == AccessKind::MayWrite && access.is_by_callee;
             return tier(is_local && is_number && !write.subscripts.is_empty() && self.all_accesses().any(is_passed));
+        }
+        // All threads set a boundary element, clear one column, or run a loop that lacks its DO directive.
+        let is_part = write.subscripts.iter().any(|subscript| matches!(subscript, AccessSubscript::Index(_)));
+        if is_part && nest.constructs[self.construct].loops.is_empty() && values.is_uniform_store(self.write) {
+            return Severity::Note;
         }
         let is_read_elsewhere = || self.reads().any(|read| read.statement != write.statement);
         match self.write.callee {

@@ -37,7 +37,7 @@ pub fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
         team.barriers = team.find_barriers();
         let is_shared = |access: &DataAccess| nest.is_shared(access.variable.symbol, access.statement, index);
         for accesses in effects.written_variables(&construct.statements, &is_shared) {
-            let finding = team.replicated_write(&accesses).or_else(|| team.missing_barrier(&accesses));
+            let finding = team.worst_conflict(&accesses);
             findings.extend(finding.filter(|_| !nest.file.threadprivate.may_apply(accesses[0].data.variable.symbol)));
         }
     }
@@ -128,6 +128,17 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
 
     fn is_protected(&self, access: &CertainAccess<'_>) -> bool {
         self.effects.is_protected(access.data.statement, self.index, has_several_teams(self.nest, self.index))
+    }
+
+    /// Returns the most certain conflict among the accesses to one variable.
+    fn worst_conflict(&mut self, accesses: &[&CertainAccess<'f>]) -> Option<Finding> {
+        let Some(replicated) = self.replicated_write(accesses) else { return self.missing_barrier(accesses) };
+        if replicated.severity > Severity::Note {
+            return Some(replicated);
+        }
+        // A late thread that stores the common value does not disturb a reader, but it undoes another write.
+        let writes: Vec<_> = accesses.iter().copied().filter(|access| access.is_write()).collect();
+        self.missing_barrier(&writes).filter(|finding| finding.severity > Severity::Note).or(Some(replicated))
     }
 
     /// Returns the most certain finding on a write that all threads perform.

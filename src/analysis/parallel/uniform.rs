@@ -9,7 +9,7 @@ use crate::symbolic::Condition;
 use crate::syntax::print::{Style, expression_text};
 use crate::syntax::{StatementId, StatementKind};
 use crate::values::ArrayKey;
-use crate::values::accesses::{AccessKind, DataAccess};
+use crate::values::accesses::{AccessKind, AccessLoopId, AccessSubscript, DataAccess};
 
 /// The maximum number of variables through which one value is traced.
 const MAX_TRACED: usize = 64;
@@ -43,13 +43,41 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
         }
         let position = self.traced.len();
         self.traced.push((variable.clone(), false));
-        let all = self.effects.within(self.statements()).iter();
-        let writes: Vec<&CertainAccess<'_>> =
-            all.filter(|one| one.is_write() && one.data.variable == *variable).take(MAX_ACCESSES).collect();
+        let writes = self.writes(variable);
         let is_uniform =
             !writes.is_empty() && self.agree(&writes) && writes.iter().all(|write| self.has_uniform_operands(write));
         self.traced[position].1 = is_uniform;
         is_uniform
+    }
+
+    /// Tests whether all threads of a team store the same values with one write, and no write with the same subscripts
+    /// stores others. The rest of the array may get any values.
+    pub fn is_uniform_store(&mut self, write: &CertainAccess<'_>) -> bool {
+        let mut rivals = self.writes(&write.data.variable);
+        rivals.retain(|other| other.data.subscripts == write.data.subscripts);
+        self.agree(&rivals) && (self.is_repeated_fill(&write.data) || self.has_uniform_operands(write))
+    }
+
+    /// Tests whether a write fills an array in a loop that every thread runs with the same inputs. A race on an input
+    /// has a finding of its own.
+    fn is_repeated_fill(&self, write: &DataAccess) -> bool {
+        let (nest, id) = (self.effects.nest, write.statement);
+        let is_inner = |counted: AccessLoopId| self.statements().contains(&nest.unit.loops[counted].header);
+        let has_counter = |subscript: &AccessSubscript| {
+            matches!(subscript, AccessSubscript::Index(index)
+                if nest.unit.counters_in(index).any(|(_, counted, _)| is_inner(counted)))
+        };
+        let is_update = |other: &DataAccess| other.variable == write.variable && other.kind.may_read();
+        let mut calls = self.effects.calls_in(&(self.statements().start..id + 1)).iter();
+        write.subscripts.iter().any(has_counter)
+            && !write.is_by_callee
+            && !nest.unit.within(id..=id).iter().any(is_update)
+            && !calls.any(|call| matches!(call.name, "omp_get_thread_num" | "omp_get_team_num"))
+    }
+
+    fn writes(&self, variable: &ArrayKey) -> Vec<&'a CertainAccess<'f>> {
+        let all = self.effects.within(self.statements()).iter();
+        all.filter(|one| one.is_write() && one.data.variable == *variable).take(MAX_ACCESSES).collect()
     }
 
     /// Tests whether any two writes to the same reference have the same source text, or exclude each other.

@@ -6,6 +6,7 @@ use crate::diagnostics::{Finding, Severity};
 use crate::limits;
 use crate::solve::conditions::ConditionSolver;
 use crate::syntax::StatementKind;
+use crate::values::ArrayKey;
 use crate::values::accesses::{AccessKind, DataAccess};
 
 /// The maximum number of statements that may change the allocation status of a variable that is checked.
@@ -63,13 +64,23 @@ fn is_assignment(change: &DataAccess) -> bool {
     change.kind == AccessKind::Write && !change.is_by_callee
 }
 
-/// Tests whether an access has a STAT= specifier, or may depend on a test of the variable.
+/// Tests whether an access has a STAT= specifier, or may depend on a test of the variable. A test of another local
+/// allocatable counts too, because variables that are allocated together are often tested through one of them.
 fn is_protected(variable: &TrackedVariable<'_>, access: &DataAccess) -> bool {
     let (tree, unit) = (variable.tree, variable.unit);
     let has_stat = matches!(tree.statements[access.statement].kind.executed(),
         StatementKind::Allocate { options, .. } | StatementKind::Deallocate { options, .. }
             if options.iter().any(|(keyword, _)| tree.names.text(keyword.name) == "stat"));
+    let tests_status = |tested| {
+        let value = unit.value(tested);
+        let is_local = |key: &ArrayKey| {
+            let symbol = variable.resolved.symbol(key.symbol);
+            symbol.scope == variable.symbol.scope && !symbol.is_dummy
+        };
+        value.text.starts_with("allocated(") && value.operands.iter().any(is_local)
+    };
     access.is_masked
+        || access.guard.any_place(&mut { tests_status })
         || has_stat && matches!(access.kind, AccessKind::Allocate | AccessKind::Deallocate)
         || unit.is_tested(&access.guard, variable.id)
 }

@@ -8,10 +8,14 @@
 //! Entry point: [`findings`]. The rules work on [`crate::values::accesses`]. Each overestimates the writes and proves
 //! that none of them defines what is read, so a fact that is missing can only remove a finding. A variable gets at most
 //! one finding.
+//!
+//! Constants such as the number of dimensions are often chosen for each build, and some procedures only serve one of
+//! their values. An error or warning is therefore confirmed with unknown values for the constants of other scopes.
 
 mod allocation;
 mod conditional;
 mod elements;
+mod harmless;
 mod module_data;
 mod never;
 mod rules;
@@ -19,26 +23,44 @@ mod variable;
 
 pub use rules::RULES;
 
+use std::cell::LazyCell;
 use std::sync::Arc;
 
 use crate::diagnostics::{Finding, Severity};
 use crate::solve::DecisionProcedure;
 use crate::solve::conditions::{ConditionSolver, SharedAnswers};
-use crate::values::accesses::FileAccesses;
+use crate::values::accesses::{FileAccesses, OuterConstants};
 use crate::workspace::FileView;
 use never::ReadSelection;
+use rules::NOT_ALLOCATED;
 use variable::TrackedVariable;
 
 /// Returns the findings of rules U001 to U004 in a file, in source order.
 pub fn findings(view: &FileView<'_>) -> Vec<Finding> {
-    let file = FileAccesses::new(view.tree(), view.names());
+    let file = FileAccesses::new(view.tree(), view.names(), OuterConstants::Folded);
+    let any_build = LazyCell::new(|| FileAccesses::new(view.tree(), view.names(), OuterConstants::Symbolic));
     let answers: Arc<SharedAnswers> = Arc::default();
     let mut findings = module_data::findings(&file);
     for unit in view.tree().executable_units() {
         let mut solver = ConditionSolver::new(DecisionProcedure::Native, Arc::clone(&answers));
         let mut variables = variable::own_variables(&file, unit);
         variables.retain(|variable| !is_switch(view, view.tree().names.text(variable.symbol.name)));
-        findings.extend(variables.iter().filter_map(|variable| check(variable, &mut solver)));
+        let in_any_build = LazyCell::new(|| variable::own_variables(&any_build, unit));
+        for variable in &variables {
+            let Some(mut finding) = check(variable, &mut solver) else { continue };
+            let mut is_confirmed = || {
+                let general = in_any_build.iter().find(|other| other.id == variable.id);
+                general.and_then(|general| check(general, &mut solver)).as_ref().is_some_and(is_certain)
+            };
+            if is_certain(&finding) && finding.rule != &NOT_ALLOCATED && harmless::is_unused(&file, unit, variable) {
+                finding.severity = Severity::Note;
+                finding.remark("No result of the procedure depends on this value");
+            } else if is_certain(&finding) && !is_confirmed() {
+                finding.severity = Severity::Note;
+                finding.remark("This depends on the value of a named constant, which may differ in other builds");
+            }
+            findings.push(finding);
+        }
     }
     findings.sort_by(|left, right| (&left.location, left.rule).cmp(&(&right.location, right.rule)));
     findings
@@ -50,13 +72,16 @@ fn is_switch(view: &FileView<'_>, name: &str) -> bool {
     view.configuration().overrides.iter().any(|one| one.name.eq_ignore_ascii_case(name))
 }
 
+fn is_certain(finding: &Finding) -> bool {
+    finding.severity > Severity::Note
+}
+
 /// Returns the most certain finding about a variable.
 fn check(variable: &TrackedVariable<'_>, solver: &mut ConditionSolver) -> Option<Finding> {
     let not_allocated = allocation::finding(variable, solver);
     if not_allocated.is_some() || !variable.is_undefined_on_entry {
         return not_allocated;
     }
-    let is_certain = |finding: &Finding| finding.severity > Severity::Note;
     let never_defined = |selection| never::finding(variable, selection);
     if let Some(finding) = never_defined(ReadSelection::WithoutRecurrences).filter(is_certain) {
         return Some(finding);

@@ -8,6 +8,7 @@ use rustc_hash::FxHashSet;
 
 use super::model::UnitAccesses;
 use super::summary::{AccessSummary, DummySections, SummarisedDummy, entry_values};
+use super::values::OuterConstants;
 use super::{uses, walk};
 use crate::limits;
 use crate::names::{BaseType, Resolved, SymbolId};
@@ -26,6 +27,7 @@ pub struct FileAccesses<'t> {
     pub procedures: FileProcedures<'t>,
     /// The text of the file that is not analysed.
     pub hidden: HiddenText<'t>,
+    constants: OuterConstants,
     /// The procedures that each unit contains.
     contained: IndexVec<UnitId, Vec<UnitId>>,
     units: IndexVec<UnitId, OnceCell<UnitAccesses>>,
@@ -34,7 +36,7 @@ pub struct FileAccesses<'t> {
 
 impl<'t> FileAccesses<'t> {
     /// Prepares a file. A unit is analysed when it is first requested.
-    pub fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
+    pub fn new(tree: &'t Tree, resolved: &'t Resolved, constants: OuterConstants) -> Self {
         let mut contained = index_vec![Vec::new(); tree.units.len()];
         for (id, unit) in tree.units.iter_enumerated().filter(|(_, unit)| unit.kind != UnitKind::InterfaceBody) {
             if let Some(host) = unit.parent {
@@ -44,6 +46,7 @@ impl<'t> FileAccesses<'t> {
         FileAccesses {
             procedures: FileProcedures::new(tree, resolved),
             hidden: HiddenText::new(tree),
+            constants,
             contained,
             units: tree.units.iter().map(|_| OnceCell::new()).collect(),
             summaries: Summaries::default(),
@@ -68,7 +71,7 @@ impl<'t> FileAccesses<'t> {
             let escaped = uses.uses.iter().map(|used| used.symbol).chain(uses.escaped).collect();
             return (UnitAccesses { escaped, ..UnitAccesses::default() }, Vec::new());
         }
-        walk::walk(&self.procedures, id, &uses, &self.changed_inside(id), probes)
+        walk::walk(&self.procedures, id, &uses, &self.changed_inside(id), self.constants, probes)
     }
 
     fn is_too_deep(&self, id: UnitId) -> bool {

@@ -32,3 +32,4 @@ pub use model::{
     UnitAccesses, ValueInfo, ValueOrigin,
 };
 pub use section::AccessSection;
+pub use values::OuterConstants;

@@ -8,7 +8,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::model::{AccessLoopId, ValueInfo, ValueOrigin};
 use crate::flow::canonical;
 use crate::intrinsics;
-use crate::names::{BaseType, PartClass, SymbolId, SymbolKind};
+use crate::names::{BaseType, PartClass, Symbol, SymbolId, SymbolKind};
 use crate::procedures::FileProcedures;
 use crate::symbolic::{
     Atom, Condition, SymbolicVariable, Term, absolute, constant, difference, maximum, minimum, modulo, place_term,
@@ -23,6 +23,15 @@ use crate::values::ArrayKey;
 
 /// A variable, or `None` for all variables that a call or a write through a pointer may change.
 pub(super) type ChangedStorage = Option<SymbolId>;
+
+/// The treatment of the integer constants that a unit gets from a module, a host or an include file.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum OuterConstants {
+    /// They have their declared values.
+    Folded,
+    /// They are unknown, like settings that are chosen for each build.
+    Symbolic,
+}
 
 /// The known value of a version.
 #[derive(Clone)]
@@ -47,6 +56,7 @@ pub(super) struct ScalarState<'a, 't> {
     unit: UnitId,
     /// The variables that the internal procedures of the unit may change.
     changed_inside: &'a FxHashSet<SymbolId>,
+    constants: OuterConstants,
     /// The statement whose expressions are evaluated.
     pub statement: StatementId,
     /// The innermost loop around the current point.
@@ -67,11 +77,17 @@ pub(super) struct ScalarState<'a, 't> {
 
 impl<'a, 't> ScalarState<'a, 't> {
     /// Returns the state on entry to a unit.
-    pub fn new(procedures: &'a FileProcedures<'t>, unit: UnitId, changed_inside: &'a FxHashSet<SymbolId>) -> Self {
+    pub fn new(
+        procedures: &'a FileProcedures<'t>,
+        unit: UnitId,
+        changed_inside: &'a FxHashSet<SymbolId>,
+        constants: OuterConstants,
+    ) -> Self {
         ScalarState {
             procedures,
             unit,
             changed_inside,
+            constants,
             statement: StatementId::default(),
             scope: None,
             values: Vec::new(),
@@ -151,8 +167,9 @@ impl<'a, 't> ScalarState<'a, 't> {
             || variable.is_volatile
             || self.has_aliases(symbol)
             || self.changed_inside.contains(&symbol);
-        let is_counter = matches!(self.versions[own].1, KnownValue::Counter(_));
-        if is_shared && !is_counter { own.max(self.own_version(None)) } else { own }
+        let is_fixed =
+            matches!(self.versions[own].1, KnownValue::Counter(_)) || matches!(variable.kind, SymbolKind::Parameter(_));
+        if is_shared && !is_fixed { own.max(self.own_version(None)) } else { own }
     }
 
     /// Creates a symbolic variable that may differ in each iteration of the current loop.
@@ -313,6 +330,7 @@ impl<'a, 't> ScalarState<'a, 't> {
         let key = self.key(reference)?;
         let symbol = resolved.symbol(key.symbol);
         if matches!(symbol.kind, SymbolKind::Parameter(_) | SymbolKind::Intrinsic)
+            && !self.is_symbolic_constant(symbol)
             && let Some(value) = resolved.constant(tree, id, expression)
         {
             return Some(constant(value));
@@ -327,6 +345,14 @@ impl<'a, 't> ScalarState<'a, 't> {
             return Some(self.integer_variable(key));
         }
         (resolved.rank(tree, id, expression)? == 0).then(|| place_term(self.opaque(&[expression], "")))
+    }
+
+    fn is_symbolic_constant(&self, symbol: &Symbol) -> bool {
+        let texts = &self.procedures.tree.source.texts;
+        let is_included = || symbol.declared.is_some_and(|declared| texts.index_at(declared.start) != 0);
+        self.constants == OuterConstants::Symbolic
+            && matches!(symbol.kind, SymbolKind::Parameter(_))
+            && (!self.procedures.is_local(self.unit, symbol) || is_included())
     }
 
     /// Tests whether a reference is a scalar variable or component without any subscript.

@@ -8,7 +8,7 @@ use super::control::{ControlState, CounterStart, UnitLabels};
 use super::model::{StatementPoint, UnitAccesses};
 use super::subscripts::AccessRecorder;
 use super::uses::{UnitUses, VariableUse};
-use super::values::{ChangedStorage, KnownValue, ScalarState};
+use super::values::{ChangedStorage, KnownValue, OuterConstants, ScalarState};
 use crate::flow::canonical;
 use crate::names::{Resolved, SymbolId};
 use crate::procedures::FileProcedures;
@@ -26,6 +26,7 @@ pub(super) fn walk<'t>(
     unit: UnitId,
     uses: &UnitUses<'t>,
     changed_inside: &FxHashSet<SymbolId>,
+    constants: OuterConstants,
     probes: &[(StatementId, &Expression)],
 ) -> (UnitAccesses, Vec<Option<Term>>) {
     let (tree, resolved, statements) = (procedures.tree, procedures.resolved, procedures.statements(unit));
@@ -39,7 +40,7 @@ pub(super) fn walk<'t>(
         uses,
         change_counts,
         labels: UnitLabels::new(tree, statements),
-        control: ControlState::new(ScalarState::new(procedures, unit, changed_inside)),
+        control: ControlState::new(ScalarState::new(procedures, unit, changed_inside, constants)),
         recorder: AccessRecorder::new(tree, resolved),
         cases: FxHashMap::default(),
         possible_stops: Vec::new(),
