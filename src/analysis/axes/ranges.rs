@@ -9,7 +9,7 @@ use super::dimension::{AxisBasis, common_axis};
 use super::file::AxisFile;
 use super::model::Contrast;
 use super::rules::MIXED_AXIS_RANGE;
-use super::sites::{BoundTerm, IndexOrigin, RangeSite, TupleRole};
+use super::sites::{BoundTerm, IndexOrigin, NO_VARIABLES, RangeSite, TupleRole};
 use super::subscripts::{cite_dimension, exchanged_with, is_permuted, unused_counter};
 use super::uses::{IndexUse, IndexUses};
 use crate::diagnostics::Finding;
@@ -78,8 +78,9 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
         let replacement = if let [only] = wrong[..] { self.replacement(range, only, expected) } else { None };
         let support = usize::from(replacement.is_some()) + usize::from(!uses.is_empty());
         let is_evident = self.end_axes(range).iter().all(Option::is_some) || kept.len() > 2 * found.len();
-        let is_strong =
-            contrast == Contrast::Clear && (support > 0 || is_evident) || contrast == Contrast::Thin && support > 1;
+        let is_strong = (contrast == Contrast::Clear && (support > 0 || is_evident)
+            || contrast == Contrast::Thin && support > 1)
+            && !wrong.iter().all(|&term| self.is_plain_start(range, term));
         if !is_strong && support == 0 {
             return None;
         }
@@ -94,6 +95,17 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
         file.explain_contrast(&mut finding, &found, &kept);
         replacement.into_iter().for_each(|text| file.suggest(&mut finding, range.statement, wrong[0].span, text));
         Some(finding)
+    }
+
+    /// Tests whether a range starts at a local variable that is only assigned values without an axis, such as 1 or 2.
+    /// Such a start serves every axis.
+    fn is_plain_start(&self, range: &RangeSite, term: BoundTerm) -> bool {
+        let sites = &self.file.sites;
+        let mut assignments = sites.assignments.iter().filter(|site| site.variable == term.variable).peekable();
+        range.ends[0].iter().any(|own| own.span == term.span)
+            && sites.variables[term.variable].is_local
+            && assignments.peek().is_some()
+            && assignments.all(|site| site.value.set == NO_VARIABLES)
     }
 
     /// Finds a range on one axis that is only used for dimensions of another one.

@@ -51,14 +51,17 @@ pub fn one_rule_per_token(tree: &Tree, findings: Vec<Finding>) -> Vec<Finding> {
 
 /// Merges each large group of findings into its first finding, which then lists the other locations.
 ///
-/// The findings of a group have the same rule, severity and file. They either suggest a change at the same location, as
-/// when one directive lacks many private variables, or their messages quote the same names.
+/// The findings of a group have the same rule, severity and file. They suggest a change at the same location, as when
+/// one directive lacks many private variables, or their messages quote the same names, or they are on one statement.
 pub fn merge_repeats(findings: Vec<Finding>) -> Vec<Finding> {
     let by_change =
         merge_groups(findings, &|finding| Some(FloodCause::Change(finding.replacement()?.location.clone())));
-    merge_groups(by_change, &|finding| {
+    let by_names = merge_groups(by_change, &|finding| {
         let names = quoted_names(&finding.message);
         (!names.is_empty() && finding.repeats.is_empty()).then_some(FloodCause::Names(names))
+    });
+    merge_groups(by_names, &|finding| {
+        finding.repeats.is_empty().then(|| FloodCause::Statement(finding.location.clone()))
     })
 }
 
@@ -67,6 +70,7 @@ pub fn merge_repeats(findings: Vec<Finding>) -> Vec<Finding> {
 enum FloodCause {
     Change(Location),
     Names(BTreeSet<String>),
+    Statement(Location),
 }
 
 fn merge_groups(findings: Vec<Finding>, cause: &dyn Fn(&Finding) -> Option<FloodCause>) -> Vec<Finding> {

@@ -119,8 +119,12 @@ fn differences(old: &Expression, new: &Expression) -> Option<OperandDifferences>
             {
                 found.subscripts += 1;
             }
-            (ExpressionKind::Reference(_), ExpressionKind::Reference(_))
-            | (ExpressionKind::Literal(_), ExpressionKind::Literal(_)) => found.leaves += 1,
+            (ExpressionKind::Reference(old), ExpressionKind::Reference(new))
+                if old.arguments().next().is_some() == new.arguments().next().is_some() =>
+            {
+                found.leaves += 1;
+            }
+            (ExpressionKind::Literal(_), ExpressionKind::Literal(_)) => found.leaves += 1,
             _ => return None,
         }
     }

@@ -195,7 +195,8 @@ impl<'f, 't> ConstructNest<'f, 't> {
         construct.directive = Some(directive);
         construct.end = region.end.map(|end| &all[end]);
         construct.directives = region.directive..region.end.unwrap_or(region.directive);
-        construct.is_understood = region.is_understood && !region.statements.is_empty();
+        construct.is_understood =
+            region.is_understood && !region.statements.is_empty() && !self.is_serial_variant(&construct);
         for clause in &directive.clauses {
             if let Some(sharing) = Sharing::from_clause(clause.name) {
                 file.listed_names(clause)
@@ -213,6 +214,16 @@ impl<'f, 't> ConstructNest<'f, 't> {
             construct.loops = self.loops_in(region.statements.clone()).take(count).collect();
         }
         self.constructs.push(construct);
+    }
+
+    /// Tests whether the outermost region around a construct asks for the thread number only in an inactive
+    /// preprocessor branch. The active branch is then meant for a build without threads.
+    fn is_serial_variant(&self, construct: &ParallelConstruct<'_>) -> bool {
+        let outermost = self.chain(construct.parent).last().map_or(construct, |index| &self.constructs[index]);
+        let last =
+            outermost.statements.end.index().checked_sub(1).and_then(|last| self.file.tree.statements.raw.get(last));
+        let end = last.map_or(0, |last| last.span.end).max(outermost.span.end);
+        self.file.is_in_inactive_text("omp_get_thread_num", Span::new(outermost.span.start, end))
     }
 
     fn add_concurrent(&mut self, statement: StatementId, header: &ConcurrentHeader) {

@@ -48,7 +48,12 @@ pub fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
         }
         for variable in variables.iter().filter(|variable| variable.is_visible()) {
             let finding = variable.uninitialised().or_else(|| variable.lost());
-            findings.extend(finding.filter(|_| !file.threadprivate.may_apply(variable.symbol)));
+            if let Some(mut finding) = finding.filter(|_| !file.threadprivate.may_apply(variable.symbol)) {
+                if file.accesses.is_unused(nest.id, variable.symbol) {
+                    finding.severity = Severity::Note;
+                }
+                findings.push(finding);
+            }
         }
     }
     findings

@@ -33,7 +33,10 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         let is_text = variable.type_.is_some_and(|type_| type_.is_character());
         let is_number = variable.type_.is_some_and(|type_| type_.base.is_data()) && !is_text;
         let is_status = !is_number && write.subscripts.is_empty() && !self.is_used_as_value();
-        if self.conflict.is_selective || is_text && is_status {
+        if self.conflict.is_selective
+            || is_text && is_status
+            || nest.file.accesses.is_unused(nest.id, write.variable.symbol)
+        {
             return Severity::Note;
         }
         let mut values = UniformValues::new(self.effects, self.invariance, self.construct);

@@ -5,7 +5,6 @@
 //! distance short of a read. It then fixes the loops of the read at that end, and asks the solver whether any write can
 //! define an element of this face first. Fixing the read leaves only existential variables, so no quantifier is needed.
 
-use super::harmless::is_idle_copy;
 use super::rules::ELEMENTS_NOT_DEFINED;
 use super::variable::{TrackedVariable, UndefinedUse};
 use crate::diagnostics::{Finding, Severity};
@@ -59,7 +58,7 @@ pub fn finding(variable: &TrackedVariable<'_>, solver: &mut ConditionSolver) -> 
         let subscripts = read.subscripts.iter().zip(declared).map(|(own, bounds)| with_bounds(own, bounds)).collect();
         let writes = variable.preceding_writes(position).collect();
         match (ArrayRead { variable, position, read, subscripts, declared, writes }).check(solver) {
-            Some(_) if is_idle_copy(variable, read) => {}
+            Some(_) if variable.is_idle_copy(read) => {}
             Some(finding) if finding.severity == Severity::Warning => return Some(finding),
             weaker => note = note.or(weaker),
         }

@@ -15,7 +15,6 @@
 mod allocation;
 mod conditional;
 mod elements;
-mod harmless;
 mod module_data;
 mod never;
 mod rules;
@@ -52,7 +51,7 @@ pub fn findings(view: &FileView<'_>) -> Vec<Finding> {
                 let general = in_any_build.iter().find(|other| other.id == variable.id);
                 general.and_then(|general| check(general, &mut solver)).as_ref().is_some_and(is_certain)
             };
-            if is_certain(&finding) && finding.rule != &NOT_ALLOCATED && harmless::is_unused(&file, unit, variable) {
+            if is_certain(&finding) && finding.rule != &NOT_ALLOCATED && file.is_unused(unit, variable.id) {
                 finding.severity = Severity::Note;
                 finding.remark("No result of the procedure depends on this value");
             } else if is_certain(&finding) && !is_confirmed() {

@@ -1,6 +1,5 @@
 //! U001: a variable is read, and no path from the entry defines any part of it first.
 
-use super::harmless::is_idle_copy;
 use super::rules::NEVER_DEFINED;
 use super::variable::{TrackedVariable, UndefinedUse};
 use crate::diagnostics::{Finding, Severity};
@@ -90,7 +89,7 @@ fn report(variable: &TrackedVariable<'_>, read: &DataAccess) -> Finding {
     let may_be_foreign = variable.symbol.declared.is_none()
         && variable.writes.is_empty()
         && !(variable.has_host && name.contains(char::is_lowercase));
-    let severity = if may_be_foreign || is_idle_copy(variable, read) { Severity::Note } else { severity };
+    let severity = if may_be_foreign || variable.is_idle_copy(read) { Severity::Note } else { severity };
     let verdict = UndefinedUse { severity, message, label: "has no value here" };
     let mut finding = variable.finding(&NEVER_DEFINED, read, verdict);
     let first_write = variable.writes.first().map(|&write| variable.accesses[write]);

@@ -7,7 +7,7 @@ use crate::names::{BaseType, Resolved, Symbol, SymbolId, SymbolKind};
 use crate::source::Span;
 use crate::symbolic::Condition;
 use crate::syntax::{Attribute, Identifier, Intent, StatementKind, Tree, UnitId};
-use crate::values::accesses::{DataAccess, FileAccesses, UnitAccesses};
+use crate::values::accesses::{AccessKind, DataAccess, FileAccesses, UnitAccesses};
 
 /// A variable with its accesses in one unit.
 pub struct TrackedVariable<'a> {
@@ -124,6 +124,25 @@ impl<'a> TrackedVariable<'a> {
         };
         (first < second || unit.common_loop(earlier.innermost, later.innermost).is_some())
             && !earlier.guard.conjuncts().iter().any(excludes)
+    }
+
+    /// Tests whether a read only copies the variable before it is set, and the copy may never be used. The copy is a
+    /// buffer that a procedure may fill, or the value of the previous iteration, which the first iteration may skip.
+    pub fn is_idle_copy(&self, read: &DataAccess) -> bool {
+        let unit = self.unit;
+        let Some((copy, _)) = unit.assignment_of(self.tree, read).filter(|(_, value)| value.span == read.span) else {
+            return false;
+        };
+        let mut writes = self.writes.iter().map(|&write| self.accesses[write]);
+        let Some(write) = writes.find(|write| write.statement > read.statement) else { return false };
+        let later =
+            || unit.accesses.iter().filter(|one| one.statement > read.statement && one.variable == copy.variable);
+        let next = later().find(|one| one.kind != AccessKind::MayRead);
+        let is_skipped = |one: &DataAccess| one.is_masked || !read.guard.evidently_implies(&one.guard);
+        next.is_some_and(|one| one.is_by_callee && one.kind.may_write())
+            || unit.common_loop(read.innermost, write.innermost).is_some()
+                && next.is_some()
+                && later().filter(|one| one.kind.may_read()).all(is_skipped)
     }
 
     /// Returns the name of the variable as an access spells it.

@@ -22,6 +22,7 @@ mod model;
 mod section;
 mod subscripts;
 mod summary;
+mod unused;
 mod uses;
 mod values;
 mod walk;
