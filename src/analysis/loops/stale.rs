@@ -175,13 +175,13 @@ fn stale_finding(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[M
     // `a(k - 1)` after an ascending loop is the element of the last iteration.
     let is_suspect = |read: &&Mention<'_>| match subscript_offset(read) {
         Some(offset) => offset.signum() != -step || is_misplaced(read),
-        None => is_own_limit(unit, read) || replaces_counter(unit, read),
+        None => is_own_limit(unit, read) || replaces_counter(unit, finished, read),
     };
     let suspects: Vec<&Mention<'_>> = reads.iter().filter(is_suspect).collect();
     let outside = suspects.iter().find(|read| excess(unit, finished, read).is_some_and(|excess| excess > 0));
     let first = *suspects.first()?;
     let is_strong = outside.is_some()
-        || suspects.iter().any(|read| is_misplaced(read) || replaces_counter(unit, read))
+        || suspects.iter().any(|read| is_misplaced(read) || replaces_counter(unit, finished, read))
         || !is_epilogue(unit, finished, reads) && suspects.iter().any(|read| !is_output(unit, read));
 
     let (file, statement, span) = (unit.file, unit.flow.statements[first.position], span_of(first.reference));
@@ -271,7 +271,7 @@ fn is_epilogue(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[Men
         matches!(read.context, MentionContext::Value)
             && !is_output(unit, read)
             && !is_own_limit(unit, read)
-            && !replaces_counter(unit, read)
+            && !replaces_counter(unit, finished, read)
     };
     let mut nearby = reads.iter().take_while(|read| read.position <= end + MAX_EPILOGUE);
     nearby.any(|read| stops_short || continues(read) || is_copied(read))
@@ -288,14 +288,15 @@ fn is_own_limit(unit: &LoopUnit<'_, '_>, read: &Mention<'_>) -> bool {
     unit.loop_at(read.position).is_some_and(|counted| counted.symbol == read.symbol && is_own(counted))
 }
 
-/// Tests whether a read seems to take the place of the innermost loop variable, as in `y(j) = real(i)*dy`: the loop
-/// variable occurs in the target of the assignment but not in its value.
-fn replaces_counter(unit: &LoopUnit<'_, '_>, read: &Mention<'_>) -> bool {
+/// Tests whether a read seems to take the place of the innermost loop variable, as in `y(j) = real(i)*dy`: that loop
+/// starts after the finished one, and its variable occurs in the target of the assignment but not in the value.
+fn replaces_counter(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, read: &Mention<'_>) -> bool {
     let StatementKind::Assignment { value, .. } = &unit.statement(read.position).kind else { return false };
     let Some(counted) = unit.loops_around(read.position).next() else { return false };
     let in_value = |mention: &Mention<'_>| value.span.encloses(span_of(mention.reference));
     let mut counters = unit.mentions.at(read.position).iter().filter(|one| one.symbol == counted.symbol).peekable();
     matches!(read.context, MentionContext::Value)
+        && counted.header > finished.header
         && in_value(read)
         && as_name(value).is_none()
         && counters.peek().is_some()
