@@ -273,8 +273,15 @@ fn is_epilogue(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[Men
             && !is_own_limit(unit, read)
             && !replaces_counter(unit, finished, read)
     };
+    // A statement that assigns an element near the first one works at the other end of the range.
+    let is_at_start = |read: &Mention<'_>| {
+        let StatementKind::Assignment { target, .. } = &unit.statement(read.position).kind else { return false };
+        let start = Shifted::new(finished.start);
+        let mut subscripts = target.arguments().filter_map(|item| item.expression());
+        start.base.is_some() && subscripts.any(|subscript| Shifted::new(subscript).base == start.base)
+    };
     let mut nearby = reads.iter().take_while(|read| read.position <= end + MAX_EPILOGUE);
-    nearby.any(|read| stops_short || continues(read) || is_copied(read))
+    nearby.any(|read| stops_short && !is_at_start(read) || continues(read) || is_copied(read))
 }
 
 /// Tests whether a read is in an input/output statement. A stale value there seldom changes a result.
