@@ -247,13 +247,13 @@ impl<'t> DuplicateSearch<'_, 't> {
     /// usually a boundary, where a one-sided formula takes the same point twice.
     fn is_at_boundary(&self, element: &Expression) -> bool {
         let (unit, resolved) = (self.unit, self.file.resolved);
-        let Some(innermost) = unit.flow.loops.innermost(self.position) else { return false };
+        if unit.flow.loops.innermost(self.position).is_none() {
+            return false;
+        }
         let mut names = subscripts_of(element).into_iter().filter_map(|subscript| subscript?.name);
         names.any(|name| {
             resolved.symbol_at(self.statement, name).is_some_and(|symbol| {
-                resolved.symbol(symbol).is_scalar_variable()
-                    && !unit.is_active_counter(self.position, name)
-                    && !unit.flow.changes_in(innermost, symbol)
+                resolved.symbol(symbol).is_scalar_variable() && !unit.is_active_counter(self.position, name)
             })
         })
     }

@@ -13,12 +13,35 @@ use crate::diagnostics::{Finding, Severity};
 use crate::names::SymbolId;
 use crate::syntax::directives::DirectiveApi;
 use crate::syntax::directives::DirectiveLeaf::{
-    Distribute, Do, Kernels, Loop, Parallel, Serial, Simd, Taskloop, Teams,
+    Distribute, Do, Kernels, Loop, Parallel, Serial, Simd, Target, Taskloop, Teams,
 };
 use crate::values::accesses::{AccessSubscript, DataAccess};
 
-/// Returns the conflicts in the parallel loops of a nest, at most one for each variable in an outermost loop.
-pub fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
+/// A file with more device loops than this that share a scalar temporary does so by convention.
+const MAX_FORGETFUL_LOOPS: usize = 5;
+
+/// The findings on scalar temporaries that are shared in TARGET regions, for each loop of a file.
+///
+/// The standard makes them races, but several GPU compilers make such scalars private, and some programs rely on that.
+#[derive(Default)]
+pub struct DeviceTemporaries(Vec<Vec<Finding>>);
+
+impl DeviceTemporaries {
+    /// Returns the findings, as notes if they show a convention.
+    pub fn into_findings(self) -> Vec<Finding> {
+        let is_convention = self.0.len() > MAX_FORGETFUL_LOOPS;
+        let mut findings: Vec<Finding> = self.0.into_iter().flatten().collect();
+        for finding in findings.iter_mut().filter(|_| is_convention) {
+            finding.severity = Severity::Note;
+            finding.remark("Many device loops of this file rely on a compiler that makes scalars private");
+        }
+        findings
+    }
+}
+
+/// Returns the conflicts in the parallel loops of a nest, at most one for each variable in an outermost loop. The
+/// conflicts on scalar temporaries of device loops are added to `temporaries` instead.
+pub fn findings(effects: &NestEffects<'_, '_, '_>, temporaries: &mut DeviceTemporaries) -> Vec<Finding> {
     let nest = effects.nest;
     let mut findings = Vec::new();
     let mut reported = FxHashSet::default();
@@ -34,6 +57,8 @@ pub fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
         };
         let finder = ConflictFinder::new(Invariance::new(effects, kind.binding));
         let mut parallel = ParallelLoop { effects, index, construct, kind, finder };
+        let is_on_device = nest.enclosing(Some(index), &[Target]).is_some();
+        let mut on_temporaries = Vec::new();
         for accesses in effects.written_variables(&construct.statements, &is_shared) {
             let variable = &accesses[0].data.variable;
             if !nest.chain(Some(index)).any(|outer| reported.contains(&(outer, variable)))
@@ -41,9 +66,11 @@ pub fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
                 && !nest.file.threadprivate.may_apply(variable.symbol)
             {
                 reported.insert((index, variable));
-                findings.push(finding);
+                let is_temporary = accesses[0].is_write() && accesses[0].data.subscripts.is_empty();
+                if is_on_device && is_temporary { &mut on_temporaries } else { &mut findings }.push(finding);
             }
         }
+        temporaries.0.extend((!on_temporaries.is_empty()).then_some(on_temporaries));
     }
     findings
 }

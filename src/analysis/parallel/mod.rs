@@ -37,6 +37,7 @@ use crate::diagnostics::Finding;
 use crate::workspace::FileView;
 use effects::NestEffects;
 use file::ParallelFile;
+use iterations::DeviceTemporaries;
 use nest::ConstructNest;
 
 /// Returns the findings of rules P001 to P007 in a file, in source order. Conditional lines are analysed only if the
@@ -44,16 +45,18 @@ use nest::ConstructNest;
 pub fn findings(view: &FileView<'_>) -> Vec<Finding> {
     let Some(file) = ParallelFile::new(view) else { return Vec::new() };
     let mut findings = malformed::findings(&file);
+    let mut temporaries = DeviceTemporaries::default();
     for unit in file.tree.executable_units() {
         for nest in ConstructNest::all(&file, unit) {
             let effects = NestEffects::new(&nest);
-            findings.extend(iterations::findings(&effects));
+            findings.extend(iterations::findings(&effects, &mut temporaries));
             findings.extend(team::findings(&effects));
             findings.extend(tasks::findings(&effects));
             findings.extend(private::findings(&effects));
             findings.extend(device::findings(&nest));
         }
     }
+    findings.extend(temporaries.into_findings());
     // A loop may have directives of both standards, and several regions may call one procedure.
     findings.sort_by_key(|finding| std::cmp::Reverse(finding.severity));
     let mut seen = FxHashSet::default();

@@ -32,7 +32,8 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         let is_local = nest.file.accesses.procedures.is_local(nest.id, variable) && !variable.is_dummy;
         let is_text = variable.type_.is_some_and(|type_| type_.is_character());
         let is_number = variable.type_.is_some_and(|type_| type_.base.is_data()) && !is_text;
-        let is_status = !is_number && write.subscripts.is_empty() && !self.is_used_as_value();
+        let is_message = is_text && matches!(self.statement(write.statement), StatementKind::InputOutput(_));
+        let is_status = !is_number && (write.subscripts.is_empty() || is_message) && !self.is_used_as_value();
         if self.conflict.is_selective
             || is_text && is_status
             || nest.file.accesses.is_unused(nest.id, write.variable.symbol)
@@ -47,7 +48,7 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         }
         // All threads set a boundary element, clear one column, or run a loop that lacks its DO directive.
         let is_part = write.subscripts.iter().any(|subscript| matches!(subscript, AccessSubscript::Index(_)));
-        if is_part && nest.constructs[self.construct].loops.is_empty() && values.is_uniform_store(self.write) {
+        if is_part && self.is_replicated() && values.is_uniform_store(self.write) {
             return Severity::Note;
         }
         let is_read_elsewhere = || self.reads().any(|read| read.statement != write.statement);
@@ -65,6 +66,16 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
                 tier(!is_local || later.any(|other| other.variable == write.variable && other.kind.may_read()))
             }
         }
+    }
+
+    /// Tests whether all threads or iterations do the same work, because nothing reads a counter of the construct.
+    fn is_replicated(&self) -> bool {
+        let (nest, construct) = (self.effects.nest, &self.effects.nest.constructs[self.construct]);
+        let mut counters = construct.loops.iter().filter_map(|&id| nest.unit.loops[id].counter.as_ref());
+        counters.all(|counter| {
+            let mut accesses = nest.accesses_in(&construct.statements).iter();
+            !accesses.any(|access| access.variable.symbol == counter.symbol && access.kind.may_read())
+        })
     }
 
     fn statement(&self, id: StatementId) -> &'t StatementKind {

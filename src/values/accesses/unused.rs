@@ -1,16 +1,17 @@
-//! Finds the local variables on which no result depends, such as a counter that nothing prints any more.
+//! Finds the local scalars on which no result depends, such as a counter that nothing prints any more.
 
 use super::file::FileAccesses;
 use super::model::{AccessKind, DataAccess, UnitAccesses};
 use crate::limits;
-use crate::names::{SymbolId, SymbolKind};
+use crate::names::SymbolId;
 use crate::syntax::{Expression, StatementKind, Tree, UnitId};
 
 /// The maximum number of variables through which one value is traced.
 const MAX_TRACED: usize = 16;
 
 impl FileAccesses<'_> {
-    /// Tests whether a local variable of a unit only contributes to local variables that nothing else uses.
+    /// Tests whether a local scalar of a unit only contributes to local scalars that nothing else uses. An array counts
+    /// as a result.
     pub fn is_unused(&self, id: UnitId, variable: SymbolId) -> bool {
         let unit = self.unit(id);
         let (mut traced, mut next) = (vec![variable], 0);
@@ -29,12 +30,12 @@ impl FileAccesses<'_> {
         true
     }
 
-    /// Tests whether only the visible statements of a unit can read a variable.
+    /// Tests whether only the visible statements of a unit can read a scalar variable.
     fn is_confined(&self, id: UnitId, symbol: SymbolId) -> bool {
         let (variable, bounds) = (self.procedures.resolved.symbol(symbol), &self.procedures.tree.units[id]);
         let is_shared = variable.in_common || variable.equivalenced || variable.is_pointer || variable.is_target;
         let mut inner = self.contained(id).iter().flat_map(|&inner| &self.unit(inner).accesses);
-        matches!(variable.kind, SymbolKind::Variable)
+        variable.is_scalar_variable()
             && self.procedures.is_local(id, variable)
             && variable.type_.is_some_and(|type_| type_.derived().is_none())
             && !(is_shared || variable.is_volatile || variable.is_dummy || variable.is_result)

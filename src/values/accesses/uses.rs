@@ -130,7 +130,11 @@ impl<'t> Visitor<'t> for VariableUseCollector<'_, 't> {
         let Some((last, before)) = reference.parts.split_last() else { return };
         let may_be_function = !last.lists.is_empty() && !access.is_of_variable();
         let class = may_be_function.then(|| resolved.classify(tree, self.id, reference).pop()).flatten();
-        let is_call = matches!(class, Some(PartClass::Function | PartClass::Intrinsic | PartClass::Unknown));
+        // A generic function may have the name of a derived type, and may define its arguments.
+        let is_call = matches!(
+            class,
+            Some(PartClass::Function | PartClass::Intrinsic | PartClass::StructureConstructor | PartClass::Unknown)
+        );
         if !self.is_declarative && (access == Access::Called || is_call) {
             if let Some(first) = before.first() {
                 before.iter().flat_map(Part::all_lists).for_each(|list| walk_list(self, list, Access::Read));
