@@ -109,7 +109,7 @@ impl Baseline {
         printable(&paths::relative_text(&self.directory, &paths::resolved(path))).into_owned()
     }
 
-    /// The findings, in order.
+    /// Returns the findings, in order.
     pub fn findings(&self) -> &BTreeSet<KnownFinding> {
         &self.findings
     }

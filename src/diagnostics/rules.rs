@@ -29,7 +29,7 @@ subroutine step(a, b, n)
 end subroutine
 ";
 
-/// F001.
+/// The rule F001, `statement-not-understood`.
 pub static STATEMENT_NOT_UNDERSTOOD: Rule = Rule {
     code: "F001",
     name: "statement-not-understood",
@@ -59,7 +59,7 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// F002.
+/// The rule F002, `unreadable-file`.
 pub static UNREADABLE_FILE: Rule = Rule {
     code: "F002",
     name: "unreadable-file",
@@ -74,7 +74,7 @@ pub static UNREADABLE_FILE: Rule = Rule {
     ..Rule::DEFAULT
 };
 
-/// F003.
+/// The rule F003, `include-not-found`.
 pub static INCLUDE_NOT_FOUND: Rule = Rule {
     code: "F003",
     name: "include-not-found",
@@ -107,7 +107,7 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// F004.
+/// The rule F004, `module-not-found`.
 pub static MODULE_NOT_FOUND: Rule = Rule {
     code: "F004",
     name: "module-not-found",
@@ -144,7 +144,7 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// F005.
+/// The rule F005, `source-form-guessed`.
 pub static SOURCE_FORM_GUESSED: Rule = Rule {
     code: "F005",
     name: "source-form-guessed",
@@ -185,7 +185,7 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// F006.
+/// The rule F006, `unbalanced-construct`.
 pub static UNBALANCED_CONSTRUCT: Rule = Rule {
     code: "F006",
     name: "unbalanced-construct",
@@ -210,7 +210,7 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// F007.
+/// The rule F007, `unused-allow`.
 pub static UNUSED_ALLOW: Rule = Rule {
     code: "F007",
     name: "unused-allow",
@@ -252,7 +252,7 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// F008.
+/// The rule F008, `ambiguous-include`.
 pub static AMBIGUOUS_INCLUDE: Rule = Rule {
     code: "F008",
     name: "ambiguous-include",

@@ -79,7 +79,7 @@ fn merge(
             if reported.contains(&key) || !visited.insert(key.clone()) {
                 continue;
             }
-            // The same finding in each configuration that compiles its line.
+            // Find the same finding in each configuration that compiles its line.
             let counterparts = (views.iter().zip(&groups))
                 .filter(|(view, _)| view.is_active(&finding.location.path, finding.location.start.line))
                 .map(|(_, groups)| groups.get(&key).and_then(|group| group.first()));
@@ -158,7 +158,7 @@ impl FindingConfirmation<'_> {
             let results = if is_front_end { &self.parsed } else { &self.analysed };
             let (count, known) = (results.len(), results.iter().position(|(known, _)| *known == combination));
             if known.is_none() && attempt == 0 && limits::reached!(MAX_CONFIRMATIONS, count >= MAX_CONFIRMATIONS) {
-                // A wrong specification must never pass in silence.
+                // A wrong specification must never go unreported.
                 return keeps_severity(finding).then(|| with_condition(group, further.configuration()));
             }
             if known.is_none() && attempt > 0 && limits::exceeds!(count, MAX_SEARCHES_FOR_A_CAUSE) {

@@ -152,7 +152,7 @@ impl<'f> PendingFile<'f> {
 
     fn prescan_options(&self, layout: LineLayout) -> PrescanOptions {
         let SourceOptions { defines, undefines, files, roots, headers, .. } = self.options;
-        // Of several definitions of a macro the last one counts.
+        // If a macro is defined several times, the last definition applies.
         let defines = self.build_defines.iter().chain(defines).map(String::as_str);
         let defines = defines.chain(self.special.defines.iter().copied());
         let defines = defines.filter(|define| !undefines.iter().any(|name| name == macro_name(define)));
@@ -215,7 +215,7 @@ impl<'f> PendingFile<'f> {
         let better = alternatives(text, &tree, self.form, self.length)
             .into_iter()
             .map(|layout| (nesting::parse(self.prescan(layout)), layout))
-            // It must be clearly better: a misread file rarely has one bad statement only.
+            // The other form must be clearly better, because a misread file rarely has only one bad statement.
             .filter(|(other, _)| failures(other) * 4 < failed && may_replace(text, other, &tree))
             .min_by_key(|(other, _)| failures(other));
         match better {
@@ -302,8 +302,9 @@ fn alternatives(bytes: &[u8], tree: &Tree, form: FormChoice, length: FixedLineLe
     layouts
 }
 
-/// Returns whether statements that were not understood cast doubt on the form. Those of an included file do not if the
-/// named file has statements of its own: some headers hold a note that is meant to stop the compiler.
+/// Returns whether unparsed statements suggest the other source form. Unparsed statements in an included file are
+/// ignored if the main file has statements of its own, because some headers contain text that is meant to stop the
+/// compiler.
 fn may_be_in_other_form(tree: &Tree) -> bool {
     let texts = &tree.source.texts;
     let unread = tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::NotUnderstood { .. }));
@@ -324,7 +325,7 @@ mod tests {
     use crate::names::summarise;
 
     #[test]
-    fn what_others_know_of_a_file_does_not_depend_on_its_executable_statements() {
+    fn the_exports_of_a_file_do_not_depend_on_its_executable_statements() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR"));
         let options = SourceOptions::default();
         let mut known = 0;

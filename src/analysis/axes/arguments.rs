@@ -1,4 +1,4 @@
-//! X003: an actual argument is on another axis than its dummy argument.
+//! X003: an actual argument is on a different axis from its dummy argument.
 //!
 //! A procedure may be called for any axes, but each call must map the axes of the procedure to those of the caller
 //! consistently. Every integer argument and every dimension of an array argument contributes one pair to that map.
@@ -182,15 +182,18 @@ fn finding(
     let (actual, dummy, callee) = (text(binding), &binding.dummy.name, spelling(&call.callee));
     let message = match (binding.dimension, mirror.map(|mirror| mirror.binding)) {
         (Some(_), Some(other)) if other.argument.position == binding.argument.position => {
-            format!("The dimensions of '{actual}' are in another order than those of '{dummy}' in '{callee}'")
+            format!("The dimensions of '{actual}' are in a different order from those of '{dummy}' in '{callee}'")
         }
         (None, Some(other)) if other.dimension.is_none() => {
             format!("Arguments '{actual}' and '{}' of '{callee}' are on each other's axes", text(other))
         }
         (Some(dimension), _) => {
-            format!("Dimension {} of '{actual}' is on another axis than that of '{dummy}' in '{callee}'", dimension + 1)
+            format!(
+                "Dimension {} of '{actual}' is on a different axis from that of '{dummy}' in '{callee}'",
+                dimension + 1
+            )
         }
-        (None, _) => format!("Argument '{actual}' is on another axis than '{dummy}' in '{callee}'"),
+        (None, _) => format!("Argument '{actual}' is on a different axis from '{dummy}' in '{callee}'"),
     };
     let mut finding = file.finding(&WRONG_AXIS_ARGUMENT, call.statement, is_strong, message);
     for of_argument in

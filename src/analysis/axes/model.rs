@@ -50,7 +50,6 @@ pub struct AxisPair {
 /// The pairs of axes of which a procedure uses one in place of the other, each with that procedure.
 type Mixtures = FxHashSet<((usize, usize), usize)>;
 
-/// An axis.
 #[derive(Debug, Default)]
 pub struct InferredAxis {
     /// The stated name, or else the spelling with the most evidence.
@@ -201,7 +200,7 @@ impl ProgramAxes {
         self.indices.get(key).copied()
     }
 
-    /// Returns the axis of some variables, unless they have none or several.
+    /// Returns the axis of the given variables, unless they have none or several.
     pub(super) fn axis_of(&self, variables: &[usize]) -> Option<usize> {
         common_axis(variables.iter().filter_map(|&variable| Some(self.members[variable]?.axis)))
     }
@@ -211,7 +210,7 @@ impl ProgramAxes {
         self.axes[axis].separating >= PROCEDURES_PER_SQUARE * self.axes[axis].squaring.max(1)
     }
 
-    /// Tests whether some variables are all named constants.
+    /// Tests whether the given variables are all named constants.
     pub(super) fn are_constant(&self, variables: &[usize]) -> bool {
         variables.iter().all(|&variable| self.variables[variable].constant.is_some())
     }
@@ -221,7 +220,7 @@ impl ProgramAxes {
         variables.iter().any(|&variable| self.neighbours.contains(&(variable, axis)))
     }
 
-    /// Tests whether one of some variables bounds an array, or belongs to a stated axis.
+    /// Tests whether one of the given variables bounds an array, or belongs to a stated axis.
     pub(super) fn has_extent(&self, variables: &[usize]) -> bool {
         variables.iter().any(|&it| self.members[it].is_some_and(|own| own.is_stated || self.variables[it].is_extent))
     }

@@ -64,7 +64,7 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
         })
     }
 
-    /// Finds `do j = js, ie`: one end of the range has variables of another axis than the other end.
+    /// Finds `do j = js, ie`: one end of the range has variables of a different axis from the other end.
     fn mixed(&self, range: &RangeSite, uses: &[IndexUse<'_>]) -> Option<Finding> {
         let (file, expected) = (self.file, self.intended_axis(range, uses)?);
         let wrong: Vec<BoundTerm> = self.strangers(range, expected).collect();
@@ -134,7 +134,7 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
                 format!("The loop over '{}' has the bounds of another axis", file.text(range.statement, name))
             }
             None if is_declaration => format!("Dimension {number} of '{array}' has the bounds of another axis"),
-            None => format!("The section '{text}' is on another axis than dimension {number} of '{array}'"),
+            None => format!("The section '{text}' is on a different axis from dimension {number} of '{array}'"),
         };
         let mut finding = file.finding(&MIXED_AXIS_RANGE, range.statement, is_strong, message);
         let mut strangers = self.strangers(range, expected);
@@ -156,7 +156,7 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
         Some(finding)
     }
 
-    /// Returns the variables of a range that are on another axis than the given one.
+    /// Returns the variables of a range that are on a different axis from the given one.
     fn strangers(&self, range: &RangeSite, axis: usize) -> impl Iterator<Item = BoundTerm> {
         let all = terms(range).map(|(_, term)| term);
         all.filter(move |term| self.file.axis_of_variable(term.variable).is_some_and(|own| own != axis))

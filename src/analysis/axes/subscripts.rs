@@ -1,4 +1,4 @@
-//! X002: a subscript is on another axis than its dimension.
+//! X002: a subscript is on a different axis from its dimension.
 
 use rustc_hash::FxHashSet;
 
@@ -38,7 +38,7 @@ fn finding(file: &AxisFile<'_>, wrong: &IndexUse<'_>, is_strong: bool) -> Findin
         }
         None => {
             let text = file.text(tuple.statement, index.span);
-            format!("Subscript '{text}' is on another axis than dimension {number} of '{array}'")
+            format!("Subscript '{text}' is on a different axis from dimension {number} of '{array}'")
         }
     };
     let mut finding = file.finding(&WRONG_AXIS_SUBSCRIPT, tuple.statement, is_strong, message);

@@ -30,7 +30,6 @@ pub struct IndexUse<'f> {
 }
 
 impl IndexUse<'_> {
-    /// Returns the index.
     pub fn index(&self) -> IndexSite {
         self.tuple.indices[self.dimension]
     }
@@ -124,7 +123,7 @@ impl<'f> IndexUses<'f> {
         self.by_source[&source].deviating >= MIN_HABIT
     }
 
-    /// Returns the first of the most suspect among some indices, and whether the evidence against it is strong.
+    /// Returns the first of the most suspect among the given indices, and whether the evidence against it is strong.
     pub fn strongest<'u>(&self, uses: &mut dyn Iterator<Item = &'u IndexUse<'f>>) -> Option<(bool, &'u IndexUse<'f>)> {
         uses.filter_map(|one| Some((self.suspicion(one)?, one))).min_by_key(|(is_strong, _)| !is_strong)
     }
@@ -141,7 +140,7 @@ impl<'f> IndexUses<'f> {
             || sources >= MIN_DEVIATING_SOURCES
             || self.rotations.contains(&(one.tuple.unit, one.tuple.array));
         let SourceUses { confirming, deviating, .. } = self.by_source[&one.source()];
-        // A variable that is not a loop variable has its axis from its uses only.
+        // A variable other than a loop variable gets its axis only from its uses.
         let is_confirmed = confirming >= deviating;
         let is_reused = self.file.sites.sets[index.set].iter().any(|variable| self.reused.contains(variable));
         let is_variable = matches!(one.source(), IndexSource::Variables(..));

@@ -23,7 +23,7 @@ pub struct Words {
 }
 
 impl Words {
-    /// The words of a text, in any letter case.
+    /// Collects the words of a text, ignoring letter case.
     pub fn new(bytes: &[u8]) -> Self {
         let mut words = Words::default();
         let mut before = Vec::new();

@@ -45,7 +45,7 @@ impl<'t> StatementVisitor<'t> for UseCollector<'_, 't> {
         self.statement(&action.kind);
     }
 
-    /// An unparsed statement may use every array that it names.
+    /// Records a use of every array that an unparsed statement names.
     fn not_understood(&mut self) {
         let tree = self.recorder.tree;
         let statement = &tree.statements[self.id];
@@ -427,7 +427,7 @@ fn asked_dimension<'l>(
     (number > 0).then_some((number, Some(value)))
 }
 
-/// The shape in `target = reshape(source, [shape])`, if it is written out and the target is a whole array.
+/// Returns the shape in `target = reshape(source, [shape])`, if it is written out and the target is a whole array.
 fn reshaped(value: &Expression, target: &Reference, names: &NameTable) -> Option<Vec<SymbolicSubscript>> {
     let ExpressionKind::Reference(Reference { parts }) = &value.kind else { return None };
     let [part] = parts.as_slice() else { return None };

@@ -62,7 +62,7 @@ pub fn units(tree: &Tree, resolved: &Resolved, inference: &Inference, file: &str
     units.into_iter().collect()
 }
 
-/// The paths of the texts of a file.
+/// Returns the paths of the texts of a file.
 fn paths(tree: &Tree) -> Vec<(u32, Arc<PathBuf>)> {
     tree.source.texts.all().iter().map(|text| (text.base, Arc::new(text.path.clone()))).collect()
 }
@@ -159,8 +159,8 @@ impl FileRecorder<'_> {
         name.to_owned()
     }
 
-    /// The unit that declares a symbol of a unit: the dummy arguments of a separate module procedure are declared in
-    /// the module (15.6.2.5).
+    /// Returns the unit that declares a symbol of a unit: the dummy arguments of a separate module procedure are
+    /// declared in the module (15.6.2.5).
     fn declaring_unit(&self, unit: UnitId, symbol: &Symbol) -> String {
         let of = &self.tree.units[unit];
         if of.kind != UnitKind::ModuleProcedure || symbol.declared.is_some() {
@@ -204,7 +204,7 @@ impl FileRecorder<'_> {
         format!("{base}{kind}")
     }
 
-    /// The arrays that a statement declares.
+    /// Returns the arrays that a statement declares.
     fn declarations(&self, id: StatementId) -> Vec<ArrayDeclaration> {
         let shapes = self.tree.statements[id].kind.shapes();
         shapes.into_iter().filter_map(|(entity, shape)| self.declaration(id, entity, shape)).collect()
@@ -309,7 +309,7 @@ impl FileRecorder<'_> {
     }
 }
 
-/// The kind of the declaration of a variable.
+/// Returns the kind of the declaration of a variable.
 fn kind_of(symbol: &Symbol, shape: &ArraySpec) -> &'static str {
     if shape.assumed_rank {
         return "assumed rank";

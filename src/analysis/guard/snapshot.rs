@@ -60,7 +60,7 @@ impl PartialEq for Provenance {
 }
 
 impl Provenance {
-    /// As a location, if it is known.
+    /// Returns the location, if it is known.
     pub fn location(&self) -> Option<Location> {
         let (path, start, end) = self.0.as_ref()?;
         Some(Location { path: PathBuf::clone(path), start: *start, end: *end })
@@ -273,7 +273,7 @@ pub fn parse_list(text: &str) -> Option<Vec<SymbolicSubscript>> {
 }
 
 impl ArrayUse {
-    /// The reference as it is shown: `temp(i,j)`.
+    /// Returns the reference as it is shown: `temp(i,j)`.
     pub fn text(&self) -> String {
         format!("{}{}", self.name, list(self.subscripts.as_deref()))
     }

@@ -250,7 +250,7 @@ impl<'s> ComparedStatement<'_, 's> {
         }
     }
 
-    /// The dimensions that a use runs over.
+    /// Returns the dimensions that a use runs over.
     fn run(&self, old: &ArrayUse, new: &ArrayUse) -> Option<ElementwiseShape> {
         let rank = new
             .subscripts

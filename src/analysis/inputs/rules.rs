@@ -110,7 +110,7 @@ more values than the variable has elements.
 
 **Why it matters.** The READ statement fails.",
     bad_example: Example::Sketch(
-        "$ camfort-rs inputs --check run.nml model.f90   # depth(7) = 10.0 of real :: depth(6)\n",
+        "$ camfort-rs inputs --check run.nml model.f90   # depth(7) = 10.0 for real :: depth(6)\n",
     ),
     good_example: Example::Sketch("$ camfort-rs inputs --check run.nml model.f90   # depth(6) = 10.0\n"),
     ..OF_INPUTS

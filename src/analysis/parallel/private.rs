@@ -158,7 +158,7 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
         (last.kind == AccessKind::Write && !is_copy).then_some(last)
     }
 
-    /// P003.
+    /// Reports a private variable that is read before it is set (P003).
     fn uninitialised(&self) -> Option<Finding> {
         let definition = self.unused_definition();
         let mut invariance = None;
@@ -219,7 +219,7 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
         let name = file.name(read);
         let name = name.split('%').next().unwrap_or_default();
         let message = match write {
-            Some(_) => format!("'{name}' is private, so the value that it gets before the region is not its default"),
+            Some(_) => format!("'{name}' is private, so it does not keep its value from before the region"),
             None => format!("'{name}' is private, and is read before the region sets it"),
         };
         let mut finding = file.finding(&PRIVATE_NOT_INITIALISED, severity, read.statement, message);
@@ -245,7 +245,7 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
         finding
     }
 
-    /// P004.
+    /// Reports a private variable that is read after its region (P004).
     fn lost(&self) -> Option<Finding> {
         let (nest, file, construct) = (self.nest, self.nest.file, &self.nest.constructs[self.index]);
         let variable = file.resolved.symbol(self.symbol);

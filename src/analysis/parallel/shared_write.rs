@@ -110,7 +110,6 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         read_after(self.effects, self.construct, self.write.data.variable.symbol).is_some()
     }
 
-    /// Returns the finding.
     pub fn finding(&self, severity: Severity) -> Finding {
         let (nest, file) = (self.effects.nest, self.effects.nest.file);
         let construct = &nest.constructs[self.construct];
@@ -165,7 +164,7 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         let can_keep_last = nest.api == Some(DirectiveApi::OpenMp)
             && !nest.constructs[self.construct].loops.is_empty()
             && write.subscripts.is_empty();
-        // An array that all threads fill is rather the result of a loop that lacks its DO directive.
+        // If all threads fill an array, the loop probably lacks its DO directive.
         let is_local = !nest.file.resolved.symbol(write.variable.symbol).is_dummy
             && (write.subscripts.is_empty() || !nest.constructs[self.construct].loops.is_empty());
         match self.is_needed_later() {

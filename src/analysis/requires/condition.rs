@@ -73,7 +73,7 @@ pub enum SubscriptRecord {
 }
 
 impl ConditionRecord {
-    /// A formula as a tree.
+    /// Converts a formula to a tree for the JSON output.
     pub fn new(formula: &Formula) -> Self {
         record(formula, &mut Vec::new())
     }

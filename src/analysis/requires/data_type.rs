@@ -22,7 +22,7 @@ pub enum ElementType {
 const MAX_DEPTH: u8 = 6;
 
 impl SchemaType {
-    /// The type of a variable.
+    /// Returns the type of a variable.
     pub fn of_variable(resolved: &Resolved, symbol: SymbolId) -> Self {
         let of = resolved.symbol(symbol);
         SchemaType::new(resolved, of.type_, of.shape.as_ref(), 0)

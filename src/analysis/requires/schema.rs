@@ -92,7 +92,7 @@ struct Path {
 }
 
 impl PropertyNames<'_> {
-    /// A requirement as a schema.
+    /// Converts a requirement to a schema.
     fn requirement(&self, requirement: &Requirement) -> Value {
         let condition = requirement.shown();
         let mut left = Vec::new();
@@ -243,7 +243,7 @@ impl PropertyNames<'_> {
         }
     }
 
-    /// A comparison of a count with a number.
+    /// Converts a comparison of a count with a number to a schema.
     fn count(
         &self,
         relation: RelationalOperator,
@@ -264,7 +264,7 @@ impl PropertyNames<'_> {
         self.value(operand, schema, false, |_| false)
     }
 
-    /// A condition on each element of a whole array.
+    /// Converts a condition on each element of a whole array to a schema.
     fn elements(&self, mask: &Formula) -> Option<Value> {
         let Kind::Compare(of, left, right) = mask.kind() else { return None };
         let is_whole = |subscript: &FormulaSubscript| matches!(subscript, FormulaSubscript::Section(None, None, None));

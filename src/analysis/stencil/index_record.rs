@@ -54,7 +54,7 @@ pub enum RangeRecord {
     Every(()),
 }
 
-/// The indices of a read.
+/// Returns the indices of a read.
 pub fn index_records(offsets: &Offsets, names: &ConstantNames) -> Vec<IndexRecord> {
     let record = |(dimension, code): (usize, &Option<i64>)| match code {
         None => IndexRecord::Any(()),
@@ -81,7 +81,7 @@ fn fixed_record(dimension: usize, code: i64, names: &ConstantNames) -> FixedReco
     }
 }
 
-/// The ranges of a product of intervals.
+/// Returns the ranges of a product of intervals.
 pub fn range_records(scheme: &IntervalScheme, names: &ConstantNames) -> Vec<RangeRecord> {
     let record = |(dimension, component): (usize, &Component<Interval>)| match component {
         Component::Every => RangeRecord::Every(()),

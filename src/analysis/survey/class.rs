@@ -19,7 +19,7 @@ macro_rules! classes {
             /// Every class, in the order of tables.
             pub const ALL: &'static [$name] = &[$($name::$variant),+];
 
-            /// The name in reports and data.
+            /// Returns the name in reports and data.
             pub fn name(self) -> &'static str {
                 match self {
                     $($name::$variant => $text,)+

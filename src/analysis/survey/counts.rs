@@ -49,7 +49,7 @@ pub struct Counts {
 }
 
 impl Counts {
-    /// The counts of one file.
+    /// Returns the counts of one file.
     pub fn of_file(file: &FileSurvey) -> Self {
         let mut counts = Counts { sizes: file.sizes, assignments: file.assignments.len() as u64, ..Counts::default() };
         for assignment in &file.assignments {
@@ -97,7 +97,7 @@ impl Counts {
         }
     }
 
-    /// Number of array computations.
+    /// Returns the number of array computations.
     pub fn computations(&self) -> u64 {
         self.categories.values().sum()
     }
@@ -110,7 +110,7 @@ fn count<K: Ord>(histogram: &mut Histogram<K>, key: K) {
 /// The sum of a normalised histogram.
 const ALL_SHARES: u64 = 1_000_000_000_000;
 
-/// The counts as shares of their sum.
+/// Returns the counts as shares of their sum.
 fn normalized<K: Ord + Clone>(histogram: &Histogram<K>) -> Histogram<K> {
     shares(histogram, histogram.values().sum())
 }
@@ -153,7 +153,7 @@ impl Study {
         other.packages.iter().for_each(|(package, counts)| self.add(package, counts));
     }
 
-    /// The counts of all packages together.
+    /// Returns the counts of all packages together.
     pub fn total(&self) -> Counts {
         let mut total = Counts::default();
         self.packages.values().for_each(|counts| total.add(counts));

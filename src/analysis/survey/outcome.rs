@@ -25,7 +25,7 @@ pub enum SpecificationOutcome {
 }
 
 impl SpecificationOutcome {
-    /// Every outcome, in the order of tables.
+    /// Returns every outcome, in the order of tables.
     pub fn all() -> impl Iterator<Item = SpecificationOutcome> {
         let specified = [
             SpecificationOutcome::Exact,
@@ -36,7 +36,7 @@ impl SpecificationOutcome {
         specified.into_iter().chain(Reason::ALL.into_iter().map(SpecificationOutcome::Nothing))
     }
 
-    /// The name in reports and data.
+    /// Returns the name in reports and data.
     pub fn name(self) -> &'static str {
         match self {
             SpecificationOutcome::Exact => "exact",
@@ -92,7 +92,7 @@ pub struct SpecificationClass {
     pub sums: u32,
 }
 
-/// The specifications of one array, none, one or two bounds.
+/// Returns the specifications of one array: none, one, or a pair of bounds.
 pub fn specifications(access: &ArrayAccess, language: Language) -> Vec<SpecificationClass> {
     let regions = regions_of(access, language);
     let classified = regions.iter().filter_map(|(approximation, region)| {

@@ -103,7 +103,7 @@ pub enum PartialError {
     OtherText(FileName),
 }
 
-/// A line of a partial result.
+/// Serialises a record as one line of a partial result.
 pub fn line<T: Serialize>(of: &T) -> String {
     let text = serde_json::to_string(of);
     text.expect("records of texts and numbers can always be written") + "\n"
@@ -139,12 +139,12 @@ impl<R: BufRead> PartialReader<R> {
         Ok(Some(PartialReader { input, header, line: 1, whole: text.len() as u64 }))
     }
 
-    /// The header.
+    /// Returns the header.
     pub fn header(&self) -> &PartialHeader {
         &self.header
     }
 
-    /// Number of bytes up to the end of the last line that was read whole.
+    /// Returns the number of bytes up to the end of the last line that was read whole.
     pub fn whole(&self) -> u64 {
         self.whole
     }
@@ -216,7 +216,7 @@ impl PartialMerge {
         Ok(true)
     }
 
-    /// The digests of the files.
+    /// Returns the digests of the files.
     pub fn known(&self) -> &BTreeMap<FileName, Digest> {
         &self.known
     }

@@ -55,7 +55,7 @@ pub fn position(points: &BTreeSet<OffsetVector>) -> Position {
     }
 }
 
-/// The canonical text of a pattern: `(-1,0) (0,*) (1,0)`.
+/// Returns the canonical text of a pattern: `(-1,0) (0,*) (1,0)`.
 pub fn text(points: &BTreeSet<OffsetVector>) -> String {
     if points.len() > MAX_POINTS {
         let rank = points.first().map_or(0, Vec::len);

@@ -60,7 +60,7 @@ impl Sizes {
         Sizes { not_understood_statements, ..if self.understood_files == 0 { self } else { other } }
     }
 
-    /// Each number with its name; the paper's Table 1 holds the first six.
+    /// Returns each number with its name. The first six are in the paper's Table 1.
     pub fn named(self) -> [(&'static str, u64); 8] {
         [
             ("files", self.files),
@@ -101,7 +101,7 @@ fn is_trouble(note: &SourceNote) -> bool {
     }
 }
 
-/// The lines of a text, which end in a line feed, a carriage return, or both.
+/// Returns the lines of a text, which end in a line feed, a carriage return, or both.
 fn lines(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
     let mut rest = bytes;
     std::iter::from_fn(move || {

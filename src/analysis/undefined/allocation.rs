@@ -55,7 +55,8 @@ pub fn finding(variable: &TrackedVariable<'_>, solver: &mut ConditionSolver) -> 
     })
 }
 
-/// An assignment to the whole variable allocates it, and so may a procedure to which it is passed.
+/// Returns whether an access may change the allocation status. An assignment to the whole variable allocates it, and so
+/// may a procedure to which it is passed.
 fn may_change_status(access: &DataAccess) -> bool {
     matches!(access.kind, AccessKind::Allocate | AccessKind::Deallocate) || access.is_whole && access.kind.may_write()
 }

@@ -143,7 +143,7 @@ impl<'a> ArrayRead<'_, 'a> {
         Some(found)
     }
 
-    /// Returns the executions of the read that touch some ends, if the loops are known to reach them.
+    /// Returns the executions of the read that touch the given ends, if the loops are known to reach them.
     fn face(&self, choice: &[Shortfall<'_>]) -> Option<ReadFace> {
         let unit = self.variable.unit;
         let mut face = ReadFace { subscripts: self.subscripts.clone(), fixed: Vec::new() };

@@ -33,7 +33,7 @@ pub struct JsonDocument {
 }
 
 impl JsonDocument {
-    /// An empty document.
+    /// Returns an empty document.
     pub fn new(contents: Contents) -> Self {
         let findings_alone = contents == Contents::Findings;
         let [files, entries] = [JsonList::default(), JsonList::spooled()];
@@ -119,7 +119,7 @@ impl JsonList {
     }
 }
 
-/// A value as JSON on one line.
+/// Serialises a value as one line of JSON.
 pub(super) fn text<T: Serialize>(value: &T) -> String {
     serde_json::to_string(value).expect("records of strings, numbers and lists can always be written")
 }

@@ -8,12 +8,12 @@ use super::concise;
 use super::quotation::printable;
 use crate::diagnostics::{Finding, Severity, paths};
 
-/// The name of the suite of a file.
+/// Returns the name of the suite of a file.
 pub fn name(root: &Path, path: &Path) -> String {
     xml(&printable(&paths::relative_text(root, path)))
 }
 
-/// The suite of one file.
+/// Returns the suite of one file.
 pub fn suite(name: &str, cases: Vec<TestCase>) -> TestSuite {
     let mut suite = TestSuite::new(name);
     if cases.is_empty() {

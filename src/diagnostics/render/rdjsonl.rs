@@ -56,7 +56,7 @@ struct SuggestionRecord {
     text: String,
 }
 
-/// The diagnostic for a finding, as a line of JSON.
+/// Returns the diagnostic for a finding, as a line of JSON.
 pub fn diagnostic(root: &Path, texts: Option<&SourceTexts>, finding: &Finding) -> String {
     let Location { path, start, end } = &finding.location;
     let text = texts.and_then(|texts| texts.of_path(path));

@@ -174,7 +174,7 @@ fn descriptor(rule: &Rule) -> ReportingDescriptor {
     }
 }
 
-/// The result for a finding, as JSON.
+/// Returns the result for a finding, as JSON.
 pub fn result(
     registry: Registry,
     root: &Path,

@@ -100,7 +100,7 @@ impl Encoding {
         *self.places.entry(of.clone()).or_insert(next)
     }
 
-    /// The condition, or its negation.
+    /// Encodes a formula, or its negation, as a condition for the solver.
     fn condition(&mut self, formula: &Formula, holds: bool) -> Condition {
         match formula.kind() {
             Kind::Logical(value) if *value == holds => Condition::True,
@@ -180,7 +180,7 @@ impl Encoding {
         Some(if of.is_negated { made.not() } else { made })
     }
 
-    /// An integer expression as a term.
+    /// Encodes an integer expression as a term for the solver.
     fn term(&mut self, formula: &Formula) -> Option<Term> {
         match formula.kind() {
             Kind::Integer(value) => Some(constant(*value)),

@@ -17,7 +17,6 @@ pub enum BlockRole {
     Stray,
     /// An unparsed statement that may open the item that this END ends.
     Suspect(EndOf),
-    /// Opens a construct.
     Opens(ConstructKind),
     /// A further header of a construct of this kind, and its keywords.
     Continues(ConstructKind, &'static str),
@@ -38,7 +37,6 @@ pub enum BlockRole {
     Template,
 }
 
-/// The role of a statement.
 pub fn block_role(tree: &Tree, id: StatementId) -> BlockRole {
     match &tree.statements[id].kind {
         StatementKind::Program(_) => BlockRole::Unit(UnitKind::MainProgram),
@@ -129,7 +127,7 @@ pub fn block_role(tree: &Tree, id: StatementId) -> BlockRole {
     }
 }
 
-/// The constructs that an END of this kind ends; none when it ends a unit.
+/// Returns the constructs that an END of this kind ends, or none when it ends a unit.
 pub fn construct_kinds(of: EndOf) -> &'static [ConstructKind] {
     match of {
         EndOf::Program

@@ -44,7 +44,7 @@ impl<'a> ParseError<Input<'a>> for ParserError {
     }
 }
 
-/// A recoverable failure: another alternative may fit.
+/// Returns a recoverable failure, so that another alternative can be tried.
 pub fn fail<'i, T>(input: Input<'i>, expected: &'static str) -> Parsed<'i, T> {
     Err(Err::Error(ParserError { remaining: input.len(), expected }))
 }
@@ -70,7 +70,7 @@ pub struct ParseContext<'a> {
     recent_short: Vec<Cell<ShortName>>,
     /// Which statements are parsed.
     parsed_statements: ParsedStatements,
-    /// Cooked offset of the end of the statement at hand.
+    /// The offset of the end of the current statement, in the canonical text.
     statement_end: Cell<u32>,
     /// The source form of the statement at hand.
     form: Cell<SourceForm>,
@@ -81,7 +81,7 @@ pub struct ParseContext<'a> {
 }
 
 impl<'a> ParseContext<'a> {
-    /// The context of a file in which nothing is parsed yet.
+    /// Creates the context for parsing a file.
     pub fn new(source: &'a Prescanned, parsed_statements: ParsedStatements) -> Self {
         ParseContext {
             source,
@@ -132,7 +132,7 @@ impl<'a> ParseContext<'a> {
         self.source.is_preprocessed
     }
 
-    /// Cooked offset at which `input` begins.
+    /// Returns the cooked offset at which `input` begins.
     pub fn offset(&self, input: Input<'_>) -> u32 {
         self.statement_end.get() - input.len() as u32
     }
@@ -237,7 +237,7 @@ const RECENT_NAMES: usize = 512;
 /// The multiplier for hashing such numbers: 2 to the 64th divided by the golden ratio, made odd.
 const SPREAD: u64 = 0x9e37_79b9_7f4a_7c15;
 
-/// A hash that distinguishes most names of one file.
+/// Returns a hash that distinguishes most names of one file.
 fn cheap_hash(bytes: &[u8]) -> usize {
     bytes.iter().fold(0, |hash: usize, &byte| hash.wrapping_mul(31).wrapping_add(usize::from(byte)))
 }
@@ -282,7 +282,7 @@ pub fn optional<'i>(text: &'static str, input: Input<'i>) -> (Input<'i>, bool) {
     }
 }
 
-/// How many bytes of a name or number the text begins with.
+/// Returns the length of the name or number at the start of the text.
 pub fn word_length(input: &[u8]) -> usize {
     input.iter().position(|&byte| !is_name_byte(byte)).unwrap_or(input.len())
 }
@@ -293,7 +293,7 @@ pub fn identifier<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Ide
     if !starts {
         return fail(input, "a name");
     }
-    // Its length and its text as a number, in one go.
+    // Compute the name's length and pack its text into a number, in one pass.
     let (mut number, mut length) = (0, 0);
     while let Some(&byte) = input.get(length).filter(|byte| is_name_byte(**byte)) {
         number = append(number, byte);
@@ -322,7 +322,7 @@ pub fn label(input: Input<'_>) -> Parsed<'_, u32> {
     Ok((rest, u32::try_from(value).unwrap_or(u32::MAX)))
 }
 
-/// One or more items with commas between them.
+/// Parses one or more items with commas between them.
 pub fn comma_list<'i, T>(input: Input<'i>, mut item: impl FnMut(Input<'i>) -> Parsed<'i, T>) -> Parsed<'i, Vec<T>> {
     let (mut rest, first) = item(input)?;
     if rest.first() != Some(&b',') {

@@ -128,7 +128,7 @@ impl<'a, 't> ScalarState<'a, 't> {
         self.forget(&changed);
     }
 
-    /// Gives an unknown value to some variables, other than the counters of active loops.
+    /// Gives an unknown value to the given variables, other than the counters of active loops.
     pub fn forget(&mut self, changed: &[ChangedStorage]) {
         let first_new = self.versions.len();
         for &storage in changed {
@@ -230,7 +230,7 @@ impl<'a, 't> ScalarState<'a, 't> {
         variable
     }
 
-    /// Returns the variable for some expressions that are not modelled, joined by an operator.
+    /// Returns the variable for the given expressions that are not modelled, joined by an operator.
     fn opaque(&mut self, expressions: &[&Expression], operator: &str) -> SymbolicVariable {
         let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
         let (mut operands, mut versions, mut is_repeatable) = (Vec::new(), Vec::new(), true);

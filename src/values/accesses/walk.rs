@@ -110,7 +110,7 @@ impl<'a, 't> AccessWalker<'a, 't> {
         &from_first[..from_first.partition_point(|used| used.statement <= *statements.end())]
     }
 
-    /// Returns the variables that some uses, or the calls in some statements, may change.
+    /// Returns the variables that the given uses, or the calls in the given statements, may change.
     fn changes(&self, uses: &[VariableUse<'t>], statements: RangeInclusive<StatementId>) -> Vec<ChangedStorage> {
         let mut changed: Vec<ChangedStorage> =
             uses.iter().filter(|used| used.kind.may_change()).map(|used| Some(used.symbol)).collect();
@@ -128,7 +128,7 @@ impl<'a, 't> AccessWalker<'a, 't> {
         self.changes(self.uses_in(statements.clone()), statements)
     }
 
-    /// Records the accesses of some uses of a statement, and forgets the values that they change.
+    /// Records the accesses of the given uses of a statement, and forgets the values that they change.
     fn perform(&mut self, id: StatementId, uses: &[VariableUse<'t>]) {
         for used in uses {
             self.recorder.record(&mut self.control.scalars, &self.control.guard, used);

@@ -6,17 +6,17 @@ use crate::diagnostics::{Finding, Location, Rule};
 use crate::source::{Comment, Span};
 use crate::syntax::{StatementId, Tree, UnitId};
 
-/// The source span of a part of a specification's text.
+/// Returns the source span of a part of a specification's text.
 pub fn span_of(text: &SpecificationText, offset: usize, length: usize) -> Span {
     Span::new(text.source_offset(offset), text.source_offset(offset + length))
 }
 
-/// The source span of a specification, from its keyword on.
+/// Returns the source span of a specification, from its keyword on.
 pub fn whole_span(text: &SpecificationText) -> Span {
     span_of(text, 0, text.text.len())
 }
 
-/// A finding at a span of a file.
+/// Returns a finding at a span of a file.
 pub fn finding(tree: &Tree, rule: &'static Rule, span: Span, message: impl Into<String>) -> Finding {
     Finding::new(rule, Location::from_span(&tree.source.texts, span), message)
 }
@@ -33,7 +33,7 @@ pub fn comment_texts(tree: &Tree) -> Vec<CommentText<'_>> {
     tree.source.comments.iter().map(text_of).collect()
 }
 
-/// The statement that follows a specification.
+/// Returns the statement that follows a specification.
 pub fn statement_below(comments: &[CommentText<'_>], text: &SpecificationText) -> StatementId {
     comments[text.comments.clone()]
         .last()

@@ -116,7 +116,7 @@ impl<'t> RegionScopes<'t> {
         denote(region, rank, &Meanings { regions: &regions, constants: &constants, usual })
     }
 
-    /// The value of a named constant in a unit.
+    /// Returns the value of a named constant in a unit.
     fn constant(&self, name: &str, unit: Option<UnitId>) -> Option<i64> {
         let scope = self.resolved.scope_of(self.tree.units[unit?].first);
         let symbol = self.resolved.find(scope, self.tree.names.get(name)?)?;
@@ -341,7 +341,7 @@ impl<'p> ModuleRegions<'p> {
         ModuleRegions { project, known }
     }
 
-    /// The text of the first declaration of a name in a module.
+    /// Returns the text of the first declaration of a name in a module.
     fn text(self, resolved: &Resolved, module: &str, name: &str) -> Option<Vec<u8>> {
         let file = resolved.file_of_module(module)?;
         let find_out = |file: &Path| Some(module_regions(&self.project.declarations(file).ok()?));
@@ -351,7 +351,7 @@ impl<'p> ModuleRegions<'p> {
     }
 }
 
-/// The region variables of the modules of a file.
+/// Returns the region variables of the modules of a file.
 fn module_regions(tree: &Tree) -> Vec<ModuleRegion> {
     let comments = comment_texts(tree);
     let mut found = Vec::new();

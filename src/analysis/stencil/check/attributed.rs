@@ -59,7 +59,7 @@ impl AttributedFinding {
         AttributedFinding { finding, anchor: Some(anchor), array: None, edits }
     }
 
-    /// A finding that belongs to no specification.
+    /// Returns a finding that belongs to no specification.
     pub fn unattached(finding: Finding) -> Self {
         AttributedFinding { finding, anchor: None, array: None, edits: CommentEdits::new() }
     }

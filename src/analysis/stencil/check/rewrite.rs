@@ -154,7 +154,7 @@ fn put_together<'t>(texts: impl Iterator<Item = &'t str>) -> Vec<String> {
     lines.into_iter().map(|(_, region, names)| format!("{region} :: {}", names.join(", "))).collect()
 }
 
-/// The lines of a comment after an edit.
+/// Returns the lines of a comment after an edit.
 fn texts(attached: &Attached, edit: &CommentEdit) -> Vec<String> {
     let said = &attached.specification;
     let variables: Vec<_> =
@@ -189,7 +189,7 @@ pub fn todays_words<'w>(text: &SpecificationText, words: impl Iterator<Item = &'
     String::from_utf8_lossy(&result).into_owned()
 }
 
-/// The lines of a comment of the named file replaced by one line for each text.
+/// Returns the change that replaces a comment of the named file with one line for each text.
 pub fn lines_instead(tree: &Tree, text: &SpecificationText, texts: &[String]) -> Option<LineChange> {
     CommentLines::from_text(tree, text).filter(|lines| lines.is_in_root).map(|lines| lines.instead(texts))
 }

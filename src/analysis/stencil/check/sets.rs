@@ -97,7 +97,7 @@ impl ComparedSets {
     }
 }
 
-/// The directions of the offsets in a dimension of a union.
+/// Returns the directions of the offsets in a dimension of a union.
 pub fn directions(union: &Unf<IntegerSet>, dimension: usize) -> BTreeSet<Direction> {
     let mut found = BTreeSet::new();
     for scheme in union.schemes() {
@@ -110,7 +110,7 @@ pub fn directions(union: &Unf<IntegerSet>, dimension: usize) -> BTreeSet<Directi
     found
 }
 
-/// The set that reads denote.
+/// Returns the set that reads denote.
 pub fn union_of<'r>(reads: impl Iterator<Item = &'r Offsets>, rank: usize) -> Unf<IntegerSet> {
     Unf::new(rank, reads.map(scheme)).to_index()
 }

@@ -54,7 +54,7 @@ pub(super) fn defined_by_functions(unit: &UnitContext<'_>, position: FlowPositio
     found
 }
 
-/// The references to functions of the program in the statement at a position.
+/// Returns the references to functions of the program in the statement at a position.
 fn function_references<'t>(unit: &UnitContext<'t>, position: FlowPosition) -> Vec<&'t Reference> {
     let ExpressionContext { tree, resolved, statement, .. } = unit.values.expression_context(position);
     let mut found = Vec::new();
@@ -199,7 +199,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         item.dummy(position, names, &self.unit.values.tree.names)
     }
 
-    /// The scalar variable that an expression is.
+    /// Returns the variable if the expression is a plain scalar variable.
     fn variable(&self, expression: &Expression) -> Option<VariableId> {
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
         let values = &self.unit.values;
@@ -231,7 +231,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         Some(reader.found)
     }
 
-    /// The scalars in the arguments on which a result depends.
+    /// Returns the scalars in the arguments on which a result depends.
     fn taken(&self, summary: &SubroutineReads, result: &FunctionReads) -> Vec<VariableId> {
         let mut found = Vec::new();
         for (position, item) in self.list.items.iter().enumerate() {

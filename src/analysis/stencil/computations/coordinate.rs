@@ -65,7 +65,7 @@ pub struct AbsoluteIndex {
 }
 
 impl AbsoluteIndex {
-    /// A number.
+    /// Returns a number.
     pub fn constant(value: i64) -> Self {
         let form = IndexSum::constant(value);
         AbsoluteIndex { place: Some(fixed_place(&form, None)), form }

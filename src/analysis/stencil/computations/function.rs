@@ -229,13 +229,13 @@ pub(super) fn with_object(
     Some(with)
 }
 
-/// The object of a type-bound procedure as an argument.
+/// Converts the object of a type-bound call to an argument.
 pub(super) fn object_argument(object: &Reference, span: Span) -> Argument {
     let kind = ExpressionKind::Reference(object.clone());
     Argument { keyword: None, value: ArgumentValue::Expression(Expression { kind, span }), span }
 }
 
-/// The extents of all dimensions but the last, as far as they are known.
+/// Returns the extents of all dimensions but the last, as far as they are known.
 pub(super) fn leading_extents(shape: &Shape) -> Vec<Option<i64>> {
     let leading = shape.bounds.iter().take(usize::from(shape.rank).saturating_sub(1));
     leading.map(|bounds| bounds.upper?.checked_sub(bounds.lower?)?.checked_add(1)).collect()

@@ -22,7 +22,7 @@ enum Taken {
 }
 
 impl Reader<'_, '_> {
-    /// The reads of the arguments of a function that has no summary.
+    /// Collects the reads in the arguments of a function that has no summary.
     pub(super) fn handed(&mut self, function: Option<SymbolId>, list: &ArgumentList, alignments: &Alignments) {
         for (position, item) in list.items.iter().enumerate() {
             let before = self.found.len();

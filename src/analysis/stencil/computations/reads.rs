@@ -342,7 +342,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// The subscripts of all parts of a reference to an array, whose sections have these alignments.
+    /// Returns the subscripts of all parts of a reference to an array, whose sections have these alignments.
     fn subscripts(&mut self, reference: &Reference, classes: &[PartClass], alignments: &Alignments) -> Vec<Subscript> {
         let dimensions = self.dimensions(reference, classes);
         let rank = dimensions.iter().filter(|dimension| dimension.is_section()).count();
@@ -388,7 +388,7 @@ impl Reader<'_, '_> {
 }
 
 impl Reader<'_, '_> {
-    /// The name of the constant that an index is, as spelt; `None` if it is anything else.
+    /// Returns the source spelling of an index if it is a named constant.
     fn constant_name(&self, index: &Expression) -> Option<Box<str>> {
         let ExpressionKind::Reference(reference) = &index.kind else { return None };
         reference.as_name()?;

@@ -68,7 +68,7 @@ pub struct ArrayReference {
     pub is_factor: bool,
 }
 
-/// The names of the parts as the source spells them.
+/// Returns the names of the parts as the source spells them.
 pub(super) fn spelling(context: ExpressionContext<'_>, parts: &[Part]) -> String {
     let mut spelt = String::new();
     for part in parts {

@@ -52,7 +52,7 @@ impl<'t> UnitContext<'t> {
             && !self.with_source.get_or_init(|| self.variables_with_source()).contains(&symbol)
     }
 
-    /// The variables that statements define, or give an initial value.
+    /// Returns the variables that statements define, or give an initial value.
     fn variables_with_source(&self) -> FxHashSet<SymbolId> {
         let ValueContext { tree, resolved, flow, .. } = self.values;
         let definitions = flow.effects.definitions.iter().filter(|one| one.kind != DefinitionKind::Passed);

@@ -190,7 +190,7 @@ fn infer_one(
     inferred
 }
 
-/// The subscript scheme of a read.
+/// Returns the subscript scheme of a read.
 pub fn scheme(offsets: &Offsets) -> SubscriptScheme {
     Scheme::new(offsets.iter().map(|offset| offset.map_or(Component::Every, Component::Within)).collect())
 }
@@ -241,7 +241,7 @@ fn specification(line: SpecificationDraft, mut variables: Vec<String>) -> Inferr
     }
 }
 
-/// The reads of a computation, array by array.
+/// Returns the reads of a computation, array by array.
 fn reads_of(computation: &Computation) -> Vec<ListedRead> {
     let of_array = |access: &ArrayAccess| {
         let listed = |read: &RelativeRead| ListedRead {

@@ -75,7 +75,7 @@ fn may_be_compiled_in_both_forms(tree: &Tree) -> bool {
         && (form == SourceForm::Fixed || guess_form(&texts.root().path, &texts.root().bytes) == SourceForm::Fixed)
 }
 
-/// The specification without the arrays that are covered; `None` when none is left.
+/// Returns the specification without the arrays that are covered, or `None` when none is left.
 pub fn remaining(specification: &InferredSpecification, covered: Option<&BTreeSet<String>>) -> Option<String> {
     let Some(covered) = covered else { return Some(specification.text.clone()) };
     let left: Vec<&str> = specification

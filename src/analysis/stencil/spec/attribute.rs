@@ -111,7 +111,7 @@ pub(super) struct Attributes {
 }
 
 impl RegionAttribute {
-    /// The attribute that a word begins.
+    /// Returns the attribute that a word begins.
     pub fn from_word(word: &[u8]) -> Option<Self> {
         Some(match word.to_ascii_lowercase().as_slice() {
             b"along" => Along,
@@ -125,7 +125,7 @@ impl RegionAttribute {
         })
     }
 
-    /// The attribute as a message names it.
+    /// Returns the attribute as a message names it.
     pub fn text(self) -> String {
         let text = match self {
             Along => "'along='",
@@ -160,7 +160,7 @@ impl Attributes {
         self.missing(form).chain(optional.filter(fits)).collect()
     }
 
-    /// The constant; `None` if a required one is missing.
+    /// Builds the region constant, or returns `None` if a required attribute is missing.
     pub fn constant(self, form: &ConstantForm) -> Option<RegionConstant> {
         let interval = (form.interval)(&self)?.along(self.direction)?;
         let (dimension, offset) = self.dimension?;

@@ -27,7 +27,7 @@ pub enum Marker {
 }
 
 impl Marker {
-    /// The marker with this sign.
+    /// Returns the marker with this sign.
     pub fn from_sign(sign: u8) -> Option<Self> {
         match sign {
             b'=' => Some(Marker::Equals),

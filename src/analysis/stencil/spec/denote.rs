@@ -23,7 +23,7 @@ pub struct Denotation {
 }
 
 impl Denotation {
-    /// The name of a fixed index, by dimension, from 1, and integer.
+    /// Returns the name of a fixed index, given its dimension (from 1) and its encoding.
     pub fn index_name(&self, dimension: usize, code: i64) -> Option<String> {
         self.names.get(&(dimension, code)).cloned()
     }
@@ -73,7 +73,7 @@ pub enum DenoteError {
     TooLarge,
 }
 
-/// The meaning of an expression for an array of this rank.
+/// Returns the meaning of an expression for an array of this rank.
 ///
 /// # Errors
 ///

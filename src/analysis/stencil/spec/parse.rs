@@ -123,7 +123,7 @@ fn blanks(input: Remaining<'_>) -> Parse<'_, ()> {
     take_while(|byte| byte == b' ' || byte == b'\t').map(|_| ()).parse(input)
 }
 
-/// A sign, after blanks.
+/// Parses a punctuation sign after optional blanks.
 fn sign<'a>(sign: &'static str) -> impl Parser<Remaining<'a>, Output = (), Error = ParseFailure> {
     preceded(blanks, tag(sign)).map(|_| ())
 }
@@ -152,7 +152,7 @@ struct SpecificationParser {
 }
 
 impl SpecificationParser {
-    /// The offset of a rest of the text.
+    /// Returns the offset at which the remaining input begins.
     fn offset(&self, rest: Remaining<'_>) -> usize {
         self.length - rest.len()
     }
@@ -268,7 +268,7 @@ impl SpecificationParser {
         Ok((rest, Region::Variable(self.name(start, name))))
     }
 
-    /// The parentheses of a constant: "(" attribute { [","] attribute } ")"
+    /// Parses the parenthesised attributes of a constant: "(" attribute { [","] attribute } ")"
     fn constant<'a>(&self, form: &ConstantForm, input: Remaining<'a>, place: RegionPlace) -> Parse<'a, Region> {
         let (input, ()) = expect(sign("("), "'('", input)?;
         let mut attributes = Attributes::default();
@@ -302,7 +302,7 @@ impl SpecificationParser {
         }
     }
 
-    /// One attribute of a constant, each at most once.
+    /// Parses one attribute of a constant, and rejects a repeated one.
     fn attribute<'a>(
         &self,
         form: &ConstantForm,
@@ -425,7 +425,7 @@ fn modifiers(mut input: Remaining<'_>) -> Parse<'_, (bool, Approximation)> {
     }
 }
 
-/// A positive integer of at most `most`.
+/// Parses a positive integer of at most `most`.
 fn number(start: Remaining<'_>, most: i64) -> Parse<'_, i64> {
     let (rest, digits) = take_while(|byte: u8| byte.is_ascii_digit()).parse(start)?;
     match value_of(digits) {
@@ -436,7 +436,7 @@ fn number(start: Remaining<'_>, most: i64) -> Parse<'_, i64> {
     }
 }
 
-/// An integer, perhaps with a sign, that a fixed index or an offset can be.
+/// Parses an optionally signed integer in the range of fixed indices and offsets.
 fn integer<'a>(start: Remaining<'a>, expected: &str) -> Parse<'a, i64> {
     let (unsigned, sign) = opt(alt((tag("+"), tag("-")))).parse(start)?;
     let (rest, digits) = take_while(|byte: u8| byte.is_ascii_digit()).parse(unsigned)?;

@@ -10,7 +10,7 @@ use crate::diagnostics::counts::grouped;
 /// The number of shapes in a summary.
 const SHAPES_IN_SUMMARY: usize = 5;
 
-/// The sizes, the hypotheses, and the tables of the whole or of each package; or a summary.
+/// Renders a study as text, either in full or as a summary.
 pub fn render(study: &Study, extent: LevelOfDetail) -> String {
     let parts = parts(study);
     if extent == LevelOfDetail::Summary {
@@ -33,7 +33,7 @@ pub fn render(study: &Study, extent: LevelOfDetail) -> String {
     text
 }
 
-/// A few lines about one package, or all.
+/// Formats a short summary of one package, or of all.
 fn summary(name: &str, tables: &StudyTables) -> String {
     let of_all = |count| format!("{} %", percent(count, tables.computations));
     let mut text = format!("{name}: {} can be specified\n", of_all(tables.specified()));
@@ -55,7 +55,7 @@ fn summary(name: &str, tables: &StudyTables) -> String {
     text
 }
 
-/// The paper's Table 1.
+/// Formats the table of sizes (the paper's Table 1).
 fn sizes(parts: &[(&str, StudyTables)]) -> String {
     let mut grid =
         TextGrid::new(&["Package", "files", "understood", "physical lines", "understood", "raw lines", "understood"]);
@@ -97,7 +97,7 @@ fn table_text(table: &Table) -> String {
     format!("{}\n\n{}", table.title, grid.text(table.columns.len()))
 }
 
-/// The percentage of a whole, with two decimals.
+/// Returns the percentage of a whole, with two decimals.
 pub(super) fn percent(count: u64, whole: u64) -> String {
     format!("{:.2}", percentage(count, whole))
 }

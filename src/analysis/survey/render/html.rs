@@ -68,7 +68,7 @@ fn names(study: &Study) -> String {
     }
 }
 
-/// The line of one package, or of the sum, in the tables of packages.
+/// Returns the line of one package, or of the sum, in the tables of packages.
 fn package(name: &str, tables: &StudyTables) -> Value {
     context! {
         name => name,
@@ -127,7 +127,7 @@ impl Page {
         }
     }
 
-    /// The shapes that can be drawn.
+    /// Returns the shapes that can be drawn.
     fn gallery(&mut self, table: &Table) -> Vec<Value> {
         let mut shapes = Vec::new();
         for row in table.rows.iter().filter(|row| row.count > 0) {
@@ -207,7 +207,7 @@ impl Page {
     }
 }
 
-/// The shapes that have a row of their own.
+/// Returns the shapes that have a row of their own.
 fn frequent_shapes(tables: &StudyTables) -> BTreeSet<&String> {
     let rows = tables.tables.iter().filter(|table| table.id == SHAPES).flat_map(|table| &table.rows);
     rows.filter(|row| !row.is_rest).map(|row| &row.keys[0]).collect()

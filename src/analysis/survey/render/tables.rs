@@ -88,7 +88,7 @@ pub enum TableTotal {
 }
 
 impl TableTotal {
-    /// The name in reports and data.
+    /// Returns the name in reports and data.
     pub fn name(self) -> &'static str {
         match self {
             TableTotal::Computations => "computations",
@@ -146,7 +146,7 @@ pub fn percentage(count: u64, whole: u64) -> f64 {
     if whole == 0 { 0.0 } else { 100.0 * count as f64 / whole as f64 }
 }
 
-/// The percentage rounded to two decimals, for data.
+/// Returns the percentage rounded to two decimals, for data.
 fn rounded(count: u64, whole: u64) -> f64 {
     (percentage(count, whole) * 100.0).round() / 100.0
 }
@@ -173,7 +173,7 @@ impl StudyTables {
         }
     }
 
-    /// How many computations have a specification.
+    /// Returns the number of computations that have a specification.
     pub fn specified(&self) -> u64 {
         let rows = self.tables.iter().filter(|table| table.id == OUTCOMES).flat_map(|table| &table.rows);
         rows.filter(|row| row.keys[0] == SPECIFIED).map(|row| row.count).sum()
@@ -220,13 +220,13 @@ fn numbers<T>(histogram: &Histogram<T>, most: u32, number: impl Fn(&T) -> u32) -
     counts.into_iter().map(|(number, count)| TableRow::new(&[&label(number)], "", count)).collect()
 }
 
-/// The rows, most frequent first; equal ones stay in order.
+/// Returns the rows, most frequent first; equal ones stay in order.
 fn by_count(mut rows: Vec<TableRow>) -> Vec<TableRow> {
     rows.sort_by_key(|row| std::cmp::Reverse(row.count));
     rows
 }
 
-/// A right side in three groups, as in the paper's tables.
+/// Assigns a right side to one of the three groups in the paper's tables.
 fn right_group(category: &Category) -> &'static str {
     match category.right {
         RightClass::Neighbourhood | RightClass::NeighbourhoodAbsolute => "neighbourhood",
@@ -255,7 +255,7 @@ fn agreement(category: &Category) -> &'static str {
     }
 }
 
-/// The tables of the classes of computations.
+/// Returns the tables of the classes of computations.
 fn of_categories(categories: &Histogram<Category>) -> Vec<Table> {
     let computations = |id, title, columns, rows| table(id, title, TableTotal::Computations, columns, rows);
     let left = LeftClass::ALL.iter().map(|class| ([class.name()], class.phrase()));
@@ -386,7 +386,7 @@ fn outcomes(counts: &Counts) -> Table {
     table(OUTCOMES, title, TableTotal::Computations, &["specification", "which"], rows)
 }
 
-/// The tables of the classes of specifications.
+/// Returns the tables of the classes of specifications.
 fn of_specifications(counts: &Counts) -> [Table; 5] {
     let classes = &counts.specifications;
     let specifications = |id, title, columns, rows| table(id, title, TableTotal::Specifications, columns, rows);

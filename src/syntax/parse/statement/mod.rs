@@ -131,7 +131,7 @@ fn left_out(input: Input<'_>) -> Parsed<'_, StatementKind> {
     Ok((&input[input.len()..], StatementKind::Continue))
 }
 
-/// The statement that a one-line IF governs (R515 action-stmt), to the end of the text.
+/// Parses the statement that a one-line IF governs (R515 action-stmt), to the end of the text.
 pub fn action<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Statement> {
     let (rest, kind) = if is_assignment(input) {
         assignment(cx, input)?
@@ -165,7 +165,7 @@ pub fn statement(cx: &ParseContext<'_>, logical: &LogicalStatement) -> Statement
     Statement { kind, span: logical.span, label: logical.label, construct_name }
 }
 
-/// A whole statement after its construct name.
+/// Parses a whole statement after its construct name.
 fn complete<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     if is_assignment(input) && !is_parameter_without_brackets(cx, input) {
         if cx.leaves_out_actions() {
@@ -254,7 +254,7 @@ fn macro_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, St
     Ok((rest, StatementKind::MacroStatement(call)))
 }
 
-/// One sentence that says what was expected and where.
+/// Returns a sentence that names the expected text and its position.
 fn sentence(input: Input<'_>, trouble: ParserError) -> String {
     const SHOWN: usize = 20;
     let ParserError { remaining, expected } = trouble;

@@ -101,7 +101,7 @@ impl CoordinateEdit {
     }
 }
 
-/// The changes of the subscripts of one reference.
+/// Returns the changes of the subscripts of one reference.
 pub fn of_reference(input: CheckInput<'_>, judged: &JudgedStatement<'_>, array: ArrayId, span: Span) -> Vec<Change> {
     let all = judged.reads(array);
     // A read that is not written at this span cannot be changed here.
@@ -151,7 +151,7 @@ pub fn is_movable(input: CheckInput<'_>, read: &ClassifiedRead) -> bool {
     read.ordinal == 0 && read.subscripts.iter().zip(&read.coordinates).all(is_movable)
 }
 
-/// The changes of the subscripts of the left side.
+/// Returns the changes of the subscripts of the left side.
 pub fn of_left_side(input: CheckInput<'_>, judged: &JudgedStatement<'_>) -> Vec<Change> {
     let left = &judged.computation.left;
     let (Some(pattern), Some(coordinates)) = (&left.written, coordinates_of(left)) else { return Vec::new() };

@@ -52,7 +52,7 @@ pub struct JudgedStatement<'s> {
 }
 
 impl<'s> JudgedStatement<'s> {
-    /// The array of a group.
+    /// Returns the array of a group.
     pub fn array_of(&self, group: usize) -> ArrayId {
         self.groups[group].array.map_or(ArrayId::Missing(group), ArrayId::Read)
     }
@@ -69,7 +69,7 @@ impl<'s> JudgedStatement<'s> {
         }
     }
 
-    /// The reads of all arrays.
+    /// Returns the reads of all arrays.
     pub fn all_reads(&self) -> impl Iterator<Item = &'s ClassifiedRead> {
         (0..self.computation.arrays.len()).flat_map(|at| self.reads(ArrayId::Read(at)))
     }
@@ -100,7 +100,7 @@ impl<'s> JudgedStatement<'s> {
         all.into_iter().filter(|axis| matches!(axis, Axis::Variable(_))).collect()
     }
 
-    /// How an array is spelt.
+    /// Returns the name of an array as the source spells it.
     pub fn spelling(&self, array: ArrayId) -> &str {
         match array {
             ArrayId::Missing(group) => self.groups[group].name,
@@ -111,7 +111,7 @@ impl<'s> JudgedStatement<'s> {
         }
     }
 
-    /// The arrays with a finding.
+    /// Returns the arrays with a finding.
     pub fn failing(&self) -> Vec<ArrayId> {
         let groups = (0..self.groups.len()).filter(|&group| self.groups[group].finding.is_some());
         groups.map(|group| self.array_of(group)).collect()

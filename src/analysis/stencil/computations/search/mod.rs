@@ -102,7 +102,7 @@ struct Own {
 }
 
 impl<'a, 't> FlowSearch<'a, 't> {
-    /// A search in one unit.
+    /// Returns a search in one unit.
     pub fn new(unit: &'a UnitContext<'t>) -> Self {
         let flow = unit.values.flow;
         let nodes = Nodes::new(unit);
@@ -242,7 +242,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         through.into_iter().filter(|node| !apart.contains(node)).collect()
     }
 
-    /// The scalar that an assignment defines.
+    /// Returns the scalar that an assignment defines.
     fn target(&self, position: FlowPosition) -> Option<VariableId> {
         let unit = self.unit;
         let (target, _) = unit.values.assignment(position)?;
