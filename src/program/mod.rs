@@ -3,11 +3,19 @@
 //! It is built in two phases. *Collect* extracts plain data from each file, in parallel ([`FileModel`]). *Solve*
 //! combines the data of all files ([`ProgramModel`]). An analysis then reports on each file with the result.
 //! [`Collector`] runs the first phase, for this model and for any analysis that has facts of its own.
+//!
+//! Each part builds on those before it: the resolution of [`calls`], one `scan` of each file for writes and calls, the
+//! call `graph`, the side effects of procedures ([`ProgramEffects`]), and the facts about [`data`].
 
 pub mod calls;
 mod collector;
 pub mod data;
+mod effects;
+mod graph;
 mod model;
+mod scan;
 
 pub use collector::{Collected, Collector};
+pub use effects::{CallChanges, ProgramEffects};
 pub use model::{FileModel, ProgramModel};
+pub use scan::{data_values, variable_name};

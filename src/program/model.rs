@@ -4,22 +4,35 @@ use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
-use super::calls::{FileLinkage, ProgramCalls};
+use super::calls::{DesignatedCalls, FileLinkage, ProgramCalls};
 use super::collector::Collector;
 use super::data::{self, DataFacts, FileData};
+use super::effects::{FileEffects, ProgramEffects};
+use super::graph::{CallGraph, FileGraph};
+use super::scan::{FileScan, ScannedText};
 use crate::workspace::{FileView, Project};
 
 /// The contribution of one file to the [`ProgramModel`].
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub struct FileModel {
     calls: FileLinkage,
+    graph: FileGraph,
+    effects: FileEffects,
     data: FileData,
 }
 
 impl FileModel {
     /// Extracts the facts of a file.
     pub fn collect(view: &FileView<'_>) -> Self {
-        FileModel { calls: FileLinkage::collect(view), data: data::collect(view) }
+        let calls = DesignatedCalls::new(view);
+        let text = ScannedText::new(&calls);
+        let scan = FileScan::new(&text);
+        FileModel {
+            calls: FileLinkage::collect(&calls),
+            graph: FileGraph::collect(&scan),
+            effects: FileEffects::collect(&scan),
+            data: data::collect(&scan, view.configuration().is_primary()),
+        }
     }
 }
 
@@ -28,6 +41,8 @@ impl FileModel {
 pub struct ProgramModel {
     /// External procedures, and the targets of procedure pointers and dummy procedures.
     pub calls: ProgramCalls,
+    /// The variables and arguments that each procedure may change.
+    pub effects: ProgramEffects,
     /// The facts about module variables, components and dummy arrays.
     pub data: DataFacts,
 }
@@ -43,6 +58,10 @@ impl ProgramModel {
     pub fn solve(files: &[(&Path, &FileModel)], project: &Project) -> Self {
         let calls: Vec<_> = files.iter().map(|&(path, model)| (path, &model.calls)).collect();
         let data: Vec<_> = files.iter().map(|&(path, model)| (path, &model.data)).collect();
-        ProgramModel { calls: ProgramCalls::solve(&calls, project.paths()), data: data::solve(&data) }
+        let graphs: Vec<_> = files.iter().map(|(_, model)| &model.graph).collect();
+        let effects: Vec<_> = files.iter().map(|(_, model)| &model.effects).collect();
+        let effects = ProgramEffects::solve(CallGraph::new(&graphs), &effects);
+        let data = data::solve(&data, &effects);
+        ProgramModel { calls: ProgramCalls::solve(&calls, project.paths()), effects, data }
     }
 }

@@ -1,11 +1,12 @@
-//! The resolved call sites of a file, and the call graph of its procedures.
+//! The resolved call sites of a file, and the order in which its procedures are analysed.
 
 use std::path::{Path, PathBuf};
 
 use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 
-use super::designation::{Designation, SiteFinder, designate};
+use super::designated::DesignatedCalls;
+use super::designation::{Designation, designate};
 use super::external::ExternalProcedures;
 use super::indirect::{ProcedureId, is_procedure, variable};
 use super::linkage::ProgramCalls;
@@ -32,7 +33,7 @@ pub struct FileCalls<'t> {
     sites: Vec<CallSite<'t>>,
 }
 
-/// A strongly connected component of the call graph of a file.
+/// A strongly connected component of the calls within a file.
 #[derive(Debug)]
 pub struct CallComponent {
     /// Its units, in source order.
@@ -44,13 +45,9 @@ pub struct CallComponent {
 impl<'t> FileCalls<'t> {
     /// Resolves all calls of a file.
     pub fn new(view: &'t FileView<'_>, program: &'t ProgramCalls) -> Self {
-        let procedures = FileProcedures::new(view.tree(), view.names());
+        let DesignatedCalls { procedures, sites } = DesignatedCalls::new(view);
         let calls = FileCalls { procedures, program, sites: Vec::new() };
-        let mut finder = SiteFinder::new(&calls.procedures);
-        let mut sites = Vec::new();
-        for statement in view.tree().statements.indices() {
-            sites.extend(finder.sites(statement).into_iter().map(|(site, callees)| calls.link(site, &callees)));
-        }
+        let sites = sites.into_iter().map(|(site, callees)| calls.link(site, &callees)).collect();
         FileCalls { sites, ..calls }
     }
 

@@ -10,7 +10,8 @@ use std::path::PathBuf;
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 
-use super::designation::{Designation, SiteFinder, designate, designate_specific};
+use super::designated::DesignatedCalls;
+use super::designation::{Designation, designate, designate_specific};
 use super::site::{CallForm, CallResolution, CallSite};
 use crate::flow::names_in_text;
 use crate::limits;
@@ -67,13 +68,13 @@ fn bit(position: usize) -> u64 {
 }
 
 impl ProcedureFlows {
-    pub(super) fn collect(procedures: &FileProcedures<'_>) -> Self {
+    pub(super) fn collect(calls: &DesignatedCalls<'_>) -> Self {
+        let procedures = &calls.procedures;
         let mut collector =
             FlowCollector { procedures, found: ProcedureFlows::default(), indices: FxHashMap::default() };
-        let mut finder = SiteFinder::new(procedures);
         for statement in procedures.tree.statements.indices() {
             collector.statement(statement);
-            finder.sites(statement).iter().for_each(|(site, callees)| collector.call(site, callees));
+            calls.sites(statement).iter().for_each(|(site, callees)| collector.call(site, callees));
         }
         collector.found
     }

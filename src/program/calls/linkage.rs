@@ -5,11 +5,10 @@ use std::path::{Path, PathBuf};
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 
+use super::designated::DesignatedCalls;
 use super::external::{ExternalDefinition, ExternalProcedures, definitions};
 use super::indirect::{IndirectTargets, ProcedureFlows};
-use crate::procedures::FileProcedures;
 use crate::program::collector::Collector;
-use crate::workspace::FileView;
 
 /// The contribution of one file to [`ProgramCalls`].
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -20,9 +19,8 @@ pub struct FileLinkage {
 
 impl FileLinkage {
     /// Extracts the external procedures of a file, and the procedures that it assigns and passes.
-    pub fn collect(view: &FileView<'_>) -> Self {
-        let flows = ProcedureFlows::collect(&FileProcedures::new(view.tree(), view.names()));
-        FileLinkage { externals: definitions(view.tree()), flows }
+    pub(in crate::program) fn collect(calls: &DesignatedCalls<'_>) -> Self {
+        FileLinkage { externals: definitions(calls.procedures.tree), flows: ProcedureFlows::collect(calls) }
     }
 }
 
@@ -37,7 +35,7 @@ pub struct ProgramCalls {
 impl ProgramCalls {
     /// Runs both whole-program phases, for an analysis that needs no other part of the program model.
     pub fn new(collector: &mut Collector<'_, '_>) -> Self {
-        let files = collector.collect(&FileLinkage::collect);
+        let files = collector.collect(&|view| FileLinkage::collect(&DesignatedCalls::new(view)));
         ProgramCalls::solve(&files.parts(|file| file), collector.project().paths())
     }
 

@@ -9,10 +9,11 @@
 //! 2. *Linking* needs the whole program ([`ProgramCalls`]). It finds the definitions of external names (`external`) and
 //!    the targets of procedure pointers and dummy procedures (`indirect`).
 //!
-//! Entry point: [`FileCalls`], which holds the [`CallSite`]s of a file and its call graph.
+//! Entry point: [`FileCalls`], which holds the [`CallSite`]s of a file and the order of its procedures.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
+mod designated;
 mod designation;
 mod external;
 mod file;
@@ -22,6 +23,7 @@ mod overload;
 mod public;
 mod site;
 
+pub(super) use designated::{DesignatedCalls, qualified_name};
 pub use external::ExternalProcedures;
 pub use file::{CallComponent, FileCalls};
 pub use linkage::{FileLinkage, ProgramCalls};

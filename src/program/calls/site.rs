@@ -46,7 +46,7 @@ pub enum CallResolution<'t> {
 #[derive(Clone, Debug)]
 pub struct SiteArgument<'t> {
     /// The name of its dummy argument, if a keyword or a PASS attribute states it.
-    pub(super) keyword: Option<&'t str>,
+    pub(in crate::program) keyword: Option<&'t str>,
     /// `None` for an alternate return, and for an operand that is the result of the preceding operation.
     pub(super) value: Option<Cow<'t, Expression>>,
     /// Whether it is the passed object.

@@ -7,9 +7,9 @@ use super::naming::DataClass;
 use super::record::{ActualSizes, KnownExtents};
 use super::size::{SizeOperand, SizeSum, bounds_distance};
 use super::sums::{SumEvaluator, allocation_bounds};
-use super::writes::WriteKind;
 use crate::intrinsics::ResultShape;
 use crate::names::{InterfaceDummy, SymbolId};
+use crate::program::scan::WriteKind;
 use crate::syntax::{
     ArgumentValue, ArraySpec, DimensionSpec, Expression, ExpressionKind, Reference, StatementId, UnitKind,
 };
@@ -39,7 +39,7 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
     /// Returns the sizes that a call passes, or `None` unless its interface may have an assumed-shape dummy argument.
     pub fn actuals(&mut self, id: StatementId, call: &Reference) -> Option<ActualSizes> {
         let sums = self.sums;
-        let symbol = sums.symbol(id, call).filter(|_| call.parts.len() == 1)?;
+        let symbol = sums.scan.symbol(id, call).filter(|_| call.parts.len() == 1)?;
         let interface = sums.resolved.symbol(symbol).kind.interface()?;
         if !interface.dummies.iter().any(may_assume_shape) {
             return None;
@@ -84,8 +84,8 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
     /// Returns the extents with which a local array is allocated, if an assignment can only give it the shape of
     /// `target` instead. This covers saving an array and restoring it.
     fn copy_extents(&mut self, id: StatementId, target: &Reference, copy: &Reference) -> Option<KnownExtents> {
-        let original = self.sums.symbol(id, target).filter(|_| target.as_name().is_some())?;
-        let symbol = self.sums.symbol(id, copy).filter(|_| copy.as_name().is_some())?;
+        let original = self.sums.scan.symbol(id, target).filter(|_| target.as_name().is_some())?;
+        let symbol = self.sums.scan.symbol(id, copy).filter(|_| copy.as_name().is_some())?;
         self.allocated_extents(symbol, Some(original))
     }
 
@@ -126,7 +126,7 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
     /// Returns the name of a local vector with the lower bound 1 that keeps its values from a statement on.
     fn vector(&self, id: StatementId, actual: &Expression) -> Option<String> {
         let ExpressionKind::Reference(reference) = &actual.kind else { return None };
-        let (name, symbol) = (reference.as_name()?, self.sums.symbol(id, reference)?);
+        let (name, symbol) = (reference.as_name()?, self.sums.scan.symbol(id, reference)?);
         let bounds = &self.sums.resolved.symbol(symbol).shape.as_ref()?.bounds;
         let is_vector = matches!(bounds[..], [bounds] if bounds.lower == Some(1));
         (is_vector && self.sums.is_settled(id, symbol)).then(|| self.sums.tree.names.text(name.name).to_owned())
@@ -161,7 +161,7 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
     }
 
     fn whole_extents(&mut self, id: StatementId, array: &Reference) -> Option<KnownExtents> {
-        let symbol = self.sums.symbol(id, array)?;
+        let symbol = self.sums.scan.symbol(id, array)?;
         let rank = usize::from(self.sums.resolved.symbol(symbol).shape.as_ref()?.rank);
         if let DataClass::Allocatable(name) | DataClass::Pointer(name) = self.sums.class(id, array) {
             return Some(
@@ -201,7 +201,7 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
         let sums = self.sums;
         let variable = sums.resolved.symbol(symbol);
         let mut allocation = None;
-        for write in sums.writes_of(symbol)? {
+        for write in sums.scan.writes_of(symbol)? {
             let is_whole = write.reference.as_name().is_some();
             match write.kind {
                 _ if write.reference.parts.len() > 1 => {}
@@ -211,7 +211,7 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
                 WriteKind::Assigned(value) if is_whole && variable.is_allocatable => {
                     let keeps_shape = |operand: &Expression| {
                         let ExpressionKind::Reference(array) = &operand.kind else { return false };
-                        let array = sums.symbol(write.statement, array).filter(|_| array.as_name().is_some());
+                        let array = sums.scan.symbol(write.statement, array).filter(|_| array.as_name().is_some());
                         array.is_some_and(|array| array == symbol || Some(array) == original)
                     };
                     if self.array_operands(write.statement, value).is_some_and(|it| !it.into_iter().any(keeps_shape)) {

@@ -1,66 +1,50 @@
 //! Derives the extents of assumed-shape dummy arguments from all calls of their procedure.
 //!
-//! A caller's facts are needed for the dummy arguments that it passes on, so the procedures are solved in rounds, from
-//! the main program downwards. A recursive procedure never becomes ready and gets no facts.
+//! A caller's facts are needed for the dummy arguments that it passes on, so callers are solved before their callees.
 
-use super::arguments::DummyEffects;
 use super::facts::{CallerFact, DataFacts, FactOrigin};
-use super::graph::{OrderedCallGraph, ProcedureNode};
+use super::procedures::DataProcedures;
 use super::record::ActualSizes;
 use super::size::{SizeOperand, SizeSum, replace_operands, solve_for};
+use crate::program::effects::ProgramEffects;
 
 /// Adds the facts from callers. `has_main` says whether the project contains all callers of its public procedures.
-pub fn add_caller_facts(
-    graph: &OrderedCallGraph<'_>,
-    effects: &DummyEffects<'_, '_>,
-    has_main: bool,
-    facts: &mut DataFacts,
-) {
-    // A file contributes its procedures once for each of its configurations.
-    let is_unique = |procedure: &ProcedureNode<'_>| {
-        let mut namesakes = graph.by_name[procedure.data.name.as_str()].iter().map(|&other| &graph.nodes[other]);
-        namesakes.all(|other| other.path == procedure.path && other.data.line == procedure.data.line)
-    };
+pub fn add_caller_facts(program: &DataProcedures<'_>, effects: &ProgramEffects, has_main: bool, facts: &mut DataFacts) {
+    let graph = program.graph;
     let has_known_calls = |&node: &usize| {
-        let procedure = &graph.nodes[node];
+        let (procedure, name) = (&program.nodes[node], graph.name(node));
+        // A file contributes its procedures once for each of its configurations.
+        let mut namesakes = graph.named(name).iter().map(|&other| &program.nodes[other]);
+        let mut calls = procedure.callers.iter();
         (has_main || procedure.data.is_private)
-            && is_unique(procedure)
             && !procedure.callers.is_empty()
-            && procedure.callers.iter().all(|(_, call)| call.actuals.is_some() && call.callee == procedure.data.name)
+            && namesakes.all(|other| other.path == procedure.path && other.data.line == procedure.data.line)
+            && calls.all(|&(caller, call)| call.actuals.is_some() && graph.targets(caller, call.callee).name == name)
+            && graph.callers(node).all(|caller| !graph.is_untimed(caller))
     };
-    let mut pending: Vec<usize> = (0..graph.nodes.len()).filter(has_known_calls).collect();
-    loop {
-        let is_pending = |node: &usize| pending.binary_search(node).is_ok();
-        let (waiting, ready): (Vec<usize>, Vec<usize>) =
-            pending.iter().partition(|&&node| graph.nodes[node].callers.iter().any(|(caller, _)| is_pending(caller)));
-        if ready.is_empty() {
-            return;
+    for node in graph.components().iter().rev().flatten().copied().filter(has_known_calls) {
+        let found = CallerSolver { program, effects, facts }.procedure_facts(node);
+        if !found.is_empty() {
+            facts.from_callers.insert(graph.name(node).to_owned(), found);
         }
-        for node in ready {
-            let found = CallerSolver { graph, effects, facts }.procedure_facts(node);
-            if !found.is_empty() {
-                facts.from_callers.insert(graph.nodes[node].data.name.clone(), found);
-            }
-        }
-        pending = waiting;
     }
 }
 
-struct CallerSolver<'s, 'g, 'f> {
-    graph: &'s OrderedCallGraph<'f>,
-    effects: &'s DummyEffects<'g, 'f>,
+struct CallerSolver<'s, 'f> {
+    program: &'s DataProcedures<'f>,
+    effects: &'s ProgramEffects,
     facts: &'s DataFacts,
 }
 
-impl CallerSolver<'_, '_, '_> {
+impl CallerSolver<'_, '_> {
     fn procedure_facts(&self, node: usize) -> Vec<CallerFact> {
-        let procedure = &self.graph.nodes[node];
+        let procedure = &self.program.nodes[node];
         let calls: Vec<(usize, &ActualSizes)> =
             procedure.callers.iter().filter_map(|(caller, call)| Some((*caller, call.actuals.as_ref()?))).collect();
         let Some(&(caller, first)) = calls.first() else { return Vec::new() };
-        let path = self.graph.nodes[caller].path;
+        let path = self.program.nodes[caller].path;
         let has_several_calls =
-            calls.iter().any(|&(other, call)| call.line != first.line || self.graph.nodes[other].path != path);
+            calls.iter().any(|&(other, call)| call.line != first.line || self.program.nodes[other].path != path);
         let mut found = Vec::new();
         for (dummy, extents) in &first.arrays {
             for (dimension, sum) in extents.iter().enumerate() {
@@ -86,13 +70,13 @@ impl CallerSolver<'_, '_, '_> {
 
     /// Replaces the extents in a sum of a caller by their facts, and checks that all operands keep their values.
     fn resolved(&self, caller: usize, sum: &SizeSum) -> Option<SizeSum> {
-        let name = &self.graph.nodes[caller].data.name;
+        let name = self.program.graph.name(caller);
         let sum = replace_operands(sum, &mut |operand| match operand {
             SizeOperand::Extent(array, dimension) => self.extent(caller, array, *dimension),
             SizeOperand::Variable(_) | SizeOperand::Local(..) => Some(SizeSum::atom(operand.clone())),
             SizeOperand::Sibling(_) => None,
         })?;
-        let is_fixed = |it: &SizeOperand| !matches!(it, SizeOperand::Variable(it) if !self.facts.is_fixed_in(it, name));
+        let is_fixed = |it: &SizeOperand| !matches!(it, SizeOperand::Variable(it) if !self.effects.is_fixed_in(it, name));
         let is_valid = sum.atoms().all(is_fixed);
         is_valid.then_some(sum)
     }
@@ -101,11 +85,11 @@ impl CallerSolver<'_, '_, '_> {
         match array {
             SizeOperand::Variable(name) => self.facts.extent(name, dimension),
             SizeOperand::Local(dummy, _) => {
-                let known = self.facts.caller_facts(&self.graph.nodes[caller].data.name);
+                let known = self.facts.caller_facts(self.program.graph.name(caller));
                 let extent = &known.iter().find(|fact| fact.dummy == *dummy && fact.dimension == dimension)?.extent;
                 let changes = |operand: &SizeOperand| {
                     let SizeOperand::Local(name, _) = operand else { return false };
-                    !self.effects.keeps_dummy(caller, name)
+                    !self.effects.dummies.keeps_dummy(caller, name)
                 };
                 (!extent.atoms().any(changes)).then(|| extent.clone())
             }

@@ -1,11 +1,12 @@
-//! The declarations of sizes and deferred arrays, and the names that stand for other names.
+//! The declarations of sizes and deferred arrays.
 
 use super::naming::{DataClass, component_name, data_class};
 use super::record::{DataDeclaration, DataLine, InitialData};
-use crate::names::{ModuleSummary, Resolved, ScopeKind};
+use crate::names::{Resolved, ScopeKind};
+use crate::program::scan::{FileScan, data_values, is_null};
 use crate::syntax::{
-    Attribute, Construct, ConstructId, DataSet, Entity, Expression, ExpressionKind, GenericSpec, Identifier,
-    Initializer, IntrinsicType, Name, StatementId, StatementKind, Tree, TypeDeclaration, TypeSpecKind, UnitKind,
+    Attribute, ConstructId, Entity, Initializer, IntrinsicType, Name, StatementId, StatementKind, Tree, TypeDeclaration,
+    TypeSpecKind,
 };
 
 /// Returns the line of a statement.
@@ -15,35 +16,9 @@ pub fn line_of(tree: &Tree, id: StatementId) -> DataLine {
     DataLine { included: (path != texts.root().path).then(|| path.to_path_buf()), number: start.line }
 }
 
-/// Returns whether a module of the file hides a name from its users.
-pub fn is_private(tree: &Tree, modules: &[ModuleSummary], module: Name, name: Name) -> bool {
-    let module = modules.iter().find(|summary| summary.name == tree.names.text(module));
-    module.is_some_and(|module| !module.access.is_public(tree.names.text(name)))
-}
-
-/// Returns whether an expression is a reference to NULL.
-pub fn is_null(tree: &Tree, expression: &Expression) -> bool {
-    let ExpressionKind::Reference(reference) = &expression.kind else { return false };
-    matches!(reference.parts.as_slice(), [part] if tree.names.text(part.name.name) == "null" && !part.lists.is_empty())
-}
-
-/// Returns the variables of a DATA set with their values. The result is empty unless each object is a name that has
-/// one value.
-pub fn data_values(set: &DataSet) -> Vec<(Identifier, &Expression)> {
-    let name = |object: &Expression| match &object.kind {
-        ExpressionKind::Reference(reference) => reference.as_name(),
-        _ => None,
-    };
-    let names: Option<Vec<Identifier>> = set.objects.iter().map(name).collect();
-    let has_repeats = set.values.iter().any(|value| matches!(value.kind, ExpressionKind::Repeat(..)));
-    match names {
-        Some(names) if names.len() == set.values.len() && !has_repeats => names.into_iter().zip(&set.values).collect(),
-        _ => Vec::new(),
-    }
-}
-
 /// Returns the declarations in the modules of a file.
-pub fn declarations(tree: &Tree, resolved: &Resolved, modules: &[ModuleSummary]) -> Vec<DataDeclaration> {
+pub fn declarations(scan: &FileScan<'_>) -> Vec<DataDeclaration> {
+    let (tree, resolved) = (scan.tree, scan.resolved);
     let mut found: Vec<DataDeclaration> = Vec::new();
     let mut initialised = Vec::new();
     for (id, statement) in tree.statements.iter_enumerated() {
@@ -56,13 +31,10 @@ pub fn declarations(tree: &Tree, resolved: &Resolved, modules: &[ModuleSummary])
         }
         let StatementKind::TypeDeclaration(declaration) = &statement.kind else { continue };
         for entity in &declaration.entities {
-            let (name, is_private) = match resolved.scope_kind(resolved.scope_of(id)) {
-                ScopeKind::Type(type_) => (tracked_component(tree, module, type_, declaration, entity), false),
-                _ => (
-                    tracked_variable(tree, resolved, id, entity.name.name),
-                    is_private(tree, modules, module, entity.name.name)
-                        || declaration.attributes.contains(&Attribute::Protected),
-                ),
+            let (name, is_private) = if let ScopeKind::Type(type_) = resolved.scope_kind(resolved.scope_of(id)) {
+                (tracked_component(tree, module, type_, declaration, entity), false)
+            } else {
+                (tracked_variable(tree, resolved, id, entity.name.name), scan.is_protected(module, id, entity.name.name))
             };
             let Some(name) = name else { continue };
             let initial = match &entity.initial {
@@ -118,56 +90,3 @@ fn tracked_component(
     (!is_shared && parameters.is_empty()).then(|| component_name(text(module), text(name.name), text(entity.name.name)))
 }
 
-/// Returns pairs of a name and a name that it may stand for. The first name is empty for a procedure that is called
-/// without being named: a final procedure, or a defined operation or assignment.
-pub fn aliases(tree: &Tree) -> Vec<(String, String)> {
-    let mut found = Vec::new();
-    let mut add = |alias: Option<Name>, target: Name| {
-        if alias != Some(target) {
-            found.push((
-                alias.map_or("", |alias| tree.names.text(alias)).to_owned(),
-                tree.names.text(target).to_owned(),
-            ));
-        }
-    };
-    let name_of = |spec: &GenericSpec| if let GenericSpec::Name(name) = spec { Some(name.name) } else { None };
-    let generic_around = |id: StatementId| {
-        let header = *tree.constructs[tree.construct_of[id]?].headers.first()?;
-        let StatementKind::Interface { generic, .. } = &tree.statements[header].kind else { return None };
-        generic.as_ref()
-    };
-    for (id, statement) in tree.statements.iter_enumerated() {
-        match &statement.kind {
-            StatementKind::Use { items, .. } => {
-                for item in items {
-                    if let (Some(local), Some(remote)) = (name_of(&item.local), item.remote.as_ref().and_then(name_of))
-                    {
-                        add(Some(local), remote);
-                    }
-                }
-            }
-            StatementKind::ModuleProcedure { names, .. } => {
-                if let Some(generic) = generic_around(id) {
-                    names.iter().for_each(|specific| add(name_of(generic), specific.name));
-                }
-            }
-            StatementKind::TypeBoundProcedure { bindings, .. } => {
-                bindings.iter().for_each(|it| add(Some(it.name.name), it.target.unwrap_or(it.name).name));
-            }
-            StatementKind::Generic { spec, targets, .. } => targets.iter().for_each(|it| add(name_of(spec), it.name)),
-            StatementKind::Final(names) => names.iter().for_each(|procedure| add(None, procedure.name)),
-            _ => {}
-        }
-    }
-    for (unit, body) in tree.units.iter_enumerated().filter(|(_, unit)| unit.kind == UnitKind::InterfaceBody) {
-        let is_around = |block: &&Construct| {
-            Some(block.unit) == body.parent && block.headers.first().is_some_and(|&it| it < body.first)
-        };
-        let block = tree.constructs.iter().filter(is_around).rfind(|block| body.last <= block.last);
-        let generic = block.and_then(|block| generic_around(*block.headers.first()?));
-        if let (Some(generic), Some(specific)) = (generic, tree.unit_name(unit)) {
-            add(name_of(generic), specific);
-        }
-    }
-    found
-}

@@ -2,9 +2,7 @@
 
 use std::fmt;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
-use fixedbitset::FixedBitSet;
 use rustc_hash::FxHashMap;
 
 use super::record::DataLine;
@@ -64,26 +62,12 @@ pub struct CallerFact {
     pub origin: FactOrigin,
 }
 
-/// The procedures during which a module variable may change.
-#[derive(Clone, Debug)]
-pub(super) struct VariableChangers {
-    /// For each procedure that defines the variable, the set of that procedure and its direct and indirect callers.
-    pub(super) procedures: Vec<Arc<FixedBitSet>>,
-    pub(super) is_private: bool,
-}
-
 /// The facts about the data of a program. The default value knows nothing.
 #[derive(Debug, Default)]
 pub struct DataFacts {
     pub(super) facts: FxHashMap<String, DataFact>,
     /// The facts from callers, by the name of the procedure, which is unique.
     pub(super) from_callers: FxHashMap<String, Vec<CallerFact>>,
-    /// The changers of each size of a module that cannot change at an unknown time.
-    pub(super) changers: FxHashMap<String, VariableChangers>,
-    /// The indices in the sets of procedures, by name.
-    pub(super) procedures: FxHashMap<String, Vec<usize>>,
-    /// The procedures that may call code outside the project.
-    pub(super) leaving: FixedBitSet,
 }
 
 impl DataFacts {
@@ -101,15 +85,5 @@ impl DataFacts {
     /// Returns the facts that hold at all calls of a procedure.
     pub fn caller_facts(&self, procedure: &str) -> &[CallerFact] {
         self.from_callers.get(procedure).map_or(&[], Vec::as_slice)
-    }
-
-    /// Returns whether a size of a module keeps its value during every call of the procedures with a name.
-    pub fn is_fixed_in(&self, variable: &str, procedure: &str) -> bool {
-        let (Some(changers), Some(indices)) = (self.changers.get(variable), self.procedures.get(procedure)) else {
-            return false;
-        };
-        indices.iter().all(|&index| {
-            (changers.is_private || !self.leaving[index]) && changers.procedures.iter().all(|set| !set[index])
-        })
     }
 }

@@ -5,7 +5,7 @@
 //! - *definition*: a statement that may change the value of a size or the bounds of a deferred array.
 //! - *formula*: the value or the bounds that a definition sets, as sums of other sizes. These sizes are its *support*.
 //!
-//! [`collect`] lists the definitions and the calls of one file (`writes`, `sums`, `record`). [`solve`] derives a fact
+//! `collect` lists the definitions and the calls of one file (`sums`, `record`). `solve` derives a fact
 //! about a data name if all its definitions have the same formula, and if the support cannot change afterwards
 //! (`order`). It also derives the extents of assumed-shape dummy arguments from all calls (`callers`). The result is
 //! [`DataFacts`]. A [`StatedFact`] comes from the configuration instead.
@@ -14,27 +14,24 @@
 //! as a definition of all data with the same last name, at an unknown time.
 
 mod actuals;
-mod arguments;
 mod callers;
 mod collect;
 mod declarations;
 mod facts;
-mod graph;
 mod naming;
 mod order;
 mod position;
+mod procedures;
 mod record;
 mod size;
 mod solve;
 mod stated;
 mod sums;
-mod writes;
 
-pub use collect::collect;
-pub use declarations::data_values;
+pub(super) use collect::collect;
 pub use facts::{CallerFact, DataFact, DataFactKind, DataFacts, FactOrigin};
-pub use naming::{DataClass, data_class, variable_name};
-pub use record::FileData;
+pub use naming::{DataClass, data_class};
+pub(super) use record::FileData;
 pub use size::{SizeOperand, SizeSum};
-pub use solve::solve;
+pub(super) use solve::solve;
 pub use stated::StatedFact;

@@ -1,6 +1,7 @@
 //! Data names: the names by which all files know a module variable or a component.
 
-use crate::names::{Resolved, ScopeKind, Shape, SymbolId, SymbolKind, SymbolType};
+use crate::names::{Resolved, Shape, SymbolId, SymbolKind, SymbolType};
+use crate::program::scan::variable_name;
 use crate::syntax::{Name, Tree};
 
 /// The kind of data that a designator refers to, ignoring its subscripts.
@@ -16,17 +17,6 @@ pub enum DataClass {
     Unresolved,
     /// No facts are derived about it.
     Untracked,
-}
-
-/// Returns `module::name` for an entity of a module, and `None` for any other symbol.
-pub fn variable_name(tree: &Tree, resolved: &Resolved, symbol: SymbolId) -> Option<String> {
-    if let Some(origin) = resolved.origin(tree, symbol) {
-        return Some(format!("{}::{}", origin.module, origin.name));
-    }
-    let variable = resolved.symbol(symbol);
-    let ScopeKind::Unit(unit) = resolved.scope_kind(variable.scope) else { return None };
-    let module = tree.module_name(unit).map_or("", |name| tree.names.text(name));
-    variable.use_associated.then(|| format!("{module}::{}", tree.names.text(variable.name)))
 }
 
 /// Returns the data name of a component.

@@ -14,8 +14,8 @@ use std::cell::OnceCell;
 use fixedbitset::FixedBitSet;
 use rustc_hash::FxHashSet;
 
-use super::graph::OrderedCallGraph;
 use super::position::ControlPosition;
+use super::procedures::DataProcedures;
 use super::record::{DataChange, DataDefinition, DataFormula};
 
 /// A definition with the index of its procedure.
@@ -23,7 +23,7 @@ pub type PlacedDefinition<'f> = (usize, &'f DataDefinition);
 
 /// The definitions of one size or array, against which the definitions of its support are checked.
 pub struct FormulaSites<'g, 'f> {
-    graph: &'g OrderedCallGraph<'f>,
+    program: &'g DataProcedures<'f>,
     definitions: &'g [PlacedDefinition<'f>],
     formulas: Vec<(PlacedDefinition<'f>, &'f DataFormula)>,
     /// The procedures that evaluate a formula in every call.
@@ -32,13 +32,13 @@ pub struct FormulaSites<'g, 'f> {
 
 impl<'g, 'f> FormulaSites<'g, 'f> {
     /// Takes all definitions of one size or array.
-    pub fn new(graph: &'g OrderedCallGraph<'f>, definitions: &'g [PlacedDefinition<'f>]) -> Self {
+    pub fn new(program: &'g DataProcedures<'f>, definitions: &'g [PlacedDefinition<'f>]) -> Self {
         let formula = |&(node, definition): &PlacedDefinition<'f>| match &definition.change {
             DataChange::Formula(formula) => Some(((node, definition), &**formula)),
             _ => None,
         };
         let formulas = definitions.iter().filter_map(formula).collect();
-        FormulaSites { graph, definitions, formulas, always_evaluating: OnceCell::new() }
+        FormulaSites { program, definitions, formulas, always_evaluating: OnceCell::new() }
     }
 
     /// Returns whether the formulas stay true in spite of a definition of their support.
@@ -46,13 +46,13 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
         if self.is_repaired(node, definition) {
             return true;
         }
-        let graph = self.graph;
-        let is_untimed = graph.untimed[node] || self.formulas.iter().any(|((node, _), _)| graph.untimed[*node]);
+        let program = self.program;
+        let is_untimed = program.untimed[node] || self.formulas.iter().any(|((node, _), _)| program.untimed[*node]);
         if is_untimed || self.may_be_evaluated_before(node, &definition.position) {
             return false;
         }
-        let mut callers = graph.ancestors(node).ones();
-        callers.any(|caller| graph.nodes[caller].data.is_main && self.may_evaluate(caller))
+        let mut callers = program.ancestors(node).ones();
+        callers.any(|caller| program.nodes[caller].data.is_main && self.may_evaluate(caller))
             || definition.object.is_empty()
                 && self.is_evaluated_after(node, &definition.position, &mut FxHashSet::default())
     }
@@ -70,10 +70,10 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
         }
         // While an array is being replaced, a callee would see the old array with the new size.
         let calls_between = |end: u32| {
-            let mut calls = self.graph.nodes[node].data.calls.iter();
+            let mut calls = self.program.nodes[node].data.calls.iter();
             let is_between = |index: u32| position.index < index && index < end;
             releases.iter().any(|release| is_between(release.position.index))
-                && calls.any(|call| is_between(call.position.index) && self.graph.calls_any(call, &|_| true))
+                && calls.any(|call| is_between(call.position.index) && self.program.calls_any(node, call, &|_| true))
         };
         own.any(|other| {
             let DataChange::Formula(formula) = &other.change else { return false };
@@ -85,12 +85,12 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
     }
 
     fn may_evaluate(&self, procedure: usize) -> bool {
-        self.formulas.iter().any(|((node, _), _)| self.graph.ancestors(*node)[procedure])
+        self.formulas.iter().any(|((node, _), _)| self.program.ancestors(*node)[procedure])
     }
 
     /// Returns whether a formula may have been evaluated when a statement of a procedure is executed.
     fn may_be_evaluated_before(&self, procedure: usize, start: &ControlPosition) -> bool {
-        let graph = self.graph;
+        let program = self.program;
         let (mut pending, mut visited) = (vec![(procedure, start, true)], FxHashSet::default());
         while let Some((node, position, is_start)) = pending.pop() {
             let is_direct = self.formulas.iter().any(|((other, definition), formula)| {
@@ -98,16 +98,16 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
                 let is_before = formula.since.may_precede(position) || definition.position.may_precede(position);
                 *other == node && is_before && !is_store
             });
-            let is_in_callee = graph.nodes[node].data.calls.iter().any(|call| {
+            let is_in_callee = program.nodes[node].data.calls.iter().any(|call| {
                 let is_before =
                     call.position.may_precede(position) || is_start && call.position.index == position.index;
-                is_before && graph.calls_any(call, &|callee| self.may_evaluate(callee))
+                is_before && program.calls_any(node, call, &|callee| self.may_evaluate(callee))
             });
             if is_direct || is_in_callee {
                 return true;
             }
             if visited.insert(node) {
-                pending.extend(graph.nodes[node].callers.iter().map(|(caller, call)| (*caller, &call.position, false)));
+                pending.extend(program.nodes[node].callers.iter().map(|(caller, call)| (*caller, &call.position, false)));
             }
         }
         false
@@ -115,19 +115,19 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
 
     /// Returns whether every execution of a statement is followed by the evaluation of a formula.
     fn is_evaluated_after(&self, node: usize, position: &ControlPosition, visited: &mut FxHashSet<usize>) -> bool {
-        let graph = self.graph;
+        let program = self.program;
         let evaluating = self.always_evaluating.get_or_init(|| {
             let certain = self.formulas.iter().filter(|((_, definition), _)| definition.position.is_unconditional());
-            graph.callers_of(certain.map(|((node, _), _)| *node).collect(), &|call| call.position.is_unconditional())
+            program.callers_of(certain.map(|((node, _), _)| *node).collect(), &|call| call.position.is_unconditional())
         });
         let follows = |later: &ControlPosition| position.index < later.index && later.accompanies(position);
-        let mut calls = graph.nodes[node].data.calls.iter();
+        let mut calls = program.nodes[node].data.calls.iter();
         if self.formulas.iter().any(|((other, definition), _)| *other == node && follows(&definition.position))
-            || calls.any(|call| follows(&call.position) && graph.calls_any(call, &|callee| evaluating[callee]))
+            || calls.any(|call| follows(&call.position) && program.calls_any(node, call, &|callee| evaluating[callee]))
         {
             return true;
         }
-        let callers = &graph.nodes[node].callers;
+        let callers = &program.nodes[node].callers;
         !callers.is_empty()
             && visited.insert(node)
             && callers.iter().all(|(caller, call)| self.is_evaluated_after(*caller, &call.position, visited))

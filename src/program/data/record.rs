@@ -6,15 +6,14 @@ use serde::{Deserialize, Serialize};
 
 use super::position::ControlPosition;
 use super::size::SizeSum;
+use crate::program::scan::{CalleeId, PassedArgument};
 
 /// The declarations, definitions and calls of one file.
 #[derive(Clone, Default, Debug, Serialize, Deserialize)]
 pub struct FileData {
     pub(super) declarations: Vec<DataDeclaration>,
-    /// The procedures and main programs. The last one has no name; it holds everything that happens at an unknown time.
+    /// The procedures and main programs, followed by the untimed procedure.
     pub(super) procedures: Vec<ProcedureData>,
-    /// Pairs of a name and a name that it may stand for: generic names, bindings and renames.
-    pub(super) aliases: Vec<(String, String)>,
     /// Whether an include file is missing, other than that of a known library.
     pub(super) is_incomplete: bool,
     /// Whether the primary configuration has a main program. One in another branch is often only a self-test.
@@ -49,65 +48,21 @@ pub enum InitialData {
 /// A procedure or a main program.
 #[derive(Clone, Default, Debug, Serialize, Deserialize)]
 pub struct ProcedureData {
-    pub name: String,
     pub line: DataLine,
     pub is_main: bool,
     /// Whether it is PRIVATE or internal.
     pub is_private: bool,
-    /// `None` for a separate module procedure, which does not repeat its interface.
-    pub dummies: Option<Vec<DummyData>>,
     pub definitions: Vec<DataDefinition>,
     pub calls: Vec<DataCall>,
-}
-
-/// The effect of a procedure on a dummy argument.
-#[derive(Clone, Default, Debug, Serialize, Deserialize)]
-pub struct DummyData {
-    pub name: String,
-    pub is_optional: bool,
-    /// Whether its type rules out an integer actual argument.
-    pub has_other_type: bool,
-    /// Whether the procedure itself may change its value.
-    pub is_changed: bool,
-    /// Whether the procedure may change its bounds.
-    pub is_reshaped: bool,
-    /// The procedures to which it is passed on, and which may change its value.
-    pub passed: Vec<PassedArgument>,
 }
 
 /// The extent of each dimension of an array, where it is known. A negative sum means the extent 0.
 pub type KnownExtents = Vec<Option<SizeSum>>;
 
-/// The place of a variable in the argument list of a call.
-#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-pub struct PassedArgument {
-    pub callee: String,
-    pub form: CalleeForm,
-    /// The position, from 0.
-    pub position: usize,
-    pub keyword: Option<String>,
-    /// The number of arguments of the call.
-    pub count: usize,
-}
-
-/// How a call names its procedure.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-pub enum CalleeForm {
-    /// By a specific or generic name.
-    Direct,
-    /// As a binding of an object, which may be an additional argument.
-    Bound,
-    /// By a dummy procedure or a procedure pointer.
-    Indirect,
-    /// The name may also be an array, because its declaration is not known.
-    ArrayOrFunction,
-}
-
 /// A reference to a procedure.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub struct DataCall {
-    pub callee: String,
-    pub form: CalleeForm,
+    pub callee: CalleeId,
     pub position: ControlPosition,
     /// The sizes of the actual arguments, if the callee may have assumed-shape dummy arguments.
     pub actuals: Option<ActualSizes>,

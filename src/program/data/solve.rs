@@ -1,36 +1,30 @@
 //! The *solve* phase: derives facts from the definitions in all files.
 
 use std::path::Path;
-use std::sync::Arc;
 
 use rustc_hash::FxHashMap;
 
-use super::arguments::DummyEffects;
 use super::callers::add_caller_facts;
-use super::facts::{DataFact, DataFactKind, DataFacts, FactOrigin, VariableChangers};
-use super::graph::OrderedCallGraph;
+use super::facts::{DataFact, DataFactKind, DataFacts, FactOrigin};
 use super::naming::{last_name, type_name};
 use super::order::{FormulaSites, PlacedDefinition};
+use super::procedures::DataProcedures;
 use super::record::{DataChange, DataDeclaration, DataDefinition, DataFormula, DataSubject, FileData, InitialData};
 use super::size::{SizeOperand, SizeSum, replace_operands};
+use crate::program::effects::{LinkedArgument, ProgramEffects};
 
 /// Maximum length of a chain of relations that is followed to compare two extents.
 const MAX_RELATIONS: usize = 6;
 
-/// Derives the facts about the data of a program from the collected data of all its files.
-pub fn solve(files: &[(&Path, &FileData)]) -> DataFacts {
-    let graph = OrderedCallGraph::new(files);
-    let effects = DummyEffects::new(&graph);
-    let program = DataProgram::new(files, &graph, &effects);
-    let mut facts = DataFacts {
-        procedures: graph.by_name.iter().map(|(name, nodes)| ((*name).to_owned(), nodes.clone())).collect(),
-        leaving: graph.leaving_project(),
-        ..DataFacts::default()
-    };
-    let mains = || graph.nodes.iter().enumerate().filter(|(_, node)| node.data.is_main);
+/// Derives the facts about the data of a program. Its files must be in the same order as in the call graph.
+pub fn solve(files: &[(&Path, &FileData)], effects: &ProgramEffects) -> DataFacts {
+    let procedures = DataProcedures::new(&effects.graph, files);
+    let program = DataProgram::new(files, &procedures, effects);
+    let mut facts = DataFacts::default();
+    let mains = || procedures.nodes.iter().enumerate().filter(|(_, node)| node.data.is_main);
     let has_main = files.iter().any(|(_, file)| file.has_main_program);
     let is_complete = files.iter().all(|(_, file)| !file.is_incomplete);
-    let is_closed = has_main && is_complete && mains().all(|(index, _)| !facts.leaving[index]);
+    let is_closed = has_main && is_complete && mains().all(|(index, _)| !effects.leaves_project(index));
     for (&name, data) in &program.data {
         let is_private = data.declarations.iter().all(|(_, declaration)| declaration.is_private);
         // A program outside the project may set a public variable, above all one that the project never sets.
@@ -38,15 +32,9 @@ pub fn solve(files: &[(&Path, &FileData)]) -> DataFacts {
         let fact = program.bounds(name, data).or_else(|| program.relation(name, data));
         let fact = fact.or_else(|| program.range(data).filter(|_| has_all_values));
         facts.facts.extend(fact.map(|fact| (name.to_owned(), fact)));
-        if type_name(name).is_none() && data.of_value.iter().all(|&(node, _)| !graph.untimed[node]) {
-            let mut nodes: Vec<usize> = data.of_value.iter().map(|&(node, _)| node).collect();
-            nodes.dedup();
-            let procedures = nodes.into_iter().map(|node| Arc::clone(graph.ancestors(node))).collect();
-            facts.changers.insert(name.to_owned(), VariableChangers { procedures, is_private });
-        }
     }
     program.drop_reshaped(&mut facts);
-    add_caller_facts(&graph, &effects, has_main, &mut facts);
+    add_caller_facts(&procedures, effects, has_main, &mut facts);
     facts
 }
 
@@ -73,16 +61,18 @@ impl DataHistory<'_> {
 
 /// The definitions of the whole program, by data name.
 struct DataProgram<'g, 'f> {
-    graph: &'g OrderedCallGraph<'f>,
+    procedures: &'g DataProcedures<'f>,
     data: FxHashMap<&'f str, DataHistory<'f>>,
 }
 
 impl<'g, 'f> DataProgram<'g, 'f> {
     fn new(
         files: &[(&'f Path, &'f FileData)],
-        graph: &'g OrderedCallGraph<'f>,
-        effects: &DummyEffects<'_, '_>,
+        procedures: &'g DataProcedures<'f>,
+        effects: &ProgramEffects,
     ) -> Self {
+        let (graph, dummies) = (procedures.graph, &effects.dummies);
+        let called = graph.called_names();
         let mut data: FxHashMap<&str, DataHistory<'_>> = FxHashMap::default();
         let mut by_last_name: FxHashMap<&str, Vec<&str>> = FxHashMap::default();
         let mut by_type: FxHashMap<&str, Vec<&str>> = FxHashMap::default();
@@ -94,11 +84,11 @@ impl<'g, 'f> DataProgram<'g, 'f> {
                 by_last_name.entry(last_name(name)).or_default().push(name);
                 if let Some(type_) = type_name(name) {
                     by_type.entry(type_).or_default().push(name);
-                    history.is_constructed = graph.targets(type_).is_some();
+                    history.is_constructed = called.contains(type_);
                 }
             }
         }
-        for (node, procedure) in graph.nodes.iter().enumerate() {
+        for (node, procedure) in procedures.nodes.iter().enumerate() {
             for definition in &procedure.data.definitions {
                 let names: Vec<&str> = match &definition.subject {
                     DataSubject::Exact(name) => vec![name],
@@ -110,9 +100,12 @@ impl<'g, 'f> DataProgram<'g, 'f> {
                 let (of_value, of_bounds) = match &definition.change {
                     _ if names.is_empty() => continue,
                     DataChange::Passed(argument) if matches!(definition.subject, DataSubject::Components(_)) => {
-                        (effects.may_overwrite(argument), false)
+                        (dummies.may_overwrite(LinkedArgument::new(graph, node, argument)), false)
                     }
-                    DataChange::Passed(argument) => (effects.may_change_value(argument), effects.may_reshape(argument)),
+                    DataChange::Passed(argument) => {
+ let argument = LinkedArgument::new(graph, node, argument);
+ (dummies.may_change(argument, true), dummies.may_reshape(argument))
+ }
                     DataChange::Formula(formula) => (formula.sums.len() == 1, formula.sums.len() > 1),
                     DataChange::Value => (true, false),
                     DataChange::ShapeOf(_) | DataChange::Release => (false, true),
@@ -131,7 +124,7 @@ impl<'g, 'f> DataProgram<'g, 'f> {
                 data.remove(declaration.name.as_str());
             }
         }
-        DataProgram { graph, data }
+        DataProgram { procedures, data }
     }
 
     /// Returns the formulas of some definitions and the origin of the first. Returns `None` if a definition has an
@@ -141,13 +134,13 @@ impl<'g, 'f> DataProgram<'g, 'f> {
         for &(node, definition) in definitions {
             match &definition.change {
                 DataChange::Formula(formula) => {
-                    origin.get_or_insert_with(|| FactOrigin::new(self.graph.nodes[node].path, &formula.line));
+                    origin.get_or_insert_with(|| FactOrigin::new(self.procedures.nodes[node].path, &formula.line));
                     formulas.push(&**formula);
                 }
                 DataChange::ShapeOf(_) | DataChange::Release => {}
                 DataChange::Value | DataChange::Passed(_) | DataChange::Unknown => {
                     let DataDefinition { subject, change, .. } = definition;
-                    let procedure = &self.graph.nodes[node].data.name;
+                    let procedure = self.procedures.graph.name(node);
                     tracing::debug!(?subject, procedure, ?change, "no fact: a definition has an unknown effect");
                     return None;
                 }
@@ -167,7 +160,7 @@ impl<'g, 'f> DataProgram<'g, 'f> {
             return None;
         }
         let (formulas, origin) = self.formulas(definitions)?;
-        let sites = FormulaSites::new(self.graph, definitions);
+        let sites = FormulaSites::new(self.procedures, definitions);
         let mut checked: FxHashMap<&str, bool> = FxHashMap::default();
         let mut sums = Vec::new();
         for (index, sum) in formulas[0].sums.iter().enumerate() {
@@ -182,7 +175,7 @@ impl<'g, 'f> DataProgram<'g, 'f> {
                             self.data.get(support.as_str()).filter(|it| it.is_set_in_project() && support != name);
                         let harmful = history.map(|history| history.of_value.iter().find(|&&it| !sites.survive(it)));
                         if let Some(Some((node, definition))) = harmful {
-                            let (procedure, change) = (&self.graph.nodes[*node].data.name, &definition.change);
+                            let (procedure, change) = (self.procedures.graph.name(*node), &definition.change);
                             tracing::debug!(
                                 data = name,
                                 support,

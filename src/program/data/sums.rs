@@ -3,18 +3,18 @@
 //! A local variable that is assigned once stands for its expression. Any other local variable is an operand of its own,
 //! provided that it cannot change after the statement at hand.
 
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashMap;
 
 use super::declarations::line_of;
 use super::naming::{DataClass, data_class};
 use super::position::{ControlPosition, ControlPositions};
 use super::record::DataFormula;
 use super::size::{SizeOperand, SizeSum, linear_sum, replace_operands, solve_for};
-use super::writes::{VariableWrite, WriteKind};
 use crate::names::{Resolved, ScopeKind, SymbolId, SymbolKind};
+use crate::program::scan::{FileScan, VariableWrite, WriteKind};
 use crate::syntax::visit::walk_subexpressions;
 use crate::syntax::{
-    Argument, ArgumentValue, Expression, ExpressionKind, Intent, Name, Reference, StatementId, Tree, UnitId,
+    Argument, ArgumentValue, Expression, ExpressionKind, Name, Reference, StatementId, Tree, UnitId,
 };
 use crate::values::ExpressionContext;
 
@@ -23,15 +23,12 @@ const MAX_COPIES: usize = 4;
 
 /// Evaluates the expressions of one file.
 pub struct SumEvaluator<'t> {
+    pub scan: &'t FileScan<'t>,
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
     pub positions: ControlPositions<'t>,
-    /// The writes of each variable that does not belong to a module.
-    local_writes: FxHashMap<SymbolId, Vec<&'t VariableWrite<'t>>>,
     /// The assignments to sizes in each unit, with the data name of the size.
     stores: FxHashMap<Option<UnitId>, Vec<(String, &'t VariableWrite<'t>)>>,
-    /// The names that inactive or unparsed text may change.
-    hidden: &'t FxHashSet<String>,
 }
 
 /// The state of the evaluation of one formula.
@@ -44,22 +41,11 @@ struct SumContext<'c> {
 }
 
 impl<'t> SumEvaluator<'t> {
-    /// Indexes the writes of a file.
-    pub fn new(
-        tree: &'t Tree,
-        resolved: &'t Resolved,
-        writes: &'t [VariableWrite<'t>],
-        hidden: &'t FxHashSet<String>,
-    ) -> Self {
-        let (local_writes, stores) = Default::default();
-        let mut evaluator =
-            SumEvaluator { tree, resolved, positions: ControlPositions::new(tree), local_writes, stores, hidden };
-        for write in writes {
-            let (statement, reference) = evaluator.selector(write.statement, &write.reference);
-            let Some(symbol) = evaluator.symbol(statement, reference) else { continue };
-            if !resolved.symbol(symbol).use_associated {
-                evaluator.local_writes.entry(symbol).or_default().push(write);
-            }
+    /// Indexes the assignments to sizes in a file.
+    pub fn new(scan: &'t FileScan<'t>) -> Self {
+        let (tree, resolved, positions) = (scan.tree, scan.resolved, ControlPositions::new(scan.tree));
+        let mut evaluator = SumEvaluator { scan, tree, resolved, positions, stores: FxHashMap::default() };
+        for write in &scan.text.writes {
             if let WriteKind::Assigned(_) = write.kind
                 && let DataClass::Size(name) = evaluator.class(write.statement, &write.reference)
             {
@@ -74,31 +60,9 @@ impl<'t> SumEvaluator<'t> {
         ExpressionContext { tree: self.tree, resolved: self.resolved, statement, paper: false }
     }
 
-    /// Returns the symbol of the first name of a reference.
-    pub fn symbol(&self, statement: StatementId, reference: &Reference) -> Option<SymbolId> {
-        self.resolved.symbol_at(statement, reference.parts.first()?.name.name)
-    }
-
-    /// Returns the designator that an associate name stands for, with its statement, or else the reference itself.
-    pub fn selector<'r>(&self, statement: StatementId, reference: &'r Reference) -> (StatementId, &'r Reference)
-    where
-        't: 'r,
-    {
-        let tree = self.tree;
-        let kind = self.symbol(statement, reference).map(|symbol| &self.resolved.symbol(symbol).kind);
-        if let Some(&SymbolKind::AssociateName { statement: header, index, .. }) = kind
-            && header < statement
-            && let Some(selector) = tree.statements[header].kind.selectors().nth(index as usize)
-            && let ExpressionKind::Reference(selector) = &selector.kind
-        {
-            return self.selector(header, selector);
-        }
-        (statement, reference)
-    }
-
     /// Classifies a designator.
     pub fn class(&self, statement: StatementId, reference: &Reference) -> DataClass {
-        let Some(symbol) = self.symbol(statement, reference) else { return DataClass::Unresolved };
+        let Some(symbol) = self.scan.symbol(statement, reference) else { return DataClass::Unresolved };
         let components: Vec<Name> = reference.parts[1..].iter().map(|part| part.name.name).collect();
         data_class(self.tree, self.resolved, symbol, &components)
     }
@@ -115,18 +79,6 @@ impl<'t> SumEvaluator<'t> {
         text
     }
 
-    /// Returns the writes of a variable that does not belong to a module, or `None` if some may be unknown.
-    pub fn writes_of(&self, symbol: SymbolId) -> Option<&[&'t VariableWrite<'t>]> {
-        let variable = self.resolved.symbol(symbol);
-        if variable.is_dummy && variable.intent == Some(Intent::In) && !variable.is_pointer {
-            return Some(&[]);
-        }
-        let is_shared = variable.in_common || variable.equivalenced || variable.is_volatile || variable.is_doubtful;
-        let is_known =
-            !is_shared && !variable.use_associated && !self.hidden.contains(self.tree.names.text(variable.name));
-        is_known.then(|| self.local_writes.get(&symbol).map_or(&[][..], Vec::as_slice))
-    }
-
     /// Returns whether a symbol is a variable that the unit of a statement declares.
     pub fn is_own_variable(&self, statement: StatementId, symbol: SymbolId) -> bool {
         let variable = self.resolved.symbol(symbol);
@@ -139,7 +91,7 @@ impl<'t> SumEvaluator<'t> {
     /// Returns whether a variable of the unit of a statement keeps its value from that statement on.
     pub fn is_settled(&self, statement: StatementId, symbol: SymbolId) -> bool {
         let variable = self.resolved.symbol(symbol);
-        let Some(writes) = self.writes_of(symbol) else { return false };
+        let Some(writes) = self.scan.writes_of(symbol) else { return false };
         let position = self.positions.position(statement);
         let is_earlier = |write: &&VariableWrite<'_>| {
             write.statement < statement
@@ -164,7 +116,7 @@ impl<'t> SumEvaluator<'t> {
     }
 
     fn operand(&self, id: StatementId, reference: &Reference, context: &mut SumContext<'_>) -> Option<SizeSum> {
-        let symbol = self.symbol(id, reference)?;
+        let symbol = self.scan.symbol(id, reference)?;
         let is_variable = reference.parts.len() == 1;
         let class = self.class(id, reference);
         if let DataClass::Size(name) = &class {
@@ -198,7 +150,7 @@ impl<'t> SumEvaluator<'t> {
     /// Returns the value of the only assignment to a local variable that is undefined before it.
     fn copied(&self, symbol: SymbolId, context: &mut SumContext<'_>) -> Option<SizeSum> {
         let variable = self.resolved.symbol(symbol);
-        let [VariableWrite { statement, kind: WriteKind::Assigned(value), .. }] = self.writes_of(symbol)? else {
+        let [VariableWrite { statement, kind: WriteKind::Assigned(value), .. }] = self.scan.writes_of(symbol)? else {
             return None;
         };
         if variable.is_dummy || variable.is_saved || context.depth >= MAX_COPIES {

@@ -2,10 +2,11 @@
 
 use std::borrow::Cow;
 
+use super::callee::{CalleeForm, CalleeId, CalleeName, CalleeTable, PassedArgument};
 use super::declarations::{data_values, is_null};
-use super::record::{CalleeForm, PassedArgument};
 use crate::intrinsics;
-use crate::names::{PartClass, ProcedureInterface, Resolved, Symbol, SymbolKind};
+use crate::names::{BaseType, PartClass, ProcedureInterface, Resolved, Symbol, SymbolKind};
+use crate::program::calls::DesignatedCalls;
 use crate::syntax::visit::{Access, walk_expressions, walk_references};
 use crate::syntax::{
     Expression, ExpressionKind, Identifier, InputOutput, Intent, Name, NamedGroup, Reference, StatementId,
@@ -40,23 +41,25 @@ pub enum WriteKind<'t> {
 pub struct ProcedureMention<'t> {
     pub statement: StatementId,
     pub reference: &'t Reference,
-    /// `None` if the procedure is not called here, but is an actual argument or the target of a pointer.
-    pub form: Option<CalleeForm>,
+    pub callee: CalleeId,
+    /// False if the procedure is an actual argument or the target of a pointer.
+    pub is_called: bool,
 }
 
 /// The writes and the procedure references of a tree, in the order of its statements.
-pub struct FileWrites<'t> {
+pub(super) struct FileWrites<'s, 't> {
     tree: &'t Tree,
     /// `None` for the text of inactive branches, whose names cannot be resolved.
-    resolved: Option<&'t Resolved>,
-    pub writes: Vec<VariableWrite<'t>>,
-    pub uses: Vec<ProcedureMention<'t>>,
+    calls: Option<&'s DesignatedCalls<'t>>,
+    callees: &'s mut CalleeTable,
+    pub(super) writes: Vec<VariableWrite<'t>>,
+    pub(super) mentions: Vec<ProcedureMention<'t>>,
 }
 
-impl<'t> FileWrites<'t> {
+impl<'s, 't> FileWrites<'s, 't> {
     /// Scans a tree. `is_hidden` tests whether a name occurs in text that is not part of the tree.
-    pub fn new(tree: &'t Tree, resolved: Option<&'t Resolved>, is_hidden: &dyn Fn(&str) -> bool) -> Self {
-        let mut found = FileWrites { tree, resolved, writes: Vec::new(), uses: Vec::new() };
+    pub(super) fn new(tree: &'t Tree, calls: Option<&'s DesignatedCalls<'t>>, callees: &'s mut CalleeTable, is_hidden: &dyn Fn(&str) -> bool) -> Self {
+        let mut found = FileWrites { tree, calls, callees, writes: Vec::new(), mentions: Vec::new() };
         for (id, statement) in tree.statements.iter_enumerated() {
             let kind = statement.kind.executed();
             walk_references(&tree.names, &statement.kind, &mut |reference, access| {
@@ -80,6 +83,15 @@ impl<'t> FileWrites<'t> {
             }
         }
         found
+    }
+
+    fn resolved(&self) -> Option<&'t Resolved> {
+        self.calls.map(|calls| calls.procedures.resolved)
+    }
+
+    fn is_character(&self, id: StatementId, reference: &Reference) -> bool {
+        let type_ = self.resolved().and_then(|resolved| resolved.type_of(self.tree, id, reference));
+        type_.is_some_and(|type_| type_.base == BaseType::Character)
     }
 
     fn write_name(&mut self, statement: StatementId, name: Identifier, kind: WriteKind<'t>) {
@@ -107,9 +119,10 @@ impl<'t> FileWrites<'t> {
             (Access::Assigned | Access::Input | Access::DoVariable | Access::Specifier | Access::Synchronized, _) => {
                 WriteKind::Defined
             }
+            (Access::OutputUnit, _) if self.is_character(id, reference) => WriteKind::Defined,
             (Access::Equivalenced, _) => WriteKind::Aliased,
             // With resolved names, a write to the associate name counts as a write to the selector.
-            (Access::Selector, _) if self.resolved.is_none() => WriteKind::Aliased,
+            (Access::Selector, _) if self.resolved().is_none() => WriteKind::Aliased,
             (Access::Called, _) => return self.call(id, reference, true),
             (Access::Read | Access::Output | Access::Argument | Access::Selector | Access::OutputUnit, _) => {
                 return self.call(id, reference, false);
@@ -128,16 +141,18 @@ impl<'t> FileWrites<'t> {
     fn call(&mut self, id: StatementId, reference: &'t Reference, is_call: bool) {
         let Some(last) = reference.parts.last() else { return };
         let symbol = self
-            .resolved
+            .resolved()
             .filter(|_| reference.parts.len() == 1)
             .and_then(|resolved| Some(resolved.symbol(resolved.symbol_at(id, last.name.name)?)));
+        let name = self.tree.names.text(last.name.name);
         if !is_call && last.lists.is_empty() {
             if reference.parts.len() == 1 && symbol.is_none_or(may_be_procedure) {
-                self.uses.push(ProcedureMention { statement: id, reference, form: None });
+                let callee = self.callees.intern(CalleeName::unresolved(name));
+ self.mentions.push(ProcedureMention { statement: id, reference, callee, is_called: false });
             }
             return;
         }
-        let class = self.resolved.and_then(|resolved| resolved.classify(self.tree, id, reference).last().copied());
+        let class = self.resolved().and_then(|resolved| resolved.classify(self.tree, id, reference).last().copied());
         let form = match class {
             Some(PartClass::Intrinsic) => return self.intrinsic(id, reference, is_call),
             Some(PartClass::Function | PartClass::StructureConstructor | PartClass::Unknown) => {
@@ -147,13 +162,15 @@ impl<'t> FileWrites<'t> {
             Some(_) => return,
             None => CalleeForm::ArrayOrFunction,
         };
-        self.uses.push(ProcedureMention { statement: id, reference, form: Some(form) });
-        self.arguments(id, reference, form, symbol);
+        let resolved = self.calls.and_then(|calls| calls.callees(id, reference)).unwrap_or_default();
+        let callee = self.callees.intern(CalleeName { name: name.to_owned(), form, resolved });
+        self.mentions.push(ProcedureMention { statement: id, reference, callee, is_called: true });
+        self.arguments(id, reference, callee, symbol);
     }
 
-    fn arguments(&mut self, id: StatementId, call: &'t Reference, form: CalleeForm, symbol: Option<&'t Symbol>) {
+    fn arguments(&mut self, id: StatementId, call: &'t Reference, callee: CalleeId, symbol: Option<&'t Symbol>) {
         let names = &self.tree.names;
-        let Some(last) = call.parts.last() else { return };
+        let form = self.callees.names[callee.index()].form;
         if symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::DerivedType)) {
             return;
         }
@@ -173,8 +190,7 @@ impl<'t> FileWrites<'t> {
                 continue;
             }
             let passed = PassedArgument {
-                callee: names.text(last.name.name).to_owned(),
-                form,
+                callee,
                 position,
                 count,
                 keyword: argument.keyword.map(|keyword| names.text(keyword.name).to_owned()),
@@ -209,7 +225,7 @@ impl<'t> FileWrites<'t> {
     fn namelist(&mut self, id: StatementId, group: &'t NamedGroup, is_hidden: &dyn Fn(&str) -> bool) {
         let tree = self.tree;
         let unit = tree.unit_of[id].map(|unit| &tree.units[unit]).filter(|unit| {
-            self.resolved.is_some()
+            self.resolved().is_some()
                 && unit.contains.is_none()
                 && !matches!(unit.kind, UnitKind::Module | UnitKind::Submodule)
         });

@@ -1,0 +1,52 @@
+//! The call sites of a file before they are linked with the rest of the program.
+
+use super::designation::{DesignatedSite, Designation, SiteFinder};
+use crate::procedures::{FileProcedures, ProcedureLocation};
+use crate::syntax::{Reference, StatementId};
+use crate::workspace::FileView;
+
+/// The call sites of a file, with the procedures that they name according to the declarations in scope.
+pub struct DesignatedCalls<'t> {
+    /// The procedures that the file defines.
+    pub procedures: FileProcedures<'t>,
+    /// In the order of their statements.
+    pub(super) sites: Vec<DesignatedSite<'t>>,
+}
+
+impl<'t> DesignatedCalls<'t> {
+    /// Finds the call sites of a file.
+    pub fn new(view: &'t FileView<'_>) -> Self {
+        let procedures = FileProcedures::new(view.tree(), view.names());
+        let mut finder = SiteFinder::new(&procedures);
+        let sites = view.tree().statements.indices().flat_map(|statement| finder.sites(statement)).collect();
+        DesignatedCalls { procedures, sites }
+    }
+
+    /// Returns the call sites of a statement.
+    pub(super) fn sites(&self, statement: StatementId) -> &[DesignatedSite<'t>] {
+        let rest = &self.sites[self.sites.partition_point(|(site, _)| site.statement < statement)..];
+        &rest[..rest.iter().take_while(|(site, _)| site.statement == statement).count()]
+    }
+
+    /// Returns the [qualified names](qualified_name) of the procedures that a reference may call, or `None` if the
+    /// declarations do not determine all of them.
+    pub fn callees(&self, statement: StatementId, reference: &Reference) -> Option<Vec<String>> {
+        let (site, designations) = self.sites(statement).iter().find(|(site, _)| site.is_made_by(reference))?;
+        let is_doubtful = site.symbol.is_some_and(|symbol| self.procedures.resolved.symbol(symbol).is_doubtful);
+        let name = |designation: &Designation<'_>| match *designation {
+            Designation::Defined(location) => Some(qualified_name(&self.procedures, location)),
+            Designation::External(name) => (!is_doubtful).then(|| name.to_owned()),
+            Designation::Variable(_) | Designation::Unknown => None,
+        };
+        designations.iter().map(name).collect()
+    }
+}
+
+/// Returns the name of a procedure with the names of its module and its hosts, as in `grid::refine`.
+pub fn qualified_name(procedures: &FileProcedures<'_>, location: ProcedureLocation<'_>) -> String {
+    match location {
+        ProcedureLocation::Here(unit) => procedures.tree.unit_path(unit),
+        ProcedureLocation::OtherFile { module: Some(module), name, .. } => format!("{module}::{name}"),
+        ProcedureLocation::OtherFile { module: None, name, .. } => name.to_owned(),
+    }
+}

@@ -1,0 +1,64 @@
+//! The collected data of each procedure of the call graph, with the positions of the calls between them.
+
+use std::cell::OnceCell;
+use std::path::Path;
+
+use fixedbitset::FixedBitSet;
+
+use super::record::{DataCall, FileData, ProcedureData};
+use crate::program::graph::CallGraph;
+
+/// The data of one procedure.
+pub struct PlacedProcedure<'f> {
+    pub path: &'f Path,
+    pub data: &'f ProcedureData,
+    /// The calls that may reach it, each with its caller. The calls of untimed procedures are not listed.
+    pub callers: Vec<(usize, &'f DataCall)>,
+    ancestors: OnceCell<FixedBitSet>,
+}
+
+/// The procedures of the program, by their indices in the call graph.
+pub struct DataProcedures<'f> {
+    pub graph: &'f CallGraph,
+    pub nodes: Vec<PlacedProcedure<'f>>,
+    /// The procedures that may run at an unknown time, for example through a procedure pointer.
+    pub untimed: FixedBitSet,
+}
+
+impl<'f> DataProcedures<'f> {
+    /// Takes the data of all files, which must be in the same order as in the graph.
+    pub fn new(graph: &'f CallGraph, files: &[(&'f Path, &'f FileData)]) -> Self {
+        let mut nodes = Vec::with_capacity(graph.procedure_count());
+        for &(path, file) in files {
+            let node = |data| PlacedProcedure { path, data, callers: Vec::new(), ancestors: OnceCell::new() };
+            nodes.extend(file.procedures.iter().map(node));
+        }
+        for (caller, data) in files.iter().flat_map(|(_, file)| &file.procedures).enumerate() {
+            for call in &data.calls {
+                for &callee in &graph.targets(caller, call.callee).procedures {
+                    nodes[callee].callers.push((caller, call));
+                }
+            }
+        }
+        let roots = graph.untimed_procedures().to_vec();
+        DataProcedures { graph, nodes, untimed: graph.closure(roots, &|node, next| next.extend(graph.callees(node))) }
+    }
+
+    /// Returns whether a call in a procedure may reach one of some procedures directly.
+    pub fn calls_any(&self, caller: usize, call: &DataCall, is_wanted: &dyn Fn(usize) -> bool) -> bool {
+        self.graph.targets(caller, call.callee).procedures.iter().any(|&callee| is_wanted(callee))
+    }
+
+    /// Returns some procedures and all procedures that lead to them by calls that `is_followed` accepts.
+    pub fn callers_of(&self, procedures: Vec<usize>, is_followed: &dyn Fn(&DataCall) -> bool) -> FixedBitSet {
+        self.graph.closure(procedures, &|node, pending| {
+            let calls = self.nodes[node].callers.iter().filter(|(_, call)| is_followed(call));
+            pending.extend(calls.map(|(caller, _)| caller));
+        })
+    }
+
+    /// Returns a procedure and all procedures that may call it, directly or indirectly.
+    pub fn ancestors(&self, procedure: usize) -> &FixedBitSet {
+        self.nodes[procedure].ancestors.get_or_init(|| self.callers_of(vec![procedure], &|_| true))
+    }
+}

@@ -1,0 +1,137 @@
+//! Decides whether a procedure may change an actual argument.
+
+use super::record::{DummyEffect, OwnEffects};
+use crate::intrinsics::{self, LibraryProcedure, library_procedure};
+use crate::program::graph::{CallGraph, CallTargets};
+use crate::program::scan::{CalleeForm, PassedArgument};
+
+/// An actual argument of a linked call.
+#[derive(Clone, Copy)]
+pub struct LinkedArgument<'a> {
+    pub(super) targets: &'a CallTargets,
+    /// The position, from 0.
+    pub(super) position: usize,
+    pub(super) keyword: Option<&'a str>,
+    /// The number of arguments of the call.
+    pub(super) count: usize,
+}
+
+impl<'a> LinkedArgument<'a> {
+    /// Links an argument of a call in a procedure.
+    pub fn new(graph: &'a CallGraph, caller: usize, argument: &'a PassedArgument) -> Self {
+        let PassedArgument { callee, position, keyword, count } = argument;
+        let targets = graph.targets(caller, *callee);
+        LinkedArgument { targets, position: *position, keyword: keyword.as_deref(), count: *count }
+    }
+
+    /// Returns whether a procedure that is not part of the project may change the argument.
+    fn is_changed_by_library(&self, name: &str) -> bool {
+        match library_procedure(name) {
+            Some(LibraryProcedure::Changes(positions)) => match self.keyword {
+                Some(_) => !positions.is_empty(),
+                None => positions.contains(&self.position),
+            },
+            Some(LibraryProcedure::ChangesArguments) => true,
+            None => intrinsics::function(name).is_none() || intrinsics::subroutine(name).is_some(),
+        }
+    }
+}
+
+/// The effects of the procedures of the program on their dummy arguments.
+#[derive(Debug, Default)]
+pub struct DummyEffects {
+    /// The name of each procedure, and its dummy arguments if they are known.
+    procedures: Vec<(String, Option<Vec<DummyEffect>>)>,
+}
+
+impl DummyEffects {
+    /// Propagates changes from callees to their callers.
+    pub(super) fn solve(graph: &CallGraph, own: &[&OwnEffects]) -> Self {
+        let without_passed = |dummy: &DummyEffect| DummyEffect { name: dummy.name.clone(), passed: Vec::new(), ..*dummy };
+        let procedures = own.iter().enumerate().map(|(node, own)| {
+            (graph.name(node).to_owned(), own.dummies.as_ref().map(|all| all.iter().map(without_passed).collect()))
+        });
+        let mut effects = DummyEffects { procedures: procedures.collect() };
+        // Callees are taken first, so only the procedures of a cycle need more than one visit.
+        let mut pending: Vec<usize> = graph.components().iter().rev().flatten().copied().collect();
+        let mut is_pending = vec![true; own.len()];
+        while let Some(node) = pending.pop() {
+            is_pending[node] = false;
+            if effects.add_changes_by_callees(graph, node, own[node]) {
+                pending.extend(graph.callers(node).filter(|&caller| !std::mem::replace(&mut is_pending[caller], true)));
+            }
+        }
+        effects
+    }
+
+    /// Marks the dummy arguments of a procedure that its callees change. Returns whether any of them is new.
+    fn add_changes_by_callees(&mut self, graph: &CallGraph, node: usize, own: &OwnEffects) -> bool {
+        let mut has_grown = false;
+        for (index, dummy) in own.dummies.iter().flatten().enumerate() {
+            let is_changed = |it| self.may_change(LinkedArgument::new(graph, node, it), !dummy.has_other_type);
+            if dummy.passed.iter().any(is_changed)
+                && let Some(dummies) = &mut self.procedures[node].1
+            {
+                has_grown |= !std::mem::replace(&mut dummies[index].is_changed, true);
+            }
+        }
+        has_grown
+    }
+
+    /// Returns whether a procedure leaves a dummy argument unchanged.
+    pub fn keeps_dummy(&self, procedure: usize, name: &str) -> bool {
+        self.procedures[procedure].1.iter().flatten().any(|dummy| dummy.name == name && !dummy.is_changed)
+    }
+
+    /// Returns whether a call may change an argument. If it is known to be an integer, fewer procedures may be meant.
+    pub fn may_change(&self, argument: LinkedArgument<'_>, is_integer: bool) -> bool {
+        let CallTargets { name, form, .. } = argument.targets;
+        let is_changed = |procedure: &str, dummy: &DummyEffect| {
+            // A call by a generic name or a binding has an explicit interface, so the types agree.
+            let has_interface = procedure != name || *form == CalleeForm::Bound;
+            dummy.is_changed && !(is_integer && dummy.has_other_type && has_interface)
+        };
+        self.any_dummy(argument, &is_changed, &|name| argument.is_changed_by_library(name))
+    }
+
+    /// Returns whether a call may change the bounds of an array argument.
+    pub fn may_reshape(&self, argument: LinkedArgument<'_>) -> bool {
+        self.any_dummy(argument, &|_, dummy| dummy.is_reshaped, &|name| library_procedure(name).is_none())
+    }
+
+    /// Returns whether a procedure outside the project may change the components of a structure argument.
+    pub fn may_overwrite(&self, argument: LinkedArgument<'_>) -> bool {
+        self.any_dummy(argument, &|_, _| false, &|name| argument.is_changed_by_library(name))
+    }
+
+    /// Tests each dummy argument that an actual argument may be associated with, and each callee that is not part of
+    /// the project. Both tests receive the name of the procedure.
+    fn any_dummy(
+        &self,
+        argument: LinkedArgument<'_>,
+        test: &dyn Fn(&str, &DummyEffect) -> bool,
+        test_missing: &dyn Fn(&str) -> bool,
+    ) -> bool {
+        let LinkedArgument { targets, position, keyword, count } = argument;
+        let may_be_procedure =
+            |name: &str| targets.form != CalleeForm::ArrayOrFunction || library_procedure(name).is_some();
+        if targets.form == CalleeForm::Indirect
+            || targets.missing.iter().any(|name| may_be_procedure(name) && test_missing(name))
+        {
+            return true;
+        }
+        targets.procedures.iter().any(|&node| {
+            let (procedure, Some(dummies)) = &self.procedures[node] else { return true };
+            // The object of a binding takes the place of one dummy argument, unless the binding has NOPASS.
+            let objects = usize::from(targets.form != CalleeForm::Direct);
+            let required = dummies.iter().filter(|dummy| !dummy.is_optional).count();
+            if *procedure != targets.name && (required > count + objects || dummies.len() < count) {
+                return false;
+            }
+            dummies.iter().enumerate().any(|(index, dummy)| {
+                let is_associated = keyword.map_or((position..=position + objects).contains(&index), |it| it == dummy.name);
+                is_associated && test(procedure, dummy)
+            })
+        })
+    }
+}

@@ -1,0 +1,192 @@
+//! The *collect* phase: lists the variables that each procedure of a file changes by itself or passes on.
+
+use rustc_hash::FxHashSet;
+use serde::{Deserialize, Serialize};
+
+use crate::names::{BaseType, ScopeKind, Symbol, SymbolId, SymbolKind};
+use crate::program::scan::{
+    FileScan, PassedArgument, UnresolvedChange, UnresolvedWrite, VariableWrite, WriteKind, variable_name,
+};
+use crate::syntax::{Attribute, DummyArgument, Intent, StatementKind, UnitId};
+
+/// The contribution of one file to the side effects of the program.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct FileEffects {
+    pub(super) variables: Vec<ModuleVariable>,
+    /// The procedures and main programs, followed by the untimed procedure.
+    pub(super) procedures: Vec<OwnEffects>,
+}
+
+/// The declaration of a module variable of intrinsic type.
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct ModuleVariable {
+    /// Its name in the form `module::name`.
+    pub(super) name: String,
+    pub(super) exposure: VariableExposure,
+    pub(super) is_integer: bool,
+}
+
+/// The code that can change a module variable, from the least to the most.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+pub(super) enum VariableExposure {
+    /// Only its own module: it is PRIVATE or PROTECTED.
+    Module,
+    /// Every user of its module.
+    Public,
+    /// Also code that does not name it, for example through a pointer.
+    Aliased,
+}
+
+/// The effects of a procedure without those of its callees.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub(super) struct OwnEffects {
+    /// `None` for a separate module procedure, which does not repeat its interface.
+    pub(super) dummies: Option<Vec<DummyEffect>>,
+    pub(super) changes: Vec<VariableChange>,
+}
+
+/// A possible change of a module variable.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(super) struct VariableChange {
+    /// `module::name`, or only the name if its declaration is not known.
+    pub(super) variable: String,
+    /// The argument as which the variable is passed, if it changes only if the callee changes that argument.
+    pub(super) passed: Option<PassedArgument>,
+}
+
+/// The effect of a procedure on a dummy argument.
+#[derive(Clone, Default, Debug, Serialize, Deserialize)]
+pub(super) struct DummyEffect {
+    pub(super) name: String,
+    pub(super) is_optional: bool,
+    /// Whether its type rules out an integer actual argument.
+    pub(super) has_other_type: bool,
+    /// Whether the procedure may change its value.
+    pub(super) is_changed: bool,
+    /// Whether the procedure may change its bounds.
+    pub(super) is_reshaped: bool,
+    /// The arguments as which it is passed on. Their callees decide whether it changes, unless `is_changed` is set.
+    pub(super) passed: Vec<PassedArgument>,
+}
+
+impl FileEffects {
+    /// Lists the module variables of a file, and the effects of its procedures.
+    pub fn collect(scan: &FileScan<'_>) -> Self {
+        let own = |&unit: &UnitId| OwnEffects { dummies: dummies(scan, unit), changes: Vec::new() };
+        let mut procedures: Vec<OwnEffects> = scan.units.iter().map(own).chain([OwnEffects::default()]).collect();
+        let untimed = scan.units.len();
+        let hidden = scan.text.hidden.writes.iter().filter_map(|write| Some((untimed, unresolved_change(write)?)));
+        let mut listed = FxHashSet::default();
+        for change in hidden.chain(scan.text.writes.iter().filter_map(|write| change(scan, write))) {
+            if !listed.contains(&change) {
+                procedures[change.0].changes.push(change.1.clone());
+                listed.insert(change);
+            }
+        }
+        FileEffects { variables: module_variables(scan), procedures }
+    }
+}
+
+/// Returns the change that a write makes to a module variable, with the index of the procedure that makes it.
+fn change(scan: &FileScan<'_>, write: &VariableWrite<'_>) -> Option<(usize, VariableChange)> {
+    let untimed = scan.units.len();
+    let (statement, reference) = scan.selector(write.statement, &write.reference);
+    let is_declared = |variable: &Symbol| !variable.is_doubtful && !matches!(variable.kind, SymbolKind::Unknown);
+    let Some(symbol) = scan.symbol(statement, reference).filter(|&it| is_declared(scan.resolved.symbol(it))) else {
+        return Some((untimed, unresolved_change(&UnresolvedWrite::new(scan.tree, reference, &write.kind)?)?));
+    };
+    let variable = Some(scan.resolved.symbol(symbol)).filter(|it| it.use_associated && !is_structure(it))?;
+    let is_timed = !matches!(write.kind, WriteKind::Aliased);
+    let procedure = scan.procedure_of(write.statement).filter(|_| is_timed).unwrap_or(untimed);
+    let passed = followed_argument(variable, write).cloned();
+    Some((procedure, VariableChange { variable: variable_name(scan.tree, scan.resolved, symbol)?, passed }))
+}
+
+fn unresolved_change(write: &UnresolvedWrite) -> Option<VariableChange> {
+    let passed = if let UnresolvedChange::Passed(argument) = &write.change { Some(argument.clone()) } else { None };
+    (!write.name.starts_with('%')).then(|| VariableChange { variable: write.name.clone(), passed })
+}
+
+/// Returns the argument as which a write passes a variable, if the callee is to decide whether it changes. Arrays of
+/// data count as changed instead: they are most of the arguments of a program, and few conditions depend on them.
+fn followed_argument<'w>(variable: &Symbol, write: &'w VariableWrite<'_>) -> Option<&'w PassedArgument> {
+    let WriteKind::Passed(argument, _) = &write.kind else { return None };
+    (variable.shape.is_none() || variable.type_.is_none_or(|type_| !type_.base.is_data())).then_some(argument)
+}
+
+/// Returns whether a variable has a derived type. Such a variable may also change through its type-bound procedures and
+/// its pointer components, which are not followed.
+fn is_structure(variable: &Symbol) -> bool {
+    variable.type_.is_some_and(|type_| type_.derived().is_some())
+}
+
+fn dummies(scan: &FileScan<'_>, unit: UnitId) -> Option<Vec<DummyEffect>> {
+    let effect = |dummy: &DummyArgument| match dummy {
+        DummyArgument::Name(name) => {
+            scan.resolved.symbol_at(scan.tree.units[unit].last, name.name).map(|symbol| dummy_effect(scan, symbol))
+        }
+        DummyArgument::Star => None,
+    };
+    Some(scan.tree.subprogram(unit)?.dummies.iter().map(|dummy| effect(dummy).unwrap_or_default()).collect())
+}
+
+fn dummy_effect(scan: &FileScan<'_>, symbol: SymbolId) -> DummyEffect {
+    let variable = scan.resolved.symbol(symbol);
+    let mut dummy = DummyEffect {
+        name: scan.tree.names.text(variable.name).to_owned(),
+        is_optional: variable.is_optional,
+        has_other_type: variable
+            .type_
+            .is_some_and(|it| !it.is_integer() && it.base != BaseType::Unlimited && it.base != BaseType::Unknown),
+        is_reshaped: (variable.is_allocatable || variable.is_pointer) && variable.intent != Some(Intent::In),
+        ..DummyEffect::default()
+    };
+    if variable.is_value || variable.intent == Some(Intent::In) && !variable.is_pointer {
+        return dummy;
+    }
+    let is_followed = variable.intent != Some(Intent::Out) && !is_structure(variable);
+    let Some(writes) = scan.writes_of(symbol).filter(|_| is_followed) else {
+        return DummyEffect { is_changed: true, ..dummy };
+    };
+    for write in writes {
+        match followed_argument(variable, write) {
+            Some(argument) if dummy.passed.contains(argument) => {}
+            Some(argument) => dummy.passed.push(argument.clone()),
+            None => return DummyEffect { is_changed: true, passed: Vec::new(), ..dummy },
+        }
+    }
+    dummy
+}
+
+fn module_variables(scan: &FileScan<'_>) -> Vec<ModuleVariable> {
+    let (tree, resolved) = (scan.tree, scan.resolved);
+    // A missing include file can change even the private variables of its own file.
+    let is_incomplete = scan.is_incomplete();
+    let mut found = Vec::new();
+    for (id, statement) in tree.statements.iter_enumerated() {
+        let StatementKind::TypeDeclaration(declaration) = &statement.kind else { continue };
+        let is_component = matches!(resolved.scope_kind(resolved.scope_of(id)), ScopeKind::Type(_));
+        let Some(module) = tree.unit_of[id].and_then(|unit| tree.module_name(unit)).filter(|_| !is_component) else {
+            continue;
+        };
+        let is_bound = declaration.attributes.iter().any(|attribute| matches!(attribute, Attribute::Bind(_)));
+        for symbol in declaration.entities.iter().filter_map(|entity| resolved.symbol_at(id, entity.name.name)) {
+            let variable = resolved.symbol(symbol);
+            let is_tracked = matches!(variable.kind, SymbolKind::Variable) && !is_structure(variable);
+            let Some(name) = variable_name(tree, resolved, symbol).filter(|_| is_tracked) else { continue };
+            let exposure = if is_incomplete || is_bound || has_aliases(variable) {
+                VariableExposure::Aliased
+            } else if scan.is_protected(module, id, variable.name) {
+                VariableExposure::Module
+            } else {
+                VariableExposure::Public
+            };
+            found.push(ModuleVariable { name, exposure, is_integer: variable.type_.is_some_and(|it| it.is_integer()) });
+        }
+    }
+    found
+}
+
+fn has_aliases(variable: &Symbol) -> bool {
+    variable.is_target || variable.is_pointer || variable.is_volatile || variable.equivalenced || variable.in_common
+}

@@ -1,0 +1,173 @@
+//! The *solve* phase: the module variables that each procedure may change.
+
+use fixedbitset::FixedBitSet;
+use rustc_hash::FxHashMap;
+
+use super::arguments::{DummyEffects, LinkedArgument};
+use super::record::{FileEffects, OwnEffects, VariableExposure};
+use crate::procedures::FileProcedures;
+use crate::program::calls::{CallForm, CallResolution, CallSite, qualified_name};
+use crate::program::graph::{CallGraph, CallTargets};
+use crate::program::scan::{CalleeForm, CalleeName};
+
+/// A module variable whose changes are followed. Variables of the same name in modules of the same name count as one.
+#[derive(Clone, Copy, Debug)]
+struct FollowedVariable {
+    /// Its number in the sets of variables.
+    index: usize,
+    exposure: VariableExposure,
+    is_integer: bool,
+}
+
+/// The effects of the procedures of one component of the call graph, with those of all their callees.
+#[derive(Debug, Default)]
+struct ComponentChanges {
+    variables: FixedBitSet,
+    /// Whether they may call code outside the project.
+    leaves_project: bool,
+}
+
+/// The side effects of the procedures of a program. The default value knows nothing, so every call may change anything.
+#[derive(Debug, Default)]
+pub struct ProgramEffects {
+    pub(in crate::program) graph: CallGraph,
+    pub(in crate::program) dummies: DummyEffects,
+    variables: FxHashMap<String, FollowedVariable>,
+    components: Vec<ComponentChanges>,
+    /// The index in `components` of each procedure.
+    component_of: Vec<usize>,
+    /// The variables that may change at any time.
+    untimed: FixedBitSet,
+}
+
+impl ProgramEffects {
+    /// Combines the effects of all files, which must be in the same order as in the graph.
+    pub(in crate::program) fn solve(graph: CallGraph, files: &[&FileEffects]) -> Self {
+        let own: Vec<&OwnEffects> = files.iter().flat_map(|file| &file.procedures).collect();
+        let dummies = DummyEffects::solve(&graph, &own);
+        let mut effects = ProgramEffects { graph, dummies, component_of: vec![0; own.len()], ..Self::default() };
+        let mut by_name: FxHashMap<&str, Vec<&str>> = FxHashMap::default();
+        for declared in files.iter().flat_map(|file| &file.variables) {
+            let (index, exposure, is_integer) = (effects.variables.len(), declared.exposure, declared.is_integer);
+            let variable = effects.variables.entry(declared.name.clone()).or_insert_with_key(|name| {
+                by_name.entry(&declared.name[name.rfind(':').map_or(0, |at| at + 1)..]).or_default().push(&declared.name);
+                FollowedVariable { index, exposure, is_integer }
+            });
+            variable.exposure = variable.exposure.max(exposure);
+            variable.is_integer &= is_integer;
+        }
+        for (index, members) in effects.graph.components().iter().enumerate() {
+            members.iter().for_each(|&node| effects.component_of[node] = index);
+            let mut changes = ComponentChanges::default();
+            for &node in members {
+                effects.add_own_changes(node, own[node], &by_name, &mut changes);
+                // The component itself is not in the list yet.
+                for callee in effects.graph.callees(node).filter_map(|it| effects.components.get(effects.component_of[it])) {
+                    changes.variables.union_with(&callee.variables);
+                    changes.leaves_project |= callee.leaves_project;
+                }
+            }
+            effects.components.push(changes);
+        }
+        for &node in effects.graph.untimed_procedures() {
+            effects.untimed.union_with(&effects.components[effects.component_of[node]].variables);
+        }
+        effects
+    }
+
+    /// Adds the changes that a procedure makes by itself. `by_name` has the variables of each unqualified name.
+    fn add_own_changes(
+        &self,
+        node: usize,
+        own: &OwnEffects,
+        by_name: &FxHashMap<&str, Vec<&str>>,
+        changes: &mut ComponentChanges,
+    ) {
+        changes.leaves_project |= self.graph.leaves_project(node);
+        for change in &own.changes {
+            let argument = change.passed.as_ref().map(|passed| LinkedArgument::new(&self.graph, node, passed));
+            let names = self.graph.meanings(&change.variable).into_iter();
+            let candidates = names.filter_map(|name| by_name.get(name)).flatten().copied();
+            for variable in candidates.chain([change.variable.as_str()]).filter_map(|name| self.variables.get(name)) {
+                if argument.is_none_or(|argument| self.dummies.may_change(argument, variable.is_integer)) {
+                    changes.variables.grow_and_insert(variable.index);
+                }
+            }
+        }
+    }
+
+    /// Returns whether a procedure or one of its callees may call code outside the project.
+    pub(in crate::program) fn leaves_project(&self, procedure: usize) -> bool {
+        self.components[self.component_of[procedure]].leaves_project
+    }
+
+    /// Returns whether some procedures may change a variable. `is_open` adds the procedures outside the project.
+    fn may_change(&self, variable: &str, procedures: &[usize], is_open: bool) -> bool {
+        let Some(&FollowedVariable { index, exposure, .. }) = self.variables.get(variable) else { return true };
+        let is_exposed = match exposure {
+            VariableExposure::Module => false,
+            VariableExposure::Public => is_open || procedures.iter().any(|&node| self.leaves_project(node)),
+            VariableExposure::Aliased => true,
+        };
+        is_exposed
+            || self.untimed.contains(index)
+            || procedures.iter().any(|&node| self.components[self.component_of[node]].variables.contains(index))
+    }
+
+    /// Returns whether the variable `module::name` keeps its value during every call of the procedures with a name.
+    pub fn is_fixed_in(&self, variable: &str, procedure: &str) -> bool {
+        let procedures = self.graph.named(procedure);
+        !procedures.is_empty() && !self.may_change(variable, procedures, false)
+    }
+
+    /// Returns the effects of a call of a procedure that is not part of the project.
+    pub fn unknown_call(&self) -> CallChanges<'_> {
+        let unknown = CalleeName { name: String::new(), form: CalleeForm::Indirect, resolved: Vec::new() };
+        CallChanges { effects: self, targets: self.graph.find_targets(&unknown), is_open: true }
+    }
+
+    /// Returns the effects of a call in a file with these procedures.
+    pub fn of_call(&self, procedures: &FileProcedures<'_>, site: &CallSite<'_>) -> CallChanges<'_> {
+        let names = site.candidates().into_iter().map(|location| Some(qualified_name(procedures, location?)));
+        let resolved: Option<Vec<String>> = names.collect();
+        let is_complete = resolved.is_some() || matches!(site.resolution, CallResolution::Library(_));
+        let form = match site.form {
+            CallForm::Bound => CalleeForm::Bound,
+            CallForm::Indirect if resolved.is_none() => CalleeForm::Indirect,
+            CallForm::Indirect
+            | CallForm::Direct
+            | CallForm::Generic
+            | CallForm::Operation
+            | CallForm::Assignment
+            | CallForm::Undeclared => CalleeForm::Direct,
+        };
+        let callee = CalleeName { name: site.name.to_owned(), form, resolved: resolved.unwrap_or_default() };
+        let targets = self.graph.find_targets(&callee);
+        CallChanges { effects: self, is_open: !is_complete || targets.leaves_project(), targets }
+    }
+}
+
+/// The changes that one call may make.
+#[derive(Debug)]
+pub struct CallChanges<'p> {
+    effects: &'p ProgramEffects,
+    targets: CallTargets,
+    /// Whether the call may invoke a procedure outside the project.
+    is_open: bool,
+}
+
+impl CallChanges<'_> {
+    /// Returns whether the call may change the variable `module::name`, other than as an argument. This is true for any
+    /// other name.
+    pub fn may_change(&self, variable: &str) -> bool {
+        self.effects.may_change(variable, &self.targets.procedures, self.is_open)
+    }
+
+    /// Returns whether the call may change one of its arguments, which is given by its index in `site`.
+    pub fn may_change_argument(&self, site: &CallSite<'_>, position: usize) -> bool {
+        let argument = &site.arguments[position];
+        let count = site.arguments.iter().filter(|argument| !argument.is_object).count();
+        let linked = LinkedArgument { targets: &self.targets, position, keyword: argument.keyword, count };
+        self.is_open || argument.is_object || self.effects.dummies.may_change(linked, false)
+    }
+}

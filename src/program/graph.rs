@@ -1,0 +1,249 @@
+//! The call graph of the whole program, and its strongly connected components.
+//!
+//! Its edges come from the resolution of [calls](super::calls). A call that is not resolved, such as one in hidden text,
+//! may reach every procedure that has its name, or a name for which that name stands. Procedures with the same
+//! qualified name are not distinguished. The graph is therefore too large rather than too small.
+
+use fixedbitset::FixedBitSet;
+use petgraph::Direction;
+use petgraph::algo::kosaraju_scc;
+use petgraph::graph::{DiGraph, NodeIndex};
+use rustc_hash::{FxHashMap, FxHashSet};
+use serde::{Deserialize, Serialize};
+
+use super::scan::{CalleeForm, CalleeId, CalleeName, FileScan, aliases};
+use crate::intrinsics::{self, library_procedure};
+
+/// The contribution of one file to the [`CallGraph`].
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct FileGraph {
+    callees: Vec<CalleeName>,
+    /// The procedures and main programs, followed by the untimed procedure.
+    procedures: Vec<ProcedureCallees>,
+    /// Pairs of a name and a name that it may stand for: generic names, bindings and renames.
+    aliases: Vec<(String, String)>,
+}
+
+/// A procedure with its distinct callees.
+#[derive(Debug, Default, Serialize, Deserialize)]
+struct ProcedureCallees {
+    /// The qualified name; it is empty for the untimed procedure.
+    path: String,
+    callees: Vec<CalleeId>,
+}
+
+impl FileGraph {
+    /// Lists the callees of each procedure of a file.
+    pub fn collect(scan: &FileScan<'_>) -> Self {
+        let paths = scan.units.iter().map(|&unit| scan.tree.unit_path(unit)).chain([String::new()]);
+        let mut procedures: Vec<_> = paths.map(|path| ProcedureCallees { path, callees: Vec::new() }).collect();
+        let (text, untimed) = (scan.text, scan.units.len());
+        let calls = text.mentions.iter().map(|mention| {
+            (scan.procedure_of(mention.statement).filter(|_| mention.is_called).unwrap_or(untimed), mention.callee)
+        });
+        let mut listed = FxHashSet::default();
+        for (caller, callee) in calls.chain(text.hidden.callees.iter().map(|&callee| (untimed, callee))) {
+            if listed.insert((caller, callee)) {
+                procedures[caller].callees.push(callee);
+            }
+        }
+        let aliases = aliases(scan.tree).named.into_iter().chain(text.hidden.aliases.iter().cloned()).collect();
+        FileGraph { callees: text.callees.clone(), procedures, aliases }
+    }
+}
+
+/// The procedures that a call may invoke.
+#[derive(Debug)]
+pub struct CallTargets {
+    /// The name as it is written.
+    pub name: String,
+    pub form: CalleeForm,
+    /// The procedures of the project.
+    pub procedures: Vec<usize>,
+    /// The specific names that no procedure of the project has.
+    pub missing: Vec<String>,
+}
+
+impl CallTargets {
+    /// Returns whether the call may reach code outside the project, other than a known library.
+    pub fn leaves_project(&self) -> bool {
+        let is_foreign = |name: &String| library_procedure(name).is_none() && intrinsics::procedure(name).is_none();
+        match self.form {
+            CalleeForm::Direct => self.missing.iter().any(is_foreign),
+            CalleeForm::Bound => self.procedures.is_empty(),
+            CalleeForm::Indirect => true,
+            CalleeForm::ArrayOrFunction => false,
+        }
+    }
+}
+
+/// A procedure in the graph.
+#[derive(Debug)]
+struct ProcedureNode {
+    /// The name without its module and hosts; it is empty for an untimed procedure.
+    name: String,
+    /// The index of its file.
+    file: usize,
+    /// Whether one of its own calls may reach code outside the project.
+    leaves_project: bool,
+}
+
+/// The call graph. Procedures are identified by their indices, which follow the order of the files and of the procedures
+/// in each file. A file contributes its procedures once for each of its configurations.
+#[derive(Debug, Default)]
+pub struct CallGraph {
+    nodes: Vec<ProcedureNode>,
+    /// The calls; node *n* is procedure *n*.
+    edges: DiGraph<(), ()>,
+    components: Vec<Vec<usize>>,
+    by_name: FxHashMap<String, Vec<usize>>,
+    by_path: FxHashMap<String, Vec<usize>>,
+    aliases: FxHashMap<String, Vec<String>>,
+    /// The targets of the distinct callees of the program.
+    targets: Vec<CallTargets>,
+    /// For each file, the index in `targets` of each of its callees.
+    callees: Vec<Vec<usize>>,
+}
+
+impl CallGraph {
+    /// Links the calls of all files.
+    pub fn new(files: &[&FileGraph]) -> Self {
+        let mut graph = CallGraph::default();
+        files.iter().enumerate().for_each(|(index, file)| graph.add_procedures(index, file));
+        let mut indices: FxHashMap<&CalleeName, usize> = FxHashMap::default();
+        for file in files {
+            let callees = file.callees.iter().map(|callee| {
+                *indices.entry(callee).or_insert_with(|| {
+                    graph.targets.push(graph.find_targets(callee));
+                    graph.targets.len() - 1
+                })
+            });
+            let callees = callees.collect();
+            graph.callees.push(callees);
+        }
+        for (caller, procedure) in files.iter().flat_map(|file| &file.procedures).enumerate() {
+            let node = &mut graph.nodes[caller];
+            for callee in &procedure.callees {
+                let targets = &graph.targets[graph.callees[node.file][callee.index()]];
+                node.leaves_project |= targets.leaves_project();
+                for &target in &targets.procedures {
+                    graph.edges.add_edge(NodeIndex::new(caller), NodeIndex::new(target), ());
+                }
+            }
+        }
+        let indices = |members: Vec<NodeIndex>| members.into_iter().map(NodeIndex::index).collect();
+        graph.components = kosaraju_scc(&graph.edges).into_iter().map(indices).collect();
+        graph
+    }
+
+    fn add_procedures(&mut self, index: usize, file: &FileGraph) {
+        for ProcedureCallees { path, .. } in &file.procedures {
+            let name = path.rsplit(':').next().unwrap_or_default();
+            let node = self.edges.add_node(()).index();
+            self.by_name.entry(name.to_owned()).or_default().push(node);
+            self.by_path.entry(path.clone()).or_default().push(node);
+            self.nodes.push(ProcedureNode { name: name.to_owned(), file: index, leaves_project: false });
+        }
+        for (alias, target) in &file.aliases {
+            self.aliases.entry(alias.clone()).or_default().push(target.clone());
+        }
+    }
+
+    /// Returns the procedures that a callee may mean. Those of an indirect call are not listed: they have been passed
+    /// or assigned, so an untimed procedure calls them.
+    pub fn find_targets(&self, callee: &CalleeName) -> CallTargets {
+        let (name, form) = (callee.name.clone(), callee.form);
+        let mut targets = CallTargets { name, form, procedures: Vec::new(), missing: Vec::new() };
+        // A separate module procedure is not found by its qualified name, because its host is a submodule.
+        if !callee.resolved.is_empty() && callee.resolved.iter().all(|path| self.by_path.contains_key(path)) {
+            targets.procedures.extend(callee.resolved.iter().flat_map(|path| &self.by_path[path]));
+        } else if form != CalleeForm::Indirect {
+            for name in self.meanings(&callee.name) {
+                match self.by_name.get(name) {
+                    Some(procedures) => targets.procedures.extend(procedures),
+                    None if self.aliases.contains_key(name) => {}
+                    None => targets.missing.push(name.to_owned()),
+                }
+            }
+        }
+        targets
+    }
+
+    /// Returns a name and all names for which it may stand, directly or indirectly.
+    pub fn meanings<'n>(&'n self, name: &'n str) -> Vec<&'n str> {
+        let (mut names, mut next) = (vec![name], 0);
+        let mut seen = FxHashSet::default();
+        while let Some(&current) = names.get(next) {
+            let targets = self.aliases.get(current).into_iter().flatten().map(String::as_str);
+            names.extend(targets.filter(|&target| target != name && seen.insert(target)));
+            next += 1;
+        }
+        names
+    }
+
+    /// Returns the number of procedures.
+    pub fn procedure_count(&self) -> usize {
+        self.nodes.len()
+    }
+
+    /// Returns the name of a procedure, without its module and hosts.
+    pub fn name(&self, procedure: usize) -> &str {
+        &self.nodes[procedure].name
+    }
+
+    /// Returns the procedures that have a name.
+    pub fn named(&self, name: &str) -> &[usize] {
+        self.by_name.get(name).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns the untimed procedure of each file.
+    pub fn untimed_procedures(&self) -> &[usize] {
+        self.named("")
+    }
+
+    /// Returns whether a procedure is the untimed procedure of its file.
+    pub fn is_untimed(&self, procedure: usize) -> bool {
+        self.name(procedure).is_empty()
+    }
+
+    /// Returns the targets of a callee in the file of a procedure.
+    pub fn targets(&self, procedure: usize, callee: CalleeId) -> &CallTargets {
+        &self.targets[self.callees[self.nodes[procedure].file][callee.index()]]
+    }
+
+    /// Returns the names that are called other than through a procedure variable, as they are written.
+    pub fn called_names(&self) -> FxHashSet<&str> {
+        self.targets.iter().filter(|it| it.form != CalleeForm::Indirect).map(|it| it.name.as_str()).collect()
+    }
+
+    /// Returns whether a call in a procedure itself may reach code outside the project.
+    pub fn leaves_project(&self, procedure: usize) -> bool {
+        self.nodes[procedure].leaves_project
+    }
+
+    /// Returns the procedures that a procedure may call directly. One may occur several times.
+    pub fn callees(&self, procedure: usize) -> impl Iterator<Item = usize> {
+        self.edges.neighbors(NodeIndex::new(procedure)).map(NodeIndex::index)
+    }
+
+    /// Returns the procedures that may call a procedure directly. One may occur several times.
+    pub fn callers(&self, procedure: usize) -> impl Iterator<Item = usize> {
+        self.edges.neighbors_directed(NodeIndex::new(procedure), Direction::Incoming).map(NodeIndex::index)
+    }
+
+    /// Returns the strongly connected components, callees before their callers.
+    pub fn components(&self) -> &[Vec<usize>] {
+        &self.components
+    }
+
+    /// Returns the procedures that are reachable from `start`. `add_next` adds the successors of a procedure to a list.
+    pub fn closure(&self, start: Vec<usize>, add_next: &dyn Fn(usize, &mut Vec<usize>)) -> FixedBitSet {
+        let (mut reached, mut pending) = (FixedBitSet::with_capacity(self.nodes.len()), start);
+        while let Some(node) = pending.pop() {
+            if !reached.put(node) {
+                add_next(node, &mut pending);
+            }
+        }
+        reached
+    }
+}

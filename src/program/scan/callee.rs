@@ -1,0 +1,73 @@
+//! The callees of a file and their arguments, as plain data.
+
+use rustc_hash::FxHashMap;
+use serde::{Deserialize, Serialize};
+
+/// How a call names its procedure.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub enum CalleeForm {
+    /// By a specific or generic name.
+    Direct,
+    /// As a binding of an object, which may be an additional argument.
+    Bound,
+    /// By a dummy procedure or a procedure pointer.
+    Indirect,
+    /// The name may also be an array, because its declaration is not known.
+    ArrayOrFunction,
+}
+
+/// The procedures that a call names.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub struct CalleeName {
+    /// The name as it is written, in lower case.
+    pub name: String,
+    pub form: CalleeForm,
+    /// The qualified names of the procedures that the call may invoke. It is empty if the call is not resolved.
+    pub resolved: Vec<String>,
+}
+
+impl CalleeName {
+    /// Creates the callee for a name that may or may not be a procedure.
+    pub fn unresolved(name: &str) -> Self {
+        CalleeName { name: name.to_owned(), form: CalleeForm::ArrayOrFunction, resolved: Vec::new() }
+    }
+}
+
+/// The index of a [`CalleeName`] among those of its file.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub struct CalleeId(u32);
+
+impl CalleeId {
+    /// Returns the index, from 0.
+    pub fn index(self) -> usize {
+        self.0 as usize
+    }
+}
+
+/// The distinct callees of a file.
+#[derive(Default)]
+pub struct CalleeTable {
+    pub names: Vec<CalleeName>,
+    ids: FxHashMap<CalleeName, CalleeId>,
+}
+
+impl CalleeTable {
+    /// Returns the id of a callee, which is added if it is new.
+    pub fn intern(&mut self, callee: CalleeName) -> CalleeId {
+        *self.ids.entry(callee).or_insert_with_key(|callee| {
+            self.names.push(callee.clone());
+            CalleeId(self.names.len() as u32 - 1)
+        })
+    }
+}
+
+/// The place of a variable in the argument list of a call.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub struct PassedArgument {
+    pub callee: CalleeId,
+    /// The position, from 0.
+    pub position: usize,
+    pub keyword: Option<String>,
+    /// The number of arguments of the call.
+    pub count: usize,
+}

@@ -1,0 +1,99 @@
+//! The parts of declarations that matter to the whole program: global names, initial values and aliases.
+
+use crate::names::{Resolved, ScopeKind, SymbolId};
+use crate::syntax::{
+    Construct, DataSet, Expression, ExpressionKind, GenericSpec, Identifier, Name, StatementId, StatementKind, Tree,
+    UnitKind,
+};
+
+/// Returns `module::name` for an entity of a module, and `None` for any other symbol.
+pub fn variable_name(tree: &Tree, resolved: &Resolved, symbol: SymbolId) -> Option<String> {
+    if let Some(origin) = resolved.origin(tree, symbol) {
+        return Some(format!("{}::{}", origin.module, origin.name));
+    }
+    let variable = resolved.symbol(symbol);
+    let ScopeKind::Unit(unit) = resolved.scope_kind(variable.scope) else { return None };
+    let module = tree.module_name(unit).map_or("", |name| tree.names.text(name));
+    variable.use_associated.then(|| format!("{module}::{}", tree.names.text(variable.name)))
+}
+
+/// Returns whether an expression is a reference to NULL.
+pub fn is_null(tree: &Tree, expression: &Expression) -> bool {
+    let ExpressionKind::Reference(reference) = &expression.kind else { return false };
+    matches!(reference.parts.as_slice(), [part] if tree.names.text(part.name.name) == "null" && !part.lists.is_empty())
+}
+
+/// Returns the variables of a DATA set with their values. The result is empty unless each object is a name that has
+/// one value.
+pub fn data_values(set: &DataSet) -> Vec<(Identifier, &Expression)> {
+    let name = |object: &Expression| match &object.kind {
+        ExpressionKind::Reference(reference) => reference.as_name(),
+        _ => None,
+    };
+    let names: Option<Vec<Identifier>> = set.objects.iter().map(name).collect();
+    let has_repeats = set.values.iter().any(|value| matches!(value.kind, ExpressionKind::Repeat(..)));
+    match names {
+        Some(names) if names.len() == set.values.len() && !has_repeats => names.into_iter().zip(&set.values).collect(),
+        _ => Vec::new(),
+    }
+}
+
+/// The other names by which the procedures and variables of a file may be meant.
+#[derive(Default)]
+pub struct DeclaredAliases {
+    /// Pairs of a name and a name that it may stand for: generic names, bindings and renames.
+    pub named: Vec<(String, String)>,
+    /// The procedures that are called without being named: final procedures, defined operations and assignments.
+    pub implicit: Vec<String>,
+}
+
+/// Returns the aliases that a tree declares.
+pub fn aliases(tree: &Tree) -> DeclaredAliases {
+    let mut found = DeclaredAliases::default();
+    let text = |name: Name| tree.names.text(name).to_owned();
+    let mut add = |alias: Option<Name>, target: Name| match alias {
+        Some(alias) if alias == target => {}
+        Some(alias) => found.named.push((text(alias), text(target))),
+        None => found.implicit.push(text(target)),
+    };
+    let name_of = |spec: &GenericSpec| if let GenericSpec::Name(name) = spec { Some(name.name) } else { None };
+    let generic_around = |id: StatementId| {
+        let header = *tree.constructs[tree.construct_of[id]?].headers.first()?;
+        let StatementKind::Interface { generic, .. } = &tree.statements[header].kind else { return None };
+        generic.as_ref()
+    };
+    for (id, statement) in tree.statements.iter_enumerated() {
+        match &statement.kind {
+            StatementKind::Use { items, .. } => {
+                for item in items {
+                    if let (Some(local), Some(remote)) = (name_of(&item.local), item.remote.as_ref().and_then(name_of))
+                    {
+                        add(Some(local), remote);
+                    }
+                }
+            }
+            StatementKind::ModuleProcedure { names, .. } => {
+                if let Some(generic) = generic_around(id) {
+                    names.iter().for_each(|specific| add(name_of(generic), specific.name));
+                }
+            }
+            StatementKind::TypeBoundProcedure { bindings, .. } => {
+                bindings.iter().for_each(|it| add(Some(it.name.name), it.target.unwrap_or(it.name).name));
+            }
+            StatementKind::Generic { spec, targets, .. } => targets.iter().for_each(|it| add(name_of(spec), it.name)),
+            StatementKind::Final(names) => names.iter().for_each(|procedure| add(None, procedure.name)),
+            _ => {}
+        }
+    }
+    for (unit, body) in tree.units.iter_enumerated().filter(|(_, unit)| unit.kind == UnitKind::InterfaceBody) {
+        let is_around = |block: &&Construct| {
+            Some(block.unit) == body.parent && block.headers.first().is_some_and(|&it| it < body.first)
+        };
+        let block = tree.constructs.iter().filter(is_around).rfind(|block| body.last <= block.last);
+        let generic = block.and_then(|block| generic_around(*block.headers.first()?));
+        if let (Some(generic), Some(specific)) = (generic, tree.unit_name(unit)) {
+            add(name_of(generic), specific);
+        }
+    }
+    found
+}

@@ -1,0 +1,145 @@
+//! The writes and the calls of a file, by procedure and by variable.
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::callee::{CalleeForm, CalleeId, CalleeName, CalleeTable};
+use super::hidden::{HiddenAccesses, UnresolvedChange, UnresolvedWrite, inactive_tree};
+use super::writes::{FileWrites, ProcedureMention, VariableWrite};
+use crate::names::{self, ModuleSummary, Resolved, SymbolId, SymbolKind};
+use crate::program::calls::DesignatedCalls;
+use crate::syntax::{Attribute, ExpressionKind, Intent, Name, Reference, StatementId, StatementKind, Tree, UnitId, UnitKind};
+
+/// The writes and the references to procedures in all text of a file, in the order of the statements.
+pub struct ScannedText<'t> {
+    tree: &'t Tree,
+    resolved: &'t Resolved,
+    pub callees: Vec<CalleeName>,
+    pub writes: Vec<VariableWrite<'t>>,
+    pub mentions: Vec<ProcedureMention<'t>>,
+    pub hidden: HiddenAccesses,
+}
+
+impl<'t> ScannedText<'t> {
+    /// Scans the file whose calls are given.
+    pub fn new(calls: &DesignatedCalls<'t>) -> Self {
+        let (tree, resolved) = (calls.procedures.tree, calls.procedures.resolved);
+        let mut callees = CalleeTable::default();
+        let inactive = inactive_tree(tree);
+        let hidden = HiddenAccesses::new(tree, inactive.as_ref(), &mut callees);
+        let is_hidden = |name: &str| inactive.as_ref().is_some_and(|inactive| inactive.names.get(name).is_some());
+        let FileWrites { writes, mentions, .. } = FileWrites::new(tree, Some(calls), &mut callees, &is_hidden);
+        ScannedText { tree, resolved, callees: callees.names, writes, mentions, hidden }
+    }
+
+    /// Returns a callee of this file.
+    pub fn callee(&self, id: CalleeId) -> &CalleeName {
+        &self.callees[id.index()]
+    }
+}
+
+/// A scanned file with its indices.
+pub struct FileScan<'t> {
+    pub tree: &'t Tree,
+    pub resolved: &'t Resolved,
+    pub text: &'t ScannedText<'t>,
+    /// The procedures and main programs in source order. The untimed procedure has the index after the last one.
+    pub units: Vec<UnitId>,
+    modules: Vec<ModuleSummary>,
+    /// The writes of each variable that does not belong to a module.
+    local_writes: FxHashMap<SymbolId, Vec<&'t VariableWrite<'t>>>,
+    /// The names that hidden text may change.
+    hidden_names: FxHashSet<&'t str>,
+}
+
+impl<'t> FileScan<'t> {
+    /// Indexes a scanned file.
+    pub fn new(text: &'t ScannedText<'t>) -> Self {
+        use UnitKind::{Function, MainProgram, ModuleProcedure, Subroutine};
+        let ScannedText { tree, resolved, .. } = *text;
+        let is_procedure =
+            |&unit: &UnitId| matches!(tree.units[unit].kind, MainProgram | Subroutine | Function | ModuleProcedure);
+        let is_change = |write: &&UnresolvedWrite| match &write.change {
+            UnresolvedChange::Any | UnresolvedChange::Value => true,
+            UnresolvedChange::Passed(argument) => text.callee(argument.callee).form != CalleeForm::ArrayOrFunction,
+            UnresolvedChange::Released | UnresolvedChange::PartPassed => false,
+        };
+        let mut scan = FileScan {
+            tree,
+            resolved,
+            text,
+            units: tree.units.indices().filter(is_procedure).collect(),
+            modules: names::summarise(tree),
+            local_writes: FxHashMap::default(),
+            hidden_names: text.hidden.writes.iter().filter(is_change).map(|write| write.name.as_str()).collect(),
+        };
+        for write in &text.writes {
+            if let Some(symbol) = scan.written_symbol(write).filter(|&it| !resolved.symbol(it).use_associated) {
+                scan.local_writes.entry(symbol).or_default().push(write);
+            }
+        }
+        scan
+    }
+
+    /// Returns the index in [`Self::units`] of the procedure that contains a statement.
+    pub fn procedure_of(&self, statement: StatementId) -> Option<usize> {
+        self.units.binary_search(&self.tree.unit_of[statement]?).ok()
+    }
+
+    /// Returns whether a module of the file hides a name from its users.
+    pub fn is_private(&self, module: Name, name: Name) -> bool {
+        let module = self.modules.iter().find(|summary| summary.name == self.tree.names.text(module));
+        module.is_some_and(|module| !module.access.is_public(self.tree.names.text(name)))
+    }
+
+    /// Returns whether only its own module can change a variable that a type declaration statement declares.
+    pub fn is_protected(&self, module: Name, declaration: StatementId, variable: Name) -> bool {
+        let kind = &self.tree.statements[declaration].kind;
+        matches!(kind, StatementKind::TypeDeclaration(it) if it.attributes.contains(&Attribute::Protected))
+            || self.is_private(module, variable)
+    }
+
+    /// Returns whether an include file is missing, other than that of a known library.
+    pub fn is_incomplete(&self) -> bool {
+        self.tree.source.missing_includes.iter().any(|(_, file)| names::external::external_include(file).is_none())
+    }
+
+    /// Returns the symbol of the first name of a reference.
+    pub fn symbol(&self, statement: StatementId, reference: &Reference) -> Option<SymbolId> {
+        self.resolved.symbol_at(statement, reference.parts.first()?.name.name)
+    }
+
+    /// Returns the variable that a write changes, in whole or in part.
+    pub fn written_symbol(&self, write: &VariableWrite<'_>) -> Option<SymbolId> {
+        let (statement, reference) = self.selector(write.statement, &write.reference);
+        self.symbol(statement, reference)
+    }
+
+    /// Returns the designator that an associate name stands for, with its statement, or else the reference itself.
+    pub fn selector<'r>(&self, statement: StatementId, reference: &'r Reference) -> (StatementId, &'r Reference)
+    where
+        't: 'r,
+    {
+        let tree = self.tree;
+        let kind = self.symbol(statement, reference).map(|symbol| &self.resolved.symbol(symbol).kind);
+        if let Some(&SymbolKind::AssociateName { statement: header, index, .. }) = kind
+            && header < statement
+            && let Some(selector) = tree.statements[header].kind.selectors().nth(index as usize)
+            && let ExpressionKind::Reference(selector) = &selector.kind
+        {
+            return self.selector(header, selector);
+        }
+        (statement, reference)
+    }
+
+    /// Returns the writes of a variable that does not belong to a module, or `None` if some may be unknown.
+    pub fn writes_of(&self, symbol: SymbolId) -> Option<&[&'t VariableWrite<'t>]> {
+        let variable = self.resolved.symbol(symbol);
+        if variable.is_dummy && variable.intent == Some(Intent::In) && !variable.is_pointer {
+            return Some(&[]);
+        }
+        let is_shared = variable.in_common || variable.equivalenced || variable.is_volatile || variable.is_doubtful;
+        let is_known =
+            !is_shared && !variable.use_associated && !self.hidden_names.contains(self.tree.names.text(variable.name));
+        is_known.then(|| self.local_writes.get(&symbol).map_or(&[][..], Vec::as_slice))
+    }
+}

@@ -1,0 +1,140 @@
+//! The writes and the calls in text whose names cannot be resolved.
+
+use rustc_hash::FxHashSet;
+
+use super::callee::{CalleeId, CalleeName, CalleeTable, PassedArgument};
+use super::declarations::aliases;
+use super::writes::{FileWrites, WriteKind};
+use crate::source::{FormChoice, PrescanOptions, SourceForm, Span, is_name_byte, prescan};
+use crate::syntax::{ExpressionKind, Reference, StatementKind, Tree, nesting};
+
+/// A write to a designator of which only the names are known.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub struct UnresolvedWrite {
+    /// The last name: `nx` for a variable and `%nx` for a component.
+    pub name: String,
+    pub change: UnresolvedChange,
+}
+
+/// The effect of an [`UnresolvedWrite`].
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub enum UnresolvedChange {
+    /// It may change the value or the bounds.
+    Any,
+    /// It may change the value, but not the bounds.
+    Value,
+    /// It deallocates or nullifies.
+    Released,
+    /// It passes the whole variable or component to a procedure.
+    Passed(PassedArgument),
+    /// It passes an element, a section or a substring.
+    PartPassed,
+}
+
+impl UnresolvedWrite {
+    /// Describes a write by its names alone.
+    pub fn new(tree: &Tree, reference: &Reference, kind: &WriteKind<'_>) -> Option<Self> {
+        let last = reference.parts.last()?;
+        let is_whole = last.lists.is_empty();
+        let change = match kind {
+            WriteKind::Allocated(_) | WriteKind::Reshaped => UnresolvedChange::Any,
+            WriteKind::Released => UnresolvedChange::Released,
+            WriteKind::Passed(argument, _) if is_whole => UnresolvedChange::Passed(argument.clone()),
+            WriteKind::Passed(..) => UnresolvedChange::PartPassed,
+            WriteKind::Assigned(value) if is_whole && !matches!(value.kind, ExpressionKind::Literal(_)) => {
+                UnresolvedChange::Any
+            }
+            WriteKind::Assigned(_) | WriteKind::Defined | WriteKind::Aliased => UnresolvedChange::Value,
+        };
+        let prefix = if reference.parts.len() > 1 { "%" } else { "" };
+        Some(UnresolvedWrite { name: format!("{prefix}{}", tree.names.text(last.name.name)), change })
+    }
+}
+
+/// The writes, calls and aliases in the hidden text of a file.
+#[derive(Default)]
+pub struct HiddenAccesses {
+    /// The writes, each listed once.
+    pub writes: Vec<UnresolvedWrite>,
+    /// The names that may be called. They include the procedures that are called without being named, or at an ENTRY.
+    pub callees: Vec<CalleeId>,
+    /// Pairs of a name and a name that it may stand for.
+    pub aliases: Vec<(String, String)>,
+}
+
+impl HiddenAccesses {
+    /// Scans the inactive text of a file and the unparsed statements of its tree.
+    pub(super) fn new(tree: &Tree, inactive: Option<&Tree>, table: &mut CalleeTable) -> Self {
+        let mut hidden = HiddenAccesses::default();
+        let mut called = aliases(tree).implicit;
+        if let Some(inactive) = inactive {
+            let FileWrites { writes, mentions, .. } = FileWrites::new(inactive, None, table, &|_| true);
+            hidden.writes.extend(writes.iter().filter_map(|it| UnresolvedWrite::new(inactive, &it.reference, &it.kind)));
+            hidden.callees.extend(mentions.iter().map(|mention| mention.callee));
+            hidden.add_unparsed(inactive, &mut called);
+            let declared = aliases(inactive);
+            called.extend(declared.implicit);
+            hidden.aliases = declared.named;
+        }
+        hidden.add_unparsed(tree, &mut called);
+        hidden.callees.extend(called.iter().map(|name| table.intern(CalleeName::unresolved(name))));
+        let mut listed = FxHashSet::default();
+        hidden.writes.retain(|write| !listed.contains(write) && listed.insert(write.clone()));
+        hidden
+    }
+
+    /// Takes every word of an unparsed statement for data that it changes and for a procedure that it calls.
+    fn add_unparsed(&mut self, tree: &Tree, called: &mut Vec<String>) {
+        for (id, statement) in tree.statements.iter_enumerated() {
+            if let StatementKind::Entry { .. } = statement.kind
+                && let Some(name) = tree.unit_of[id].and_then(|unit| tree.unit_name(unit))
+            {
+                called.push(tree.names.text(name).to_owned());
+            }
+            let kind = statement.kind.executed();
+            if !tree.hides(id) && !matches!(kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_)) {
+                continue;
+            }
+            let text = tree.source.texts.bytes(statement.span).to_ascii_lowercase();
+            for word in text.split(|&byte| !is_name_byte(byte)).filter(|word| !word.is_empty()) {
+                let word = String::from_utf8_lossy(word).into_owned();
+                let names = [format!("%{word}"), word.clone()];
+                self.writes.extend(names.map(|name| UnresolvedWrite { name, change: UnresolvedChange::Any }));
+                called.push(word);
+            }
+        }
+    }
+}
+
+/// Parses the text of all inactive `#if` branches of a file, without its directives, and the `!$` lines.
+pub(super) fn inactive_tree(tree: &Tree) -> Option<Tree> {
+    let source = &tree.source;
+    let mut text = Vec::new();
+    for &span in &source.inactive {
+        let mut is_continued_directive = false;
+        for line in source.texts.bytes(span).split(|&byte| byte == b'\n') {
+            let trimmed = line.trim_ascii();
+            let is_directive = is_continued_directive || trimmed.starts_with(b"#") && !line.starts_with(b"     #");
+            is_continued_directive = is_directive && trimmed.ends_with(b"\\");
+            if !is_directive && !trimmed.is_empty() {
+                text.extend_from_slice(line);
+                text.push(b'\n');
+            }
+        }
+    }
+    // A line that begins with `!$` is a statement when OpenMP is enabled.
+    let mut comments: Vec<Span> = source.comments.iter().map(|comment| comment.span).collect();
+    comments.extend(source.directives.iter().map(|directive| directive.span));
+    for span in comments {
+        if let [_, b'$', rest @ ..] = source.texts.bytes(span)
+            && matches!(rest.first(), Some(b' ' | b'\t' | b'&'))
+        {
+            text.extend_from_slice(b"  ");
+            text.extend_from_slice(rest);
+            text.push(b'\n');
+        }
+    }
+    let form = if source.form == SourceForm::Fixed { FormChoice::Fixed } else { FormChoice::Free };
+    let options = PrescanOptions { form, fixed_line_length: source.columns, ..PrescanOptions::default() };
+    (!text.is_empty()).then(|| nesting::parse(prescan(&source.texts.root().path, text, &options)))
+}
