@@ -1,6 +1,8 @@
 //! The conditions on the edges of the control-flow graph, as expressions of the program. Each engine translates them
 //! into its own kind of condition.
 
+use std::cmp::Ordering;
+
 use oxc_index::IndexSlice;
 
 use super::graph::{BlockId, ControlFlow};
@@ -24,21 +26,12 @@ pub enum BranchChoice<'t> {
         /// The cases other than CASE DEFAULT, in order.
         cases: Vec<(BlockId, &'t [CaseRange])>,
     },
-    /// A computed GO TO.
-    Computed {
-        /// The selector.
-        selector: &'t Expression,
-        /// The block for each value from 1; `None` if its label is not defined.
-        targets: Vec<Option<BlockId>>,
-        /// The block for all other values.
-        otherwise: Option<BlockId>,
-    },
-    /// An arithmetic IF.
-    Sign {
+    /// A computed GO TO or an arithmetic IF.
+    Compared {
         /// The expression that is tested.
         value: &'t Expression,
-        /// The blocks for a negative value, zero and a positive value.
-        targets: [Option<BlockId>; 3],
+        /// For each successor, the comparisons of the value with constants. Control goes there if one of them holds.
+        outcomes: Vec<Vec<(Ordering, i64)>>,
     },
 }
 
@@ -83,10 +76,15 @@ pub(super) fn choice<'t>(
             Some(BranchChoice::Case { selector, cases: cases(tree, statements, control, position)? })
         }
         Kind::ComputedGoTo(labels, selector) => {
-            let targets = labels.iter().map(|&label| block_of_label(label)).collect();
-            Some(BranchChoice::Computed { selector, targets, otherwise: next })
+            let listed = (1..).zip(labels).map(|(number, &label)| (block_of_label(label), Ordering::Equal, number));
+            let others = [(next, Ordering::Less, 1), (next, Ordering::Greater, labels.len() as i64)];
+            Some(compared(selector, &listed.chain(others).collect::<Vec<_>>(), successors))
         }
-        Kind::ArithmeticIf(value, labels) => Some(BranchChoice::Sign { value, targets: labels.map(block_of_label) }),
+        Kind::ArithmeticIf(value, labels) => {
+            let [negative, zero, positive] = labels.map(block_of_label);
+            let signs = [(negative, Ordering::Less, 0), (zero, Ordering::Equal, 0), (positive, Ordering::Greater, 0)];
+            Some(compared(value, &signs, successors))
+        }
         Kind::If { .. }
         | Kind::Do { .. }
         | Kind::Assignment { .. }
@@ -127,6 +125,19 @@ pub(super) fn choice<'t>(
         | Kind::CrayPointer(_)
         | declarative!() => None,
     }
+}
+
+/// Groups comparisons by the block to which each leads. That block is `None` for a label that is not defined.
+fn compared<'t>(
+    value: &'t Expression,
+    comparisons: &[(Option<BlockId>, Ordering, i64)],
+    successors: &[BlockId],
+) -> BranchChoice<'t> {
+    let leading_to = |&successor: &BlockId| {
+        let own = comparisons.iter().filter(|(block, ..)| *block == Some(successor));
+        own.map(|&(_, order, bound)| (order, bound)).collect()
+    };
+    BranchChoice::Compared { value, outcomes: successors.iter().map(leading_to).collect() }
 }
 
 /// Returns whether the header at a position is directly followed by another header of its construct.

@@ -1,5 +1,6 @@
 //! The control-flow graph of a unit: basic blocks and their edges.
 
+use fixedbitset::FixedBitSet;
 use oxc_index::{IndexSlice, IndexVec, define_index_type, index_vec};
 use petgraph::graph::{DiGraph, NodeIndex};
 use rustc_hash::FxHashMap;
@@ -52,6 +53,33 @@ impl ControlFlow {
         self.graph
             .neighbors_directed(NodeIndex::new(block.index()), petgraph::Direction::Incoming)
             .map(|node| BlockId::new(node.index()))
+    }
+
+    /// Returns the positions of the statements in some blocks, in order.
+    pub fn positions_in(&self, blocks: &FixedBitSet) -> impl Iterator<Item = FlowPosition> {
+        let blocks = blocks.ones().map(|block| self.blocks[BlockId::new(block)]);
+        blocks.flat_map(|block| block.first.index()..=block.last.index()).map(FlowPosition::new)
+    }
+
+    /// Returns some blocks and all blocks that control can reach from them.
+    pub fn reachable_from(&self, blocks: &[BlockId]) -> FixedBitSet {
+        self.closure(blocks, petgraph::Direction::Outgoing)
+    }
+
+    /// Returns a block and all blocks from which control can reach it.
+    pub fn leading_to(&self, block: BlockId) -> FixedBitSet {
+        self.closure(&[block], petgraph::Direction::Incoming)
+    }
+
+    fn closure(&self, start: &[BlockId], direction: petgraph::Direction) -> FixedBitSet {
+        let mut found = FixedBitSet::with_capacity(self.blocks.len());
+        let mut pending: Vec<NodeIndex> = start.iter().map(|block| NodeIndex::new(block.index())).collect();
+        while let Some(node) = pending.pop() {
+            if !found.put(node.index()) {
+                pending.extend(self.graph.neighbors_directed(node, direction));
+            }
+        }
+        found
     }
 
     /// Returns the blocks in depth-first preorder, each with its parent. The search starts at the first block, and

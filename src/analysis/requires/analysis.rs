@@ -93,13 +93,12 @@ impl Analysis for Requires {
     }
 
     fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, PreconditionSummary>) -> PreconditionSummary {
-        FileConditions::new(view, &self.program.calls, others, &self.conditions, None).summary()
+        FileConditions::new(view, &self.program, others, &self.conditions, None).summary()
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, PreconditionSummary>) -> RequiresOutcome {
         let known = context.summaries.of_view(view);
-        let conditions =
-            FileConditions::new(view, &self.program.calls, &context.summaries, &self.conditions, Some(&known));
+        let conditions = FileConditions::new(view, &self.program, &context.summaries, &self.conditions, Some(&known));
         let units = conditions.units();
         let callees = |&unit: &UnitId| conditions.calls.callees(unit).into_iter().filter(move |&callee| callee != unit);
         let called: BTreeSet<UnitId> = units.iter().flat_map(callees).collect();

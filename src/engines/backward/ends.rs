@@ -1,18 +1,17 @@
 //! Finds where a unit ends the program normally. The code after such a point is unreachable, in the callers too.
 
-use super::bind::ArgumentAssociation;
 use super::build;
 use super::connect::{all, any, not};
 use super::failure::{Failures, NormalEnd};
 use super::formula::Formula;
 use super::procedure::Ends;
-use super::unit::PreconditionContext;
+use super::unit::{BackwardUnit, Callee};
 use crate::flow::FlowPosition;
 use crate::names::SymbolKind;
 use crate::syntax::{Reference, StatementId, StatementKind};
 
 /// The statements of a unit that may end the program without a failure.
-pub fn normal_ends(unit: &PreconditionContext<'_>, failures: &Failures) -> Vec<NormalEnd> {
+pub fn normal_ends(unit: &BackwardUnit<'_>, failures: &Failures) -> Vec<NormalEnd> {
     let mut found = Vec::new();
     for position in unit.flow.statements.indices() {
         let id = unit.flow.statements[position];
@@ -30,36 +29,26 @@ pub fn normal_ends(unit: &PreconditionContext<'_>, failures: &Failures) -> Vec<N
                 found.push(NormalEnd { position, is_in_action, passes, stays });
             }
         };
-        let called = match kind.executed() {
-            StatementKind::Call { procedure } => Some(procedure),
-            _ => None,
-        };
-        unit.each_function(id, &mut |reference| {
-            let is_called = called.is_some_and(|called| std::ptr::eq(called, reference));
-            if let Some(passes) = of_callee(unit, id, reference).filter(|_| !is_called) {
-                // The analysis does not decide whether the function is evaluated.
-                let passes = any([unit.unknown_truth(id), passes]);
+        for callee in unit.changes.functions(id) {
+            if let Some(passes) = of_callee(unit, callee) {
+                // The function need not be evaluated.
+                let passes = any([unit.unknowns.truth(id), passes]);
                 add(false, passes.clone(), Some(not(&passes)));
             }
-        });
-        match kind.executed() {
-            StatementKind::Stop { error: false, .. } => add(is_in_action, passes(), None),
-            StatementKind::Call { procedure } if is_exit(unit, id, procedure) => {
-                add(is_in_action, passes(), Some(build::logical(true)));
-            }
-            StatementKind::Call { procedure } => {
-                if let Some(passes) = of_callee(unit, id, procedure) {
-                    add(is_in_action, passes.clone(), Some(not(&passes)));
-                }
-            }
-            _ => {}
+        }
+        if let StatementKind::Stop { error: false, .. } = kind.executed() {
+            add(is_in_action, passes(), None);
+        } else if matches!(kind.executed(), StatementKind::Call { procedure } if is_exit(unit, id, procedure)) {
+            add(is_in_action, passes(), Some(build::logical(true)));
+        } else if let Some(passes) = unit.changes.subroutine(id).and_then(|callee| of_callee(unit, callee)) {
+            add(is_in_action, passes.clone(), Some(not(&passes)));
         }
     }
     found
 }
 
 /// Whether a call is one of the intrinsic EXIT.
-fn is_exit(unit: &PreconditionContext<'_>, id: StatementId, procedure: &Reference) -> bool {
+fn is_exit(unit: &BackwardUnit<'_>, id: StatementId, procedure: &Reference) -> bool {
     let [part] = procedure.parts.as_slice() else { return false };
     let symbol = unit.resolved.symbol_at(id, part.name.name);
     unit.tree.names.text(part.name.name) == "exit"
@@ -67,16 +56,15 @@ fn is_exit(unit: &PreconditionContext<'_>, id: StatementId, procedure: &Referenc
 }
 
 /// Returns the condition under which a callee does not end the program, or `None` if it never ends it.
-fn of_callee(unit: &PreconditionContext<'_>, id: StatementId, reference: &Reference) -> Option<Formula> {
-    let callee = unit.callees.callee(id, reference)?;
-    let procedure = callee.procedure.as_ref()?;
-    match &procedure.ends {
+fn of_callee(unit: &BackwardUnit<'_>, callee: &Callee<'_>) -> Option<Formula> {
+    let id = callee.site.statement;
+    match &callee.procedure.as_ref()?.ends {
         Ends::Never => None,
-        Ends::Perhaps => Some(unit.unknown_truth(id)),
+        Ends::Perhaps => Some(unit.unknowns.truth(id)),
         Ends::Unless(condition) => {
-            let binding = ArgumentAssociation::new(unit, &callee, procedure);
+            let binding = unit.lowering.arguments_of(callee)?;
             let bound = binding.formula(condition);
-            Some(if binding.speaks_of_absent(&bound) { unit.unknown_truth(id) } else { bound })
+            Some(if binding.speaks_of_absent(&bound) { unit.unknowns.truth(id) } else { bound })
         }
     }
 }
@@ -84,7 +72,7 @@ fn of_callee(unit: &PreconditionContext<'_>, id: StatementId, reference: &Refere
 impl Failures {
     /// Weakens the precondition of a statement that may end the program, because the following code is then not
     /// reached.
-    pub fn unless_ended(&self, unit: &PreconditionContext<'_>, position: FlowPosition, need: Formula) -> Formula {
+    pub fn unless_ended(&self, unit: &BackwardUnit<'_>, position: FlowPosition, need: Formula) -> Formula {
         let first = self.ends.partition_point(|end| end.position < position);
         let mut made = need;
         for end in self.ends[first..].iter().take_while(|end| end.position == position) {
@@ -95,7 +83,7 @@ impl Failures {
             made = match &unit.tree.statements[id].kind {
                 // Do not lengthen an unknown condition with its guard.
                 StatementKind::If { condition, .. } if end.is_in_action && !stays.has_unknown() => {
-                    any([all([unit.lower(id, condition), stays.clone()]), made])
+                    any([all([unit.lowering.expression(id, condition), stays.clone()]), made])
                 }
                 _ => any([stays.clone(), made]),
             };

@@ -11,6 +11,7 @@ use super::formula::{Formula, Kind, Type};
 use super::given_back::known_choices;
 use super::propagate::{BackwardAnalysis, Propagation};
 use super::substitute::are_same;
+use super::unit::edge_conditions;
 use crate::flow::{BlockId, ControlFlow, FlowPosition};
 
 /// The maximum size of a recorded fact, and the maximum number of facts.
@@ -62,7 +63,7 @@ fn given(fact: &Formula, formula: &Formula) -> Formula {
     }
 }
 
-impl BackwardAnalysis<'_, '_> {
+impl BackwardAnalysis<'_> {
     /// Returns the facts on entry to each block.
     fn found_facts(&self) -> IndexVec<BlockId, Vec<Formula>> {
         let control = &self.unit.flow.control;
@@ -100,10 +101,10 @@ impl BackwardAnalysis<'_, '_> {
         let control = &self.unit.flow.control;
         let last = control.blocks[block].last;
         let targets: Vec<BlockId> = control.successors(block).collect();
-        if targets.len() < 2 || self.unit.has_changing_functions(self.unit.flow.statements[last], None) {
+        if targets.len() < 2 || self.unit.changes.has_changing_functions(self.unit.flow.statements[last]) {
             return targets.into_iter().map(|target| (target, kept.clone())).collect();
         }
-        let ways = self.unit.ways(last, &targets);
+        let ways = edge_conditions(self.unit.lowering, last, &targets);
         let with_condition = |(target, condition): (BlockId, Formula)| {
             let mut facts = kept.clone();
             for fact in condition.conjuncts() {
@@ -126,9 +127,8 @@ impl BackwardAnalysis<'_, '_> {
     fn keep(&self, mut positions: Range<usize>, fact: &Formula) -> bool {
         positions.all(|position| {
             let position = FlowPosition::new(position);
-            let kind = &self.unit.tree.statements[self.unit.flow.statements[position]].kind;
-            let counted = self.unit.counted_at(position).map(|symbol| self.unit.root(symbol));
-            !self.concerns(position, kind.executed(), fact) && counted.is_none_or(|root| !fact.may_mention(&root))
+            let counted = self.unit.changes.counted_at(position).map(|symbol| self.unit.variables.root(symbol));
+            !self.unit.statements.may_affect(position, fact) && counted.is_none_or(|root| !fact.may_mention(&root))
         })
     }
 
@@ -139,7 +139,7 @@ impl BackwardAnalysis<'_, '_> {
     }
 }
 
-impl Propagation<'_, '_, '_> {
+impl Propagation<'_> {
     /// Simplifies the precondition of a statement with the facts on entry to its block. For a value, it also drops the
     /// parts that cannot affect the result.
     pub(super) fn reduced(&self, position: FlowPosition, mut need: Formula) -> Formula {

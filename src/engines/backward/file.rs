@@ -4,23 +4,24 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use rustc_hash::FxHashMap;
-
 use super::decide::Decider;
 use super::options::FailureOptions;
-use super::passed::ExternalArgument;
 use super::procedure::ProcedureContract;
 use super::sources::failures;
 use super::summary::{UnitRequirements, summarise};
-use super::unit::{Callee, CalleeLookup, PreconditionContext};
+use super::unit::{
+    BackwardUnit, Callee, CalleeLookup, ExpressionLowering, StatementTransformer, UnitChanges, UnitVariables,
+    UnknownValues,
+};
 use crate::engines::forward::{DeclaredArrays, InitialValues};
-use crate::flow::{FlowPosition, canonical, unit_flow};
+use crate::flow::{FlowPosition, unit_flow};
 use crate::names::SymbolId;
 use crate::procedures::ProcedureLocation;
-use crate::program::calls::{CallComponent, CallResolution, CallSite, FileCalls, ProgramCalls, PublicProcedures};
+use crate::program::calls::{CallComponent, CallResolution, CallSite, FileCalls, PublicProcedures};
+use crate::program::{ProgramEffects, ProgramModel};
 use crate::solve::DecisionProcedure;
 use crate::solve::conditions::SharedAnswers;
-use crate::syntax::{DummyArgument, Reference, StatementId, UnitId};
+use crate::syntax::{Reference, StatementId, UnitId};
 use crate::workspace::{FileView, SummaryLookup};
 
 /// The summary of a file for other files.
@@ -47,35 +48,34 @@ pub struct Options {
 pub struct FileConditions<'v> {
     /// The procedures of the file and their calls.
     pub calls: FileCalls<'v>,
+    effects: &'v ProgramEffects,
     declared: DeclaredArrays<'v>,
     initial: InitialValues<'v>,
     changed_by_internal: BTreeSet<SymbolId>,
     others: &'v SummaryLookup<'v, PreconditionSummary>,
     options: &'v Options,
     outcomes: RefCell<BTreeMap<UnitId, Arc<UnitRequirements>>>,
-    /// The contracts that were looked up, by the address of the call site.
-    contracts: RefCell<FxHashMap<usize, Option<Arc<ProcedureContract>>>>,
 }
 
 impl<'v> FileConditions<'v> {
     /// Analyses the procedures of a file, unless they are known.
     pub fn new(
         view: &'v FileView<'_>,
-        program: &'v ProgramCalls,
+        program: &'v ProgramModel,
         others: &'v SummaryLookup<'v, PreconditionSummary>,
         options: &'v Options,
         known: Option<&PreconditionSummary>,
     ) -> Self {
         let (tree, resolved) = (view.tree(), view.names());
         let mut made = FileConditions {
-            calls: FileCalls::new(view, program),
+            calls: FileCalls::new(view, &program.calls),
+            effects: &program.effects,
             declared: DeclaredArrays::new(tree, resolved),
             initial: InitialValues::new(tree, resolved),
             changed_by_internal: BTreeSet::new(),
             others,
             options,
             outcomes: RefCell::default(),
-            contracts: RefCell::default(),
         };
         let procedures = &made.calls.procedures;
         made.changed_by_internal = procedures.changed_by_internal(&procedures.internal_effects());
@@ -102,55 +102,9 @@ impl<'v> FileConditions<'v> {
             ProcedureLocation::Here(unit) => self.outcome(unit).map(|outcome| outcome.procedure.clone()),
             ProcedureLocation::OtherFile { file, module, name } => {
                 let of_file = self.others.of_file(file)?;
-                let found = of_file.procedures.get(module, name, self.calls.procedures.tree)?;
-                Some(if found.leaves_open() { Arc::new(self.settled(found)) } else { found.clone() })
+                of_file.procedures.get(module, name, self.calls.procedures.tree).cloned()
             }
         }
-    }
-
-    /// Resolves the arguments that a procedure passes to mutually recursive procedures. Such an argument is changed if
-    /// any argument reachable in this way is.
-    fn settled(&self, procedure: &ProcedureContract) -> ProcedureContract {
-        let mut made = procedure.clone();
-        for dummy in &mut made.dummies {
-            if let Some(passed_to) = &dummy.passed_to
-                && let Some(is_changed) = self.changes_one_of(passed_to.clone())
-            {
-                dummy.is_changed = is_changed;
-                dummy.passed_to = None;
-            }
-        }
-        made
-    }
-
-    /// Returns whether any of these arguments may change, directly or after being passed on. Returns `None` if some of
-    /// the procedures are not analysed yet.
-    fn changes_one_of(&self, arguments: Vec<ExternalArgument>) -> Option<bool> {
-        let tree = self.calls.procedures.tree;
-        let mut met: BTreeSet<ExternalArgument> = BTreeSet::new();
-        let mut pending = arguments;
-        while let Some(argument) = pending.pop() {
-            if met.contains(&argument) {
-                continue;
-            }
-            let (name, at) = &argument;
-            let files = self.calls.externals().files(name, tree);
-            if files.is_empty() {
-                return Some(true);
-            }
-            for file in files {
-                let of_file = self.others.of_file(file)?;
-                let procedure = of_file.procedures.get(None, name, tree);
-                let Some(dummy) = procedure.and_then(|procedure| procedure.dummies.get(*at)) else { return Some(true) };
-                match &dummy.passed_to {
-                    _ if !dummy.is_changed => {}
-                    Some(passed_to) => pending.extend(passed_to.iter().cloned()),
-                    None => return Some(true),
-                }
-            }
-            met.insert(argument);
-        }
-        Some(false)
     }
 
     /// Returns the result for a unit.
@@ -173,38 +127,32 @@ impl<'v> FileConditions<'v> {
         }
     }
 
-    /// Analyses a unit. `ring` is the set of mutually recursive units that contains it.
-    fn analyse(&self, unit: UnitId, ring: &[UnitId]) -> Option<UnitRequirements> {
-        let (tree, resolved) = (self.calls.procedures.tree, self.calls.procedures.resolved);
-        let statements = self.calls.procedures.statements(unit).to_vec();
-        let &last = statements.last()?;
-        let flow = unit_flow(tree, resolved, unit, statements, self.calls.procedures.effects(unit));
-        let subprogram = self.calls.procedures.subprogram(unit);
-        let symbol = |dummy: &DummyArgument| match dummy {
-            DummyArgument::Name(name) => resolved.symbol_at(last, name.name).map(|symbol| canonical(resolved, symbol)),
-            DummyArgument::Star => None,
-        };
-        let dummies: Vec<Option<SymbolId>> =
-            subprogram.map(|subprogram| subprogram.dummies.iter().map(symbol).collect()).unwrap_or_default();
-        let context = PreconditionContext::new(
-            &self.calls.procedures,
-            &flow,
-            &self.declared,
-            &self.initial,
-            dummies,
-            &self.changed_by_internal,
-            self,
-        );
-        let failures = failures(&context, &self.options.failures);
-        let recursive: Vec<FlowPosition> = flow
-            .statements
-            .iter_enumerated()
-            .filter(|(_, id)| {
-                !ring.is_empty() && self.calls.callees_of_statement(**id).iter().any(|it| ring.contains(it))
-            })
-            .map(|(position, _)| position)
-            .collect();
-        Some(summarise(&context, &failures, &recursive, &Decider::new(self.options.solver, &self.options.answers)))
+    /// Analyses a unit. `cycle` is the set of mutually recursive units that contains it.
+    fn analyse(&self, id: UnitId, cycle: &[UnitId]) -> Option<UnitRequirements> {
+        self.with_unit(id, |unit| {
+            let failures = failures(unit, &self.options.failures);
+            let is_recursive = |&position: &FlowPosition| {
+                let statement = unit.flow.statements[position];
+                !cycle.is_empty() && self.calls.callees_of_statement(statement).iter().any(|it| cycle.contains(it))
+            };
+            let recursive: Vec<FlowPosition> = unit.flow.statements.indices().filter(is_recursive).collect();
+            summarise(unit, &failures, &recursive, &Decider::new(self.options.solver, &self.options.answers))
+        })
+    }
+
+    /// Builds the parts of a unit and passes them to `act`. Returns `None` if the unit has no statements.
+    pub(super) fn with_unit<R>(&self, unit: UnitId, act: impl FnOnce(&BackwardUnit<'_>) -> R) -> Option<R> {
+        let procedures = &self.calls.procedures;
+        let (tree, resolved) = (procedures.tree, procedures.resolved);
+        let statements = Some(procedures.statements(unit).to_vec()).filter(|statements| !statements.is_empty())?;
+        let flow = &unit_flow(tree, resolved, unit, statements, procedures.effects(unit));
+        let variables = &UnitVariables::new(tree, resolved, flow, &self.declared);
+        let unknowns = &UnknownValues::new(tree);
+        let changes = &UnitChanges::new(variables, self, &self.changed_by_internal);
+        let lowering = &ExpressionLowering::new(variables, unknowns, changes, &self.initial);
+        let statements = &StatementTransformer::new(lowering);
+        let callees = self;
+        Some(act(&BackwardUnit { tree, resolved, flow, callees, variables, unknowns, changes, lowering, statements }))
     }
 }
 
@@ -225,10 +173,9 @@ impl CalleeLookup for FileConditions<'_> {
 }
 
 impl FileConditions<'_> {
-    fn with_contract<'c>(&self, site: &'c CallSite<'c>) -> Callee<'c> {
-        let key = std::ptr::from_ref(site).addr();
-        let procedure = self.contracts.borrow_mut().entry(key).or_insert_with(|| self.contract(site)).clone();
-        Callee { site, procedure }
+    fn with_contract<'c>(&'c self, site: &'c CallSite<'c>) -> Callee<'c> {
+        let changes = self.effects.of_call(&self.calls.procedures, site);
+        Callee { site, procedure: self.contract(site), changes }
     }
 
     /// Returns the contract of the procedure of a call, or one that covers all procedures that it may invoke.

@@ -136,6 +136,13 @@ pub enum VariableRoot {
     Local(u32),
 }
 
+impl VariableRoot {
+    /// Returns whether the variable belongs to a module, a COMMON block or a host, so that other units can name it.
+    pub fn is_shared(&self) -> bool {
+        matches!(self, VariableRoot::Global(_) | VariableRoot::Host(..))
+    }
+}
+
 /// A component.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct ComponentReference {
@@ -301,7 +308,7 @@ impl Formula {
         match &kind {
             Kind::Value(variable) => {
                 roots |= root_bit(&variable.root);
-                holds.shared = matches!(variable.root, VariableRoot::Global(_) | VariableRoot::Host(..));
+                holds.shared = variable.root.is_shared();
             }
             Kind::Input(input) => {
                 roots |= input.before.0.roots;

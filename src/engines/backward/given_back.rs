@@ -9,7 +9,7 @@ use crate::flow::FlowPosition;
 /// Larger conditions under which a unit fails are not remembered.
 const MAX_SIZE: u32 = 8;
 
-impl Propagation<'_, '_, '_> {
+impl Propagation<'_> {
     /// Combines the preconditions of several paths, each with its condition.
     pub(super) fn chosen(&self, mut needs: Vec<(Formula, Precondition)>) -> Precondition {
         if !self.asks_number() {
@@ -38,8 +38,8 @@ impl Propagation<'_, '_, '_> {
 
     /// Returns the placeholder for the value on paths where the unit fails.
     fn arbitrary(&self, like: &Formula) -> &Formula {
-        let place = || self.of.unit.place_of(self.of.unit.flow.statements[FlowPosition::new(0)]);
-        self.arbitrary.get_or_init(|| self.of.unit.unknown("", place(), like.type_(), like.rank()))
+        let place = || self.of.unit.unknowns.location_of(self.of.unit.flow.statements[FlowPosition::new(0)]);
+        self.arbitrary.get_or_init(|| self.of.unit.unknowns.value("", place(), like.type_(), like.rank()))
     }
 
     /// Returns whether a value is the placeholder for a failing path.
@@ -73,7 +73,14 @@ impl Propagation<'_, '_, '_> {
     /// Returns the unknown that replaces the goal value. All paths share it, because only one is taken.
     pub(super) fn unknown_value(&self, position: FlowPosition) -> Formula {
         let (value, unit) = (&self.question.at_return, self.of.unit);
-        let new = || unit.unknown("", unit.place_of(unit.flow.statements[position]), value.type_(), value.rank());
+        let new = || {
+            unit.unknowns.value(
+                "",
+                unit.unknowns.location_of(unit.flow.statements[position]),
+                value.type_(),
+                value.rank(),
+            )
+        };
         self.unknown.get_or_init(new).clone()
     }
 }

@@ -9,18 +9,20 @@ use super::propagate::{BackwardAnalysis, Propagation};
 use crate::flow::FlowPosition;
 use crate::syntax::{StatementKind, declarative};
 
-impl BackwardAnalysis<'_, '_> {
+impl BackwardAnalysis<'_> {
     /// Returns whether a statement is a declaration without effects, or a one-line IF that does nothing but fail.
     fn is_inert(&self, position: FlowPosition) -> bool {
         let id = self.unit.flow.statements[position];
         let may_end = self.failures.ends.binary_search_by_key(&position, |end| end.position).is_ok();
         let failing = self.failures.certain.get(&position);
-        match &self.unit.tree.statements[id].kind {
-            _ if may_end => false,
-            StatementKind::If { .. } => failing == Some(&true) && !self.unit.has_changing_functions(id, None),
-            kind @ declarative!() => failing.is_none() && self.unit.touched(position, kind).is_nothing(),
-            _ => false,
+        let kind = &self.unit.tree.statements[id].kind;
+        if matches!(kind, StatementKind::If { .. }) {
+            return !may_end && failing == Some(&true) && !self.unit.changes.has_changing_functions(id);
         }
+        !may_end
+            && matches!(kind, declarative!())
+            && failing.is_none()
+            && self.unit.statements.changes_nothing(position)
     }
 
     /// Returns for each position the last one up to it that is not inert, or else the first of the unit.
@@ -36,7 +38,7 @@ impl BackwardAnalysis<'_, '_> {
     }
 }
 
-impl Propagation<'_, '_, '_> {
+impl Propagation<'_> {
     /// Returns the statement to visit after `position` on the way back to `first`, the first one of its block.
     pub(super) fn previous_statement(&self, position: FlowPosition, first: FlowPosition) -> Option<FlowPosition> {
         let previous = (position > first).then(|| position - 1)?;

@@ -5,18 +5,17 @@
 //! propagated backward, statement by statement. An assignment substitutes its right side for the variable, a branch
 //! adds an implication, a loop adds a quantifier, and a call substitutes the callee's known results. Anything that is
 //! not modelled becomes an unknown value, tagged with its source location.
+//!
+//! [`FileConditions`] is the entry point. `unit` transforms a condition over one statement, `propagate` over the control
+//! flow of a unit, and `summary` turns the results into the [`ProcedureContract`] that callers use.
 
-mod arguments;
-mod bind;
 pub mod build;
-mod cache;
-mod changes;
 mod characters;
 mod connect;
 mod context;
 mod decide;
-mod edges;
-mod effects;
+mod declared;
+mod designator;
 mod ends;
 mod facts;
 mod failure;
@@ -27,30 +26,24 @@ mod inert;
 mod inquiries;
 mod intrinsic;
 mod linear;
-mod literal;
-mod loops;
-mod lower;
 mod options;
-mod passed;
 mod procedure;
 mod propagate;
 mod relation;
 mod reporting;
 mod sections;
 mod sources;
-mod step;
 mod substitute;
 mod summary;
+#[cfg(test)]
+mod tests;
 pub mod text;
 mod through_loops;
 mod typing;
 mod unit;
 
-pub use bind::ArgumentAssociation;
 pub use connect::{all, any, equivalent, for_all, implies, not};
-pub use decide::Decider;
-pub use effects::base;
-pub use failure::{Failure, Failures};
+pub use designator::base;
 pub use file::{FileConditions, Options, PreconditionSummary};
 pub use formula::{
     ComponentReference, Formula, FormulaOperator, FormulaSubscript, FormulaVariable, Kind, NamelistInput,
@@ -58,10 +51,9 @@ pub use formula::{
 };
 pub use options::{FailureOptions, FatalArgument, FatalProcedure};
 pub use procedure::{CalleeDummy, Ends, GivenUp, ProcedureContract, Requirement, Undecided};
-pub use propagate::{BackwardAnalysis, Goal, Precondition};
 pub use relation::{RelationalOperator, SignedRelation};
 pub use sections::as_section;
 pub use substitute::{replace, substitute};
 pub use summary::{FailingCall, UnitRequirements};
 pub(crate) use text::BindingStrength;
-pub use unit::{Callee, CalleeLookup, PreconditionContext, type_of};
+pub use unit::type_of;

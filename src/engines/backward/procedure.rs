@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::formula::{Formula, SourceLocation, Type, VariableRoot};
-use super::passed::ExternalArgument;
 use crate::syntax::Intent;
 
 /// A procedure, described without spans into trees.
@@ -66,34 +65,12 @@ impl ProcedureContract {
                 return None;
             }
             for (dummy, of_other) in made.dummies.iter_mut().zip(&other.dummies) {
-                dummy.add_change(of_other);
+                dummy.is_changed |= of_other.is_changed;
             }
             made.changes.extend(other.changes.iter().cloned());
             made.changes_anything |= other.changes_anything;
         }
         Some(made)
-    }
-
-    /// Returns whether it is still undetermined for some argument whether it changes.
-    pub fn leaves_open(&self) -> bool {
-        self.dummies.iter().any(|dummy| dummy.passed_to.is_some())
-    }
-}
-
-impl CalleeDummy {
-    /// Marks this argument as changed if `other` is.
-    fn add_change(&mut self, other: &CalleeDummy) {
-        let is_certain = |dummy: &CalleeDummy| dummy.is_changed && dummy.passed_to.is_none();
-        let is_any_certain = is_certain(self) || is_certain(other);
-        self.passed_to = match (self.passed_to.take(), &other.passed_to) {
-            _ if is_any_certain => None,
-            (Some(mut own), Some(others)) => {
-                own.extend(others.iter().cloned());
-                Some(own)
-            }
-            (own, others) => own.or_else(|| others.clone()),
-        };
-        self.is_changed |= other.is_changed;
     }
 }
 
@@ -112,8 +89,6 @@ pub struct CalleeDummy {
     pub is_optional: bool,
     /// Whether the procedure may change it.
     pub is_changed: bool,
-    /// The arguments through which it is passed on, if only mutually recursive external procedures may change it.
-    pub passed_to: Option<Vec<ExternalArgument>>,
     /// Whether its subscripts begin at 1.
     pub begins_at_one: bool,
     /// Whether it is an array whose shape is declared, and need not be the actual argument's.

@@ -17,14 +17,11 @@ use rustc_hash::FxHashMap;
 
 use super::build;
 use super::connect::all;
-use super::effects::base;
 use super::failure::{Failure, Failures};
-use super::formula::{Formula, VariableRoot};
-use super::loops::Loops;
+use super::formula::Formula;
 use super::procedure::GivenUp;
-use super::step::Touched;
-use super::unit::PreconditionContext;
-use crate::flow::{BlockId, FlowPosition};
+use super::unit::{BackwardUnit, LoopChanges, edge_conditions};
+use crate::flow::{BlockId, FlowPosition, LoopForest};
 use crate::limits;
 use crate::syntax::StatementKind;
 
@@ -83,16 +80,14 @@ const MAX_WORK_OF_UNIT: u64 = 300_000;
 const MAX_DEPTH: usize = 3_000;
 
 /// The data of a unit that does not depend on the goal.
-pub struct BackwardAnalysis<'u, 't> {
-    pub(super) unit: &'u PreconditionContext<'t>,
+pub struct BackwardAnalysis<'u> {
+    pub(super) unit: &'u BackwardUnit<'u>,
     pub(super) failures: &'u Failures,
-    pub(super) loops: Loops,
+    pub(super) loops: LoopForest,
     /// The blocks from which all paths fail.
     pub(super) fails: FixedBitSet,
     /// The remaining work budget.
     work_left: Cell<u64>,
-    /// The cached variables that each statement may change.
-    touched: RefCell<IndexVec<FlowPosition, Option<Touched>>>,
     /// The cached changes of each loop, by its header.
     changed: RefCell<FxHashMap<BlockId, Rc<LoopChanges>>>,
     /// The blocks from which others can be reached.
@@ -103,17 +98,9 @@ pub struct BackwardAnalysis<'u, 't> {
     pub(super) last_active: OnceCell<IndexVec<FlowPosition, FlowPosition>>,
 }
 
-/// The changes that a loop makes.
-pub(super) struct LoopChanges {
-    /// The variables.
-    pub(super) roots: Vec<VariableRoot>,
-    /// Whether it has calls that may change other variables.
-    pub(super) calls: bool,
-}
-
 /// The propagation of one goal.
-pub(super) struct Propagation<'b, 'u, 't> {
-    pub(super) of: &'b BackwardAnalysis<'u, 't>,
+pub(super) struct Propagation<'b> {
+    pub(super) of: &'b BackwardAnalysis<'b>,
     pub(super) question: &'b Goal,
     /// The blocks from which the goal's statement is reachable, or all blocks if it has none.
     pub(super) leads_there: Rc<FixedBitSet>,
@@ -133,17 +120,16 @@ pub(super) struct Propagation<'b, 'u, 't> {
     pub(super) tangled: Precondition,
 }
 
-impl<'u, 't> BackwardAnalysis<'u, 't> {
+impl<'u> BackwardAnalysis<'u> {
     /// A unit that fails at these statements.
-    pub fn new(unit: &'u PreconditionContext<'t>, failures: &'u Failures) -> Self {
-        let loops = Loops::new(&unit.flow.control);
+    pub fn new(unit: &'u BackwardUnit<'u>, failures: &'u Failures) -> Self {
+        let loops = LoopForest::new(&unit.flow.control);
         let mut made = BackwardAnalysis {
             unit,
             failures,
             loops,
             fails: FixedBitSet::new(),
             work_left: Cell::new(MAX_WORK_OF_UNIT),
-            touched: RefCell::new(index_vec![None; unit.flow.statements.len()]),
             changed: RefCell::default(),
             leading_to: RefCell::default(),
             facts: OnceCell::new(),
@@ -159,23 +145,16 @@ impl<'u, 't> BackwardAnalysis<'u, 't> {
     }
 
     /// Returns the positions that are reachable from these statements, including their own.
-    pub fn at_or_behind(&self, positions: &[FlowPosition]) -> FixedBitSet {
+    pub fn at_or_after(&self, positions: &[FlowPosition]) -> FixedBitSet {
         let control = &self.unit.flow.control;
         let mut found = FixedBitSet::with_capacity(self.unit.flow.statements.len());
-        let mut met = FixedBitSet::with_capacity(control.blocks.len());
-        let mut pending: Vec<BlockId> = Vec::new();
+        let mut later: Vec<BlockId> = Vec::new();
         for &position in positions {
             let block = control.block_of[position];
             found.insert_range(position.index()..control.blocks[block].last.index() + 1);
-            pending.extend(control.successors(block));
+            later.extend(control.successors(block));
         }
-        while let Some(block) = pending.pop() {
-            if !met.put(block.index()) {
-                let of = control.blocks[block];
-                found.insert_range(of.first.index()..of.last.index() + 1);
-                pending.extend(control.successors(block));
-            }
-        }
+        found.extend(control.positions_in(&control.reachable_from(&later)).map(FlowPosition::index));
         found
     }
 
@@ -216,10 +195,9 @@ impl<'u, 't> BackwardAnalysis<'u, 't> {
             let id = self.unit.flow.statements[position];
             let action = self.unit.tree.statements[id].kind.action();
             let is_certain = self.failures.certain.contains_key(&position);
-            action.is_some_and(|action| match action.kind {
-                StatementKind::Return(_) => true,
-                StatementKind::Stop { .. } => !is_certain,
-                _ => false,
+            action.is_some_and(|action| {
+                matches!(action.kind, StatementKind::Return(_))
+                    || matches!(action.kind, StatementKind::Stop { .. }) && !is_certain
             })
         })
     }
@@ -265,49 +243,24 @@ impl<'u, 't> BackwardAnalysis<'u, 't> {
     }
 }
 
-impl BackwardAnalysis<'_, '_> {
+impl BackwardAnalysis<'_> {
     /// The blocks from which a block can be reached.
     fn leading_to(&self, block: BlockId) -> Rc<FixedBitSet> {
-        let find = || {
-            let control = &self.unit.flow.control;
-            let mut found = FixedBitSet::with_capacity(control.blocks.len());
-            let mut pending = vec![block];
-            while let Some(block) = pending.pop() {
-                if !found.put(block.index()) {
-                    pending.extend(control.predecessors(block));
-                }
-            }
-            Rc::new(found)
-        };
+        let find = || Rc::new(self.unit.flow.control.leading_to(block));
         Rc::clone(self.leading_to.borrow_mut().entry(block).or_insert_with(find))
-    }
-
-    /// Returns whether a statement may change a variable of a formula.
-    pub(super) fn concerns(&self, position: FlowPosition, kind: &StatementKind, formula: &Formula) -> bool {
-        let known = self.touched.borrow()[position];
-        let touched = known.unwrap_or_else(|| {
-            let found = self.unit.touched(position, kind);
-            self.touched.borrow_mut()[position] = Some(found);
-            found
-        });
-        touched.concerns(formula)
     }
 
     /// Returns the changes that a loop makes.
     pub(super) fn changed(&self, header: BlockId, blocks: &FixedBitSet) -> Rc<LoopChanges> {
-        let find = || {
-            let (symbols, calls) = self.unit.changed_in(blocks);
-            let roots = symbols.into_iter().filter_map(|symbol| base(&self.unit.variable(symbol))).collect();
-            Rc::new(LoopChanges { roots, calls })
-        };
+        let find = || Rc::new(self.unit.changes.in_blocks(blocks));
         Rc::clone(self.changed.borrow_mut().entry(header).or_insert_with(find))
     }
 }
 
-impl Propagation<'_, '_, '_> {
+impl Propagation<'_> {
     /// Returns the precondition for entering a block from outside the loops that it heads.
     fn entering(&mut self, block: BlockId) -> Precondition {
-        if self.of.loops.tangled.contains(block.index()) && self.leads_there.contains(block.index()) {
+        if self.of.loops.is_irreducible(block) && self.leads_there.contains(block.index()) {
             if self.tangled.is_none() {
                 let first = self.of.unit.flow.control.blocks[block].first;
                 self.tangled = self.lose(GivenUp::JumpIntoLoop, first);
@@ -394,7 +347,7 @@ impl Propagation<'_, '_, '_> {
         if self.question.at.is_none() {
             return Some(self.unknown_value(position));
         }
-        Some(self.of.unit.unknown_truth(self.of.unit.flow.statements[position]))
+        Some(self.of.unit.unknowns.truth(self.of.unit.flow.statements[position]))
     }
 
     /// Drops the largest parts of a condition until it fits. The small checks next to a large one thus stay exact.
@@ -429,7 +382,7 @@ impl Propagation<'_, '_, '_> {
         if needed.all(|need| need == first) && !may_fail {
             return Some(first.clone());
         }
-        let ways = unit.ways(last, &targets);
+        let ways = edge_conditions(unit.lowering, last, &targets);
         self.chosen(ways.into_iter().zip(needs).collect())
     }
 
@@ -447,7 +400,7 @@ impl Propagation<'_, '_, '_> {
             if let Some((_, condition)) = asked {
                 return Some(condition);
             }
-            return if failing.is_some() { self.otherwise(true) } else { self.before(position, kind, after) };
+            return if failing.is_some() { self.otherwise(true) } else { self.before(position, after) };
         };
         if let Some((false, condition)) = asked {
             return Some(condition);
@@ -457,43 +410,36 @@ impl Propagation<'_, '_, '_> {
         }
         let is_jump = matches!(action.kind, StatementKind::GoTo(_) | StatementKind::Cycle(_) | StatementKind::Exit(_));
         if is_jump {
-            return after.map(|after| unit.before_functions(&after, id));
+            return after.map(|after| unit.statements.before_functions(&after, id));
         }
-        let called = match &action.kind {
-            StatementKind::Call { procedure } => Some(procedure),
-            _ => None,
-        };
         let is_met = asked.is_some() || failing.is_some();
         let leaves = matches!(action.kind, StatementKind::Return(_) | StatementKind::Stop { .. });
         if let (false, false, Some(need)) = (is_met, leaves, &after)
-            && (self.is_constant(need) || !self.of.concerns(position, &action.kind, need))
+            && !self.is_affected(position, need)
         {
             return after;
         }
         let inside = match asked {
             Some((_, condition)) => Some(condition),
             None if failing == Some(true) => self.otherwise(true),
-            None => match &action.kind {
-                StatementKind::Return(_) | StatementKind::Stop { .. } => Some(self.question.at_return.clone()),
-                action => self.before(position, action, after.clone()),
-            },
+            None if leaves => Some(self.question.at_return.clone()),
+            None => self.before(position, after.clone()),
         };
         let need = self.chosen(vec![
-            (unit.lower(id, condition), inside),
-            (super::connect::not(&unit.lower(id, condition)), after),
+            (unit.lowering.expression(id, condition), inside),
+            (super::connect::not(&unit.lowering.expression(id, condition)), after),
         ]);
-        need.map(|need| unit.before_functions_but(&need, id, called))
+        need.map(|need| unit.statements.before_functions(&need, id))
     }
 
     /// Returns the precondition of a statement that does not fail.
-    fn before(&mut self, position: FlowPosition, kind: &StatementKind, after: Precondition) -> Precondition {
-        let after = after?;
-        let is_same = self.is_constant(&after) || !self.of.concerns(position, kind, &after);
-        Some(if is_same { after } else { self.of.unit.before(&after, position, kind) })
+    fn before(&self, position: FlowPosition, after: Precondition) -> Precondition {
+        let statements = self.of.unit.statements;
+        after.map(|after| if self.is_affected(position, &after) { statements.before(&after, position) } else { after })
     }
 
-    fn is_constant(&self, formula: &Formula) -> bool {
-        build::is_constant(formula)
+    fn is_affected(&self, position: FlowPosition, formula: &Formula) -> bool {
+        !build::is_constant(formula) && self.of.unit.statements.may_affect(position, formula)
     }
 }
 

@@ -1,11 +1,11 @@
 //! Recognises procedures whose purpose is to check, report and stop. It is not a fault that such a procedure stops.
 
 use super::build;
-use super::effects::base;
+use super::designator::base;
 use super::failure::Failures;
 use super::formula::{Type, VariableRoot};
 use super::procedure::ProcedureContract;
-use super::unit::PreconditionContext;
+use super::unit::BackwardUnit;
 use crate::flow::{BlockId, FlowPosition};
 use crate::syntax::{Intent, StatementId, StatementKind, UnitKind};
 
@@ -14,11 +14,11 @@ use crate::syntax::{Intent, StatementId, StatementKind, UnitKind};
 /// There are three kinds: a procedure that only stops, a subroutine that changes nothing that outlives it, and an error
 /// handler. An error handler flushes logs and shuts down MPI, so the side effects of the procedures that it calls do
 /// not count. It is recognised by having no result, taking a message and assigning only its own variables.
-pub fn only_reports(unit: &PreconditionContext<'_>, procedure: &ProcedureContract, failures: &Failures) -> bool {
+pub fn only_reports(unit: &BackwardUnit<'_>, procedure: &ProcedureContract, failures: &Failures) -> bool {
     if only_stops(unit, failures) {
         return true;
     }
-    if unit.tree.units[unit.unit()].kind != UnitKind::Subroutine {
+    if unit.tree.units[unit.flow.unit].kind != UnitKind::Subroutine {
         return false;
     }
     if procedure.changes.is_empty() && procedure.dummies.iter().all(|dummy| !dummy.is_changed) {
@@ -36,9 +36,9 @@ pub fn takes_message(procedure: &ProcedureContract) -> bool {
 }
 
 /// Returns whether a unit is a procedure that stops the program on every path, without computing a result first.
-fn only_stops(unit: &PreconditionContext<'_>, failures: &Failures) -> bool {
+fn only_stops(unit: &BackwardUnit<'_>, failures: &Failures) -> bool {
     let control = &unit.flow.control;
-    if failures.all.is_empty() || unit.procedures.subprogram(unit.unit()).is_none() {
+    if failures.all.is_empty() || unit.tree.subprogram(unit.flow.unit).is_none() {
         return false;
     }
     let mut is_visited = vec![false; control.blocks.len()];
@@ -68,21 +68,21 @@ fn only_stops(unit: &PreconditionContext<'_>, failures: &Failures) -> bool {
 
 /// Returns whether a statement assigns a computed value to a dummy argument or to the result of a function. Stubs
 /// assign constants to them only to silence the compiler.
-fn computes_result(unit: &PreconditionContext<'_>, id: StatementId) -> bool {
+fn computes_result(unit: &BackwardUnit<'_>, id: StatementId) -> bool {
     let StatementKind::Assignment { target, value } = unit.tree.statements[id].kind.executed() else { return false };
-    let Some(subprogram) = unit.procedures.subprogram(unit.unit()) else { return false };
+    let Some(subprogram) = unit.tree.subprogram(unit.flow.unit) else { return false };
     let result = subprogram.suffix.result.unwrap_or(subprogram.name).name;
     let is_result = target.parts.first().is_some_and(|part| part.name.name == result)
-        || matches!(unit.lower_reference(id, target).as_ref().and_then(base), Some(VariableRoot::Dummy(_)));
-    is_result && !build::is_constant(&unit.lower(id, value))
+        || matches!(unit.lowering.reference(id, target).as_ref().and_then(base), Some(VariableRoot::Dummy(_)));
+    is_result && !build::is_constant(&unit.lowering.expression(id, value))
 }
 
 /// Returns the variables that statements other than CALL may change.
-fn assigned_variables(unit: &PreconditionContext<'_>) -> Vec<VariableRoot> {
+fn assigned_variables(unit: &BackwardUnit<'_>) -> Vec<VariableRoot> {
     let mut roots = Vec::new();
     for (position, &id) in unit.flow.statements.iter_enumerated() {
         if !matches!(unit.tree.statements[id].kind.executed(), StatementKind::Call { .. }) {
-            roots.extend(unit.changed_at(position).iter().map(|&symbol| unit.root(symbol)));
+            roots.extend(unit.changes.changed_at(position).iter().map(|&symbol| unit.variables.root(symbol)));
         }
     }
     roots

@@ -1,6 +1,5 @@
 //! Finds the failure points of a unit: STOP, ERROR STOP, calls that end the program, and calls that may fail.
 
-use super::bind::ArgumentAssociation;
 use super::build;
 use super::connect::any;
 use super::ends::normal_ends;
@@ -10,12 +9,13 @@ use super::options::{FailureOptions, FatalProcedure};
 use super::procedure::{GivenUp, Requirement};
 use super::propagate::BackwardAnalysis;
 use super::relation::RelationalOperator;
-use super::unit::{Callee, PreconditionContext};
+use super::unit::{BackwardUnit, Callee};
 use crate::flow::FlowPosition;
 use crate::limits;
 use crate::names::SymbolKind;
 use crate::syntax::{
     BinaryOperator, Expression, ExpressionKind, Reference, Statement, StatementId, StatementKind, UnitKind,
+    construct_part, declarative, jump,
 };
 
 /// The maximum number of calls through which a requirement is passed on. Without a limit, a chain of n procedures has
@@ -23,7 +23,7 @@ use crate::syntax::{
 const MAX_CALL_DEPTH: usize = 32;
 
 /// The failures of a unit.
-pub fn failures(unit: &PreconditionContext<'_>, options: &FailureOptions) -> Failures {
+pub fn failures(unit: &BackwardUnit<'_>, options: &FailureOptions) -> Failures {
     let mut found = Failures::default();
     let mut texts: Vec<Failure> = Vec::new();
     for position in unit.flow.statements.indices() {
@@ -48,7 +48,7 @@ pub fn failures(unit: &PreconditionContext<'_>, options: &FailureOptions) -> Fai
 }
 
 /// Returns whether a STOP is conditional, or is in a subprogram that only reports and stops.
-fn is_governed(unit: &PreconditionContext<'_>, failures: &Failures, position: FlowPosition) -> bool {
+fn is_governed(unit: &BackwardUnit<'_>, failures: &Failures, position: FlowPosition) -> bool {
     if reports_only(unit) {
         return true;
     }
@@ -76,51 +76,63 @@ fn is_governed(unit: &PreconditionContext<'_>, failures: &Failures, position: Fl
 }
 
 /// Whether a subprogram has no statements but output and STOP.
-fn reports_only(unit: &PreconditionContext<'_>) -> bool {
-    let is_subprogram = matches!(unit.tree.units[unit.unit()].kind, UnitKind::Subroutine | UnitKind::Function);
+fn reports_only(unit: &BackwardUnit<'_>) -> bool {
+    let is_subprogram = matches!(unit.tree.units[unit.flow.unit].kind, UnitKind::Subroutine | UnitKind::Function);
     let is_plain = |id: &StatementId| {
         let kind = &unit.tree.statements[*id].kind;
         match kind {
             StatementKind::InputOutput(transfer) => !transfer.operation.is_input(),
             StatementKind::Stop { .. } | StatementKind::Continue | StatementKind::Return(_) => true,
             StatementKind::Call { .. } | StatementKind::Assignment { .. } | StatementKind::If { .. } => false,
-            _ => unit.tree.construct_of[*id].is_none(),
+            StatementKind::PointerAssignment { .. }
+            | StatementKind::Allocate { .. }
+            | StatementKind::Deallocate { .. }
+            | StatementKind::Nullify(_)
+            | StatementKind::Assign(..)
+            | StatementKind::Pause(_)
+            | StatementKind::ImageControl { .. }
+            | StatementKind::Where { .. }
+            | StatementKind::Forall { .. }
+            | StatementKind::Do { .. }
+            | StatementKind::MacroStatement(_)
+            | StatementKind::Unparsed(_)
+            | StatementKind::CrayPointer(_)
+            | jump!()
+            | construct_part!()
+            | declarative!() => unit.tree.construct_of[*id].is_none(),
         }
     };
     is_subprogram && unit.flow.statements.iter().all(is_plain)
 }
 
 /// A statement that may fail.
-struct FailingStatement<'u, 't> {
-    unit: &'u PreconditionContext<'t>,
+struct FailingStatement<'u> {
+    unit: &'u BackwardUnit<'u>,
     options: &'u FailureOptions,
     position: FlowPosition,
     id: StatementId,
     is_in_action: bool,
 }
 
-impl FailingStatement<'_, '_> {
+impl FailingStatement<'_> {
     fn failure(&self, condition: Formula, at: SourceLocation, message: Option<String>) -> Failure {
         let (position, is_in_action) = (self.position, self.is_in_action);
         Failure { position, is_in_action, condition, at, message, via: Vec::new(), is_one_of_several: false }
     }
 
     fn action(&self, statement: &Statement, found: &mut Failures, texts: &mut Vec<Failure>) {
-        let place = self.unit.place(statement.span);
-        match &statement.kind {
-            StatementKind::Stop { error, code, .. } => {
-                let code = code.as_ref().map(|code| self.unit.lower(self.id, code));
-                let message = code.as_ref().and_then(text_of);
-                let certain = build::logical(false);
-                match code.as_ref().map(Formula::type_) {
-                    _ if *error => found.add(self.failure(certain, place, message)),
-                    Some(Type::Integer(_)) => self.unless_zero(code, place, found),
-                    Some(_) => texts.push(self.failure(certain, place, message)),
-                    None => {}
-                }
-            }
-            StatementKind::Call { procedure } => self.call(procedure, place, found),
-            _ => {}
+        let place = || self.unit.unknowns.location(statement.span);
+        if let StatementKind::Call { procedure } = &statement.kind {
+            return self.call(procedure, place(), found);
+        }
+        let StatementKind::Stop { error, code, .. } = &statement.kind else { return };
+        let code = code.as_ref().map(|code| self.unit.lowering.expression(self.id, code));
+        let certain = self.failure(build::logical(false), place(), code.as_ref().and_then(text_of));
+        match code.as_ref().map(Formula::type_) {
+            _ if *error => found.add(certain),
+            Some(Type::Integer(_)) => self.unless_zero(code, certain.at, found),
+            Some(_) => texts.push(certain),
+            None => {}
         }
     }
 
@@ -146,13 +158,13 @@ impl FailingStatement<'_, '_> {
             }
             return;
         }
-        let callee = unit.callees.callee(self.id, procedure);
-        let known = callee.as_ref().and_then(|callee| callee.procedure.clone());
-        if let Some(known) = known.filter(|known| !known.is_one_of_several) {
+        if let Some(callee) = unit.changes.subroutine(self.id)
+            && let Some(known) = callee.procedure.as_ref().filter(|known| !known.is_one_of_several)
+        {
             if known.always_fails {
                 found.add(self.failure(build::logical(false), place, message()));
             } else {
-                self.requirements(procedure, place, found);
+                self.needed(callee, &place, &mut found.too_deep).into_iter().for_each(|failure| found.add(failure));
             }
             return;
         }
@@ -163,7 +175,7 @@ impl FailingStatement<'_, '_> {
         match name {
             "abort" if is_intrinsic => found.add(self.failure(build::logical(false), place, None)),
             "exit" if is_intrinsic => {
-                let code = arguments.first().map(|code| unit.lower(self.id, code));
+                let code = arguments.first().map(|code| unit.lowering.expression(self.id, code));
                 self.unless_zero(code, place, found);
             }
             "mpi_abort" | "xerbla" => {
@@ -179,7 +191,7 @@ impl FailingStatement<'_, '_> {
     fn texts(&self, procedure: &Reference) -> Option<String> {
         let arguments = procedure.parts.last()?.lists.iter().flat_map(|list| &list.items);
         let arguments = arguments.filter_map(|item| item.expression());
-        let texts = arguments.filter_map(|argument| text_of(&self.unit.lower(self.id, argument)));
+        let texts = arguments.filter_map(|argument| text_of(&self.unit.lowering.expression(self.id, argument)));
         Some(texts.collect::<Vec<_>>().join(": ")).filter(|text| !text.is_empty())
     }
 
@@ -188,33 +200,25 @@ impl FailingStatement<'_, '_> {
         let Some(only) = &fatal.only_if else { return Some(build::logical(false)) };
         let unit = self.unit;
         let list = procedure.parts.last()?.lists.first()?;
-        let dummies = unit.callees.callee(self.id, procedure).and_then(|callee| callee.procedure);
+        let dummies = unit.changes.subroutine(self.id).and_then(|callee| callee.procedure.as_ref());
         let position = dummies.and_then(|known| known.dummies.iter().position(|dummy| dummy.name == only.argument));
         let given = list.items.iter().enumerate().find(|(at, item)| match item.keyword {
             Some(keyword) => unit.tree.names.text(keyword.name) == only.argument,
             None => position == Some(*at) || only.argument.parse() == Ok(at + 1),
         });
-        let actual = unit.lower(self.id, given?.1.expression()?);
+        let actual = unit.lowering.expression(self.id, given?.1.expression()?);
         let value = match (only.value.parse::<i64>(), only.value.strip_prefix(['\'', '"'])) {
             (Ok(value), _) => build::integer(value),
             (_, Some(text)) => build::text(text.trim_end_matches(['\'', '"'])),
             _ => {
                 let name = unit.tree.names.get(&only.value)?;
-                unit.lower_reference(
+                unit.lowering.reference(
                     self.id,
                     &Reference::of_name(crate::syntax::Identifier { name, span: Default::default() }),
                 )?
             }
         };
         Some(build::compare(RelationalOperator::NotEqual, actual, value))
-    }
-
-    /// Adds the requirements of a reference's callee.
-    fn requirements(&self, reference: &Reference, place: SourceLocation, found: &mut Failures) {
-        let Some(callee) = self.unit.callees.callee(self.id, reference) else { return };
-        for failure in self.needed(&callee, &place, &mut found.too_deep) {
-            found.add(failure);
-        }
     }
 
     /// Returns the failures that a call inherits from its callee. Adds the call to `too_deep` if some are omitted.
@@ -227,10 +231,8 @@ impl FailingStatement<'_, '_> {
             limits::report!(MAX_CALL_DEPTH);
             too_deep.push(place.clone());
         }
-        if procedure.requirements.is_empty() {
-            return Vec::new();
-        }
-        let binding = ArgumentAssociation::new(self.unit, callee, procedure);
+        let binding = (!procedure.requirements.is_empty()).then(|| self.unit.lowering.arguments_of(callee));
+        let Some(binding) = binding.flatten() else { return Vec::new() };
         // An approximate requirement is passed on to the direct caller only.
         let is_passed_on =
             |requirement: &&Requirement| requirement.via.is_empty() || !requirement.condition.has_unknown();
@@ -255,23 +257,11 @@ impl FailingStatement<'_, '_> {
     fn functions(&self, found: &mut Failures) {
         let unit = self.unit;
         let kind = &unit.tree.statements[self.id].kind;
-        let in_condition = match kind {
-            StatementKind::If { condition, .. } => Some(condition.span),
-            _ => None,
-        };
-        let called = match kind.executed() {
-            StatementKind::Call { procedure } => Some(procedure),
-            _ => None,
-        };
-        let mut callees = Vec::new();
-        unit.each_function(self.id, &mut |reference| {
-            if called.is_none_or(|called| !std::ptr::eq(called, reference)) {
-                callees.extend(unit.callees.callee(self.id, reference));
-            }
-        });
-        for callee in callees.into_iter().chain(unit.callees.operations(self.id)) {
+        let in_condition = if let StatementKind::If { condition, .. } = kind { Some(condition.span) } else { None };
+        let operations = unit.callees.operations(self.id);
+        for callee in unit.changes.functions(self.id).chain(&operations) {
             let span = callee.site.span;
-            let place = unit.place(unit.tree.statements[self.id].span);
+            let place = unit.unknowns.location_of(self.id);
             let is_in_action = self.is_in_action && !in_condition.is_some_and(|condition| condition.encloses(span));
             let is_sure = is_evaluated(kind, span);
             let site = FailingStatement { is_in_action, ..*self };
@@ -279,11 +269,11 @@ impl FailingStatement<'_, '_> {
             let mut needed = if always {
                 vec![site.failure(build::logical(false), place, None)]
             } else {
-                site.needed(&callee, &place, &mut found.too_deep)
+                site.needed(callee, &place, &mut found.too_deep)
             };
             for failure in &mut needed {
                 if !is_sure {
-                    failure.condition = any([unit.unknown_truth(self.id), failure.condition.clone()]);
+                    failure.condition = any([unit.unknowns.truth(self.id), failure.condition.clone()]);
                 }
             }
             needed.into_iter().for_each(|failure| found.add(failure));
@@ -312,17 +302,14 @@ fn is_evaluated(kind: &StatementKind, span: crate::source::Span) -> bool {
     let mut is_sure = true;
     let names = crate::syntax::NameTable::default();
     crate::syntax::visit::walk_expressions(&names, kind, &mut |expression| {
-        crate::syntax::visit::walk_subexpressions(expression, &mut |inner| match &inner.kind {
-            ExpressionKind::Binary(operations) => {
-                let is_lazy = operations.rest.iter().any(|(operator, operand)| {
+        crate::syntax::visit::walk_subexpressions(expression, &mut |inner| {
+            if let ExpressionKind::Binary(operations) = &inner.kind {
+                is_sure &= !operations.rest.iter().any(|(operator, operand)| {
                     matches!(operator, BinaryOperator::And | BinaryOperator::Or) && operand.span.encloses(span)
                 });
-                is_sure &= !is_lazy;
-            }
-            ExpressionKind::ImpliedDo(_) | ExpressionKind::Conditional(..) => {
+            } else if matches!(inner.kind, ExpressionKind::ImpliedDo(_) | ExpressionKind::Conditional(..)) {
                 is_sure &= !inner.span.encloses(span);
             }
-            _ => {}
         });
     });
     is_sure

@@ -5,16 +5,16 @@ use fixedbitset::FixedBitSet;
 
 use super::build;
 use super::connect::{any, for_all};
-use super::effects::{base, change_variable};
+use super::designator::{base, change_variable};
 use super::formula::{Formula, FormulaOperator, Kind, VariableRoot};
-use super::loops::Counting;
 use super::propagate::{Precondition, Propagation, chosen};
+use super::unit::{Counting, increment};
 use crate::flow::{BlockId, FlowPosition};
 
 /// The maximum number of passes over a loop that is not counted.
 const MAX_ROUNDS: usize = 3;
 
-impl Propagation<'_, '_, '_> {
+impl Propagation<'_> {
     /// Returns the precondition on entry to a loop.
     pub(super) fn entering_loop(&mut self, header: BlockId) -> Precondition {
         let Some(blocks) = self.of.loops.blocks(header).cloned() else { return self.block(header) };
@@ -25,7 +25,7 @@ impl Propagation<'_, '_, '_> {
         if !self.leads_there.contains(header.index()) {
             return self.block(header);
         }
-        if is_inside { self.inside_loop(header, &blocks) } else { self.behind_loop(header, &blocks) }
+        if is_inside { self.inside_loop(header, &blocks) } else { self.after_loop(header, &blocks) }
     }
 
     /// Returns the variables of a formula that a loop changes.
@@ -33,10 +33,13 @@ impl Propagation<'_, '_, '_> {
         let of_loop = self.of.changed(header, blocks);
         let mut changed: Vec<VariableRoot> =
             of_loop.roots.iter().filter(|root| formula.mentions(root)).cloned().collect();
-        if of_loop.calls && formula.has_shared() {
+        let changes = self.of.unit.changes;
+        if !of_loop.calls.is_empty() && formula.has_shared() {
             formula.any_node(&mut |node| {
                 if let Kind::Value(variable) = node.kind()
-                    && matches!(variable.root, VariableRoot::Global(_) | VariableRoot::Host(..))
+                    && variable.root.is_shared()
+                    && !changed.contains(&variable.root)
+                    && of_loop.calls.iter().any(|&call| changes.may_change_shared(call, &variable.root))
                 {
                     changed.push(variable.root.clone());
                 }
@@ -72,11 +75,10 @@ impl Propagation<'_, '_, '_> {
     /// Returns the precondition on entry to a loop, for a goal inside it.
     fn inside_loop(&mut self, header: BlockId, blocks: &FixedBitSet) -> Precondition {
         let unit = self.of.unit;
-        let Some(counting) = unit.counting(header) else { return self.through_loop(header, blocks) };
+        let Some(counting) = Counting::new(unit.lowering, header) else { return self.through_loop(header, blocks) };
         let block = unit.flow.control.blocks[header];
         let body = unit.flow.control.block_of[block.last + 1];
         let need = self.along(header, body)?;
-        let place = unit.place_of(counting.statement);
         let counter = base(&counting.variable);
         let all_changed = self.of.changed(header, blocks);
         let mut need = need;
@@ -86,12 +88,12 @@ impl Propagation<'_, '_, '_> {
             }
             need = match self.at_iteration(header, &counting, &root, &all_changed.roots) {
                 Some(value) => change_variable(&need, &root, &mut |_| Some(value.clone())),
-                None => unit.forget(&need, &root, &place),
+                None => unit.unknowns.forget(&need, &root, counting.statement),
             };
         }
         let mut need = for_all(&counting.variable, &counting.name, counting.range.clone(), &need);
         if let Some(position) = self.early_exit(header, blocks) {
-            need = any([unit.unknown_truth(unit.flow.statements[position]), need]);
+            need = any([unit.unknowns.truth(unit.flow.statements[position]), need]);
         }
         Some(need)
     }
@@ -115,8 +117,8 @@ impl Propagation<'_, '_, '_> {
         count: Formula,
     ) -> Option<Formula> {
         let unit = self.of.unit;
-        let added = unit.increment(&self.of.loops, header, root, changed)?;
-        let variable = unit.variable(unit.symbol_of(root)?);
+        let added = increment(unit.lowering, &self.of.loops, header, root, changed)?;
+        let variable = unit.variables.value(unit.variables.symbol_of(root)?);
         let way = build::arithmetic(FormulaOperator::Multiply, added, count);
         Some(build::arithmetic(FormulaOperator::Add, variable, way))
     }
@@ -138,22 +140,18 @@ impl Propagation<'_, '_, '_> {
         blocks.ones().for_each(|block| self.known[BlockId::new(block)] = None);
         let need = self.block(header)?;
         let last = unit.flow.statements[unit.flow.control.blocks[header].last];
-        let place = unit.place_of(last);
-        let mut forgotten = need.clone();
-        for root in self.changed(header, blocks, &need) {
-            forgotten = unit.forget(&forgotten, &root, &place);
-        }
+        let forgotten = unit.unknowns.forget_all(&need, &self.changed(header, blocks, &need), last);
         if self.question.at.is_none() {
-            return Some(unit.unknown("", place, need.type_(), need.rank()));
+            return Some(unit.unknowns.value("", unit.unknowns.location_of(last), need.type_(), need.rank()));
         }
-        Some(any([unit.unknown_truth(last), forgotten]))
+        Some(any([unit.unknowns.truth(last), forgotten]))
     }
 
     /// Returns the precondition on entry to a loop, for a goal after it.
-    fn behind_loop(&mut self, header: BlockId, blocks: &FixedBitSet) -> Precondition {
+    fn after_loop(&mut self, header: BlockId, blocks: &FixedBitSet) -> Precondition {
         let unit = self.of.unit;
         let control = &unit.flow.control;
-        let counting = unit.counting(header);
+        let counting = Counting::new(unit.lowering, header);
         let statement = unit.flow.statements[control.blocks[header].last];
         let mut needs: Vec<(Formula, Precondition)> = Vec::new();
         let mut leaves_early = false;
@@ -163,27 +161,26 @@ impl Propagation<'_, '_, '_> {
             for next in outside {
                 let need = self.along(block, next);
                 leaves_early |= block != header && need.is_some();
-                needs.push((unit.unknown_truth(statement), need));
+                needs.push((unit.unknowns.truth(statement), need));
             }
             let ends = control.successors(block).next().is_none() && !self.of.fails.contains(block.index());
             if ends || self.of.may_leave_in_action(block, control.blocks[block].last + 1) {
                 leaves_early = true;
-                needs.push((unit.unknown_truth(statement), Some(self.question.at_return.clone())));
+                needs.push((unit.unknowns.truth(statement), Some(self.question.at_return.clone())));
             }
         }
         let mut need = chosen(needs)?;
-        let place = unit.place_of(statement);
         let all_changed = self.of.changed(header, blocks);
         for root in self.changed(header, blocks, &need) {
             let value = counting.as_ref().filter(|_| !leaves_early).and_then(|counting| {
                 if base(&counting.variable).as_ref() == Some(&root) {
-                    return counting.value_behind();
+                    return counting.value_after();
                 }
                 self.after_iterations(header, &root, &all_changed.roots, counting.iterations()?)
             });
             need = match value {
                 Some(value) => change_variable(&need, &root, &mut |_| Some(value.clone())),
-                None => unit.forget(&need, &root, &place),
+                None => unit.unknowns.forget(&need, &root, statement),
             };
         }
         // A statement before the counter in the header's block.

@@ -76,7 +76,8 @@ impl CallerSolver<'_, '_> {
             SizeOperand::Variable(_) | SizeOperand::Local(..) => Some(SizeSum::atom(operand.clone())),
             SizeOperand::Sibling(_) => None,
         })?;
-        let is_fixed = |it: &SizeOperand| !matches!(it, SizeOperand::Variable(it) if !self.effects.is_fixed_in(it, name));
+        let is_fixed =
+            |it: &SizeOperand| !matches!(it, SizeOperand::Variable(it) if !self.effects.is_fixed_in(it, name));
         let is_valid = sum.atoms().all(is_fixed);
         is_valid.then_some(sum)
     }

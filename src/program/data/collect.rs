@@ -103,9 +103,9 @@ impl DefinitionCollector<'_, '_> {
             DataClass::Allocatable(name) if is_direct => (name, array_change(&mut self.arrays, write, true)),
             DataClass::Pointer(name) if is_direct => (name, array_change(&mut self.arrays, write, false)),
             DataClass::Unresolved => {
- let unresolved = UnresolvedWrite::new(sums.tree, reference, &write.kind);
- return unresolved.into_iter().for_each(|write| self.untimed.add_by_name(write));
- }
+                let unresolved = UnresolvedWrite::new(sums.tree, reference, &write.kind);
+                return unresolved.into_iter().for_each(|write| self.untimed.add_by_name(write));
+            }
             DataClass::Allocatable(_) | DataClass::Pointer(_) | DataClass::Untracked => (String::new(), None),
         };
         self.write_structure(write);
@@ -141,7 +141,8 @@ impl DefinitionCollector<'_, '_> {
             let interface = symbol.and_then(|symbol| resolved.symbol(symbol).kind.interface());
             interface.is_some_and(|interface| !interface.is_external && !interface.is_bound)
         };
-        if matches!(&change, DataChange::Passed(argument) if !pending.is_empty() && is_in_project(&text.callee(argument.callee).name)) {
+        if matches!(&change, DataChange::Passed(argument) if !pending.is_empty() && is_in_project(&text.callee(argument.callee).name))
+        {
             return;
         }
         while let Some(type_) = pending.pop() {

@@ -5,8 +5,8 @@ use super::record::{DataDeclaration, DataLine, InitialData};
 use crate::names::{Resolved, ScopeKind};
 use crate::program::scan::{FileScan, data_values, is_null};
 use crate::syntax::{
-    Attribute, ConstructId, Entity, Initializer, IntrinsicType, Name, StatementId, StatementKind, Tree, TypeDeclaration,
-    TypeSpecKind,
+    Attribute, ConstructId, Entity, Initializer, IntrinsicType, Name, StatementId, StatementKind, Tree,
+    TypeDeclaration, TypeSpecKind,
 };
 
 /// Returns the line of a statement.
@@ -34,7 +34,10 @@ pub fn declarations(scan: &FileScan<'_>) -> Vec<DataDeclaration> {
             let (name, is_private) = if let ScopeKind::Type(type_) = resolved.scope_kind(resolved.scope_of(id)) {
                 (tracked_component(tree, module, type_, declaration, entity), false)
             } else {
-                (tracked_variable(tree, resolved, id, entity.name.name), scan.is_protected(module, id, entity.name.name))
+                (
+                    tracked_variable(tree, resolved, id, entity.name.name),
+                    scan.is_protected(module, id, entity.name.name),
+                )
             };
             let Some(name) = name else { continue };
             let initial = match &entity.initial {
@@ -89,4 +92,3 @@ fn tracked_component(
     let text = |name| tree.names.text(name);
     (!is_shared && parameters.is_empty()).then(|| component_name(text(module), text(name.name), text(entity.name.name)))
 }
-

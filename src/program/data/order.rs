@@ -107,7 +107,8 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
                 return true;
             }
             if visited.insert(node) {
-                pending.extend(program.nodes[node].callers.iter().map(|(caller, call)| (*caller, &call.position, false)));
+                pending
+                    .extend(program.nodes[node].callers.iter().map(|(caller, call)| (*caller, &call.position, false)));
             }
         }
         false

@@ -66,11 +66,7 @@ struct DataProgram<'g, 'f> {
 }
 
 impl<'g, 'f> DataProgram<'g, 'f> {
-    fn new(
-        files: &[(&'f Path, &'f FileData)],
-        procedures: &'g DataProcedures<'f>,
-        effects: &ProgramEffects,
-    ) -> Self {
+    fn new(files: &[(&'f Path, &'f FileData)], procedures: &'g DataProcedures<'f>, effects: &ProgramEffects) -> Self {
         let (graph, dummies) = (procedures.graph, &effects.dummies);
         let called = graph.called_names();
         let mut data: FxHashMap<&str, DataHistory<'_>> = FxHashMap::default();
@@ -103,9 +99,9 @@ impl<'g, 'f> DataProgram<'g, 'f> {
                         (dummies.may_overwrite(LinkedArgument::new(graph, node, argument)), false)
                     }
                     DataChange::Passed(argument) => {
- let argument = LinkedArgument::new(graph, node, argument);
- (dummies.may_change(argument, true), dummies.may_reshape(argument))
- }
+                        let argument = LinkedArgument::new(graph, node, argument);
+                        (dummies.may_change(argument, true), dummies.may_reshape(argument))
+                    }
                     DataChange::Formula(formula) => (formula.sums.len() == 1, formula.sums.len() > 1),
                     DataChange::Value => (true, false),
                     DataChange::ShapeOf(_) | DataChange::Release => (false, true),

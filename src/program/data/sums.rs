@@ -13,9 +13,7 @@ use super::size::{SizeOperand, SizeSum, linear_sum, replace_operands, solve_for}
 use crate::names::{Resolved, ScopeKind, SymbolId, SymbolKind};
 use crate::program::scan::{FileScan, VariableWrite, WriteKind};
 use crate::syntax::visit::walk_subexpressions;
-use crate::syntax::{
-    Argument, ArgumentValue, Expression, ExpressionKind, Name, Reference, StatementId, Tree, UnitId,
-};
+use crate::syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Name, Reference, StatementId, Tree, UnitId};
 use crate::values::ExpressionContext;
 
 /// Maximum length of a chain of local copies that is substituted.

@@ -47,7 +47,8 @@ pub struct DummyEffects {
 impl DummyEffects {
     /// Propagates changes from callees to their callers.
     pub(super) fn solve(graph: &CallGraph, own: &[&OwnEffects]) -> Self {
-        let without_passed = |dummy: &DummyEffect| DummyEffect { name: dummy.name.clone(), passed: Vec::new(), ..*dummy };
+        let without_passed =
+            |dummy: &DummyEffect| DummyEffect { name: dummy.name.clone(), passed: Vec::new(), ..*dummy };
         let procedures = own.iter().enumerate().map(|(node, own)| {
             (graph.name(node).to_owned(), own.dummies.as_ref().map(|all| all.iter().map(without_passed).collect()))
         });
@@ -129,7 +130,8 @@ impl DummyEffects {
                 return false;
             }
             dummies.iter().enumerate().any(|(index, dummy)| {
-                let is_associated = keyword.map_or((position..=position + objects).contains(&index), |it| it == dummy.name);
+                let is_associated =
+                    keyword.map_or((position..=position + objects).contains(&index), |it| it == dummy.name);
                 is_associated && test(procedure, dummy)
             })
         })

@@ -50,7 +50,10 @@ impl ProgramEffects {
         for declared in files.iter().flat_map(|file| &file.variables) {
             let (index, exposure, is_integer) = (effects.variables.len(), declared.exposure, declared.is_integer);
             let variable = effects.variables.entry(declared.name.clone()).or_insert_with_key(|name| {
-                by_name.entry(&declared.name[name.rfind(':').map_or(0, |at| at + 1)..]).or_default().push(&declared.name);
+                by_name
+                    .entry(&declared.name[name.rfind(':').map_or(0, |at| at + 1)..])
+                    .or_default()
+                    .push(&declared.name);
                 FollowedVariable { index, exposure, is_integer }
             });
             variable.exposure = variable.exposure.max(exposure);
@@ -62,7 +65,9 @@ impl ProgramEffects {
             for &node in members {
                 effects.add_own_changes(node, own[node], &by_name, &mut changes);
                 // The component itself is not in the list yet.
-                for callee in effects.graph.callees(node).filter_map(|it| effects.components.get(effects.component_of[it])) {
+                for callee in
+                    effects.graph.callees(node).filter_map(|it| effects.components.get(effects.component_of[it]))
+                {
                     changes.variables.union_with(&callee.variables);
                     changes.leaves_project |= callee.leaves_project;
                 }

@@ -7,7 +7,9 @@ use super::hidden::{HiddenAccesses, UnresolvedChange, UnresolvedWrite, inactive_
 use super::writes::{FileWrites, ProcedureMention, VariableWrite};
 use crate::names::{self, ModuleSummary, Resolved, SymbolId, SymbolKind};
 use crate::program::calls::DesignatedCalls;
-use crate::syntax::{Attribute, ExpressionKind, Intent, Name, Reference, StatementId, StatementKind, Tree, UnitId, UnitKind};
+use crate::syntax::{
+    Attribute, ExpressionKind, Intent, Name, Reference, StatementId, StatementKind, Tree, UnitId, UnitKind,
+};
 
 /// The writes and the references to procedures in all text of a file, in the order of the statements.
 pub struct ScannedText<'t> {

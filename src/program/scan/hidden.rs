@@ -69,7 +69,9 @@ impl HiddenAccesses {
         let mut called = aliases(tree).implicit;
         if let Some(inactive) = inactive {
             let FileWrites { writes, mentions, .. } = FileWrites::new(inactive, None, table, &|_| true);
-            hidden.writes.extend(writes.iter().filter_map(|it| UnresolvedWrite::new(inactive, &it.reference, &it.kind)));
+            hidden
+                .writes
+                .extend(writes.iter().filter_map(|it| UnresolvedWrite::new(inactive, &it.reference, &it.kind)));
             hidden.callees.extend(mentions.iter().map(|mention| mention.callee));
             hidden.add_unparsed(inactive, &mut called);
             let declared = aliases(inactive);

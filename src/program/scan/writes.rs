@@ -58,7 +58,12 @@ pub(super) struct FileWrites<'s, 't> {
 
 impl<'s, 't> FileWrites<'s, 't> {
     /// Scans a tree. `is_hidden` tests whether a name occurs in text that is not part of the tree.
-    pub(super) fn new(tree: &'t Tree, calls: Option<&'s DesignatedCalls<'t>>, callees: &'s mut CalleeTable, is_hidden: &dyn Fn(&str) -> bool) -> Self {
+    pub(super) fn new(
+        tree: &'t Tree,
+        calls: Option<&'s DesignatedCalls<'t>>,
+        callees: &'s mut CalleeTable,
+        is_hidden: &dyn Fn(&str) -> bool,
+    ) -> Self {
         let mut found = FileWrites { tree, calls, callees, writes: Vec::new(), mentions: Vec::new() };
         for (id, statement) in tree.statements.iter_enumerated() {
             let kind = statement.kind.executed();
@@ -148,7 +153,7 @@ impl<'s, 't> FileWrites<'s, 't> {
         if !is_call && last.lists.is_empty() {
             if reference.parts.len() == 1 && symbol.is_none_or(may_be_procedure) {
                 let callee = self.callees.intern(CalleeName::unresolved(name));
- self.mentions.push(ProcedureMention { statement: id, reference, callee, is_called: false });
+                self.mentions.push(ProcedureMention { statement: id, reference, callee, is_called: false });
             }
             return;
         }

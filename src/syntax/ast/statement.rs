@@ -66,7 +66,42 @@ macro_rules! declarative {
     };
 }
 
-pub(crate) use {declarative, shapeless_declarative};
+/// A pattern for the statements that only transfer control within their unit.
+macro_rules! jump {
+    () => {
+        $crate::syntax::StatementKind::GoTo(_)
+            | $crate::syntax::StatementKind::ComputedGoTo(..)
+            | $crate::syntax::StatementKind::AssignedGoTo(..)
+            | $crate::syntax::StatementKind::ArithmeticIf(..)
+            | $crate::syntax::StatementKind::Cycle(_)
+            | $crate::syntax::StatementKind::Exit(_)
+    };
+}
+
+/// A pattern for END, and for the statements that open or continue an executable construct other than DO.
+macro_rules! construct_part {
+    () => {
+        $crate::syntax::StatementKind::IfThen(_)
+            | $crate::syntax::StatementKind::ElseIf(..)
+            | $crate::syntax::StatementKind::Else(_)
+            | $crate::syntax::StatementKind::SelectCase(_)
+            | $crate::syntax::StatementKind::Case { .. }
+            | $crate::syntax::StatementKind::SelectType(_)
+            | $crate::syntax::StatementKind::TypeGuard(..)
+            | $crate::syntax::StatementKind::SelectRank(_)
+            | $crate::syntax::StatementKind::RankCase(..)
+            | $crate::syntax::StatementKind::WhereConstruct(_)
+            | $crate::syntax::StatementKind::ElseWhere(..)
+            | $crate::syntax::StatementKind::ForallConstruct(_)
+            | $crate::syntax::StatementKind::Associate(_)
+            | $crate::syntax::StatementKind::Block
+            | $crate::syntax::StatementKind::Critical(_)
+            | $crate::syntax::StatementKind::ChangeTeam { .. }
+            | $crate::syntax::StatementKind::End { .. }
+    };
+}
+
+pub(crate) use {construct_part, declarative, jump, shapeless_declarative};
 
 /// A statement with its source span.
 #[derive(Clone, PartialEq, Debug)]

@@ -1,20 +1,32 @@
 //! Lowers syntax expressions to formulas over the current values of the variables.
 
+use std::cell::RefCell;
 use std::sync::Arc;
 
-use super::build;
-use super::connect::{all, any, equivalent, not};
-use super::formula::{ComponentReference, Formula, FormulaOperator, FormulaSubscript, Kind, Type};
-use super::inquiries::with_subscripts;
-use super::relation::RelationalOperator;
-use super::unit::{PreconditionContext, type_of};
+use rustc_hash::FxHashMap;
+
+use super::bind::ArgumentAssociation;
+use super::call::CallTransformer;
+use super::callee::Callee;
+use super::changes::UnitChanges;
+use super::conversion::converted;
+use super::literal::literal_value;
+use super::unknowns::UnknownValues;
+use super::variables::{UnitVariables, type_of};
+use crate::engines::backward::build;
+use crate::engines::backward::connect::{all, any, equivalent, not};
+use crate::engines::backward::designator;
+use crate::engines::backward::formula::{ComponentReference, Formula, FormulaOperator, FormulaSubscript, Kind, Type};
+use crate::engines::backward::inquiries::with_subscripts;
+use crate::engines::backward::relation::RelationalOperator;
+use crate::engines::forward::InitialValues;
 use crate::flow::{canonical, selector_of};
 use crate::intrinsics::{self, Intrinsic, IntrinsicClass};
 use crate::limits;
-use crate::names::{PartClass, SymbolId, SymbolKind};
+use crate::names::{PartClass, Resolved, SymbolId, SymbolKind};
 use crate::syntax::{
     Argument, ArgumentList, ArgumentValue, BinaryOperator, Expression, ExpressionKind, Operations, Part, Reference,
-    StatementId, UnaryOperator,
+    StatementId, Tree, UnaryOperator,
 };
 
 /// Associate names nest no deeper in any real program.
@@ -24,26 +36,64 @@ const MAX_ASSOCIATIONS: u8 = 16;
 const BY_KIND: [&str; 9] =
     ["dshiftl", "dshiftr", "ishftc", "leadz", "popcnt", "poppar", "sizeof", "storage_size", "trailz"];
 
-impl PreconditionContext<'_> {
-    /// Lowers an expression of a statement. Unsupported parts become unknown.
-    pub fn lower(&self, statement: StatementId, expression: &Expression) -> Formula {
-        if let Some(known) = self.lowered(statement, expression) {
-            return known;
+/// The translation of a unit's expressions into formulas.
+pub struct ExpressionLowering<'u> {
+    tree: &'u Tree,
+    resolved: &'u Resolved,
+    pub(super) variables: &'u UnitVariables<'u>,
+    pub(super) unknowns: &'u UnknownValues<'u>,
+    pub(super) changes: &'u UnitChanges<'u>,
+    pub(super) initial: &'u InitialValues<'u>,
+    /// The values of named constants.
+    constants: RefCell<FxHashMap<SymbolId, Formula>>,
+    /// The formulas of expressions, by their statement and their address.
+    expressions: RefCell<FxHashMap<(StatementId, usize), Formula>>,
+}
+
+impl<'u> ExpressionLowering<'u> {
+    /// Creates the translation for one unit.
+    pub fn new(
+        variables: &'u UnitVariables<'u>,
+        unknowns: &'u UnknownValues<'u>,
+        changes: &'u UnitChanges<'u>,
+        initial: &'u InitialValues<'u>,
+    ) -> Self {
+        let UnitVariables { tree, resolved, .. } = *variables;
+        let (constants, expressions) = Default::default();
+        ExpressionLowering { tree, resolved, variables, unknowns, changes, initial, constants, expressions }
+    }
+
+    /// Lowers an expression of a statement. Unsupported parts become unknown values, which differ in each result.
+    pub fn expression(&self, statement: StatementId, expression: &Expression) -> Formula {
+        let key = (statement, std::ptr::from_ref(expression).addr());
+        if let Some(known) = self.expressions.borrow().get(&key) {
+            return self.unknowns.renewed(known);
         }
-        let made = self.lower_within(statement, expression, 0);
-        self.note_lowered(statement, expression, &made);
-        made
+        let formula = self.lower_within(statement, expression, 0);
+        self.expressions.borrow_mut().insert(key, formula.clone());
+        formula
+    }
+
+    /// Lowers the arguments of a call, if its procedure has a contract.
+    pub fn arguments_of<'c>(&'c self, callee: &'c Callee<'c>) -> Option<ArgumentAssociation<'c>> {
+        let lower = |argument: &Expression| self.expression(callee.site.statement, argument);
+        Some(ArgumentAssociation::new(self.variables, self.unknowns, callee, callee.procedure.as_deref()?, &lower))
+    }
+
+    /// Lowers a call.
+    pub(super) fn call<'c>(&'c self, callee: &'c Callee<'c>) -> CallTransformer<'c> {
+        let ExpressionLowering { variables, unknowns, changes, .. } = *self;
+        CallTransformer { variables, unknowns, changes, callee, binding: self.arguments_of(callee) }
     }
 
     fn lower_within(&self, statement: StatementId, expression: &Expression, depth: u8) -> Formula {
         let made = match &expression.kind {
-            ExpressionKind::Literal(literal) => self.literal(statement, literal),
+            ExpressionKind::Literal(literal) => literal_value(self.variables, statement, literal),
             ExpressionKind::Reference(reference) => {
                 // An array constant may be given by a scalar, and formulas know the ranks of common intrinsics only.
                 let rank = || self.resolved.rank(self.tree, statement, expression);
-                self.reference_within(statement, reference, depth).filter(|made| {
-                    super::effects::base(made).is_some() || rank().is_none_or(|rank| rank == made.rank())
-                })
+                self.reference_within(statement, reference, depth)
+                    .filter(|made| designator::base(made).is_some() || rank().is_none_or(|rank| rank == made.rank()))
             }
             ExpressionKind::Parenthesised(inner) => Some(self.lower_within(statement, inner, depth)),
             ExpressionKind::Unary(operator, operand) => {
@@ -77,7 +127,11 @@ impl PreconditionContext<'_> {
             | ExpressionKind::Star
             | ExpressionKind::Repeat(..) => None,
         };
-        made.unwrap_or_else(|| self.unknown_expression(statement, expression))
+        made.unwrap_or_else(|| {
+            let text = String::from_utf8_lossy(self.tree.source.texts.bytes(expression.span));
+            let rank = self.resolved.rank(self.tree, statement, expression).unwrap_or(0);
+            self.unknowns.value(text, self.unknowns.location(expression.span), Type::Other, rank)
+        })
     }
 
     fn operations(&self, statement: StatementId, operations: &Operations, depth: u8) -> Option<Formula> {
@@ -107,13 +161,8 @@ impl PreconditionContext<'_> {
     }
 
     /// Lowers a reference of a statement.
-    pub fn lower_reference(&self, statement: StatementId, reference: &Reference) -> Option<Formula> {
+    pub fn reference(&self, statement: StatementId, reference: &Reference) -> Option<Formula> {
         self.reference_within(statement, reference, 0)
-    }
-
-    /// The integer that a named constant is.
-    pub fn parameter(&self, symbol: SymbolId) -> Option<i64> {
-        if let SymbolKind::Parameter(value) = self.resolved.symbol(symbol).kind { value } else { None }
     }
 
     fn reference_within(&self, statement: StatementId, reference: &Reference, depth: u8) -> Option<Formula> {
@@ -167,42 +216,42 @@ impl PreconditionContext<'_> {
         if of.is_volatile || of.equivalenced || of.is_pointer {
             return None;
         }
-        Some(self.variable(symbol))
+        Some(self.variables.value(symbol))
     }
 
     /// Returns a selector as seen inside its construct. It was evaluated at the start (11.1.3.2), so values and
     /// subscripts that may have changed since are unknown.
     fn as_associated(&self, header: StatementId, selector: Formula) -> Formula {
         let last = self.tree.construct_of[header].map_or(header, |construct| self.tree.constructs[construct].last);
-        let changes =
-            self.flow.effects.changes.iter().filter(|(_, at)| (header..=last).contains(&self.flow.statements[*at]));
-        let place = self.place_of(header);
+        let flow = self.variables.flow;
+        let changes = flow.effects.changes.iter().filter(|(_, at)| (header..=last).contains(&flow.statements[*at]));
         with_subscripts(&selector, &mut |part| {
-            changes.clone().fold(part.clone(), |part, &(symbol, _)| self.forget_unless_in(&part, symbol, &place))
+            let symbols: Vec<SymbolId> = changes.clone().map(|&(symbol, _)| symbol).collect();
+            self.unknowns.forget_all(part, &self.variables.changeable(&symbols), header)
         })
     }
 
     /// The value of a named constant; where it is not known here, its name.
     fn named_constant(&self, symbol: SymbolId, depth: u8) -> Option<Formula> {
         let symbol = canonical(self.resolved, symbol);
-        if let Some(value) = self.parameter(symbol) {
+        if let Some(value) = self.variables.parameter(symbol) {
             return Some(build::integer(value));
         }
-        if let Some(known) = self.cache.constants.borrow().get(&symbol) {
+        if let Some(known) = self.constants.borrow().get(&symbol) {
             return Some(known.clone());
         }
         let Some((statement, value)) =
             self.initial.of_variable(symbol).filter(|_| !limits::reached!(MAX_ASSOCIATIONS, depth >= MAX_ASSOCIATIONS))
         else {
-            return Some(self.variable(symbol));
+            return Some(self.variables.value(symbol));
         };
         // Its value may inquire about itself: `big = huge(big)`.
-        self.cache.constants.borrow_mut().insert(symbol, self.variable(symbol));
+        self.constants.borrow_mut().insert(symbol, self.variables.value(symbol));
         let value = self.lower_within(statement, value, depth + 1);
         let type_ = self.resolved.symbol(symbol).type_.map_or(Type::Other, type_of);
-        let is_known = !value.has_unknown() && self.is_declared_from_one(symbol);
-        let value = if is_known { converted(value, type_) } else { self.variable(symbol) };
-        self.cache.constants.borrow_mut().insert(symbol, value.clone());
+        let is_known = !value.has_unknown() && self.variables.is_declared_from_one(symbol);
+        let value = if is_known { converted(value, type_) } else { self.variables.value(symbol) };
+        self.constants.borrow_mut().insert(symbol, value.clone());
         Some(value)
     }
 
@@ -311,7 +360,7 @@ impl PreconditionContext<'_> {
             ("tiny", Type::Real(8)) => Some(build::real(f64::MIN_POSITIVE, 8)),
             ("epsilon", Type::Real(4)) => Some(build::real(f64::from(f32::EPSILON), 4)),
             ("epsilon", Type::Real(8)) => Some(build::real(f64::EPSILON, 8)),
-            ("len", Type::Character(_)) if super::effects::base(&operand).is_some() => {
+            ("len", Type::Character(_)) if designator::base(&operand).is_some() => {
                 Some(build::call("len", vec![operand]))
             }
             ("kind", Type::Integer(kind) | Type::Real(kind)) if kind > 0 => Some(build::integer(kind.into())),
@@ -358,7 +407,7 @@ impl PreconditionContext<'_> {
     /// Evaluates SIZE, LBOUND or UBOUND of an array with a declared shape.
     fn declared_extent(&self, name: &str, array: &Formula, dimension: Option<&Formula>) -> Option<Formula> {
         let Kind::Value(variable) = array.kind() else { return None };
-        let symbol = self.symbol_of(&variable.root)?;
+        let symbol = self.variables.symbol_of(&variable.root)?;
         let bounds = &self.resolved.symbol(symbol).shape.as_ref()?.bounds;
         let one = |at: usize| -> Option<(i64, Option<i64>)> {
             let of = bounds.get(at)?;
@@ -383,27 +432,17 @@ impl PreconditionContext<'_> {
         }
     }
 
-    /// The symbol of a variable of this unit.
-    pub fn symbol_of(&self, root: &super::formula::VariableRoot) -> Option<SymbolId> {
-        use super::formula::VariableRoot;
-        match root {
-            VariableRoot::Dummy(at) => *self.dummies.get(*at as usize)?,
-            VariableRoot::Local(symbol) => Some(SymbolId::from_raw(*symbol)),
-            VariableRoot::Global(_) | VariableRoot::Host(..) => None,
-        }
-    }
-
-    /// The result of a function of the program.
+    /// Returns the result of a function of the program, if its contract has one.
     fn function(&self, statement: StatementId, reference: &Reference) -> Option<Formula> {
-        let callee = self.callees.callee(statement, reference)?;
-        let procedure = callee.procedure.clone()?;
-        let result = procedure.result.as_ref()?;
-        let binding = super::bind::ArgumentAssociation::new(self, &callee, &procedure);
-        let made = binding.formula(result);
-        // The result refers to the values before the call, but is used in a formula about the values after it.
-        let is_stable = self.is_unchanging(statement, &callee) || self.call(&made, &callee) == made;
-        let is_whole = made.rank() > 0 || !binding.is_elemental();
-        (is_stable && is_whole && !matches!(made.kind(), Kind::Unknown(_))).then_some(made)
+        let callee = self.changes.functions(statement).find(|callee| callee.site.is_made_by(reference))?;
+        let result = callee.procedure.as_ref()?.result.as_ref()?;
+        let call = self.call(callee);
+        let binding = call.binding.as_ref()?;
+        let value = binding.formula(result);
+        // The result refers to the values before the call, but it becomes part of a formula over the values after it.
+        let is_stable = self.changes.is_unchanging(callee) || call.before(&value) == value;
+        let is_whole = value.rank() > 0 || !binding.is_elemental();
+        (is_stable && is_whole && !matches!(value.kind(), Kind::Unknown(_))).then_some(value)
     }
 }
 
@@ -429,39 +468,5 @@ fn binary(operator: BinaryOperator, left: Formula, right: Formula) -> Option<For
         BinaryOperator::Equivalent => Some(equivalent(&left, &right)),
         BinaryOperator::NotEquivalent => Some(not(&equivalent(&left, &right))),
         BinaryOperator::Defined(_) => None,
-    }
-}
-
-/// Converts a constant as assignment to a variable of a type would. Any other value is returned only if the conversion
-/// cannot change it.
-pub fn converted(value: Formula, type_: Type) -> Formula {
-    match (value.kind(), type_) {
-        (Kind::Integer(_) | Kind::Real(_), Type::Real(kind @ (4 | 8))) => {
-            build::number(&value).map_or(value.clone(), |number| build::real(number, kind))
-        }
-        (Kind::Real(real), Type::Integer(_)) if real.value().abs() < 9e15 => {
-            build::integer(real.value().trunc() as i64)
-        }
-        (Kind::Text(text), Type::Character(Some(length))) if text.len() > length as usize => {
-            build::text(&text.chars().take(length as usize).collect::<String>())
-        }
-        (Kind::Array(parts), _) => {
-            Formula::new(Kind::Array(parts.iter().map(|part| converted(part.clone(), type_)).collect()))
-        }
-        _ => value,
-    }
-}
-
-/// Returns whether assignment to a variable of a type leaves a value unchanged, or [`converted`] can compute the
-/// result.
-pub fn is_kept(value: &Formula, type_: Type) -> bool {
-    match (value.type_(), type_) {
-        _ if build::is_constant(value) => true,
-        (Type::Integer(one), Type::Integer(other)) => one <= other,
-        (Type::Integer(_), Type::Real(8)) => true,
-        (Type::Real(one), Type::Real(other)) => one <= other,
-        (Type::Character(one), Type::Character(other)) => other.is_none() || one.is_some() && one <= other,
-        (Type::Logical, Type::Logical) => true,
-        _ => false,
     }
 }

@@ -4,20 +4,24 @@ use std::cell::RefCell;
 
 use rustc_hash::FxHashMap;
 
-use super::build;
-use super::characters::with_characters;
-use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, Type, VariableRoot};
-use super::procedure::{CalleeDummy, ProcedureContract};
-use super::substitute::substitute;
-use super::unit::{Callee, PreconditionContext};
-use crate::names::SymbolId;
+use super::callee::Callee;
+use super::conversion::converted;
+use super::unknowns::UnknownValues;
+use super::variables::UnitVariables;
+use crate::engines::backward::build;
+use crate::engines::backward::characters::with_characters;
+use crate::engines::backward::designator::base;
+use crate::engines::backward::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, Type, VariableRoot};
+use crate::engines::backward::procedure::{CalleeDummy, ProcedureContract};
+use crate::engines::backward::substitute::substitute;
 use crate::syntax::{Expression, ExpressionKind, StatementId};
 
 /// The actual arguments of one call.
 pub struct ArgumentAssociation<'c> {
-    unit: &'c PreconditionContext<'c>,
+    variables: &'c UnitVariables<'c>,
+    unknowns: &'c UnknownValues<'c>,
     statement: StatementId,
-    procedure: &'c ProcedureContract,
+    pub(super) procedure: &'c ProcedureContract,
     /// The actual argument of each dummy argument, `None` if it is absent.
     actual: Vec<Option<Formula>>,
     renamed: RefCell<FxHashMap<u32, Formula>>,
@@ -26,11 +30,14 @@ pub struct ArgumentAssociation<'c> {
 }
 
 impl<'c> ArgumentAssociation<'c> {
-    /// Associates the arguments of a call with the dummy arguments of its procedure.
-    pub fn new<'t>(unit: &'c PreconditionContext<'t>, callee: &Callee<'_>, procedure: &'c ProcedureContract) -> Self
-    where
-        't: 'c,
-    {
+    /// Associates the arguments of a call with the dummy arguments of its procedure. `lower` lowers an argument.
+    pub(super) fn new(
+        variables: &'c UnitVariables<'c>,
+        unknowns: &'c UnknownValues<'c>,
+        callee: &Callee<'_>,
+        procedure: &'c ProcedureContract,
+        lower: &dyn Fn(&Expression) -> Formula,
+    ) -> Self {
         let statement = callee.site.statement;
         let mut actual: Vec<Option<Formula>> = vec![None; procedure.dummies.len()];
         for (argument, position) in callee.site.arguments.iter().zip(callee.positions()) {
@@ -38,11 +45,12 @@ impl<'c> ArgumentAssociation<'c> {
                 && let Some(expression) = argument.expression()
                 && !matches!(expression.kind, ExpressionKind::Nil)
             {
-                *slot = Some(unit.lower(statement, expression));
+                *slot = Some(lower(expression));
             }
         }
         ArgumentAssociation {
-            unit,
+            variables,
+            unknowns,
             statement,
             procedure,
             actual,
@@ -73,7 +81,7 @@ impl<'c> ArgumentAssociation<'c> {
 
     /// The dummy arguments of which a variable is the actual argument, in whole or in part.
     pub fn dummies_of<'b>(&'b self, root: &'b VariableRoot) -> impl Iterator<Item = usize> + 'b {
-        let is_of = move |actual: &Formula| super::effects::base(actual).is_some_and(|of| of == *root);
+        let is_of = move |actual: &Formula| base(actual).is_some_and(|of| of == *root);
         self.actual.iter().enumerate().filter(move |(_, actual)| actual.as_ref().is_some_and(is_of)).map(|(at, _)| at)
     }
 
@@ -93,19 +101,11 @@ impl<'c> ArgumentAssociation<'c> {
                 VariableRoot::Dummy(at) => Some(self.value(*at as usize, node)),
                 VariableRoot::Global(_) => None,
                 VariableRoot::Host(unit, name) => self.of_host(unit, name),
-                VariableRoot::Local(_) => Some(self.unit.unknown(
-                    variable.name.clone(),
-                    self.unit.place_of(self.statement),
-                    node.type_(),
-                    node.rank(),
-                )),
+                VariableRoot::Local(_) => Some(self.lost(node)),
             },
             Kind::Unknown(unknown) => {
-                let mut renamed = self.renamed.borrow_mut();
-                let made = renamed.entry(unknown.number).or_insert_with(|| {
-                    self.unit.unknown(unknown.shown.clone(), unknown.place.clone(), unknown.type_, unknown.rank)
-                });
-                Some(made.clone())
+                let new = || self.unknowns.another(unknown);
+                Some(self.renamed.borrow_mut().entry(unknown.number).or_insert_with(new).clone())
             }
             Kind::Call(name, arguments) if &**name == "present" => {
                 let Kind::Value(variable) = arguments.first()?.kind() else { return None };
@@ -127,12 +127,13 @@ impl<'c> ArgumentAssociation<'c> {
                 let Kind::Value(variable) = arguments.first()?.kind() else { return None };
                 let VariableRoot::Dummy(at) = variable.root else { return None };
                 let (dummy, actual) = (self.procedure.dummies.get(at as usize)?, self.actual(at as usize)?);
-                let has_same_bounds = variable.is_allocatable || dummy.begins_at_one && self.unit.begins_at_one(actual);
+                let has_same_bounds =
+                    variable.is_allocatable || dummy.begins_at_one && self.variables.begins_at_one(actual);
                 (dummy.has_own_shape || name.ends_with("bound") && !has_same_bounds).then(|| self.lost(node))
             }
             // Strings are stored without trailing blanks.
             Kind::Call(name, arguments) if &**name == "len" => {
-                super::effects::base(&self.formula(arguments.first()?)).is_none().then(|| self.lost(node))
+                base(&self.formula(arguments.first()?)).is_none().then(|| self.lost(node))
             }
             Kind::Element(array, subscripts) => {
                 let Kind::Value(variable) = array.kind() else { return None };
@@ -147,9 +148,7 @@ impl<'c> ArgumentAssociation<'c> {
     fn value(&self, at: usize, node: &Formula) -> Formula {
         let Some(dummy) = self.procedure.dummies.get(at) else { return self.lost(node) };
         match self.actual(at) {
-            Some(actual) if dummy.rank == 0 && actual.rank() > 0 && super::effects::base(actual).is_none() => {
-                actual.clone()
-            }
+            Some(actual) if dummy.rank == 0 && actual.rank() > 0 && base(actual).is_none() => actual.clone(),
             Some(actual) if dummy.rank == actual.rank() || dummy.rank == 0 => self.as_dummy(actual, dummy),
             None if dummy.is_optional => {
                 let absent = self.lost(node);
@@ -169,7 +168,7 @@ impl<'c> ArgumentAssociation<'c> {
     /// Returns an actual argument as the dummy argument sees it. A string may be truncated.
     fn as_dummy(&self, actual: &Formula, dummy: &CalleeDummy) -> Formula {
         match dummy.type_ {
-            Type::Character(Some(_)) => super::lower::converted(actual.clone(), dummy.type_),
+            Type::Character(Some(_)) => converted(actual.clone(), dummy.type_),
             _ => actual.clone(),
         }
     }
@@ -184,7 +183,7 @@ impl<'c> ArgumentAssociation<'c> {
             return lost();
         }
         match actual.kind() {
-            Kind::Value(_) | Kind::Component(..) if self.unit.begins_at_one(actual) => {
+            Kind::Value(_) | Kind::Component(..) if self.variables.begins_at_one(actual) => {
                 build::element(actual.clone(), subscripts)
             }
             Kind::Element(of, sections) => match (sections.as_slice(), subscripts.as_slice()) {
@@ -200,40 +199,15 @@ impl<'c> ArgumentAssociation<'c> {
     }
 
     fn lost(&self, node: &Formula) -> Formula {
-        let place = self.unit.place_of(self.statement);
-        self.unit.unknown(super::text::text(node), place, node.type_(), node.rank())
+        self.unknowns.instead_of(node, self.statement)
     }
 
     /// A variable of the unit that hosts the procedure.
     fn of_host(&self, unit: &str, name: &str) -> Option<Formula> {
-        let own = self.unit.tree.unit_path(self.unit.unit());
-        if own != unit {
+        let UnitVariables { tree, resolved, flow, .. } = *self.variables;
+        if tree.unit_path(flow.unit) != unit {
             return None;
         }
-        let symbol = self.unit.resolved.symbol_at(self.statement, self.unit.tree.names.get(name)?)?;
-        Some(self.unit.variable(symbol))
-    }
-}
-
-impl PreconditionContext<'_> {
-    /// Whether the subscripts of an array begin at 1 in each dimension, as far as its declaration says.
-    pub fn begins_at_one(&self, array: &Formula) -> bool {
-        let Kind::Value(variable) = array.kind() else { return false };
-        self.symbol_of(&variable.root).is_some_and(|symbol| self.is_declared_from_one(symbol))
-    }
-
-    /// Returns whether a variable or named constant is declared with lower bounds of 1. This is true for scalars.
-    pub fn is_declared_from_one(&self, symbol: SymbolId) -> bool {
-        let of = self.resolved.symbol(symbol);
-        let Some(shape) = of.shape.as_ref() else { return true };
-        !of.is_allocatable
-            && !of.is_pointer
-            && !shape.bounds.is_empty()
-            && shape.bounds.iter().all(|bounds| bounds.lower == Some(1))
-    }
-
-    /// Whether an expression is a variable, or a part of one, so that a procedure can change it.
-    pub fn is_variable(expression: &Expression) -> bool {
-        matches!(expression.kind, ExpressionKind::Reference(_))
+        Some(self.variables.value(resolved.symbol_at(self.statement, tree.names.get(name)?)?))
     }
 }

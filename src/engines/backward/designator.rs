@@ -1,0 +1,142 @@
+//! Designators: variables and their parts, and the overlap between two of them.
+
+use super::build;
+use super::formula::{Formula, FormulaSubscript, Kind, VariableRoot};
+use super::inquiries::substitute_values;
+use super::relation::RelationalOperator;
+
+/// Returns the variable that a designator is a part of.
+pub fn base(designator: &Formula) -> Option<VariableRoot> {
+    match designator.kind() {
+        Kind::Value(variable) => Some(variable.root.clone()),
+        Kind::Component(of, _) | Kind::Element(of, _) | Kind::Substring(of, ..) => base(of),
+        _ => None,
+    }
+}
+
+/// Like [`base`], but returns `None` for a substring, which changes with its parent string.
+pub fn variable_of(node: &Formula) -> Option<VariableRoot> {
+    if matches!(node.kind(), Kind::Substring(..)) { None } else { base(node) }
+}
+
+/// The relation between two parts of a variable.
+pub enum Overlap {
+    /// The parts are disjoint.
+    None,
+    /// The part is the other one, or is these steps inside it.
+    Inside(Vec<Formula>),
+    /// The parts are the same if this condition holds, and otherwise disjoint.
+    If(Formula),
+    /// The parts may overlap.
+    Partial,
+}
+
+/// Applies `change` to all values that belong to a variable. Inquiries about it are unchanged.
+pub fn change_variable(
+    formula: &Formula,
+    root: &VariableRoot,
+    change: &mut dyn FnMut(&Formula) -> Option<Formula>,
+) -> Formula {
+    if !formula.may_mention(root) {
+        return formula.clone();
+    }
+    substitute_values(formula, &mut |node| {
+        if !node.may_mention(root) {
+            return Some(node.clone());
+        }
+        if variable_of(node).as_ref() == Some(root) { change(node) } else { None }
+    })
+}
+
+/// Returns the steps from a variable to a part of it.
+pub fn path(designator: &Formula) -> Vec<Formula> {
+    let mut steps = Vec::new();
+    let mut at = designator.clone();
+    while let Kind::Component(of, _) | Kind::Element(of, _) | Kind::Substring(of, ..) = at.kind() {
+        let next = of.clone();
+        steps.push(at);
+        at = next;
+    }
+    steps.reverse();
+    steps
+}
+
+/// Relates a part of a variable to the part that changes.
+pub fn overlap(changed: &Formula, part: &Formula) -> Overlap {
+    if base(changed) != base(part) {
+        return Overlap::None;
+    }
+    let (one, other) = (path(changed), path(part));
+    let mut conditions = Vec::new();
+    let mut is_partial = false;
+    for (left, right) in one.iter().zip(&other) {
+        match (left.kind(), right.kind()) {
+            (Kind::Component(_, left), Kind::Component(_, right)) => {
+                if left.name != right.name {
+                    return Overlap::None;
+                }
+            }
+            (Kind::Element(_, left), Kind::Element(_, right)) => match same_subscripts(left, right) {
+                Some(condition) if condition.is_logical(false) => return Overlap::None,
+                Some(condition) => conditions.push(condition),
+                None => is_partial = true,
+            },
+            // An object in an array of objects, or a substring.
+            _ => is_partial = true,
+        }
+    }
+    let condition = super::connect::all(conditions);
+    if condition.is_logical(false) {
+        return Overlap::None;
+    }
+    if is_partial || one.len() > other.len() {
+        return Overlap::Partial;
+    }
+    if condition.is_logical(true) {
+        return Overlap::Inside(other[one.len()..].to_vec());
+    }
+    if one.len() == other.len() { Overlap::If(condition) } else { Overlap::Partial }
+}
+
+/// Returns the condition under which two subscript lists select the same element, if it can be expressed.
+fn same_subscripts(left: &[FormulaSubscript], right: &[FormulaSubscript]) -> Option<Formula> {
+    if left == right {
+        return Some(build::logical(true));
+    }
+    if left.len() != right.len() {
+        return None;
+    }
+    let mut conditions = Vec::new();
+    let mut is_known = true;
+    for pair in left.iter().zip(right) {
+        match pair {
+            (FormulaSubscript::Index(one), FormulaSubscript::Index(other)) if one.rank() == 0 && other.rank() == 0 => {
+                let same = build::compare(RelationalOperator::Equal, one.clone(), other.clone());
+                if same.is_logical(false) {
+                    return Some(same);
+                }
+                conditions.push(same);
+            }
+            (one, other) => is_known &= one == other,
+        }
+    }
+    is_known.then(|| super::connect::all(conditions))
+}
+
+/// Returns the part of a value that some steps select. `rank` is that of the variable that the value is assigned to.
+pub fn part_of(value: &Formula, steps: &[Formula], rank: u8) -> Option<Formula> {
+    let mut made = value.clone();
+    for step in steps {
+        made = match step.kind() {
+            // A scalar is assigned to each element.
+            Kind::Element(..) if made.rank() == 0 && rank > 0 => made,
+            Kind::Element(_, subscripts) if base(&made).is_some() => build::element(made, subscripts.clone()),
+            Kind::Element(_, subscripts) if matches!(made.kind(), Kind::Array(_)) => {
+                build::element(made, subscripts.clone())
+            }
+            Kind::Component(_, member) if base(&made).is_some() => build::component(made, member.clone()),
+            _ => return None,
+        };
+    }
+    Some(made)
+}

@@ -1,0 +1,58 @@
+//! The precondition of an assignment to a variable or a part of one.
+
+use super::conversion::{converted, is_kept};
+use super::unknowns::UnknownValues;
+use super::variables::UnitVariables;
+use crate::engines::backward::build;
+use crate::engines::backward::designator::{Overlap, base, change_variable, overlap, part_of, path};
+use crate::engines::backward::formula::{Formula, Type};
+use crate::engines::backward::inquiries::with_subscripts;
+use crate::syntax::StatementId;
+
+/// An assignment whose target and value are formulas.
+pub(super) struct LoweredAssignment<'a> {
+    pub variables: &'a UnitVariables<'a>,
+    pub unknowns: &'a UnknownValues<'a>,
+    pub statement: StatementId,
+    pub target: &'a Formula,
+    pub value: &'a Formula,
+}
+
+impl LoweredAssignment<'_> {
+    /// Returns the precondition of the assignment, by substituting the value for the target.
+    pub fn before(&self, formula: &Formula) -> Formula {
+        let LoweredAssignment { variables, unknowns, statement, target, .. } = *self;
+        let Some(root) = base(target).filter(|root| formula.may_mention(root)) else { return formula.clone() };
+        let type_ = target.type_();
+        let value = converted(self.value.clone(), type_);
+        let is_followed = is_kept(&value, type_) && !value.has_unknown();
+        let keeps_shape =
+            target.rank() > value.rank() && !value.has_unknown() && !matches!(type_, Type::Character(_) | Type::Other);
+        let is_reallocated = |object: &Formula| {
+            !keeps_shape
+                && path(target).len() <= path(object).len()
+                && !matches!(overlap(target, object), Overlap::None)
+        };
+        let has_same_bounds =
+            || variables.begins_at_one(target) && (base(&value).is_none() || variables.begins_at_one(&value));
+        let mut replace = unknowns.replacements(statement);
+        change_variable(&unknowns.forget_allocations(formula, statement, &is_reallocated), &root, &mut |node| {
+            let before = with_subscripts(node, &mut |part| self.before(part));
+            let known = match overlap(target, &before) {
+                Overlap::None => Some(before),
+                Overlap::Inside(steps) => {
+                    let is_known = is_followed || steps.is_empty() && value.has_unknown();
+                    let is_aligned = value.rank() == 0 || steps.is_empty() || has_same_bounds();
+                    // A scalar cannot replace the array that it is assigned to, because their sums differ.
+                    part_of(&value, &steps, target.rank())
+                        .filter(|part| is_known && is_aligned && part.rank() == node.rank())
+                }
+                Overlap::If(condition) if is_followed && value.rank() == node.rank() => {
+                    Some(build::merge(&condition, &value, &before))
+                }
+                Overlap::If(_) | Overlap::Partial => None,
+            };
+            Some(known.unwrap_or_else(|| replace(node)))
+        })
+    }
+}

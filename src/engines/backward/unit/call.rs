@@ -1,0 +1,110 @@
+//! The precondition of a call.
+
+use std::sync::Arc;
+
+use rustc_hash::FxHashMap;
+
+use super::bind::ArgumentAssociation;
+use super::callee::Callee;
+use super::changes::UnitChanges;
+use super::unknowns::UnknownValues;
+use super::variables::UnitVariables;
+use crate::engines::backward::build;
+use crate::engines::backward::designator::{Overlap, overlap, variable_of};
+use crate::engines::backward::formula::{Formula, FormulaVariable, Kind, VariableRoot};
+use crate::engines::backward::inquiries::substitute_values;
+use crate::engines::backward::procedure::ProcedureContract;
+
+/// The effect of one call on the variables of its caller.
+pub struct CallTransformer<'c> {
+    pub(super) variables: &'c UnitVariables<'c>,
+    pub(super) unknowns: &'c UnknownValues<'c>,
+    pub(super) changes: &'c UnitChanges<'c>,
+    pub(super) callee: &'c Callee<'c>,
+    /// The arguments, if the procedure has a contract.
+    pub(super) binding: Option<ArgumentAssociation<'c>>,
+}
+
+/// The effect of a call on one value.
+enum ValueAfterCall<'p> {
+    Unchanged,
+    /// It is this formula over the callee's entry values.
+    Returned(&'p Formula),
+    Unknown,
+}
+
+impl CallTransformer<'_> {
+    /// Returns the precondition of the call, by substituting the callee's results.
+    pub fn before(&self, formula: &Formula) -> Formula {
+        let Some(binding) = &self.binding else { return self.before_unknown(formula) };
+        let statement = self.callee.site.statement;
+        let mut formula =
+            self.unknowns.forget_allocations(formula, statement, &|object| self.before(object) != *object);
+        if binding.may_change_targets() {
+            formula = self.unknowns.forget_all(&formula, &self.changes.targets, statement);
+        }
+        let mut replace = self.unknowns.replacements(statement);
+        let mut bound: FxHashMap<Formula, Formula> = FxHashMap::default();
+        substitute_values(&formula, &mut |node| match self.value_after(binding, node)? {
+            ValueAfterCall::Unchanged => None,
+            ValueAfterCall::Returned(value) => {
+                let value = bound.entry(value.clone()).or_insert_with(|| binding.formula(value));
+                Some(if matches!(value.kind(), Kind::Unknown(_)) { replace(node) } else { value.clone() })
+            }
+            ValueAfterCall::Unknown => Some(replace(node)),
+        })
+    }
+
+    /// Returns the effect of the call on a variable or a part of one, or `None` if a node is neither.
+    fn value_after<'p>(&self, binding: &ArgumentAssociation<'p>, node: &Formula) -> Option<ValueAfterCall<'p>> {
+        let (root, procedure) = (variable_of(node)?, binding.procedure);
+        let returned = |value: Option<&'p Formula>| value.map_or(ValueAfterCall::Unknown, ValueAfterCall::Returned);
+        for at in binding.dummies_of(&root).filter(|&at| procedure.dummies[at].is_changed) {
+            match overlap(binding.actual(at)?, node) {
+                Overlap::None => {}
+                Overlap::Inside(steps) => return Some(returned(returned_in(procedure, at, &steps))),
+                Overlap::If(_) | Overlap::Partial => return Some(ValueAfterCall::Unknown),
+            }
+        }
+        if !procedure.changes.is_empty() && procedure.changes.contains(&self.variables.root_in_callee(&root)) {
+            return Some(returned(procedure.values.get(node)));
+        }
+        let is_reachable = || self.changes.exposed.contains(&root) || root.is_shared() && self.callee.may_change(&root);
+        Some(if procedure.changes_anything && is_reachable() {
+            ValueAfterCall::Unknown
+        } else {
+            ValueAfterCall::Unchanged
+        })
+    }
+
+    /// Returns the precondition of a call without a contract, which leaves unknown everything that it may change.
+    fn before_unknown(&self, formula: &Formula) -> Formula {
+        let statement = self.callee.site.statement;
+        let Some(position) = self.variables.flow.position(statement) else { return formula.clone() };
+        let mut roots = self.variables.changeable(self.changes.changed_at(position));
+        let object = self.callee.site.object().and_then(|object| self.variables.first_symbol(statement, object));
+        roots.extend(object.map(|symbol| self.variables.root(symbol)));
+        roots.extend_from_slice(&self.changes.exposed);
+        let formula = self.unknowns.forget_all(formula, &roots, statement);
+        self.unknowns.forget_shared(&formula, statement, &|root| self.callee.may_change(root))
+    }
+}
+
+/// Returns the value that a procedure returns in a dummy argument, or in the component that some steps select.
+fn returned_in<'p>(procedure: &'p ProcedureContract, at: usize, steps: &[Formula]) -> Option<&'p Formula> {
+    let dummy = &procedure.dummies[at];
+    let mut designator = build::value(Arc::new(FormulaVariable {
+        root: VariableRoot::Dummy(at as u32),
+        name: dummy.name.as_str().into(),
+        type_: dummy.type_,
+        rank: 0,
+        is_optional: false,
+        is_allocatable: false,
+        is_constant: false,
+    }));
+    for step in steps {
+        let Kind::Component(_, member) = step.kind() else { return None };
+        designator = build::component(designator, member.clone());
+    }
+    procedure.values.get(&designator)
+}

@@ -1,0 +1,52 @@
+//! The calls of a unit, with the contracts and the side effects of their procedures.
+
+use std::sync::Arc;
+
+use crate::engines::backward::formula::VariableRoot;
+use crate::engines::backward::procedure::ProcedureContract;
+use crate::program::CallChanges;
+use crate::program::calls::CallSite;
+use crate::syntax::{Reference, StatementId};
+
+/// The calls of a file.
+pub trait CalleeLookup {
+    /// Returns the call that a reference in a statement makes, unless it calls an intrinsic procedure.
+    fn callee(&self, statement: StatementId, reference: &Reference) -> Option<Callee<'_>>;
+
+    /// Returns the defined operations and the defined assignment of a statement.
+    fn operations(&self, statement: StatementId) -> Vec<Callee<'_>>;
+
+    /// Returns whether the project has different external procedures of a name.
+    fn has_namesakes(&self, name: &str) -> bool;
+}
+
+/// A call site with the knowledge about its procedure.
+#[derive(Debug)]
+pub struct Callee<'c> {
+    pub site: &'c CallSite<'c>,
+    /// The contract, if one is known.
+    pub procedure: Option<Arc<ProcedureContract>>,
+    /// The side effects according to the whole program. They apply where the contract is missing or allows any change.
+    pub changes: CallChanges<'c>,
+}
+
+impl Callee<'_> {
+    /// Returns the position of the dummy argument for each argument of the call.
+    pub fn positions(&self) -> Vec<Option<usize>> {
+        self.site.associate(self.procedure.iter().flat_map(|it| &it.dummies).map(|dummy| dummy.name.as_str()))
+    }
+
+    /// Returns, for each argument of the call, whether the call may change it.
+    pub fn changed_arguments(&self) -> Vec<bool> {
+        let Some(procedure) = &self.procedure else {
+            return (0..self.site.arguments.len()).map(|at| self.changes.may_change_argument(self.site, at)).collect();
+        };
+        let dummy = |position: Option<usize>| procedure.dummies.get(position?);
+        self.positions().into_iter().map(|position| dummy(position).is_none_or(|dummy| dummy.is_changed)).collect()
+    }
+
+    /// Returns whether the whole program allows the call to change a variable that is not one of its arguments.
+    pub fn may_change(&self, root: &VariableRoot) -> bool {
+        if let VariableRoot::Global(name) = root { self.changes.may_change(name) } else { true }
+    }
+}

@@ -1,0 +1,200 @@
+//! The variables that the statements of a unit may change, according to the knowledge about their callees.
+
+use std::collections::BTreeSet;
+
+use fixedbitset::FixedBitSet;
+use rustc_hash::FxHashMap;
+
+use super::callee::{Callee, CalleeLookup};
+use super::variables::UnitVariables;
+use crate::engines::backward::formula::VariableRoot;
+use crate::flow::{FlowPosition, UnitFlow, canonical};
+use crate::names::SymbolId;
+use crate::syntax::visit::{Access, walk_references};
+use crate::syntax::{DoControl, ExpressionKind, IoOperation, Reference, StatementId, StatementKind};
+
+/// The side effects of a unit's statements.
+pub struct UnitChanges<'u> {
+    variables: &'u UnitVariables<'u>,
+    flow: &'u UnitFlow,
+    /// The variables and arrays that each statement may change.
+    by_position: FxHashMap<FlowPosition, Vec<SymbolId>>,
+    /// The CALL and the function references of each statement, in the order of the text.
+    calls: FxHashMap<StatementId, Vec<Callee<'u>>>,
+    /// The variables of the unit that pointers may point to.
+    pub targets: Vec<VariableRoot>,
+    /// The variables of the unit that a call may change although they are not its arguments: the targets, variables in
+    /// COMMON, and variables that internal procedures change.
+    pub exposed: Vec<VariableRoot>,
+}
+
+/// The changes that a loop makes.
+pub struct LoopChanges {
+    /// The variables that its statements name and may change.
+    pub roots: Vec<VariableRoot>,
+    /// The statements with calls that may change other variables.
+    pub calls: Vec<StatementId>,
+}
+
+impl<'u> UnitChanges<'u> {
+    /// Computes the side effects of a unit. `changed_by_internal` lists the variables that internal procedures may
+    /// change.
+    pub fn new(
+        variables: &'u UnitVariables<'u>,
+        callees: &'u dyn CalleeLookup,
+        changed_by_internal: &BTreeSet<SymbolId>,
+    ) -> Self {
+        let UnitVariables { tree, resolved, flow, declared, .. } = *variables;
+        let targets = pointer_targets(variables);
+        let reachable = changed_by_internal.iter().chain(declared.in_common(flow.unit)).map(|&it| variables.root(it));
+        let exposed = targets.iter().cloned().chain(reachable.filter(|root| !root.is_shared())).collect();
+        let mut calls: FxHashMap<StatementId, Vec<Callee<'u>>> = FxHashMap::default();
+        for &id in &flow.statements {
+            walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
+                if (access == Access::Called || reference.parts.last().is_some_and(|part| !part.lists.is_empty()))
+                    && let Some(callee) = callees.callee(id, reference)
+                {
+                    calls.entry(id).or_default().push(callee);
+                }
+            });
+        }
+        let mut by_position: FxHashMap<FlowPosition, Vec<SymbolId>> = FxHashMap::default();
+        for &(symbol, position) in &flow.effects.changes {
+            by_position.entry(position).or_default().push(canonical(resolved, symbol));
+        }
+        for (&position, symbols) in &mut by_position {
+            let id = flow.statements[position];
+            let kept = calls.get(&id).map_or(Vec::new(), |calls| kept_arguments(variables, id, calls));
+            symbols.retain(|symbol| !kept.contains(symbol));
+        }
+        UnitChanges { variables, flow, by_position, calls, targets, exposed }
+    }
+
+    /// Returns the variables and arrays that the statement at a position may change.
+    pub fn changed_at(&self, position: FlowPosition) -> &[SymbolId] {
+        self.by_position.get(&position).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns whether the statement at a position has a call that is not known to be pure, or acts like one.
+    pub fn calls_at(&self, position: FlowPosition) -> bool {
+        self.flow.effects.calls.binary_search(&position).is_ok()
+    }
+
+    /// Returns the CALL and the function references of a statement, in the order of the text.
+    pub fn calls(&self, statement: StatementId) -> &[Callee<'u>] {
+        self.calls.get(&statement).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns the call that a CALL statement makes, which may be the action of an IF.
+    pub fn subroutine(&self, statement: StatementId) -> Option<&Callee<'u>> {
+        let is_call =
+            || matches!(self.variables.tree.statements[statement].kind.executed(), StatementKind::Call { .. });
+        self.calls(statement).iter().find(|callee| !callee.site.is_function && is_call())
+    }
+
+    /// Returns the other calls of a statement: its function references, or the undefined macro that it consists of.
+    pub fn functions(&self, statement: StatementId) -> impl Iterator<Item = &Callee<'u>> {
+        let subroutine = self.subroutine(statement);
+        self.calls(statement).iter().filter(move |&callee| subroutine.is_none_or(|it| !std::ptr::eq(it, callee)))
+    }
+
+    /// Returns whether a call changes nothing.
+    pub fn is_unchanging(&self, callee: &Callee<'_>) -> bool {
+        match &callee.procedure {
+            Some(procedure) => {
+                !procedure.changes_anything
+                    && procedure.changes.is_empty()
+                    && procedure.dummies.iter().all(|dummy| !dummy.is_changed)
+            }
+            // The effects of the statement already account for an unknown function.
+            None => !self.flow.position(callee.site.statement).is_some_and(|position| self.calls_at(position)),
+        }
+    }
+
+    /// Returns whether a statement references functions with side effects.
+    pub fn has_changing_functions(&self, statement: StatementId) -> bool {
+        self.functions(statement).any(|callee| !self.is_unchanging(callee))
+    }
+
+    /// Returns whether a statement for which [`Self::calls_at`] holds may change a variable that it does not name.
+    pub fn may_change_shared(&self, statement: StatementId, root: &VariableRoot) -> bool {
+        let calls = self.calls(statement);
+        calls.is_empty() || calls.iter().any(|callee| callee.may_change(root))
+    }
+
+    /// Returns the variable of the DO statement at a position.
+    pub fn counted_at(&self, position: FlowPosition) -> Option<SymbolId> {
+        let id = self.flow.statements[position];
+        let kind = &self.variables.tree.statements[id].kind;
+        let StatementKind::Do { control: DoControl::Counted { variable, .. }, .. } = kind else { return None };
+        self.variables.first_symbol(id, variable)
+    }
+
+    /// Returns the changes that some blocks make.
+    pub fn in_blocks(&self, blocks: &FixedBitSet) -> LoopChanges {
+        let (mut symbols, mut calls) = (Vec::new(), Vec::new());
+        for position in self.flow.control.positions_in(blocks) {
+            symbols.extend(self.changed_at(position).iter().copied().chain(self.counted_at(position)));
+            calls.extend(self.calls_at(position).then(|| self.flow.statements[position]));
+        }
+        symbols.sort_unstable();
+        symbols.dedup();
+        LoopChanges { roots: symbols.into_iter().map(|symbol| self.variables.root(symbol)).collect(), calls }
+    }
+}
+
+/// Returns the variables with TARGET that are dummy arguments or that a pointer is assigned to.
+fn pointer_targets(variables: &UnitVariables<'_>) -> Vec<VariableRoot> {
+    let mut symbols: Vec<SymbolId> = variables.dummies.iter().copied().flatten().collect();
+    for &id in &variables.flow.statements {
+        if let StatementKind::PointerAssignment { value, .. } = variables.tree.statements[id].kind.executed()
+            && let ExpressionKind::Reference(reference) = &value.kind
+        {
+            symbols.extend(variables.first_symbol(id, reference));
+        }
+    }
+    symbols.retain(|&symbol| variables.resolved.symbol(symbol).is_target);
+    symbols.sort_unstable();
+    symbols.dedup();
+    symbols.into_iter().map(|symbol| variables.root(symbol)).collect()
+}
+
+/// Returns the arguments that the calls of a statement leave unchanged, and that nothing else in it changes.
+fn kept_arguments(variables: &UnitVariables<'_>, id: StatementId, calls: &[Callee<'_>]) -> Vec<SymbolId> {
+    let symbol = |reference: &Reference| variables.first_symbol(id, reference);
+    let kind = variables.tree.statements[id].kind.executed();
+    let (mut kept, mut changed) = (Vec::new(), Vec::new());
+    if let StatementKind::Assignment { target, .. } = kind {
+        changed.extend(symbol(target));
+    } else if !changes_only_arguments(kind) {
+        return Vec::new();
+    }
+    for callee in calls {
+        for (argument, is_changed) in callee.site.arguments.iter().zip(callee.changed_arguments()) {
+            if is_changed { &mut changed } else { &mut kept }.extend(argument.reference().and_then(symbol));
+        }
+    }
+    kept.retain(|symbol| !changed.contains(symbol));
+    kept
+}
+
+/// Returns whether a statement is known to change nothing but the arguments of its calls.
+fn changes_only_arguments(kind: &StatementKind) -> bool {
+    if let StatementKind::InputOutput(transfer) = kind {
+        return matches!(transfer.operation, IoOperation::Write | IoOperation::Print);
+    }
+    matches!(
+        kind,
+        StatementKind::Call { .. }
+            | StatementKind::IfThen(_)
+            | StatementKind::ElseIf(..)
+            | StatementKind::SelectCase(_)
+            | StatementKind::ComputedGoTo(..)
+            | StatementKind::ArithmeticIf(..)
+            | StatementKind::GoTo(_)
+            | StatementKind::Cycle(_)
+            | StatementKind::Exit(_)
+            | StatementKind::Return(_)
+            | StatementKind::Stop { .. }
+    )
+}

@@ -1,0 +1,38 @@
+//! The conversion of a value that is assigned to a variable of another type or kind.
+
+use crate::engines::backward::build;
+use crate::engines::backward::formula::{Formula, Kind, Type};
+
+/// Converts a constant as assignment to a variable of a type would. Any other value is returned only if the conversion
+/// cannot change it.
+pub fn converted(value: Formula, type_: Type) -> Formula {
+    match (value.kind(), type_) {
+        (Kind::Integer(_) | Kind::Real(_), Type::Real(kind @ (4 | 8))) => {
+            build::number(&value).map_or(value.clone(), |number| build::real(number, kind))
+        }
+        (Kind::Real(real), Type::Integer(_)) if real.value().abs() < 9e15 => {
+            build::integer(real.value().trunc() as i64)
+        }
+        (Kind::Text(text), Type::Character(Some(length))) if text.len() > length as usize => {
+            build::text(&text.chars().take(length as usize).collect::<String>())
+        }
+        (Kind::Array(parts), _) => {
+            Formula::new(Kind::Array(parts.iter().map(|part| converted(part.clone(), type_)).collect()))
+        }
+        _ => value,
+    }
+}
+
+/// Returns whether assignment to a variable of a type leaves a value unchanged, or [`converted`] can compute the
+/// result.
+pub fn is_kept(value: &Formula, type_: Type) -> bool {
+    match (value.type_(), type_) {
+        _ if build::is_constant(value) => true,
+        (Type::Integer(one), Type::Integer(other)) => one <= other,
+        (Type::Integer(_), Type::Real(8)) => true,
+        (Type::Real(one), Type::Real(other)) => one <= other,
+        (Type::Character(one), Type::Character(other)) => other.is_none() || one.is_some() && one <= other,
+        (Type::Logical, Type::Logical) => true,
+        _ => false,
+    }
+}

@@ -1,0 +1,105 @@
+//! Counted DO loops, and the amount that each iteration adds to a scalar.
+
+use super::lower::ExpressionLowering;
+use super::variables::UnitVariables;
+use crate::engines::backward::build;
+use crate::engines::backward::designator::base;
+use crate::engines::backward::formula::{Formula, FormulaOperator, Kind, Type, VariableRoot};
+use crate::engines::backward::linear::Linear;
+use crate::flow::{BlockId, LoopForest};
+use crate::syntax::{DoControl, StatementId, StatementKind};
+
+/// A DO loop that counts.
+#[derive(Clone, Debug)]
+pub struct Counting {
+    /// The statement.
+    pub statement: StatementId,
+    /// The variable.
+    pub variable: Formula,
+    /// Its name.
+    pub name: String,
+    /// First value, last value, step, where the loop begins.
+    pub range: [Formula; 3],
+}
+
+impl Counting {
+    /// Returns the DO loop with a header, if it counts an integer that is a variable by itself.
+    pub fn new(lowering: &ExpressionLowering<'_>, header: BlockId) -> Option<Self> {
+        let UnitVariables { tree, flow, .. } = *lowering.variables;
+        let statement = flow.statements[flow.control.blocks[header].last];
+        let StatementKind::Do { control: DoControl::Counted { variable, lower, upper, step }, .. } =
+            &tree.statements[statement].kind
+        else {
+            return None;
+        };
+        let name = tree.names.text(variable.as_name()?.name).to_owned();
+        let variable = lowering.reference(statement, variable)?;
+        if !matches!(variable.kind(), Kind::Value(_)) || !matches!(variable.type_(), Type::Integer(_)) {
+            return None;
+        }
+        let bound = |expression| lowering.expression(statement, expression);
+        let step = step.as_ref().map_or_else(|| build::integer(1), |step| bound(step));
+        Some(Counting { statement, variable, name, range: [bound(lower), bound(upper), step] })
+    }
+
+    /// Returns the number of iterations before the current value of the variable.
+    pub fn before(&self) -> Option<Formula> {
+        let [first, _, step] = &self.range;
+        let distance = build::arithmetic(FormulaOperator::Subtract, self.variable.clone(), first.clone());
+        steps(distance, step)
+    }
+
+    /// How many iterations there are.
+    pub fn iterations(&self) -> Option<Formula> {
+        let [first, last, step] = &self.range;
+        let distance = build::arithmetic(FormulaOperator::Subtract, last.clone(), first.clone());
+        let distance = build::arithmetic(FormulaOperator::Add, distance, step.clone());
+        let count = steps(distance, step)?;
+        Some(match count.as_integer() {
+            Some(count) => build::integer(count.max(0)),
+            None => build::call("max", vec![count, build::integer(0)]),
+        })
+    }
+
+    /// Returns the value of the variable after the loop.
+    pub fn value_after(&self) -> Option<Formula> {
+        let [first, _, step] = &self.range;
+        let way = build::arithmetic(FormulaOperator::Multiply, step.clone(), self.iterations()?);
+        Some(build::arithmetic(FormulaOperator::Add, first.clone(), way))
+    }
+}
+
+/// A distance in steps.
+fn steps(distance: Formula, step: &Formula) -> Option<Formula> {
+    match step.as_integer()? {
+        1 => Some(distance),
+        -1 => Some(build::negative(distance)),
+        _ => Some(build::arithmetic(FormulaOperator::Divide, distance, step.clone())),
+    }
+}
+
+/// Returns the amount that each iteration of a loop adds to a scalar, if exactly one assignment does so once per
+/// iteration. `changed` lists all variables that the loop changes.
+pub fn increment(
+    lowering: &ExpressionLowering<'_>,
+    loops: &LoopForest,
+    header: BlockId,
+    root: &VariableRoot,
+    changed: &[VariableRoot],
+) -> Option<Formula> {
+    let (changes, UnitVariables { tree, flow, .. }) = (lowering.changes, lowering.variables);
+    let symbol = lowering.variables.symbol_of(root)?;
+    let mut changing = flow.control.positions_in(loops.blocks(header)?).filter(|&position| {
+        changes.changed_at(position).contains(&symbol) || changes.counted_at(position) == Some(symbol)
+    });
+    let (only, None) = (changing.next()?, changing.next()) else { return None };
+    let id = flow.statements[only];
+    let StatementKind::Assignment { target, value } = &tree.statements[id].kind else { return None };
+    let target = lowering.reference(id, target)?;
+    if base(&target).as_ref() != Some(root) || !matches!(target.kind(), Kind::Value(_)) || target.rank() != 0 {
+        return None;
+    }
+    let added = Linear::difference(&lowering.expression(id, value), &target)?.formula();
+    let is_invariant = !added.has_unknown() && !changed.iter().any(|root| added.mentions(root));
+    (is_invariant && loops.is_once_per_iteration(&flow.control, header, flow.control.block_of[only])).then_some(added)
+}

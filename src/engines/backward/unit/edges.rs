@@ -1,0 +1,62 @@
+//! The conditions on the edges between basic blocks.
+
+use std::cmp::Ordering;
+
+use super::lower::ExpressionLowering;
+use crate::engines::backward::build;
+use crate::engines::backward::connect::{all, any, equivalent, not};
+use crate::engines::backward::formula::{Formula, Type};
+use crate::engines::backward::relation::RelationalOperator;
+use crate::flow::{BlockId, BranchChoice, FlowPosition};
+use crate::syntax::{CaseRange, Expression};
+
+/// Returns the condition of each edge from the statement that ends a block. One of them always holds. Counted loops are
+/// handled elsewhere.
+pub fn edge_conditions(lowering: &ExpressionLowering<'_>, position: FlowPosition, targets: &[BlockId]) -> Vec<Formula> {
+    let (tree, flow) = (lowering.variables.tree, lowering.variables.flow);
+    let id = flow.statements[position];
+    let lower = |expression: &Expression| lowering.expression(id, expression);
+    match flow.branch(tree, position, targets) {
+        Some(BranchChoice::Test { condition, outcomes }) => {
+            let condition = lower(condition);
+            outcomes.into_iter().map(|holds| if holds { condition.clone() } else { not(&condition) }).collect()
+        }
+        Some(BranchChoice::Case { selector, cases }) => {
+            let value = lower(selector);
+            let matches = |ranges: &[CaseRange]| any(ranges.iter().map(|range| in_range(&value, range, &lower)));
+            let cases: Vec<(BlockId, Formula)> =
+                cases.iter().map(|&(block, ranges)| (block, matches(ranges))).collect();
+            let otherwise = all(cases.iter().map(|(_, condition)| not(condition)));
+            let condition = |target: &BlockId| cases.iter().find(|(block, _)| block == target).map(|(_, it)| it);
+            targets.iter().map(|target| condition(target).unwrap_or(&otherwise).clone()).collect()
+        }
+        Some(BranchChoice::Compared { value, outcomes }) => {
+            let value = lower(value);
+            let compare = |&(order, bound): &(Ordering, i64)| {
+                let relation = match order {
+                    Ordering::Less => RelationalOperator::Less,
+                    Ordering::Equal => RelationalOperator::Equal,
+                    Ordering::Greater => RelationalOperator::Greater,
+                };
+                build::compare(relation, value.clone(), build::integer(bound))
+            };
+            outcomes.iter().map(|alternatives| any(alternatives.iter().map(compare))).collect()
+        }
+        None => targets.iter().map(|_| lowering.unknowns.truth(id)).collect(),
+    }
+}
+
+/// Returns the condition that a value is in a range of a CASE statement.
+fn in_range(value: &Formula, range: &CaseRange, lower: &dyn Fn(&Expression) -> Formula) -> Formula {
+    let compare = |relation, bound: &Expression| match value.type_() {
+        Type::Logical => equivalent(value, &lower(bound)),
+        _ => build::compare(relation, value.clone(), lower(bound)),
+    };
+    match range {
+        CaseRange::Value(only) => compare(RelationalOperator::Equal, only),
+        CaseRange::Range(first, last) => all([
+            first.as_ref().map_or(build::logical(true), |first| compare(RelationalOperator::GreaterEqual, first)),
+            last.as_ref().map_or(build::logical(true), |last| compare(RelationalOperator::LessEqual, last)),
+        ]),
+    }
+}

@@ -1,0 +1,65 @@
+//! The values of a unit's own variables on entry to it.
+
+use super::conversion::converted;
+use super::lower::ExpressionLowering;
+use super::variables::UnitVariables;
+use crate::engines::backward::build;
+use crate::engines::backward::designator::{base, variable_of};
+use crate::engines::backward::formula::{Formula, Kind, VariableRoot};
+use crate::engines::backward::inquiries::substitute_values;
+use crate::names::{SymbolId, SymbolKind, TypeId};
+use crate::syntax::{Intent, UnitKind};
+
+/// Replaces the unit's local variables with their initial values, or with unknowns, in a formula on entry.
+pub fn on_entry(lowering: &ExpressionLowering<'_>, formula: &Formula) -> Formula {
+    let ExpressionLowering { variables, unknowns, .. } = *lowering;
+    let Some(&first) = variables.flow.statements.first() else { return formula.clone() };
+    let is_own = |object: &Formula| {
+        let symbol = base(object).and_then(|root| variables.symbol_of(&root));
+        symbol.map(|it| variables.resolved.symbol(it)).is_some_and(|it| !it.is_dummy || it.intent == Some(Intent::Out))
+    };
+    let mut replace = unknowns.replacements(first);
+    substitute_values(&unknowns.forget_allocations(formula, first, &is_own), &mut |node| {
+        let root = variable_of(node)?;
+        let symbol = variables.symbol_of(&root)?;
+        let variable = variables.resolved.symbol(symbol);
+        if let VariableRoot::Dummy(_) = root {
+            let has_default = matches!(node.kind(), Kind::Component(..));
+            return (variable.intent == Some(Intent::Out) && !has_default).then(|| replace(node));
+        }
+        if variable.in_common || matches!(variable.kind, SymbolKind::Parameter(_)) {
+            return None;
+        }
+        Some(initial_value(lowering, symbol, node).unwrap_or_else(|| replace(node)))
+    })
+}
+
+/// Returns the value of a variable or a component on entry, if its declaration gives one for every call.
+fn initial_value(lowering: &ExpressionLowering<'_>, symbol: SymbolId, node: &Formula) -> Option<Formula> {
+    let UnitVariables { tree, resolved, flow, .. } = *lowering.variables;
+    let is_main = tree.units[flow.unit].kind == UnitKind::MainProgram;
+    let (statement, value) = match node.kind() {
+        Kind::Value(_) if is_main => lowering.initial.of_variable(symbol)?,
+        Kind::Component(object, member) => {
+            let variable = resolved.symbol(symbol);
+            if variable.is_saved && !is_main || variable.is_allocatable || variable.is_pointer {
+                return None;
+            }
+            lowering.initial.of_component(resolved, derived_type_of(lowering.variables, object)?, &member.name)?
+        }
+        _ => return None,
+    };
+    let value = converted(lowering.expression(statement, value), node.type_());
+    (build::is_constant(&value) || matches!(value.kind(), Kind::Array(_))).then_some(value)
+}
+
+fn derived_type_of(variables: &UnitVariables<'_>, object: &Formula) -> Option<TypeId> {
+    let resolved = variables.resolved;
+    match object.kind() {
+        Kind::Value(variable) => resolved.symbol(variables.symbol_of(&variable.root)?).type_?.derived(),
+        Kind::Component(inner, member) => {
+            resolved.component(derived_type_of(variables, inner)?, &member.name)?.type_?.derived()
+        }
+        _ => None,
+    }
+}

@@ -1,0 +1,51 @@
+//! One unit as the backward engine sees it. Each part owns the data of one concern, and uses only the parts before it:
+//!
+//! 1. [`UnitVariables`]: the identity and the formula of each variable.
+//! 2. [`UnknownValues`]: the values that are not modelled, with their source locations.
+//! 3. [`UnitChanges`]: the variables that each statement may change.
+//! 4. [`ExpressionLowering`]: the formulas of expressions.
+//! 5. [`StatementTransformer`]: the precondition of one statement.
+
+mod assign;
+mod bind;
+mod call;
+mod callee;
+mod changes;
+mod conversion;
+mod counting;
+mod edges;
+mod entry;
+mod literal;
+mod lower;
+mod statement;
+mod unknowns;
+mod variables;
+
+pub(super) use callee::{Callee, CalleeLookup};
+pub(super) use changes::{LoopChanges, UnitChanges};
+pub(super) use counting::{Counting, increment};
+pub(super) use edges::edge_conditions;
+pub(super) use entry::on_entry;
+pub(super) use lower::ExpressionLowering;
+pub(super) use statement::StatementTransformer;
+pub(super) use unknowns::UnknownValues;
+pub(super) use variables::UnitVariables;
+pub use variables::type_of;
+
+use crate::flow::UnitFlow;
+use crate::names::Resolved;
+use crate::syntax::Tree;
+
+/// A unit with the parts that describe it.
+#[derive(Clone, Copy)]
+pub(super) struct BackwardUnit<'u> {
+    pub tree: &'u Tree,
+    pub resolved: &'u Resolved,
+    pub flow: &'u UnitFlow,
+    pub callees: &'u dyn CalleeLookup,
+    pub variables: &'u UnitVariables<'u>,
+    pub unknowns: &'u UnknownValues<'u>,
+    pub changes: &'u UnitChanges<'u>,
+    pub lowering: &'u ExpressionLowering<'u>,
+    pub statements: &'u StatementTransformer<'u>,
+}

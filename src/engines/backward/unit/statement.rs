@@ -1,0 +1,310 @@
+//! Computes the precondition of one statement from its postcondition.
+
+use std::cell::{OnceCell, RefCell};
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use oxc_index::IndexVec;
+use rustc_hash::FxHashMap;
+
+use super::assign::LoweredAssignment;
+use super::callee::Callee;
+use super::changes::UnitChanges;
+use super::lower::ExpressionLowering;
+use super::unknowns::UnknownValues;
+use super::variables::UnitVariables;
+use crate::engines::backward::designator::base;
+use crate::engines::backward::formula::{Formula, Kind, NamelistInput, VariableRoot, root_bit};
+use crate::engines::backward::inquiries::before_allocation;
+use crate::flow::{FlowPosition, is_statement_function};
+use crate::names::SymbolId;
+use crate::procedures::namelist_read;
+use crate::syntax::{Expression, Name, Reference, StatementId, StatementKind, construct_part, declarative, jump};
+
+/// The predicate transformers of a unit's statements.
+pub struct StatementTransformer<'u> {
+    variables: &'u UnitVariables<'u>,
+    unknowns: &'u UnknownValues<'u>,
+    changes: &'u UnitChanges<'u>,
+    lowering: &'u ExpressionLowering<'u>,
+    /// The variables that each statement may change.
+    touched: IndexVec<FlowPosition, OnceCell<Touched>>,
+    namelist_reads: RefCell<FxHashMap<FlowPosition, Rc<NamelistRead>>>,
+}
+
+/// The way in which a statement changes variables, apart from the side effects of its functions.
+enum Transformation<'u> {
+    /// An assignment that is certainly executed as it is written.
+    Assignment(&'u Reference, &'u Expression),
+    /// A CALL of a procedure that is not intrinsic.
+    Call(&'u Callee<'u>),
+    /// A READ of a namelist group.
+    NamelistRead(Name),
+    /// ALLOCATE (`true`) or DEALLOCATE without options.
+    Allocation(&'u [Reference], bool),
+    /// A DO statement. Its effects belong to its loop.
+    Loop,
+    /// The variables that the statement may change become unknown.
+    Opaque,
+}
+
+/// The effect of a READ of a namelist group.
+struct NamelistRead {
+    /// Each variable of the group, with the value that is read into it.
+    inputs: BTreeMap<VariableRoot, (Formula, Formula)>,
+    /// The other variables that the statement changes, such as that of IOSTAT.
+    others: Vec<VariableRoot>,
+}
+
+/// A superset of the variables that a statement may change, which is quick to compare with a formula.
+#[derive(Clone, Copy, Default)]
+struct Touched {
+    /// One bit for each, by its root.
+    roots: u64,
+    /// Whether they include all variables that other units can see.
+    shared: bool,
+}
+
+impl Touched {
+    const ANYTHING: Touched = Touched { roots: u64::MAX, shared: true };
+
+    fn add(&mut self, roots: &[VariableRoot]) {
+        roots.iter().for_each(|root| self.roots |= root_bit(root));
+    }
+}
+
+impl<'u> StatementTransformer<'u> {
+    /// Creates the transformers for the unit whose expressions are lowered by `lowering`.
+    pub fn new(lowering: &'u ExpressionLowering<'u>) -> Self {
+        let ExpressionLowering { variables, unknowns, changes, .. } = *lowering;
+        let touched = variables.flow.statements.iter().map(|_| OnceCell::new()).collect();
+        StatementTransformer { variables, unknowns, changes, lowering, touched, namelist_reads: RefCell::default() }
+    }
+
+    /// Classifies a statement, or its action if it is a one-line IF.
+    fn transformation(&self, id: StatementId) -> Transformation<'u> {
+        let UnitVariables { tree, resolved, .. } = *self.variables;
+        let kind = &tree.statements[id].kind;
+        match if let StatementKind::If { action, .. } = kind { &action.kind } else { kind } {
+            StatementKind::Assignment { target, value }
+                if !is_statement_function(resolved, id, target) && !tree.hides(id) && !tree.is_masked(id) =>
+            {
+                Transformation::Assignment(target, value)
+            }
+            StatementKind::Call { .. } => {
+                self.changes.subroutine(id).map_or(Transformation::Opaque, Transformation::Call)
+            }
+            StatementKind::InputOutput(transfer) if transfer.operation.is_input() => {
+                namelist_read(tree, resolved, id, transfer).map_or(Transformation::Opaque, Transformation::NamelistRead)
+            }
+            StatementKind::Allocate { objects, options, .. } if options.is_empty() => {
+                Transformation::Allocation(objects, true)
+            }
+            StatementKind::Deallocate { objects, options } if options.is_empty() => {
+                Transformation::Allocation(objects, false)
+            }
+            StatementKind::Do { .. } => Transformation::Loop,
+            StatementKind::Assignment { .. }
+            | StatementKind::InputOutput(_)
+            | StatementKind::Allocate { .. }
+            | StatementKind::Deallocate { .. }
+            | StatementKind::If { .. }
+            | StatementKind::Where { .. }
+            | StatementKind::Forall { .. }
+            | StatementKind::Return(_)
+            | StatementKind::Stop { .. }
+            | StatementKind::MacroStatement(_)
+            | StatementKind::Unparsed(_)
+            | StatementKind::CrayPointer(_)
+            | StatementKind::PointerAssignment { .. }
+            | StatementKind::Nullify(_)
+            | StatementKind::Assign(..)
+            | StatementKind::Continue
+            | StatementKind::Pause(_)
+            | StatementKind::ImageControl { .. }
+            | jump!()
+            | construct_part!()
+            | declarative!() => Transformation::Opaque,
+        }
+    }
+
+    /// Returns the precondition of the statement at a position, or of its action if it is a one-line IF.
+    pub fn before(&self, after: &Formula, position: FlowPosition) -> Formula {
+        let id = self.variables.flow.statements[position];
+        let before = match self.transformation(id) {
+            Transformation::Assignment(target, value) => self.before_assignment(after, id, target, value),
+            Transformation::Call(callee) => self.lowering.call(callee).before(after),
+            Transformation::NamelistRead(group) => self.before_namelist_read(after, position, group),
+            Transformation::Allocation(objects, is_allocated) => {
+                let objects = objects.iter().filter_map(|object| self.lowering.reference(id, object));
+                let before =
+                    objects.fold(after.clone(), |after, object| before_allocation(&after, &object, is_allocated));
+                self.forget_changed(&before, position)
+            }
+            Transformation::Loop => return after.clone(),
+            Transformation::Opaque => self.forget_changed(after, position),
+        };
+        self.before_functions(&before, id)
+    }
+
+    /// Returns the precondition of the function references in a statement.
+    pub fn before_functions(&self, after: &Formula, id: StatementId) -> Formula {
+        let mut changing = self.changes.functions(id).filter(|callee| !self.changes.is_unchanging(callee)).peekable();
+        if changing.peek().is_none() || !after.any_node(&mut |node| matches!(node.kind(), Kind::Value(_))) {
+            return after.clone();
+        }
+        changing.fold(after.clone(), |after, callee| self.lowering.call(callee).before(&after))
+    }
+
+    fn before_assignment(&self, after: &Formula, id: StatementId, target: &Reference, value: &Expression) -> Formula {
+        let value = self.lowering.expression(id, value);
+        let before = match self.designator(id, target) {
+            Some(designator) => self.before_store(after, id, &designator, &value),
+            None => self.unknowns.forget_all(after, self.assigned_root(id, target).as_slice(), id),
+        };
+        let targets = if self.is_through_pointer(id, target) { self.changes.targets.as_slice() } else { &[] };
+        self.unknowns.forget_all(&before, targets, id)
+    }
+
+    fn before_store(&self, after: &Formula, statement: StatementId, target: &Formula, value: &Formula) -> Formula {
+        LoweredAssignment { variables: self.variables, unknowns: self.unknowns, statement, target, value }.before(after)
+    }
+
+    /// Lowers the target of an assignment, if it is modelled.
+    fn designator(&self, id: StatementId, target: &Reference) -> Option<Formula> {
+        self.lowering.reference(id, target).filter(|designator| base(designator).is_some())
+    }
+
+    /// Returns the variable that an assignment changes. If the target is not modelled, its first name identifies it.
+    fn assigned_root(&self, id: StatementId, target: &Reference) -> Option<VariableRoot> {
+        let modelled = self.designator(id, target).and_then(|designator| base(&designator));
+        modelled.or_else(|| Some(self.variables.root(self.variables.first_symbol(id, target)?)))
+    }
+
+    /// Returns whether an assignment writes to the target of a pointer.
+    fn is_through_pointer(&self, id: StatementId, target: &Reference) -> bool {
+        let UnitVariables { tree, resolved, .. } = *self.variables;
+        let symbol = target.parts.first().and_then(|part| resolved.symbol_at(id, part.name.name));
+        symbol.is_some_and(|symbol| resolved.symbol(symbol).is_pointer)
+            || resolved.has_pointer_component(tree, id, target)
+    }
+
+    /// Makes unknown the variables that a statement may change, other than by functions that have a contract.
+    fn forget_changed(&self, after: &Formula, position: FlowPosition) -> Formula {
+        let id = self.variables.flow.statements[position];
+        let before = self.unknowns.forget_all(after, &self.variables.changeable(self.changes.changed_at(position)), id);
+        let calls = self.changes.calls(id);
+        if !self.changes.calls_at(position) || !calls.is_empty() && calls.iter().all(|it| it.procedure.is_some()) {
+            return before;
+        }
+        let before = self.unknowns.forget_all(&before, &self.changes.exposed, id);
+        self.unknowns.forget_shared(&before, id, &|root| self.changes.may_change_shared(id, root))
+    }
+
+    /// Returns the precondition of a READ of a namelist group, in which each value that is read is a fresh symbol.
+    fn before_namelist_read(&self, after: &Formula, position: FlowPosition, group: Name) -> Formula {
+        let id = self.variables.flow.statements[position];
+        let new = || Rc::new(self.namelist_read(position, group));
+        let read = Rc::clone(self.namelist_reads.borrow_mut().entry(position).or_insert_with(new));
+        if read.inputs.is_empty() {
+            return self.forget_changed(after, position);
+        }
+        // A group can have hundreds of variables, and a formula mentions only a few.
+        let mut mentioned = BTreeMap::new();
+        after.any_node(&mut |node| {
+            if let Kind::Value(variable) = node.kind() {
+                mentioned.extend(read.inputs.get_key_value(&variable.root));
+            }
+            false
+        });
+        let before =
+            mentioned.values().fold(after.clone(), |after, (item, value)| self.before_store(&after, id, item, value));
+        self.unknowns.forget_all(&before, &read.others, id)
+    }
+
+    fn namelist_read(&self, position: FlowPosition, group: Name) -> NamelistRead {
+        let id = self.variables.flow.statements[position];
+        let (place, name) = (self.unknowns.location_of(id), Arc::<str>::from(self.variables.tree.names.text(group)));
+        let input = |item: Formula| {
+            let (place, group) = (place.clone(), name.clone());
+            let input = NamelistInput { place, variable: item.clone(), group, before: item.clone() };
+            Some((base(&item)?, (item, Formula::new(Kind::Input(Arc::new(input))))))
+        };
+        let inputs: BTreeMap<_, _> = self.variables.in_namelist(id, group).into_iter().filter_map(input).collect();
+        let mut others = self.variables.changeable(self.changes.changed_at(position));
+        others.retain(|root| !inputs.contains_key(root));
+        NamelistRead { inputs, others }
+    }
+
+    /// Returns whether [`Self::before`] may change a formula. `false` is certain.
+    pub fn may_affect(&self, position: FlowPosition, formula: &Formula) -> bool {
+        let Touched { roots, shared } = self.touched(position);
+        formula.may_mention_any(roots) || shared && formula.has_shared()
+    }
+
+    /// Returns whether [`Self::before`] leaves every formula unchanged.
+    pub fn changes_nothing(&self, position: FlowPosition) -> bool {
+        matches!(self.touched(position), Touched { roots: 0, shared: false })
+    }
+
+    fn touched(&self, position: FlowPosition) -> Touched {
+        *self.touched[position].get_or_init(|| self.find_touched(position))
+    }
+
+    fn find_touched(&self, position: FlowPosition) -> Touched {
+        let id = self.variables.flow.statements[position];
+        if self.changes.has_changing_functions(id) {
+            return Touched::ANYTHING;
+        }
+        let mut touched = Touched::default();
+        match self.transformation(id) {
+            Transformation::Assignment(target, _) => {
+                touched.add(self.assigned_root(id, target).as_slice());
+                if self.is_through_pointer(id, target) {
+                    touched.add(&self.changes.targets);
+                }
+            }
+            Transformation::Call(callee) => touched = self.touched_by_call(position, callee),
+            Transformation::NamelistRead(_) => touched = Touched::ANYTHING,
+            Transformation::Loop => {}
+            Transformation::Allocation(..) | Transformation::Opaque => {
+                touched.shared = self.changes.calls_at(position);
+                self.add_symbols(&mut touched, self.changes.changed_at(position));
+            }
+        }
+        if touched.shared {
+            touched.add(&self.changes.exposed);
+        }
+        touched
+    }
+
+    fn touched_by_call(&self, position: FlowPosition, callee: &Callee<'_>) -> Touched {
+        let mut touched = Touched::default();
+        let Some(binding) = self.lowering.arguments_of(callee) else {
+            let object = callee.site.object().and_then(|it| self.variables.first_symbol(callee.site.statement, it));
+            self.add_symbols(&mut touched, object.as_slice());
+            self.add_symbols(&mut touched, self.changes.changed_at(position));
+            return Touched { shared: true, ..touched };
+        };
+        let procedure = binding.procedure;
+        for at in (0..procedure.dummies.len()).filter(|&at| procedure.dummies[at].is_changed) {
+            touched.add(binding.actual(at).and_then(base).as_slice());
+        }
+        if binding.may_change_targets() {
+            touched.add(&self.changes.targets);
+        }
+        for root in &procedure.changes {
+            match root {
+                VariableRoot::Global(_) => touched.roots |= root_bit(root),
+                // It may be a variable of this unit.
+                VariableRoot::Host(..) | VariableRoot::Dummy(_) | VariableRoot::Local(_) => return Touched::ANYTHING,
+            }
+        }
+        Touched { shared: procedure.changes_anything, ..touched }
+    }
+
+    fn add_symbols(&self, touched: &mut Touched, symbols: &[SymbolId]) {
+        symbols.iter().for_each(|&symbol| touched.roots |= root_bit(&self.variables.root(symbol)));
+    }
+}

@@ -1,0 +1,119 @@
+//! The unknown values of a unit, which replace everything that is not modelled.
+
+use std::cell::{Cell, RefCell};
+use std::sync::Arc;
+
+use rustc_hash::FxHashMap;
+
+use crate::engines::backward::designator::{base, change_variable, variable_of};
+use crate::engines::backward::formula::{Formula, Kind, SourceLocation, Type, Unknown, VariableRoot};
+use crate::engines::backward::inquiries::substitute_values;
+use crate::engines::backward::substitute::substitute;
+use crate::engines::backward::text::text;
+use crate::source::Span;
+use crate::syntax::{StatementId, Tree};
+
+/// The source of distinct unknown values, and of the locations that they are tagged with.
+pub struct UnknownValues<'t> {
+    tree: &'t Tree,
+    /// The number of values created so far.
+    count: Cell<u32>,
+    locations: RefCell<FxHashMap<StatementId, SourceLocation>>,
+}
+
+impl<'t> UnknownValues<'t> {
+    /// Creates the source for one unit of a tree.
+    pub fn new(tree: &'t Tree) -> Self {
+        UnknownValues { tree, count: Cell::new(0), locations: RefCell::default() }
+    }
+
+    /// Returns the location of a span.
+    pub fn location(&self, span: Span) -> SourceLocation {
+        let (path, start, _) = self.tree.source.texts.locate(span);
+        SourceLocation { file: Arc::from(path), line: start.line, column: start.column }
+    }
+
+    /// Returns the location of a statement.
+    pub fn location_of(&self, statement: StatementId) -> SourceLocation {
+        let new = || self.location(self.tree.statements[statement].span);
+        self.locations.borrow_mut().entry(statement).or_insert_with(new).clone()
+    }
+
+    /// Creates an unknown value. `shown` is its name in messages.
+    pub fn value(&self, shown: impl Into<Arc<str>>, place: SourceLocation, type_: Type, rank: u8) -> Formula {
+        let number = self.count.get() + 1;
+        self.count.set(number);
+        Formula::new(Kind::Unknown(Arc::new(Unknown { number, shown: shown.into(), place, type_, rank })))
+    }
+
+    /// Creates an unknown truth value that is not shown.
+    pub fn truth(&self, statement: StatementId) -> Formula {
+        self.value("", self.location_of(statement), Type::Logical, 0)
+    }
+
+    /// Creates an unknown value with the text, type and rank of a formula.
+    pub fn instead_of(&self, formula: &Formula, statement: StatementId) -> Formula {
+        self.value(text(formula), self.location_of(statement), formula.type_(), formula.rank())
+    }
+
+    /// Creates an unknown value that is described like another one, but may differ from it.
+    pub fn another(&self, unknown: &Unknown) -> Formula {
+        self.value(unknown.shown.clone(), unknown.place.clone(), unknown.type_, unknown.rank)
+    }
+
+    /// Replaces the unknown values in a formula by new ones, as for another evaluation of it.
+    pub fn renewed(&self, formula: &Formula) -> Formula {
+        let mut renewed: FxHashMap<u32, Formula> = FxHashMap::default();
+        substitute(formula, &mut |node| match node.kind() {
+            Kind::Unknown(old) => Some(renewed.entry(old.number).or_insert_with(|| self.another(old)).clone()),
+            _ => (!node.has_unknown()).then(|| node.clone()),
+        })
+    }
+
+    /// Returns a function that gives the unknown value to replace a value that a statement changes. Equal values get
+    /// the same replacement.
+    pub fn replacements(&self, statement: StatementId) -> impl FnMut(&Formula) -> Formula {
+        let mut known: FxHashMap<Formula, Formula> = FxHashMap::default();
+        move |node| known.entry(node.clone()).or_insert_with(|| self.instead_of(node, statement)).clone()
+    }
+
+    /// Makes all parts of a variable unknown in a formula.
+    pub fn forget(&self, formula: &Formula, root: &VariableRoot, statement: StatementId) -> Formula {
+        let formula = self.forget_allocations(formula, statement, &|object| base(object).as_ref() == Some(root));
+        let mut replace = self.replacements(statement);
+        change_variable(&formula, root, &mut |node| Some(replace(node)))
+    }
+
+    /// Makes some variables unknown in a formula.
+    pub fn forget_all(&self, formula: &Formula, roots: &[VariableRoot], statement: StatementId) -> Formula {
+        roots.iter().fold(formula.clone(), |formula, root| self.forget(&formula, root, statement))
+    }
+
+    /// Makes unknown the variables of modules, COMMON blocks and hosts for which `may_change` holds.
+    pub fn forget_shared(
+        &self,
+        formula: &Formula,
+        statement: StatementId,
+        may_change: &dyn Fn(&VariableRoot) -> bool,
+    ) -> Formula {
+        let is_changed = |root: &VariableRoot| root.is_shared() && may_change(root);
+        let is_reallocated = |object: &Formula| base(object).map_or(object.has_shared(), |root| is_changed(&root));
+        let formula = self.forget_allocations(formula, statement, &is_reallocated);
+        let mut replace = self.replacements(statement);
+        substitute_values(&formula, &mut |node| is_changed(&variable_of(node)?).then(|| replace(node)))
+    }
+
+    /// Makes unknown the inquiries about the allocatable objects for which `may_change` holds.
+    pub fn forget_allocations(
+        &self,
+        formula: &Formula,
+        statement: StatementId,
+        may_change: &dyn Fn(&Formula) -> bool,
+    ) -> Formula {
+        let mut replace = self.replacements(statement);
+        substitute(formula, &mut |node| match node.kind().allocation() {
+            Some(object) if may_change(object) => Some(replace(node)),
+            _ => (!node.has_allocation()).then(|| node.clone()),
+        })
+    }
+}

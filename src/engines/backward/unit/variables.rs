@@ -1,0 +1,158 @@
+//! The variables of a unit: their identities and their formulas.
+
+use std::cell::RefCell;
+use std::sync::Arc;
+
+use rustc_hash::FxHashMap;
+
+use crate::engines::backward::build;
+use crate::engines::backward::formula::{Formula, FormulaVariable, Kind, Type, VariableRoot};
+use crate::engines::forward::DeclaredArrays;
+use crate::flow::{UnitFlow, canonical};
+use crate::names::{BaseType, Resolved, ScopeKind, SymbolId, SymbolKind, SymbolType};
+use crate::procedures::namelist_symbols;
+use crate::syntax::{DummyArgument, Intent, Name, Reference, StatementId, Tree};
+
+/// The variables that a unit can name.
+pub struct UnitVariables<'u> {
+    pub(super) tree: &'u Tree,
+    pub(super) resolved: &'u Resolved,
+    pub(super) flow: &'u UnitFlow,
+    pub declared: &'u DeclaredArrays<'u>,
+    /// The dummy arguments in order; `None` for an alternate return.
+    pub dummies: Vec<Option<SymbolId>>,
+    known: RefCell<FxHashMap<SymbolId, (VariableRoot, Formula)>>,
+}
+
+impl<'u> UnitVariables<'u> {
+    /// Creates the variables of the unit with a flow.
+    pub fn new(tree: &'u Tree, resolved: &'u Resolved, flow: &'u UnitFlow, declared: &'u DeclaredArrays<'u>) -> Self {
+        let symbol = |dummy: &DummyArgument| match dummy {
+            DummyArgument::Name(name) => {
+                Some(canonical(resolved, resolved.symbol_at(*flow.statements.last()?, name.name)?))
+            }
+            DummyArgument::Star => None,
+        };
+        let dummies =
+            tree.subprogram(flow.unit).iter().flat_map(|subprogram| &subprogram.dummies).map(symbol).collect();
+        UnitVariables { tree, resolved, flow, declared, dummies, known: RefCell::default() }
+    }
+
+    /// Returns the formula for the current value of a variable.
+    pub fn value(&self, symbol: SymbolId) -> Formula {
+        self.described(symbol).1
+    }
+
+    /// Returns the identity of a variable.
+    pub fn root(&self, symbol: SymbolId) -> VariableRoot {
+        self.described(symbol).0
+    }
+
+    fn described(&self, symbol: SymbolId) -> (VariableRoot, Formula) {
+        let symbol = canonical(self.resolved, symbol);
+        let describe = || {
+            let (root, variable) = (self.find_root(symbol), self.resolved.symbol(symbol));
+            let value = build::value(Arc::new(FormulaVariable {
+                root: root.clone(),
+                name: Arc::from(self.tree.names.text(variable.name)),
+                type_: variable.type_.map_or(Type::Other, type_of),
+                rank: variable.shape.as_ref().map_or(0, |shape| shape.rank),
+                is_optional: variable.is_optional,
+                is_allocatable: variable.is_allocatable,
+                is_constant: matches!(variable.kind, SymbolKind::Parameter(_)),
+            }));
+            (root, value)
+        };
+        self.known.borrow_mut().entry(symbol).or_insert_with(describe).clone()
+    }
+
+    fn find_root(&self, symbol: SymbolId) -> VariableRoot {
+        if let Some(at) = self.dummies.iter().position(|dummy| *dummy == Some(symbol)) {
+            return VariableRoot::Dummy(at as u32);
+        }
+        if let Some(name) = self.declared.global_name(self.tree, self.resolved, symbol) {
+            return VariableRoot::Global(Arc::from(name));
+        }
+        let variable = self.resolved.symbol(symbol);
+        if !variable.in_common
+            && let ScopeKind::Unit(owner) = self.resolved.scope_kind(variable.scope)
+            && owner != self.flow.unit
+        {
+            return VariableRoot::Host(self.tree.unit_path(owner).into(), self.tree.names.text(variable.name).into());
+        }
+        VariableRoot::Local(symbol.raw())
+    }
+
+    /// Returns the symbol of a dummy argument or a local variable.
+    pub fn symbol_of(&self, root: &VariableRoot) -> Option<SymbolId> {
+        match root {
+            VariableRoot::Dummy(at) => *self.dummies.get(*at as usize)?,
+            VariableRoot::Local(symbol) => Some(SymbolId::from_raw(*symbol)),
+            VariableRoot::Global(_) | VariableRoot::Host(..) => None,
+        }
+    }
+
+    /// Returns the variable of the first name of a reference.
+    pub(super) fn first_symbol(&self, statement: StatementId, reference: &Reference) -> Option<SymbolId> {
+        Some(canonical(self.resolved, self.resolved.symbol_at(statement, reference.parts.first()?.name.name)?))
+    }
+
+    /// Returns the identity by which an internal procedure knows a variable of this unit.
+    pub(super) fn root_in_callee(&self, root: &VariableRoot) -> VariableRoot {
+        let Some(symbol) = self.symbol_of(root) else { return root.clone() };
+        let name = self.tree.names.text(self.resolved.symbol(symbol).name);
+        VariableRoot::Host(self.tree.unit_path(self.flow.unit).into(), name.into())
+    }
+
+    /// Returns the identities of some variables, without the dummy arguments that have INTENT(IN).
+    pub(super) fn changeable(&self, symbols: &[SymbolId]) -> Vec<VariableRoot> {
+        let is_changeable = |&&symbol: &&SymbolId| self.resolved.symbol(symbol).intent != Some(Intent::In);
+        symbols.iter().filter(is_changeable).map(|&symbol| self.root(symbol)).collect()
+    }
+
+    /// Returns the values of the variables in a namelist group, in order.
+    pub fn in_namelist(&self, statement: StatementId, group: Name) -> Vec<Formula> {
+        let symbols = namelist_symbols(self.tree, self.resolved, statement, group);
+        symbols.into_iter().map(|symbol| self.value(symbol)).collect()
+    }
+
+    /// Returns the value of a named integer constant.
+    pub(super) fn parameter(&self, symbol: SymbolId) -> Option<i64> {
+        if let SymbolKind::Parameter(value) = self.resolved.symbol(symbol).kind { value } else { None }
+    }
+
+    /// Returns whether a formula is a variable of this unit whose declared lower bounds are 1.
+    pub(super) fn begins_at_one(&self, array: &Formula) -> bool {
+        let Kind::Value(variable) = array.kind() else { return false };
+        self.symbol_of(&variable.root).is_some_and(|symbol| self.is_declared_from_one(symbol))
+    }
+
+    /// Returns whether a variable or named constant is declared with lower bounds of 1. This is true for scalars.
+    pub(super) fn is_declared_from_one(&self, symbol: SymbolId) -> bool {
+        let variable = self.resolved.symbol(symbol);
+        let Some(shape) = variable.shape.as_ref() else { return true };
+        !variable.is_allocatable
+            && !variable.is_pointer
+            && !shape.bounds.is_empty()
+            && shape.bounds.iter().all(|bounds| bounds.lower == Some(1))
+    }
+}
+
+/// Converts a type to the form that formulas use.
+pub fn type_of(type_: SymbolType) -> Type {
+    let kind = |default: u8| type_.kind.map_or(default, |kind| u8::try_from(kind).unwrap_or(0));
+    match type_.base {
+        BaseType::Integer => Type::Integer(kind(4)),
+        BaseType::Byte => Type::Integer(1),
+        BaseType::Real => Type::Real(kind(4)),
+        BaseType::DoublePrecision => Type::Real(8),
+        BaseType::Logical => Type::Logical,
+        BaseType::Character => Type::Character(type_.length.and_then(|length| u32::try_from(length).ok())),
+        BaseType::Complex
+        | BaseType::DoubleComplex
+        | BaseType::Derived(_)
+        | BaseType::Class(_)
+        | BaseType::Unlimited
+        | BaseType::Unknown => Type::Other,
+    }
+}
