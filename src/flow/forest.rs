@@ -136,7 +136,8 @@ impl LoopForest {
 mod tests {
     use super::*;
 
-    /// Returns the loops of a graph, each with its header first and its other nodes in order, and the irreducible nodes.
+    /// Returns the loops of a graph, each with its header first and its other nodes in order, and the irreducible
+    /// nodes.
     fn loops(successors: &[&[usize]]) -> (Vec<Vec<usize>>, Vec<usize>) {
         let mut found = NaturalLoops::new(successors.len(), 0, &|node| successors[node].to_vec());
         found.loops.iter_mut().for_each(|nodes| nodes[1..].sort_unstable());

@@ -1,5 +1,7 @@
-//! The values of intrinsic operations and functions of integers. All arithmetic is checked: overflow and division by
-//! zero give `None`.
+//! The constant folder: the values of intrinsic operations and functions of integers, and the order of strings. All
+//! arithmetic is checked: overflow and division by zero give `None`.
+
+use std::cmp::Ordering;
 
 /// The operations of integer arithmetic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -35,6 +37,13 @@ fn power(base: i64, exponent: i64) -> Option<i64> {
         (0, _) => Some(i64::from(exponent == 0)),
         _ => base.checked_pow(u32::try_from(exponent).ok()?),
     }
+}
+
+/// Compares two strings, padding the shorter one with blanks (Fortran 2023, 10.1.5.5.1).
+pub fn compare_strings(left: &[u8], right: &[u8]) -> Ordering {
+    let padded = |text: &[u8], at: usize| text.get(at).copied().unwrap_or(b' ');
+    let mut orders = (0..left.len().max(right.len())).map(|at| padded(left, at).cmp(&padded(right, at)));
+    orders.find(|order| order.is_ne()).unwrap_or(Ordering::Equal)
 }
 
 /// The rule for evaluating an intrinsic function on integers.

@@ -16,7 +16,7 @@ mod subroutines;
 #[cfg(test)]
 mod tests;
 
-pub use evaluate::{Evaluation, IntegerOperation};
+pub use evaluate::{Evaluation, IntegerOperation, compare_strings};
 pub use libraries::{LibraryProcedure, MPI, NETCDF, OPENMP, library_procedure};
 pub use row::{Intrinsic, IntrinsicClass, IntrinsicDummy, ResultShape, ResultType};
 

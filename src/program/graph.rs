@@ -1,7 +1,7 @@
 //! The call graph of the whole program, and its strongly connected components.
 //!
-//! Its edges come from the resolution of [calls](super::calls). A call that is not resolved, such as one in hidden text,
-//! may reach every procedure that has its name, or a name for which that name stands. Procedures with the same
+//! Its edges come from the resolution of [calls](super::calls). A call that is not resolved, such as one in hidden
+//! text, may reach every procedure that has its name, or a name for which that name stands. Procedures with the same
 //! qualified name are not distinguished. The graph is therefore too large rather than too small.
 
 use fixedbitset::FixedBitSet;
@@ -11,7 +11,7 @@ use petgraph::graph::{DiGraph, NodeIndex};
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 
-use super::scan::{CalleeForm, CalleeId, CalleeName, FileScan, aliases};
+use super::scan::{CalleeForm, CalleeId, CalleeName, FileScan};
 use crate::intrinsics::{self, library_procedure};
 
 /// The contribution of one file to the [`CallGraph`].
@@ -47,8 +47,7 @@ impl FileGraph {
                 procedures[caller].callees.push(callee);
             }
         }
-        let aliases = aliases(scan.tree).named.into_iter().chain(text.hidden.aliases.iter().cloned()).collect();
-        FileGraph { callees: text.callees.clone(), procedures, aliases }
+        FileGraph { callees: text.callees.clone(), procedures, aliases: text.aliases.clone() }
     }
 }
 
@@ -88,8 +87,8 @@ struct ProcedureNode {
     leaves_project: bool,
 }
 
-/// The call graph. Procedures are identified by their indices, which follow the order of the files and of the procedures
-/// in each file. A file contributes its procedures once for each of its configurations.
+/// The call graph. Procedures are identified by their indices, which follow the order of the files and of the
+/// procedures in each file. A file contributes its procedures once for each of its configurations.
 #[derive(Debug, Default)]
 pub struct CallGraph {
     nodes: Vec<ProcedureNode>,

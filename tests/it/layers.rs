@@ -42,7 +42,7 @@ const UPWARD: [(&str, &str, &str); 0] = [];
 const CIRCLES: [(&str, usize, &str); 11] = [
     ("analysis/guard", 2, "the collector of uses asks the recorder which array a symbol is"),
     ("engines/forward", 3, "a point is of a unit, which asks its source of demands, which looks at points"),
-    ("engines/backward", 12, "making an expression simplifies its parts, which makes expressions"),
+    ("engines/backward", 9, "making an expression simplifies its parts, which makes expressions"),
     ("names", 3, "`symbol`, `declared` and `constant` share the types of declarations"),
     ("source", 1, "`prescan` and `preprocess` read files for each other"),
     ("source/preprocess", 3, "the prescanner holds their state, and they go on with its lines"),

@@ -38,6 +38,7 @@ mod large_inputs;
 mod layers;
 mod lint_command;
 mod log;
+mod matches;
 mod mutants;
 mod oracle;
 mod parallel;

@@ -238,6 +238,7 @@ impl<'t> IndexReader<'t> {
     }
 
     /// Adds the terms of an expression. Returns `None` if the expression is opaque.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "any other expression is not a sum")]
     fn add_terms(&mut self, expression: &Expression, is_negated: bool, terms: &mut IndexTerms) -> Option<()> {
         match &expression.kind {
             &ExpressionKind::Literal(Literal { kind: LiteralKind::Integer(Some(value)), .. }) => {

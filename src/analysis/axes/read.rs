@@ -127,6 +127,7 @@ impl<'t> SiteReader<'t> {
     }
 
     /// Records that a variable numbers the iterations of several loops, as in `column = i + (j-1)*nx`.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "a flattened index is plain arithmetic")]
     fn flattening(&mut self, variable: usize, value: &Expression) {
         let (mut pending, mut counters) = (vec![value], Vec::new());
         while let Some(expression) = pending.pop() {

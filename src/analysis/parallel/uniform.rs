@@ -100,6 +100,7 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
         })
     }
 
+    #[expect(clippy::wildcard_enum_match_arm, reason = "any other statement may differ between threads")]
     fn has_uniform_operands(&mut self, write: &CertainAccess<'_>) -> bool {
         let (nest, id) = (self.effects.nest, write.data.statement);
         if let Some(callee) = write.callee.filter(|_| write.is_hidden) {

@@ -12,7 +12,7 @@ use crate::diagnostics::counts::Additive;
 use crate::diagnostics::{Allowances, Entry, Finding, Levels, Registry, Rule};
 use crate::engines::forward::{ProgramFacts, VerdictCounts};
 use crate::program::calls::FileCalls;
-use crate::program::data::{DataFacts, StatedFact};
+use crate::program::data::StatedFact;
 use crate::program::{Collector, ProgramModel};
 use crate::solve::DecisionProcedure;
 use crate::solve::conditions::SharedAnswers;
@@ -71,9 +71,9 @@ impl Shapes {
     /// Returns the facts for a view. Derived facts hold the constants of the primary configuration, so a further
     /// configuration has only the stated ones.
     fn facts(&self, view: &FileView<'_>) -> ProgramFacts<'_> {
-        static UNKNOWN: LazyLock<DataFacts> = LazyLock::new(DataFacts::default);
-        let derived = if view.configuration().is_primary() { &self.program.data } else { &*UNKNOWN };
-        ProgramFacts { derived, stated: &self.options.facts }
+        static UNKNOWN: LazyLock<ProgramModel> = LazyLock::new(ProgramModel::default);
+        let program = if view.configuration().is_primary() { &*self.program } else { &*UNKNOWN };
+        ProgramFacts { derived: &program.data, effects: &program.effects, stated: &self.options.facts }
     }
 }
 

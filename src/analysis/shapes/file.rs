@@ -15,8 +15,8 @@ use crate::engines::forward::{
 use crate::flow::{canonical, unit_flow};
 use crate::names::{Resolved, SymbolId};
 use crate::procedures::ProcedureLocation;
-use crate::program::ProgramModel;
 use crate::program::calls::{CallSite, FileCalls, PublicProcedures};
+use crate::program::{CallChanges, ProgramEffects, ProgramModel};
 use crate::solve::DecisionProcedure;
 use crate::solve::conditions::{ConditionSolver, SharedAnswers};
 use crate::symbolic::Term;
@@ -107,6 +107,7 @@ pub struct FileShapes<'v> {
 /// The procedures that units of a file call.
 struct FileCallees<'v> {
     file: &'v FileContext<'v>,
+    effects: &'v ProgramEffects,
     known: &'v RefCell<BTreeMap<UnitId, Arc<ProcedureSummary>>>,
     /// For each callee, which of its provisos hold at all calls.
     holding: &'v RefCell<BTreeMap<UnitId, Vec<bool>>>,
@@ -139,6 +140,10 @@ impl Callees for FileCallees<'_> {
     fn summaries(&self, site: &CallSite<'_>) -> Vec<Option<Arc<ProcedureSummary>>> {
         let locations = self.file.calls.summarised(site);
         if locations.is_empty() { vec![None] } else { locations.iter().map(|it| self.procedure(it)).collect() }
+    }
+
+    fn changes(&self, site: &CallSite<'_>) -> CallChanges<'_> {
+        self.effects.of_call(&self.file.calls.procedures, site)
     }
 
     fn note_call(&self, site: &CallSite<'_>, holding: &[bool]) {
@@ -322,7 +327,12 @@ impl UnitAnalysis<'_> {
                 subprogram.dummies.iter().map(symbol).collect()
             })
             .unwrap_or_default();
-        let callees = FileCallees { file: self.context, known: self.known, holding: self.holding };
+        let callees = FileCallees {
+            file: self.context,
+            effects: self.asked.facts.effects,
+            known: self.known,
+            holding: self.holding,
+        };
         let parts = UnitParts {
             tree,
             resolved,

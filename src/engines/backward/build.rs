@@ -12,7 +12,7 @@ use super::formula::{
 };
 use super::linear::Linear;
 use super::relation::{RelationalOperator, SignedRelation};
-use crate::intrinsics::IntegerOperation;
+use crate::intrinsics::{IntegerOperation, compare_strings};
 
 /// An integer.
 pub fn integer(value: i64) -> Formula {
@@ -260,7 +260,7 @@ pub fn is_constant(formula: &Formula) -> bool {
 pub fn order(left: &Formula, right: &Formula) -> Option<std::cmp::Ordering> {
     match (left.kind(), right.kind()) {
         (Kind::Integer(one), Kind::Integer(other)) => Some(one.cmp(other)),
-        (Kind::Text(one), Kind::Text(other)) => Some(order_of_texts(one, other)),
+        (Kind::Text(one), Kind::Text(other)) => Some(compare_strings(one.as_bytes(), other.as_bytes())),
         // The integer is converted to the kind of the real (Fortran 2023, 10.1.5.5.1).
         (Kind::Real(one), Kind::Integer(other)) => {
             one.value().partial_cmp(&if one.kind == 4 { f64::from(*other as f32) } else { *other as f64 })
@@ -268,18 +268,6 @@ pub fn order(left: &Formula, right: &Formula) -> Option<std::cmp::Ordering> {
         (Kind::Integer(_), Kind::Real(_)) => order(right, left).map(std::cmp::Ordering::reverse),
         _ => number(left)?.partial_cmp(&number(right)?),
     }
-}
-
-/// Compares two strings, padding the shorter one with blanks.
-pub fn order_of_texts(left: &str, right: &str) -> std::cmp::Ordering {
-    let (left, right) = (left.as_bytes(), right.as_bytes());
-    let common = left.len().min(right.len());
-    let blanks = |rest: &[u8]| rest.iter().map(|byte| byte.cmp(&b' ')).find(|order| order.is_ne());
-    left[..common].cmp(&right[..common]).then_with(|| {
-        let of_left = blanks(&left[common..]);
-        let of_right = blanks(&right[common..]).map(std::cmp::Ordering::reverse);
-        of_left.or(of_right).unwrap_or(std::cmp::Ordering::Equal)
-    })
 }
 
 /// A comparison with `merge(a, b, mask)`, as a choice of comparisons.

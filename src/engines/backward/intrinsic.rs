@@ -17,15 +17,9 @@ pub fn fold(name: &str, arguments: &[Formula]) -> Option<Formula> {
         ("all" | "any", [mask]) => reduce(name == "all", mask),
         ("size", [array]) => size(array),
         ("size", [array, dimension]) => extent(array, dimension.as_integer()?),
-        ("abs", [operand]) => match operand.kind() {
-            Kind::Integer(value) => value.checked_abs().map(integer),
-            Kind::Real(value) => Some(real(value.value().abs(), value.kind)),
-            _ => None,
-        },
-        ("min" | "max", _) => extreme(name, arguments),
-        ("mod" | "modulo", [one, other]) => {
-            intrinsics::function(name)?.evaluation?.of_scalars(&[one.as_integer()?, other.as_integer()?]).map(integer)
-        }
+        ("abs", [operand]) if let Kind::Real(value) = operand.kind() => Some(real(value.value().abs(), value.kind)),
+        ("abs" | "mod" | "modulo", _) => of_integers(name, arguments),
+        ("min" | "max", _) => of_integers(name, arguments).or_else(|| extreme(name, arguments)),
         ("int", [operand]) if matches!(operand.type_(), Type::Integer(4)) => Some(operand.clone()),
         ("real", [operand]) => match operand.kind() {
             Kind::Integer(_) | Kind::Real(_) => Some(real(number(operand)?, 4)),
@@ -59,6 +53,13 @@ pub fn fold(name: &str, arguments: &[Formula]) -> Option<Formula> {
     }
 }
 
+/// Evaluates a function whose arguments are all integer constants.
+fn of_integers(name: &str, arguments: &[Formula]) -> Option<Formula> {
+    let values: Vec<i64> = arguments.iter().map(Formula::as_integer).collect::<Option<_>>()?;
+    intrinsics::function(name)?.evaluation?.of_scalars(&values).map(integer)
+}
+
+/// Returns the smallest or the largest of some constants.
 fn extreme(name: &str, arguments: &[Formula]) -> Option<Formula> {
     let is_less = |one: &Formula, other: &Formula| Some(number(one)? < number(other)?);
     let mut best: Option<&Formula> = None;

@@ -6,8 +6,8 @@
 //! adds an implication, a loop adds a quantifier, and a call substitutes the callee's known results. Anything that is
 //! not modelled becomes an unknown value, tagged with its source location.
 //!
-//! [`FileConditions`] is the entry point. `unit` transforms a condition over one statement, `propagate` over the control
-//! flow of a unit, and `summary` turns the results into the [`ProcedureContract`] that callers use.
+//! [`FileConditions`] is the entry point. `unit` transforms a condition over one statement, `propagate` over the
+//! control flow of a unit, and `summary` turns the results into the [`ProcedureContract`] that callers use.
 
 pub mod build;
 mod characters;

@@ -1,5 +1,7 @@
 //! The conditions on the edges between basic blocks.
 
+use std::cmp::Ordering;
+
 use thin_vec::ThinVec;
 
 use crate::flow::{BlockId, BranchChoice, FlowPosition};
@@ -27,10 +29,7 @@ impl SymbolicUnit<'_> {
                 )
             }
             BranchChoice::Case { selector, cases } => select_case(point, targets, selector, &cases),
-            BranchChoice::Computed { selector, targets: numbered, otherwise } => {
-                computed_goto(point, targets, selector, &numbered, otherwise)
-            }
-            BranchChoice::Sign { value, targets: by_sign } => arithmetic_if(point, targets, by_sign, value),
+            BranchChoice::Compared { value, outcomes } => compared(point, value, &outcomes),
         });
         found.unwrap_or_else(|| targets.iter().map(|_| unknown(point)).collect())
     }
@@ -103,49 +102,17 @@ fn in_range(point: &mut Point<'_, '_>, value: &crate::symbolic::Term, range: &Ca
     }
 }
 
-fn computed_goto(
+/// Returns the conditions on the edges of a computed GO TO or an arithmetic IF, if it tests an integer.
+fn compared(
     point: &mut Point<'_, '_>,
-    targets: &[BlockId],
-    selector: &Expression,
-    numbered: &[Option<BlockId>],
-    otherwise: Option<BlockId>,
+    tested: &Expression,
+    outcomes: &[Vec<(Ordering, i64)>],
 ) -> Option<Vec<Condition>> {
-    if !point.is_integer(selector) {
-        return None;
-    }
-    let value = point.integer(selector);
-    let mut found = Vec::new();
-    for &target in targets {
-        let mut ways = Vec::new();
-        for (number, &block) in (1..).zip(numbered) {
-            if block == Some(target) {
-                ways.push(Condition::equal(&value, &constant(number))?);
-            }
-        }
-        if otherwise == Some(target) {
-            ways.push(Condition::less(&value, &constant(1))?);
-            ways.push(Condition::less(&constant(numbered.len() as i64), &value)?);
-        }
-        found.push(Condition::any(ways));
-    }
-    Some(found)
-}
-
-fn arithmetic_if(
-    point: &mut Point<'_, '_>,
-    targets: &[BlockId],
-    by_sign: [Option<BlockId>; 3],
-    expression: &Expression,
-) -> Option<Vec<Condition>> {
-    if !point.is_integer(expression) {
-        return None;
-    }
-    let value = point.integer(expression);
-    let zero = constant(0);
-    let signs = [Condition::less(&value, &zero)?, Condition::equal(&value, &zero)?, Condition::less(&zero, &value)?];
-    let ways = |target: &BlockId| {
-        let of = signs.iter().zip(by_sign).filter(|(_, block)| *block == Some(*target));
-        Condition::any(of.map(|(sign, _)| sign.clone()))
+    let value = point.is_integer(tested).then(|| point.integer(tested))?;
+    let compare = |&(order, bound): &(Ordering, i64)| match order {
+        Ordering::Less => Condition::less(&value, &constant(bound)),
+        Ordering::Equal => Condition::equal(&value, &constant(bound)),
+        Ordering::Greater => Condition::less(&constant(bound), &value),
     };
-    Some(targets.iter().map(ways).collect())
+    outcomes.iter().map(|any| any.iter().map(compare).collect::<Option<Vec<_>>>().map(Condition::any)).collect()
 }

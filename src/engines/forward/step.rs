@@ -6,6 +6,7 @@ use thin_vec::ThinVec;
 
 use crate::flow::{FlowPosition, canonical, is_statement_function};
 use crate::names::{BaseType, PartClass, SymbolId, SymbolKind};
+use crate::program::variable_name;
 use crate::symbolic::{Atom, Condition, constant};
 use crate::syntax::{Expression, Intent, Reference, StatementId, StatementKind, declarative};
 use crate::values::ArrayKey;
@@ -262,6 +263,7 @@ impl<'t> SymbolicUnit<'t> {
                 self.code.is_shared(symbol)
                     && !self.is_constant_in(symbol, at)
                     && changed.has(in_common, || self.code.root(symbol))
+                    && variable_name(self.code.tree, self.code.resolved, symbol).is_none_or(|it| called.may_reach(&it))
             };
             let shared: Vec<SymbolId> = self.code.mentioned.keys().copied().filter(is_changed).collect();
             for symbol in shared {

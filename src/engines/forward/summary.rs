@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use crate::diagnostics::Rule;
 use crate::names::SymbolType;
+use crate::program::CallChanges;
 use crate::program::calls::CallSite;
 use crate::symbolic::{Condition, SymbolicVariable, Term, any_place};
 use crate::syntax::StatementId;
@@ -253,6 +254,9 @@ pub trait Callees {
 
     /// Returns the summaries of the procedures that a call may invoke; `None` stands for a procedure without one.
     fn summaries(&self, site: &CallSite<'_>) -> Vec<Option<Arc<ProcedureSummary>>>;
+
+    /// Returns the side effects of a call according to the whole program.
+    fn changes(&self, site: &CallSite<'_>) -> CallChanges<'_>;
 
     /// Records which provisos of the called procedure hold at a call.
     fn note_call(&self, site: &CallSite<'_>, holding: &[bool]);

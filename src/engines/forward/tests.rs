@@ -8,8 +8,8 @@ use super::*;
 use crate::diagnostics::rules::STATEMENT_NOT_UNDERSTOOD;
 use crate::flow::unit_flow;
 use crate::procedures::FileProcedures;
-use crate::program::ProgramModel;
 use crate::program::calls::CallSite;
+use crate::program::{CallChanges, ProgramModel};
 use crate::solve::DecisionProcedure;
 use crate::solve::conditions::ConditionSolver;
 use crate::symbolic::{Condition, Term, constant};
@@ -55,6 +55,10 @@ impl Callees for NoCallees {
         Vec::new()
     }
 
+    fn changes(&self, _: &CallSite<'_>) -> CallChanges<'_> {
+        unreachable!("there are no call sites")
+    }
+
     fn note_call(&self, _: &CallSite<'_>, _: &[bool]) {}
 }
 
@@ -96,7 +100,7 @@ fn verdicts(body: &str) -> String {
         dummies: Vec::new(),
         changed_by_internal: &changed_by_internal,
     });
-    let program = ProgramFacts { derived: &model.data, stated: &[] };
+    let program = ProgramFacts { derived: &model.data, effects: &model.effects, stated: &[] };
     let solver = ConditionSolver::new(DecisionProcedure::default(), Arc::default());
     let mut names = VerdictNames(Vec::new());
     SymbolicUnit::new(&code, regions(tree, &flow).unwrap(), &PrintedConditions, program, solver).walk(&mut names);

@@ -12,7 +12,8 @@ use crate::names::TypeId;
 use crate::program::scan::{CalleeForm, FileScan, UnresolvedChange, UnresolvedWrite, VariableWrite, WriteKind};
 use crate::syntax::{StatementId, UnitId, UnitKind};
 
-/// Lists the declarations, definitions and calls of a file. `is_primary` says whether this is its primary configuration.
+/// Lists the declarations, definitions and calls of a file. `is_primary` says whether this is its primary
+/// configuration.
 pub fn collect(scan: &FileScan<'_>, is_primary: bool) -> FileData {
     let sums = SumEvaluator::new(scan);
     let mut collector = DefinitionCollector {

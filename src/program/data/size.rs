@@ -38,6 +38,7 @@ impl<'de> Deserialize<'de> for SizeSum {
 
 /// Converts an expression to a sum. `leaf` converts constants and variables; it is tried on every subexpression first.
 /// Returns `None` if the expression is not linear.
+#[expect(clippy::wildcard_enum_match_arm, reason = "any other expression is not a sum")]
 pub fn linear_sum(expression: &Expression, leaf: &mut dyn FnMut(&Expression) -> Option<SizeSum>) -> Option<SizeSum> {
     if let Some(sum) = leaf(expression) {
         return Some(sum);

@@ -59,6 +59,7 @@ impl StatedFact {
 }
 
 /// Converts an integer literal or a designator without subscripts. Literals are limited to the default integer range.
+#[expect(clippy::wildcard_enum_match_arm, reason = "a stated fact has only names and integers")]
 fn operand(tree: &Tree, expression: &Expression) -> Option<SizeSum> {
     match &expression.kind {
         ExpressionKind::Literal(literal) => match literal.kind {

@@ -46,7 +46,7 @@ pub(super) struct OwnEffects {
 }
 
 /// A possible change of a module variable.
-#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize)]
 pub(super) struct VariableChange {
     /// `module::name`, or only the name if its declaration is not known.
     pub(super) variable: String,
@@ -75,33 +75,39 @@ impl FileEffects {
         let own = |&unit: &UnitId| OwnEffects { dummies: dummies(scan, unit), changes: Vec::new() };
         let mut procedures: Vec<OwnEffects> = scan.units.iter().map(own).chain([OwnEffects::default()]).collect();
         let untimed = scan.units.len();
-        let hidden = scan.text.hidden.writes.iter().filter_map(|write| Some((untimed, unresolved_change(write)?)));
+        let mut unresolved: Vec<UnresolvedWrite> = Vec::new();
         let mut listed = FxHashSet::default();
-        for change in hidden.chain(scan.text.writes.iter().filter_map(|write| change(scan, write))) {
-            if !listed.contains(&change) {
-                procedures[change.0].changes.push(change.1.clone());
-                listed.insert(change);
+        for write in &scan.text.writes {
+            let (statement, reference) = scan.selector(write.statement, &write.reference);
+            let Some(symbol) = scan.symbol(statement, reference).filter(|&it| is_declared(scan.resolved.symbol(it)))
+            else {
+                unresolved.extend(UnresolvedWrite::new(scan.tree, reference, &write.kind));
+                continue;
+            };
+            let variable = scan.resolved.symbol(symbol);
+            let is_timed = !matches!(write.kind, WriteKind::Aliased);
+            let procedure = scan.procedure_of(write.statement).filter(|_| is_timed).unwrap_or(untimed);
+            let passed = followed_argument(variable, write);
+            if variable.use_associated
+                && !is_structure(variable)
+                && listed.insert((procedure, symbol, passed))
+                && let Some(variable) = variable_name(scan.tree, scan.resolved, symbol)
+            {
+                procedures[procedure].changes.push(VariableChange { variable, passed: passed.cloned() });
             }
         }
+        let mut listed = FxHashSet::default();
+        let unresolved = scan.text.hidden.writes.iter().chain(&unresolved).filter(|&write| listed.insert(write));
+        procedures[untimed].changes.extend(unresolved.filter_map(unresolved_change));
         FileEffects { variables: module_variables(scan), procedures }
     }
 }
 
-/// Returns the change that a write makes to a module variable, with the index of the procedure that makes it.
-fn change(scan: &FileScan<'_>, write: &VariableWrite<'_>) -> Option<(usize, VariableChange)> {
-    let untimed = scan.units.len();
-    let (statement, reference) = scan.selector(write.statement, &write.reference);
-    let is_declared = |variable: &Symbol| !variable.is_doubtful && !matches!(variable.kind, SymbolKind::Unknown);
-    let Some(symbol) = scan.symbol(statement, reference).filter(|&it| is_declared(scan.resolved.symbol(it))) else {
-        return Some((untimed, unresolved_change(&UnresolvedWrite::new(scan.tree, reference, &write.kind)?)?));
-    };
-    let variable = Some(scan.resolved.symbol(symbol)).filter(|it| it.use_associated && !is_structure(it))?;
-    let is_timed = !matches!(write.kind, WriteKind::Aliased);
-    let procedure = scan.procedure_of(write.statement).filter(|_| is_timed).unwrap_or(untimed);
-    let passed = followed_argument(variable, write).cloned();
-    Some((procedure, VariableChange { variable: variable_name(scan.tree, scan.resolved, symbol)?, passed }))
+fn is_declared(variable: &Symbol) -> bool {
+    !variable.is_doubtful && !matches!(variable.kind, SymbolKind::Unknown)
 }
 
+/// Returns the change that a write makes to every module variable of its name, unless it writes to a component.
 fn unresolved_change(write: &UnresolvedWrite) -> Option<VariableChange> {
     let passed = if let UnresolvedChange::Passed(argument) = &write.change { Some(argument.clone()) } else { None };
     (!write.name.starts_with('%')).then(|| VariableChange { variable: write.name.clone(), passed })

@@ -125,12 +125,6 @@ impl ProgramEffects {
         !procedures.is_empty() && !self.may_change(variable, procedures, false)
     }
 
-    /// Returns the effects of a call of a procedure that is not part of the project.
-    pub fn unknown_call(&self) -> CallChanges<'_> {
-        let unknown = CalleeName { name: String::new(), form: CalleeForm::Indirect, resolved: Vec::new() };
-        CallChanges { effects: self, targets: self.graph.find_targets(&unknown), is_open: true }
-    }
-
     /// Returns the effects of a call in a file with these procedures.
     pub fn of_call(&self, procedures: &FileProcedures<'_>, site: &CallSite<'_>) -> CallChanges<'_> {
         let names = site.candidates().into_iter().map(|location| Some(qualified_name(procedures, location?)));

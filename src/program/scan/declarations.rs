@@ -47,53 +47,57 @@ pub struct DeclaredAliases {
     pub implicit: Vec<String>,
 }
 
-/// Returns the aliases that a tree declares.
-pub fn aliases(tree: &Tree) -> DeclaredAliases {
-    let mut found = DeclaredAliases::default();
-    let text = |name: Name| tree.names.text(name).to_owned();
-    let mut add = |alias: Option<Name>, target: Name| match alias {
-        Some(alias) if alias == target => {}
-        Some(alias) => found.named.push((text(alias), text(target))),
-        None => found.implicit.push(text(target)),
-    };
-    let name_of = |spec: &GenericSpec| if let GenericSpec::Name(name) = spec { Some(name.name) } else { None };
-    let generic_around = |id: StatementId| {
-        let header = *tree.constructs[tree.construct_of[id]?].headers.first()?;
-        let StatementKind::Interface { generic, .. } = &tree.statements[header].kind else { return None };
-        generic.as_ref()
-    };
-    for (id, statement) in tree.statements.iter_enumerated() {
-        match &statement.kind {
-            StatementKind::Use { items, .. } => {
-                for item in items {
-                    if let (Some(local), Some(remote)) = (name_of(&item.local), item.remote.as_ref().and_then(name_of))
-                    {
-                        add(Some(local), remote);
+impl DeclaredAliases {
+    /// Adds the aliases that a tree declares.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "only these declarations introduce another name")]
+    pub fn add(&mut self, tree: &Tree) {
+        let text = |name: Name| tree.names.text(name).to_owned();
+        let mut add = |alias: Option<Name>, target: Name| match alias {
+            Some(alias) if alias == target => {}
+            Some(alias) => self.named.push((text(alias), text(target))),
+            None => self.implicit.push(text(target)),
+        };
+        let name_of = |spec: &GenericSpec| if let GenericSpec::Name(name) = spec { Some(name.name) } else { None };
+        let generic_around = |id: StatementId| {
+            let header = *tree.constructs[tree.construct_of[id]?].headers.first()?;
+            let StatementKind::Interface { generic, .. } = &tree.statements[header].kind else { return None };
+            generic.as_ref()
+        };
+        for (id, statement) in tree.statements.iter_enumerated() {
+            match &statement.kind {
+                StatementKind::Use { items, .. } => {
+                    for item in items {
+                        if let (Some(local), Some(remote)) =
+                            (name_of(&item.local), item.remote.as_ref().and_then(name_of))
+                        {
+                            add(Some(local), remote);
+                        }
                     }
                 }
-            }
-            StatementKind::ModuleProcedure { names, .. } => {
-                if let Some(generic) = generic_around(id) {
-                    names.iter().for_each(|specific| add(name_of(generic), specific.name));
+                StatementKind::ModuleProcedure { names, .. } => {
+                    if let Some(generic) = generic_around(id) {
+                        names.iter().for_each(|specific| add(name_of(generic), specific.name));
+                    }
                 }
+                StatementKind::TypeBoundProcedure { bindings, .. } => {
+                    bindings.iter().for_each(|it| add(Some(it.name.name), it.target.unwrap_or(it.name).name));
+                }
+                StatementKind::Generic { spec, targets, .. } => {
+                    targets.iter().for_each(|it| add(name_of(spec), it.name))
+                }
+                StatementKind::Final(names) => names.iter().for_each(|procedure| add(None, procedure.name)),
+                _ => {}
             }
-            StatementKind::TypeBoundProcedure { bindings, .. } => {
-                bindings.iter().for_each(|it| add(Some(it.name.name), it.target.unwrap_or(it.name).name));
+        }
+        for (unit, body) in tree.units.iter_enumerated().filter(|(_, unit)| unit.kind == UnitKind::InterfaceBody) {
+            let is_around = |block: &&Construct| {
+                Some(block.unit) == body.parent && block.headers.first().is_some_and(|&it| it < body.first)
+            };
+            let block = tree.constructs.iter().filter(is_around).rfind(|block| body.last <= block.last);
+            let generic = block.and_then(|block| generic_around(*block.headers.first()?));
+            if let (Some(generic), Some(specific)) = (generic, tree.unit_name(unit)) {
+                add(name_of(generic), specific);
             }
-            StatementKind::Generic { spec, targets, .. } => targets.iter().for_each(|it| add(name_of(spec), it.name)),
-            StatementKind::Final(names) => names.iter().for_each(|procedure| add(None, procedure.name)),
-            _ => {}
         }
     }
-    for (unit, body) in tree.units.iter_enumerated().filter(|(_, unit)| unit.kind == UnitKind::InterfaceBody) {
-        let is_around = |block: &&Construct| {
-            Some(block.unit) == body.parent && block.headers.first().is_some_and(|&it| it < body.first)
-        };
-        let block = tree.constructs.iter().filter(is_around).rfind(|block| body.last <= block.last);
-        let generic = block.and_then(|block| generic_around(*block.headers.first()?));
-        if let (Some(generic), Some(specific)) = (generic, tree.unit_name(unit)) {
-            add(name_of(generic), specific);
-        }
-    }
-    found
 }

@@ -3,6 +3,7 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::callee::{CalleeForm, CalleeId, CalleeName, CalleeTable};
+use super::declarations::DeclaredAliases;
 use super::hidden::{HiddenAccesses, UnresolvedChange, UnresolvedWrite, inactive_tree};
 use super::writes::{FileWrites, ProcedureMention, VariableWrite};
 use crate::names::{self, ModuleSummary, Resolved, SymbolId, SymbolKind};
@@ -19,6 +20,8 @@ pub struct ScannedText<'t> {
     pub writes: Vec<VariableWrite<'t>>,
     pub mentions: Vec<ProcedureMention<'t>>,
     pub hidden: HiddenAccesses,
+    /// Pairs of a name and a name that it may stand for: generic names, bindings and renames.
+    pub aliases: Vec<(String, String)>,
 }
 
 impl<'t> ScannedText<'t> {
@@ -27,10 +30,12 @@ impl<'t> ScannedText<'t> {
         let (tree, resolved) = (calls.procedures.tree, calls.procedures.resolved);
         let mut callees = CalleeTable::default();
         let inactive = inactive_tree(tree);
-        let hidden = HiddenAccesses::new(tree, inactive.as_ref(), &mut callees);
+        let mut aliases = DeclaredAliases::default();
+        [tree].into_iter().chain(&inactive).for_each(|tree| aliases.add(tree));
+        let hidden = HiddenAccesses::new(tree, inactive.as_ref(), aliases.implicit, &mut callees);
         let is_hidden = |name: &str| inactive.as_ref().is_some_and(|inactive| inactive.names.get(name).is_some());
         let FileWrites { writes, mentions, .. } = FileWrites::new(tree, Some(calls), &mut callees, &is_hidden);
-        ScannedText { tree, resolved, callees: callees.names, writes, mentions, hidden }
+        ScannedText { tree, resolved, callees: callees.names, writes, mentions, hidden, aliases: aliases.named }
     }
 
     /// Returns a callee of this file.

@@ -3,7 +3,6 @@
 use rustc_hash::FxHashSet;
 
 use super::callee::{CalleeId, CalleeName, CalleeTable, PassedArgument};
-use super::declarations::aliases;
 use super::writes::{FileWrites, WriteKind};
 use crate::source::{FormChoice, PrescanOptions, SourceForm, Span, is_name_byte, prescan};
 use crate::syntax::{ExpressionKind, Reference, StatementKind, Tree, nesting};
@@ -51,22 +50,20 @@ impl UnresolvedWrite {
     }
 }
 
-/// The writes, calls and aliases in the hidden text of a file.
+/// The writes and calls in the hidden text of a file.
 #[derive(Default)]
 pub struct HiddenAccesses {
     /// The writes, each listed once.
     pub writes: Vec<UnresolvedWrite>,
     /// The names that may be called. They include the procedures that are called without being named, or at an ENTRY.
     pub callees: Vec<CalleeId>,
-    /// Pairs of a name and a name that it may stand for.
-    pub aliases: Vec<(String, String)>,
 }
 
 impl HiddenAccesses {
-    /// Scans the inactive text of a file and the unparsed statements of its tree.
-    pub(super) fn new(tree: &Tree, inactive: Option<&Tree>, table: &mut CalleeTable) -> Self {
+    /// Scans the inactive text of a file and the unparsed statements of its tree. `called` lists further procedures
+    /// that are called at an unknown time.
+    pub(super) fn new(tree: &Tree, inactive: Option<&Tree>, mut called: Vec<String>, table: &mut CalleeTable) -> Self {
         let mut hidden = HiddenAccesses::default();
-        let mut called = aliases(tree).implicit;
         if let Some(inactive) = inactive {
             let FileWrites { writes, mentions, .. } = FileWrites::new(inactive, None, table, &|_| true);
             hidden
@@ -74,9 +71,6 @@ impl HiddenAccesses {
                 .extend(writes.iter().filter_map(|it| UnresolvedWrite::new(inactive, &it.reference, &it.kind)));
             hidden.callees.extend(mentions.iter().map(|mention| mention.callee));
             hidden.add_unparsed(inactive, &mut called);
-            let declared = aliases(inactive);
-            called.extend(declared.implicit);
-            hidden.aliases = declared.named;
         }
         hidden.add_unparsed(tree, &mut called);
         hidden.callees.extend(called.iter().map(|name| table.intern(CalleeName::unresolved(name))));

@@ -12,7 +12,7 @@ mod hidden;
 mod writes;
 
 pub use callee::{CalleeForm, CalleeId, CalleeName, PassedArgument};
-pub use declarations::{aliases, data_values, is_null, variable_name};
+pub use declarations::{data_values, is_null, variable_name};
 pub use file::{FileScan, ScannedText};
 pub use hidden::{UnresolvedChange, UnresolvedWrite};
 pub use writes::{VariableWrite, WriteKind};

@@ -10,7 +10,7 @@ use crate::program::calls::DesignatedCalls;
 use crate::syntax::visit::{Access, walk_expressions, walk_references};
 use crate::syntax::{
     Expression, ExpressionKind, Identifier, InputOutput, Intent, Name, NamedGroup, Reference, StatementId,
-    StatementKind, Tree, UnitKind,
+    StatementKind, Tree, UnitKind, construct_part, declarative, jump,
 };
 
 /// A designator that a statement may change.
@@ -78,16 +78,40 @@ impl<'s, 't> FileWrites<'s, 't> {
                         found.write_name(id, implied.variable, WriteKind::Defined);
                     }
                 }),
-                StatementKind::Namelist(groups) => groups.iter().for_each(|group| found.namelist(id, group, is_hidden)),
-                StatementKind::Data(sets) => {
-                    let others = sets.iter().filter(|set| data_values(set).is_empty()).flat_map(|set| &set.objects);
-                    others.for_each(|object| found.write_expression(id, object, WriteKind::Aliased));
-                }
-                // The references of all other statements have been visited.
-                _ => {}
+                declarative!() => found.declaration(id, kind, is_hidden),
+                // These change only the references that have been visited.
+                StatementKind::Assignment { .. }
+                | StatementKind::Call { .. }
+                | StatementKind::Allocate { .. }
+                | StatementKind::Deallocate { .. }
+                | StatementKind::Nullify(_)
+                | StatementKind::Continue
+                | StatementKind::Return(_)
+                | StatementKind::Stop { .. }
+                | StatementKind::Pause(_)
+                | StatementKind::ImageControl { .. }
+                | StatementKind::If { .. }
+                | StatementKind::Where { .. }
+                | StatementKind::Forall { .. }
+                | StatementKind::Do { .. }
+                | StatementKind::CrayPointer(_)
+                | StatementKind::MacroStatement(_)
+                | StatementKind::Unparsed(_)
+                | jump!()
+                | construct_part!() => {}
             }
         }
         found
+    }
+
+    /// Records the variables that a NAMELIST or DATA statement lets change.
+    fn declaration(&mut self, id: StatementId, kind: &'t StatementKind, is_hidden: &dyn Fn(&str) -> bool) {
+        if let StatementKind::Namelist(groups) = kind {
+            groups.iter().for_each(|group| self.namelist(id, group, is_hidden));
+        } else if let StatementKind::Data(sets) = kind {
+            let others = sets.iter().filter(|set| data_values(set).is_empty()).flat_map(|set| &set.objects);
+            others.for_each(|object| self.write_expression(id, object, WriteKind::Aliased));
+        }
     }
 
     fn resolved(&self) -> Option<&'t Resolved> {

@@ -3,6 +3,7 @@
 use std::cmp::Ordering;
 
 use crate::analysis::inputs::expression::{DataOperator, Value};
+use crate::intrinsics::{IntegerOperation, compare_strings};
 
 /// A value of any rank; elements in array element order.
 #[derive(Clone, PartialEq, Debug)]
@@ -58,13 +59,6 @@ pub fn rounded(value: f64, kind: u8) -> Value {
     Value::Real(if kind == 4 { f64::from(value as f32) } else { value }, kind)
 }
 
-/// Compares two strings, padding the shorter one with blanks.
-fn text_order(left: &[u8], right: &[u8]) -> Ordering {
-    let length = left.len().max(right.len());
-    let padded = |text: &'_ [u8], at: usize| text.get(at).copied().unwrap_or(b' ');
-    (0..length).map(|at| padded(left, at).cmp(&padded(right, at))).find(|it| it.is_ne()).unwrap_or(Ordering::Equal)
-}
-
 /// Applies an operator to two values. Returns `None` if the result is not known exactly.
 pub fn operation(operator: DataOperator, left: &Value, right: &Value) -> Option<Value> {
     if let (Value::Integer(left), Value::Integer(right)) = (left, right)
@@ -81,7 +75,7 @@ pub fn operation(operator: DataOperator, left: &Value, right: &Value) -> Option<
         return Some(value);
     }
     let order = match (left, right) {
-        (Value::Character(left), Value::Character(right)) => Some(text_order(left, right)),
+        (Value::Character(left), Value::Character(right)) => Some(compare_strings(left, right)),
         (Value::Logical(left), Value::Logical(right)) => {
             return match operator {
                 DataOperator::Equivalent | DataOperator::Equal => Some(Value::Logical(left == right)),
@@ -110,16 +104,16 @@ pub fn operation(operator: DataOperator, left: &Value, right: &Value) -> Option<
 /// Applies an arithmetic operator to integers. The outer `None` means that the operator is not arithmetic. A result
 /// outside the default integer range is unknown, because the operands' kind is unknown.
 fn integer_operation(operator: DataOperator, left: i128, right: i128) -> Option<Option<Value>> {
-    let value = match operator {
-        DataOperator::Add => left.checked_add(right),
-        DataOperator::Subtract => left.checked_sub(right),
-        DataOperator::Multiply => left.checked_mul(right),
-        DataOperator::Divide => left.checked_div(right),
-        DataOperator::Power => u32::try_from(right).ok().and_then(|right| left.checked_pow(right)),
+    let operation = match operator {
+        DataOperator::Add => IntegerOperation::Add,
+        DataOperator::Subtract => IntegerOperation::Subtract,
+        DataOperator::Multiply => IntegerOperation::Multiply,
+        DataOperator::Divide => IntegerOperation::Divide,
+        DataOperator::Power => IntegerOperation::Power,
         _ => return None,
     };
-    let is_representable = |value: &i128| i32::try_from(*value).is_ok();
-    Some(value.filter(is_representable).map(Value::Integer))
+    let value = || i32::try_from(operation.apply(left.try_into().ok()?, right.try_into().ok()?)?).ok();
+    Some(value().map(|value| Value::Integer(value.into())))
 }
 
 /// Applies an arithmetic operator to reals. Returns `None` for comparisons, and for powers, which are not exact.

@@ -2,6 +2,7 @@
 
 use super::arithmetic::{Data, as_real, both, each, operation, rounded};
 use crate::analysis::inputs::expression::{DataOperator, DataType, Value};
+use crate::intrinsics;
 
 /// Evaluates an intrinsic function, given by its lower-case name.
 pub fn call(name: &str, arguments: Vec<Data>) -> Data {
@@ -96,14 +97,9 @@ fn extreme(one: &Value, other: &Value, is_max: bool) -> Option<Value> {
 
 fn binary(name: &str, one: &Value, other: &Value) -> Option<Value> {
     match (name, one, other) {
-        ("mod", Value::Integer(one), Value::Integer(other)) => one.checked_rem(*other).map(Value::Integer),
-        ("modulo", Value::Integer(one), Value::Integer(other)) => {
-            let rest = one.checked_rem(*other)?;
-            let is_across = rest != 0 && (rest < 0) != (*other < 0);
-            Some(Value::Integer(if is_across { rest + other } else { rest }))
-        }
-        ("sign", Value::Integer(one), Value::Integer(other)) => {
-            Some(Value::Integer(if *other < 0 { -one.abs() } else { one.abs() }))
+        ("mod" | "modulo" | "sign", &Value::Integer(one), &Value::Integer(other)) => {
+            let operands = [one.try_into().ok()?, other.try_into().ok()?];
+            Some(Value::Integer(intrinsics::function(name)?.evaluation?.of_scalars(&operands)?.into()))
         }
         ("sign", Value::Real(one, kind), Value::Real(other, _)) => Some(Value::Real(one.copysign(*other), *kind)),
         ("index", Value::Character(text), Value::Character(part)) => {

@@ -18,6 +18,7 @@ use crate::analysis::inputs::code::{CodeNodeId, NodeKind, successors};
 use crate::analysis::inputs::expression::DataExpression;
 use crate::analysis::inputs::inline::InlinedProgram;
 use crate::analysis::inputs::plan::*;
+use crate::flow::NaturalLoops;
 use crate::limits;
 
 /// The maximum number of steps in a plan.
@@ -170,31 +171,10 @@ fn postdominators(
 
 /// Returns the nodes of each loop, keyed by its head.
 fn loops(flow: &Flow<'_>) -> FxHashMap<CodeNodeId, FxHashSet<CodeNodeId>> {
-    let mut graph: DiGraphMap<CodeNodeId, ()> = DiGraphMap::new();
-    graph.add_node(flow.program.entry);
-    for &node in &flow.order {
-        for next in successors(&flow.program.nodes[node].kind) {
-            graph.add_edge(node, next, ());
-        }
-    }
-    let dominated = dominators::simple_fast(&graph, flow.program.entry);
-    let mut back: FxHashMap<CodeNodeId, Vec<CodeNodeId>> = FxHashMap::default();
-    for &node in &flow.order {
-        for next in successors(&flow.program.nodes[node].kind) {
-            // The dominators of a node precede it.
-            let above = dominated.dominators(node).into_iter().flatten();
-            if above.take_while(|&it| flow.position[it] >= flow.position[next]).any(|it| it == next) {
-                back.entry(next).or_default().push(node);
-            }
-        }
-    }
-    back.into_iter()
-        .map(|(head, from)| {
-            let mut nodes = flow.reaching(&from, Some(head));
-            nodes.insert(head);
-            (head, nodes)
-        })
-        .collect()
+    let nodes = &flow.program.nodes;
+    let found =
+        NaturalLoops::new(nodes.len(), flow.program.entry, &|node| Vec::from_iter(successors(&nodes[node].kind)));
+    found.loops.into_iter().map(|nodes| (nodes[0], nodes.into_iter().collect())).collect()
 }
 
 pub(super) struct Structure<'s, 'p> {

@@ -158,6 +158,7 @@ impl<'t> Lower<'t> {
         self.lowering.variables[variable.index()].variable.data_type
     }
 
+    #[expect(clippy::wildcard_enum_match_arm, reason = "any other header has an unknown condition")]
     fn branches(&mut self, construct: &'t Construct, at: usize, end: usize, next: CodeNodeId) -> CodeNodeId {
         let id = self.own[at];
         let selector = match &self.tree().statements[id].kind {

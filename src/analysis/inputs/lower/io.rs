@@ -202,6 +202,7 @@ impl<'t> Lower<'t> {
         self.forget(id, at, None, after)
     }
 
+    #[expect(clippy::wildcard_enum_match_arm, reason = "any other format is unknown")]
     fn form(&mut self, id: StatementId, format: Option<&'t Syntax>) -> ReadForm {
         let Some(format) = format else { return ReadForm::Other("unformatted") };
         match &format.kind {
@@ -242,6 +243,7 @@ impl<'t> Lower<'t> {
     }
 
     /// Collects the variables of an input item.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "no other expression is an input item")]
     fn add_symbols(&self, id: StatementId, item: &Syntax, found: &mut Vec<SymbolId>) {
         match &item.kind {
             ExpressionKind::Reference(of) => found.extend(self.resolved().symbol_at(id, of.parts[0].name.name)),
@@ -254,6 +256,7 @@ impl<'t> Lower<'t> {
     }
 
     /// Lowers an expression of an input list to items.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "any other item is unknown")]
     fn items(&mut self, id: StatementId, item: &'t Syntax) -> Vec<InputItem> {
         match &item.kind {
             ExpressionKind::Reference(reference) => {

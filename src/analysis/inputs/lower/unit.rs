@@ -409,6 +409,10 @@ impl<'t> Lower<'t> {
         self.add(self.site(id), NodeKind::Allocate(variable, unknown, next))
     }
 
+    #[expect(
+        clippy::wildcard_enum_match_arm,
+        reason = "any other statement makes the variables that it may change unknown"
+    )]
     fn statement(
         &mut self,
         id: StatementId,

@@ -50,7 +50,9 @@ impl<'t> UnitCode<'t> {
             objects.filter(|key| self.resolved.symbol(key.symbol).intent != Some(Intent::In)).collect();
         let mut reshaped = self.reshaped_by_calls(id, &all, &kept);
         reshaped.extend(objects.iter().map(|key| key.symbol));
-        StatementCalls { reshaped, objects, all, operations, kept, shared_changes }
+        let changing = all.iter().filter(|_| !shared_changes.is_empty());
+        let program_changes = changing.map(|call| callees.changes(call.site)).collect();
+        StatementCalls { reshaped, objects, all, operations, kept, shared_changes, program_changes }
     }
 
     /// Returns whether a function in the condition of a logical IF, or in the bounds of a loop, may change a variable

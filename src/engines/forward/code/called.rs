@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use crate::engines::forward::summary::{ProcedureSummary, SharedChanges};
 use crate::names::SymbolId;
+use crate::program::CallChanges;
 use crate::program::calls::CallSite;
 use crate::syntax::{Argument, Expression, Reference};
 use crate::values::ArrayKey;
@@ -36,6 +37,8 @@ pub struct StatementCalls<'t> {
     pub kept: BTreeSet<ArrayKey>,
     /// The non-local variables that the calls may change.
     pub shared_changes: SharedChanges,
+    /// The side effects of `all` according to the whole program, unless `shared_changes` is empty.
+    pub program_changes: Vec<CallChanges<'t>>,
     /// The objects whose type-bound procedures are called.
     pub objects: Vec<ArrayKey>,
     /// The variables that the calls may reshape.
@@ -51,6 +54,12 @@ impl<'t> StatementCalls<'t> {
     /// Returns the defined operation or assignment whose last operand is an expression.
     pub fn ending_with(&self, operand: &Expression) -> Option<&ProcedureCall<'t>> {
         self.operations.iter().find(|call| call.site.arguments.last().and_then(|it| it.expression()) == Some(operand))
+    }
+
+    /// Returns whether the whole program allows the calls to change a variable that is not one of their arguments. The
+    /// variable is given by its program-wide name.
+    pub fn may_reach(&self, variable: &str) -> bool {
+        self.program_changes.is_empty() || self.program_changes.iter().any(|changes| changes.may_change(variable))
     }
 
     /// Returns the possible callees of all calls.

@@ -6,7 +6,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::flow::{FlowPosition, UnitFlow, canonical};
 use crate::names::{Resolved, ScopeKind, SymbolId};
-use crate::program::data::variable_name;
+use crate::program::variable_name;
 use crate::syntax::visit::walk_references;
 use crate::syntax::{ArraySpec, DimensionSpec, NamedGroup, Reference, StatementId, StatementKind, Tree, UnitId};
 use crate::values::ArrayKey;

@@ -3,7 +3,7 @@
 use rustc_hash::FxHashMap;
 
 use crate::names::{Resolved, ScopeKind, SymbolId, TypeId};
-use crate::program::data::data_values;
+use crate::program::data_values;
 use crate::syntax::{Expression, Initializer, StatementId, StatementKind, Tree, UnitKind};
 
 /// The initial values of variables, named constants and components.

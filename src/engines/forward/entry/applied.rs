@@ -5,6 +5,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use crate::engines::forward::code::UnitCode;
 use crate::engines::forward::store::{Places, ValueStore};
 use crate::names::SymbolId;
+use crate::program::ProgramEffects;
 use crate::program::data::{DataClass, DataFacts, StatedFact, data_class};
 use crate::symbolic::{Condition, SymbolicVariable, Term};
 
@@ -13,6 +14,8 @@ use crate::symbolic::{Condition, SymbolicVariable, Term};
 pub struct ProgramFacts<'t> {
     /// The facts that were derived from the code.
     pub derived: &'t DataFacts,
+    /// The side effects of procedures.
+    pub effects: &'t ProgramEffects,
     /// The facts of the configuration.
     pub stated: &'t [StatedFact],
 }
@@ -38,7 +41,7 @@ impl<'t> AppliedFacts<'t> {
         let procedure = code.tree.unit_name(code.flow.unit).map_or("", |name| code.tree.names.text(name));
         let is_fixed = |&symbol: &SymbolId| {
             let class = data_class(code.tree, code.resolved, symbol, &[]);
-            matches!(class, DataClass::Size(name) if program.derived.is_fixed_in(&name, procedure))
+            matches!(class, DataClass::Size(name) if program.effects.is_fixed_in(&name, procedure))
         };
         let fixed = code.mentioned.keys().copied().filter(is_fixed).collect();
         let (variables, value_sources, array_sources) = Default::default();
@@ -72,7 +75,7 @@ impl<'t> AppliedFacts<'t> {
     }
 
     pub(super) fn is_fixed_name(&self, name: &str) -> bool {
-        self.program.derived.is_fixed_in(name, self.procedure)
+        self.program.effects.is_fixed_in(name, self.procedure)
     }
 }
 
