@@ -186,7 +186,7 @@ impl<'t> VariableUseCollector<'_, 't> {
             let first = self.found.uses.len();
             walk_statement(self, kind);
             for used in self.found.uses[first..].iter_mut().filter(|used| used.kind == AccessKind::Read) {
-                if inquired_expressions(kind, &tree.names).any(|inquired| inquired.span.start == used.span.start) {
+                if inquired_expressions(kind, &tree.names).any(|inquired| inquired.span.encloses(used.span)) {
                     used.kind = AccessKind::Inquire;
                 }
             }
