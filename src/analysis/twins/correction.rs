@@ -11,6 +11,11 @@ pub fn corrected(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Op
     if suspect.kind != SiteKind::Indices {
         return Some(spelling(context, suspicion, expected[0]));
     }
+    // Macros hide how the indices are written, and a DIMENSION attribute may belong to further arrays.
+    if context.tree.is_from_macro(suspect.statement) || suspect.span.start < context.site(suspect.companion?).span.start
+    {
+        return None;
+    }
     // A scalar such as `ip1` may be clamped, so `i+1` cannot take its place.
     let is_indirect = |site: &TwinSite<'_>| site.written.iter().any(|written| written.is_indirect);
     if is_indirect(suspect) || is_indirect(context.site(suspicion.model)) {
@@ -23,7 +28,7 @@ pub fn corrected(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Op
         let example = nearest_first(context, suspicion).find(is_example)?;
         let list = |site: &TwinSite<'_>| {
             let name = context.site(site.companion?).span;
-            (name.start == site.span.start).then(|| Span::new(name.end, site.span.end))
+            (name.start == site.span.start && name.end < site.span.end).then(|| Span::new(name.end, site.span.end))
         };
         let name = context.verbatim(suspect.statement, Span::new(suspect.span.start, list(suspect)?.start))?;
         Some(name + &context.verbatim(example.statement, list(example)?)?)

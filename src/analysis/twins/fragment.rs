@@ -175,7 +175,9 @@ impl<'t> Reducer<'_, 't> {
 
     fn shape(&mut self, array: Identifier, bounds: IndexList<'t>, span: Span) {
         let name = self.name(SiteKind::Variable, array);
-        let root = self.indexed(SkeletonLabel::Shape, name, bounds, Span::new(array.span.start, span.end));
+        // The bounds in a DIMENSION attribute precede the name.
+        let span = if span.start < array.span.start { span } else { covering(array.span, span) };
+        let root = self.indexed(SkeletonLabel::Shape, name, bounds, span);
         self.join(&[name], false);
         self.finish(root);
     }
@@ -202,7 +204,7 @@ impl<'t> Reducer<'_, 't> {
             StatementKind::Do { control: DoControl::Counted { variable, lower, upper, .. }, .. } => {
                 let (name, mut bounds) = (self.name(SiteKind::Variable, variable.as_name()?), IndexList::default());
                 bounds.push_range(Some(lower), Some(upper));
-                let root = self.indexed(SkeletonLabel::Loop, name, bounds, Span::new(lower.span.start, upper.span.end));
+                let root = self.indexed(SkeletonLabel::Loop, name, bounds, covering(lower.span, upper.span));
                 self.join(&[name], true);
                 root
             }
@@ -311,14 +313,10 @@ impl<'t> Reducer<'_, 't> {
         for (position, part) in reference.parts.iter().enumerate() {
             let name = self.name(SiteKind::Variable, part.name);
             self.file.sites[name].object = &reference.parts[..position];
-            let (items, end) = part.lists.first().map_or((&[][..], 0), |list| (&list.items[..], list.span.end));
-            let subscripts = IndexList::of_subscripts(items, self.neighbours, self.unit);
-            let node = self.indexed(
-                SkeletonLabel::Variable,
-                name,
-                subscripts,
-                Span::new(part.name.span.start, end.max(part.name.span.end)),
-            );
+            let list = part.lists.first();
+            let subscripts = IndexList::of_subscripts(list.map_or(&[], |list| &list.items), self.neighbours, self.unit);
+            let span = list.map_or(part.name.span, |list| covering(part.name.span, list.span));
+            let node = self.indexed(SkeletonLabel::Variable, name, subscripts, span);
             self.file.nodes[node].object = object.replace(node);
             names.push(name);
         }
@@ -399,4 +397,9 @@ fn declared_bounds(shape: &ArraySpec) -> Option<IndexList<'_>> {
         bounds.push_range(lower.as_ref(), Some(upper));
     }
     Some(bounds)
+}
+
+/// Returns the span from the start of one span to the end of a later one. Macros can disturb their order.
+fn covering(first: Span, last: Span) -> Span {
+    Span::new(first.start, last.end.max(first.end))
 }

@@ -14,8 +14,9 @@ use super::substitution::TwinSubstitution;
 use crate::limits;
 use crate::syntax::{NameTable, StatementId};
 
-/// The maximum number of sites in a fragment that is compared. An alignment takes time quadratic in this number.
-const MAX_SITES: usize = 300;
+/// The maximum number of names, numbers and indices in a fragment that is compared. A comparison takes time quadratic
+/// in this number.
+const MAX_ELEMENTS: usize = 600;
 /// The number of statements on each side of a pair that form its block.
 const BLOCK_RADIUS: usize = 4;
 /// The maximum distance, in statements, between two members of a list of siblings.
@@ -243,6 +244,7 @@ impl<'f, 't> TwinPairs<'f, 't> {
 }
 
 fn is_comparable(file: &FileFragments<'_>, fragment: FragmentId) -> bool {
-    let sites = file.fragments[fragment].sites.len();
-    sites >= 2 && !limits::exceeds!(sites, MAX_SITES)
+    let sites = file.sites_of(fragment);
+    let elements: usize = sites.iter().take(MAX_ELEMENTS + 1).map(|site| site.value.len()).sum();
+    sites.len() >= 2 && !limits::exceeds!(elements, MAX_ELEMENTS)
 }

@@ -7,10 +7,11 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::clues::measure;
 use super::context::TwinContext;
 use super::fragment::SkeletonLabel;
-use super::site::{IndexBase, SiteKind};
+use super::site::{IndexBase, OffsetIndex, SiteKind, key_of};
 use super::suspicion::{FileSuspicions, TwinSuspicion};
 use super::weights::WEIGHTS;
 use crate::diagnostics::Severity;
+use crate::names::SymbolKind;
 
 /// The least points of a warning and of a note. A hundred points multiply the odds of a slip by e. The thresholds were
 /// chosen by reading the findings on public codes; corpus/found.md has the measurements.
@@ -18,6 +19,8 @@ const WARNING_POINTS: i32 = 300;
 const NOTE_POINTS: i32 = 170;
 /// The least lead in points that shows which of two twins is wrong.
 const DECISIVE_LEAD: i32 = 70;
+/// The maximum distance, in statements, between two loops whose ranges count as permuted.
+const NEST_DEPTH: usize = 2;
 
 /// A suspicion that is reported.
 #[derive(Debug)]
@@ -37,7 +40,7 @@ pub fn accusations<'s>(context: &TwinContext<'_, '_>, found: &'s FileSuspicions)
         tracing::trace!("suspicion {} {clues}", context.describe(suspicion.suspect));
         let applicable = WEIGHTS.iter().filter(|(_, tests)| tests.iter().all(|test| test.holds(&clues)));
         let points: i32 = applicable.map(|(points, _)| points).sum();
-        if points >= NOTE_POINTS {
+        if points >= NOTE_POINTS && !changes_nothing(context, suspicion) {
             weighed.push((points, suspicion));
         }
     }
@@ -57,7 +60,36 @@ pub fn accusations<'s>(context: &TwinContext<'_, '_>, found: &'s FileSuspicions)
         let is_undecided = strongest.get(&model).is_some_and(|rival| points - rival < DECISIVE_LEAD);
         accusations.push(Accusation { suspicion, severity, is_undecided });
     }
+    demote_conventions(context, &mut accusations);
     accusations
+}
+
+/// Turns warnings into notes where several findings together look deliberate: the same wrong name recurs in the same
+/// formula, or the ranges of adjacent statements are permuted, as in a loop nest over a transposed array.
+fn demote_conventions(context: &TwinContext<'_, '_>, accusations: &mut [Accusation<'_>]) {
+    let correction = |suspicion: &TwinSuspicion| {
+        let formula = context.file.root(context.comparisons[suspicion.comparison].copy).skeleton;
+        (formula, context.site(suspicion.suspect).key, suspicion.expected.as_ref().map(key_of))
+    };
+    let (mut corrections, mut values) = (FxHashMap::<_, usize>::default(), FxHashSet::default());
+    for Accusation { suspicion, .. } in accusations.iter() {
+        let suspect = context.site(suspicion.suspect);
+        *corrections.entry(correction(suspicion)).or_default() += 1;
+        values.insert((suspect.statement.index(), suspect.key));
+    }
+    for Accusation { suspicion, severity, .. } in accusations {
+        let (suspect, key @ (_, _, expected)) = (context.site(suspicion.suspect), correction(suspicion));
+        let at = suspect.statement.index();
+        let is_convention = if suspicion.corrects_bound(context) {
+            let mut nearby = at.saturating_sub(NEST_DEPTH)..=at + NEST_DEPTH;
+            expected.is_some_and(|expected| nearby.any(|other| values.contains(&(other, expected))))
+        } else {
+            suspect.kind == SiteKind::Variable && corrections[&key] > 1
+        };
+        if is_convention {
+            *severity = Severity::Note;
+        }
+    }
 }
 
 /// Whether a suspicion would shift a target that both twins share, without a renaming that calls for it. Two formulas
@@ -73,4 +105,18 @@ fn moves_same_target(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -
         && (suspicion.expected.is_none() || context.comparisons[suspicion.comparison].substitution.renamings == 0)
         && !is_loop
         && !is_slot_number
+}
+
+/// Whether the correction only exchanges named constants of equal value, as `nx` and `ny` are on a square grid. The X
+/// rules know whether such sizes are equal by definition.
+fn changes_nothing(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> bool {
+    let (resolved, suspect) = (context.resolved, context.site(suspicion.suspect));
+    let value = |index: OffsetIndex| {
+        let symbol = resolved.symbol(resolved.symbol_at(suspect.statement, index.name()?)?);
+        let SymbolKind::Parameter(value) = symbol.kind else { return None };
+        value?.checked_add(index.offset)
+    };
+    suspicion.expected.is_some()
+        && suspect.object.is_empty()
+        && suspicion.corrections(context).all(|(_, old, new)| value(old).is_some() && value(old) == value(new))
 }
