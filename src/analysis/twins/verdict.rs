@@ -15,7 +15,7 @@ use crate::names::SymbolKind;
 
 /// The least points of a warning and of a note. A hundred points multiply the odds of a slip by e. The thresholds were
 /// chosen by reading the findings on public codes; corpus/found.md has the measurements.
-const WARNING_POINTS: i32 = 300;
+const WARNING_POINTS: i32 = 350;
 const NOTE_POINTS: i32 = 170;
 /// The least lead in points that shows which of two twins is wrong.
 const DECISIVE_LEAD: i32 = 70;
@@ -107,8 +107,8 @@ fn moves_same_target(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -
         && !is_slot_number
 }
 
-/// Whether the correction only exchanges named constants of equal value, as `nx` and `ny` are on a square grid. The X
-/// rules know whether such sizes are equal by definition.
+/// Whether the correction may only change the spelling. It writes out or omits a bound of a section, or it exchanges
+/// named constants of equal value, such as `nx` and `ny` on a square grid, which are left to the X rules.
 fn changes_nothing(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> bool {
     let (resolved, suspect) = (context.resolved, context.site(suspicion.suspect));
     let value = |index: OffsetIndex| {
@@ -118,5 +118,7 @@ fn changes_nothing(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> 
     };
     suspicion.expected.is_some()
         && suspect.object.is_empty()
-        && suspicion.corrections(context).all(|(_, old, new)| value(old).is_some() && value(old) == value(new))
+        && suspicion.corrections(context).all(|(_, old, new)| {
+            [old.base, new.base].contains(&IndexBase::Omitted) || value(old).is_some() && value(old) == value(new)
+        })
 }
