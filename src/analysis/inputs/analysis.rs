@@ -104,7 +104,7 @@ impl Analysis for Inputs {
     fn prepare(&mut self, collector: &mut Collector<'_, '_>) {
         self.program = ProgramCalls::new(collector);
         if self.options.namelists {
-            self.catalogue = Catalogue::new(collector);
+            self.catalogue = Catalogue::new(collector, &self.options.failures);
         }
         if self.options.caches_plans {
             let options = (&self.options.failures, self.options.approximate);

@@ -20,13 +20,14 @@ mod lower;
 pub mod namelists;
 mod plan;
 mod rules;
+mod startup;
 mod validate;
 
 pub use analysis::{InputOptions, Inputs, InputsOutcome};
 pub use check::{CheckedData, DataFault, DataPath, FactKind, check, data_path, files, findings, split};
 pub use code::FileCode;
 pub use expression::{
-    DataExpression, DataOperator, DataSubscript, DataType, DataVariable, DataVariableId, Value, trimmed,
+    DataExpression, DataOperator, DataSubscript, DataType, DataVariable, DataVariableId, InternalRead, Value, trimmed,
 };
 pub use plan::{
     Branch, Caught, Count, FailurePoint, Plan, PlanFile, PlanGroupVariable, PlanItem, PlanNeed, PlanSite, PlannedForm,

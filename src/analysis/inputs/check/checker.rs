@@ -13,9 +13,9 @@ use super::facts::{Catches, DataFault, DataPath, FactKind};
 use crate::analysis::inputs::code::variable_of;
 use crate::analysis::inputs::data::{Cursor, FormatSteps, FormattedReader, ListReader};
 use crate::analysis::inputs::evaluate::{
-    Cell, Data, DataEvaluator, Store, as_real, integer_of_kind, rounded, trip_count,
+    Cell, Data, DataEvaluator, Store, assigned_value, trip_count,
 };
-use crate::analysis::inputs::expression::{DataExpression, DataType, Value};
+use crate::analysis::inputs::expression::{DataExpression, DataVariableId, Value};
 use crate::analysis::inputs::plan::*;
 use crate::limits;
 
@@ -141,6 +141,7 @@ pub fn check(plan: &Plan, data: &[DataPath]) -> CheckedData {
         formats: FxHashMap::default(),
         format: None,
         repetitions: 0,
+        limits: Vec::new(),
         guessed: Vec::new(),
         is_guessing: false,
     };
@@ -183,6 +184,8 @@ pub(super) struct Checker<'p, 'd> {
     pub(super) format: Option<Rc<FormatSteps>>,
     /// The number of repetitions around the current step.
     repetitions: usize,
+    /// The counts of the enclosing repetitions and implied DO loops: each variable with its limit.
+    pub(super) limits: Vec<(DataVariableId, &'p DataExpression)>,
     /// The unknown conditions that were assumed to hold.
     guessed: Vec<&'p DataExpression>,
     /// Whether the program may not take this path.
@@ -248,7 +251,10 @@ impl<'p> Checker<'p, '_> {
             }
             Step::Repeat(repeat) => {
                 self.repetitions += 1;
+                let outer = self.limits.len();
+                self.limits.extend(repeat.count.as_ref().map(|count| (count.variable, &count.upper)));
                 let go = self.repeat(repeat);
+                self.limits.truncate(outer);
                 self.repetitions -= 1;
                 go
             }
@@ -485,7 +491,7 @@ impl<'p> Checker<'p, '_> {
                 Data::Scalar(value) => value.as_ref(),
                 Data::Array(values) => values.get(index).and_then(Option::as_ref),
             };
-            let value = value.and_then(|value| converted(value, of.data_type?));
+            let value = value.and_then(|value| assigned_value(value, of.data_type?));
             if let Some(cell) = self.cells.cell_mut(variable, number) {
                 *cell = Cell { value, ..Default::default() };
             }
@@ -563,18 +569,4 @@ fn may_read(step: &Step) -> bool {
         | Step::Reopen(_)
         | Step::Lost(_) => true,
     }
-}
-
-/// Converts a value to the type of a variable.
-fn converted(value: &Value, to: DataType) -> Option<Value> {
-    Some(match (to, value) {
-        (DataType::Integer(kind), Value::Integer(_) | Value::Real(..)) => integer_of_kind(value, kind)?,
-        (DataType::Real(kind @ (4 | 8)), Value::Integer(_) | Value::Real(..)) => rounded(as_real(value, kind)?, kind),
-        (DataType::Complex(to), Value::Complex(_, _, from)) if to == *from => value.clone(),
-        (DataType::Logical(_), Value::Logical(_)) => value.clone(),
-        (DataType::Character(Some(length)), Value::Character(text)) => {
-            Value::text(&text[..text.len().min(length as usize)])
-        }
-        _ => return None,
-    })
 }

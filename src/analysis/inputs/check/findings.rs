@@ -105,7 +105,8 @@ fn type_name(of: DataType) -> &'static str {
 
 fn fails(plan: &Plan, failure: &FailurePoint, read: PlanSite) -> String {
     if failure.at == read {
-        return format!("The READ at {} fails", place(plan, read));
+        let reason = if failure.message.is_empty() { String::new() } else { format!(": {}", failure.message) };
+        return format!("The READ at {} fails{reason}", place(plan, read));
     }
     let message = if failure.message.is_empty() { String::new() } else { format!(" (\"{}\")", failure.message) };
     format!("The program stops at {}{message}; the value is read at {}", place(plan, failure.at), place(plan, read))

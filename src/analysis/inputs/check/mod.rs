@@ -1,6 +1,7 @@
 //! Validates data files against a reading plan. [`check`] finds the faults, and [`findings()`] reports them.
 
 mod checker;
+mod conditions;
 mod facts;
 mod findings;
 mod named;

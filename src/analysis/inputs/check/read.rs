@@ -1,8 +1,8 @@
-//! Executes one READ step: reads its items or its namelist group, stores the values, and checks their conditions.
+//! Executes one READ step: reads its items or its namelist group, and stores the values.
 
 use std::rc::Rc;
 
-use super::checker::{Checker, GROUP_BITS, Go, MAX_FACTS};
+use super::checker::{Checker, GROUP_BITS, Go};
 use super::facts::{Catches, DataFault, FactKind};
 use crate::analysis::inputs::code::variable_of;
 use crate::analysis::inputs::data::{
@@ -129,6 +129,7 @@ impl<'p> Checker<'p, '_> {
     fn item(&mut self, read: &'p ReadStep, item: &'p PlanItem) -> Ended {
         match item {
             PlanItem::Value(place, of) => {
+                self.check_capacity(read, place);
                 let variable = variable_of(place);
                 let declared = variable.map(|it| &self.plan.variables[it.index()]);
                 let is_opaque = declared.is_none_or(|it| it.is_opaque);
@@ -158,9 +159,9 @@ impl<'p> Checker<'p, '_> {
                 }
                 Ended::Read
             }
-            PlanItem::Loop(variable, lower, upper, step, items) => {
+            PlanItem::Loop(variable, lower, limit, step, items) => {
                 let evaluator = self.evaluator(false);
-                let bounds = (evaluator.integer(lower), evaluator.integer(upper), evaluator.integer(step));
+                let bounds = (evaluator.integer(lower), evaluator.integer(limit), evaluator.integer(step));
                 let (Some(lower), Some(upper), Some(step)) = bounds else { return Ended::Unknown };
                 let Some(count) = trip_count(lower, upper, step) else { return Ended::Unknown };
                 for round in 0..count {
@@ -169,9 +170,11 @@ impl<'p> Checker<'p, '_> {
                         cell.is_broken = false;
                     }
                     for item in items {
-                        match self.item(read, item) {
-                            Ended::Read => {}
-                            other => return other,
+                        self.limits.push((*variable, limit));
+                        let ended = self.item(read, item);
+                        self.limits.pop();
+                        if ended != Ended::Read {
+                            return ended;
                         }
                     }
                 }
@@ -380,49 +383,6 @@ impl<'p> Checker<'p, '_> {
         let bounds = variable.bounds.iter().map(|bounds| bounds[0].zip(bounds[1])).collect();
         let (name, dimensions) = (of.name.clone(), of.dimensions.clone());
         Some(NamelistVariable { name, data_type: variable.data_type?, bounds, dimensions })
-    }
-
-    /// Checks the values against the conditions after a READ.
-    fn needs(&mut self, read: &'p ReadStep) {
-        for need in &read.needs {
-            // Several elements of an array may violate a condition, and each is reported.
-            for _ in 0..if need.is_approximate { 1 } else { MAX_FACTS } {
-                let evaluator = self.evaluator(false);
-                if evaluator.truth(&need.condition) != Some(false) {
-                    break;
-                }
-                let Some(origin) = evaluator.witness(&need.condition) else { break };
-                let found = self.broken(&need.condition, origin, need.is_approximate);
-                let kind = FactKind::Breaks(text(&need.condition, &self.plan.variables, true));
-                let failure = Some(need.failure.clone());
-                let (data, place) = (origin.file as usize, origin.place);
-                let is_approximate = need.is_approximate;
-                self.add(DataFault {
-                    data,
-                    place,
-                    found,
-                    kind,
-                    read: read.at,
-                    failure,
-                    catches: Catches::Not,
-                    is_approximate,
-                });
-            }
-        }
-    }
-
-    /// Returns the text of the value in a condition that was read from `origin`. Marks it as invalid unless `is_kept`
-    /// is set.
-    fn broken(&mut self, condition: &DataExpression, origin: ReadOrigin, is_kept: bool) -> String {
-        let mut variables = Vec::new();
-        condition.variables(&mut |variable| variables.push(variable));
-        for variable in variables {
-            if let Some(cell) = self.cells.find(variable, origin) {
-                cell.is_broken |= !is_kept;
-                return cell.value.as_ref().map_or(String::new(), ToString::to_string);
-            }
-        }
-        String::new()
     }
 }
 

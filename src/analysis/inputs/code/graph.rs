@@ -64,6 +64,18 @@ pub struct FileCode {
     pub modules: FxHashMap<String, Module>,
 }
 
+impl FileCode {
+    /// Finds a procedure by its key, or by its module and its name. Returns its index, and whether the name is that of
+    /// an ENTRY statement.
+    pub fn find(&self, module: Option<&str>, name: &str) -> Option<(usize, bool)> {
+        let is_visible = |it: &ProcedureCode| (it.module.is_some() || it.is_external) && it.module.as_deref() == module;
+        let is_meant = |it: &ProcedureCode| it.key == name || is_visible(it) && it.name == name;
+        let is_entry = |it: &ProcedureCode| is_visible(it) && it.entries.iter().any(|entry| entry == name);
+        let procedure = self.procedures.iter().position(is_meant).map(|index| (index, false));
+        procedure.or_else(|| self.procedures.iter().position(is_entry).map(|index| (index, true)))
+    }
+}
+
 /// The details of a module's declarations that name resolution does not provide.
 #[derive(Clone, Debug, Default)]
 pub struct Module {
@@ -113,6 +125,10 @@ pub struct ProcedureCode {
     pub result: Option<DataVariableId>,
     /// The names of its ENTRY statements.
     pub entries: Vec<String>,
+    /// The message that is printed first on the true or false side of a branch.
+    pub messages: FxHashMap<(CodeNodeId, bool), String>,
+    /// Whether one of its statements could not be parsed.
+    pub has_unparsed: bool,
     /// The graph.
     pub nodes: Vec<CodeNode>,
     /// The entry node.
@@ -193,11 +209,13 @@ pub enum Positioning {
     Close,
 }
 
-/// A READ statement from a file.
+/// A READ statement.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ReadStatement {
     /// The unit: an integer, or `None` for standard input.
     pub unit: Option<DataExpression>,
+    /// Whether it reads a namelist group from an internal file. It then has no unit, and is not part of a plan.
+    pub is_internal: bool,
     /// The form of the input.
     pub form: ReadForm,
     /// The input items.

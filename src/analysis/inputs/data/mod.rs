@@ -6,6 +6,7 @@
 mod cursor;
 mod format;
 mod formatted;
+mod given;
 mod list;
 mod list_values;
 mod namelist;
@@ -16,6 +17,7 @@ mod scanned;
 pub use cursor::{Cursor, DataPosition};
 pub use format::{DataEdit, EditDescriptor, FormatItem, FormatSpecification};
 pub use formatted::{FormatSteps, FormattedReader};
+pub use given::{GivenGroup, GivenValue};
 pub use list::{ListReader, is_separator};
 pub use namelist::{Fails, GroupEnd, GroupRead, NamelistElement, NamelistEvent, read_group};
 pub use namelist_names::NamelistVariable;

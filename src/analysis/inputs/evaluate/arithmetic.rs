@@ -2,11 +2,13 @@
 
 use std::cmp::Ordering;
 
+use serde::{Deserialize, Serialize};
+
 use crate::analysis::inputs::expression::{DataOperator, Value};
 use crate::intrinsics::{IntegerOperation, compare_strings};
 
 /// A value of any rank; elements in array element order.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Data {
     /// A scalar, if it is known.
     Scalar(Option<Value>),
@@ -59,12 +61,28 @@ pub fn rounded(value: f64, kind: u8) -> Value {
     Value::Real(if kind == 4 { f64::from(value as f32) } else { value }, kind)
 }
 
+/// Applies unary minus.
+pub fn negative(value: &Value) -> Option<Value> {
+    Some(match value {
+        Value::Integer(value) => Value::Integer(-value),
+        Value::Real(value, kind) => Value::Real(-value, *kind),
+        Value::Complex(re, im, kind) => Value::Complex(-re, -im, *kind),
+        Value::Logical(_) | Value::Character(_) => return None,
+    })
+}
+
 /// Applies an operator to two values. Returns `None` if the result is not known exactly.
 pub fn operation(operator: DataOperator, left: &Value, right: &Value) -> Option<Value> {
     if let (Value::Integer(left), Value::Integer(right)) = (left, right)
         && let Some(value) = integer_operation(operator, *left, *right)
     {
         return value;
+    }
+    // These powers are one operation, which is rounded once.
+    match (operator, left, right) {
+        (DataOperator::Power, &Value::Real(base, kind), Value::Integer(2)) => return Some(rounded(base * base, kind)),
+        (DataOperator::Power, &Value::Real(base, kind), Value::Integer(-1)) => return Some(rounded(1.0 / base, kind)),
+        _ => {}
     }
     if matches!(left, Value::Complex(..)) || matches!(right, Value::Complex(..)) {
         return complex_operation(operator, left, right);

@@ -6,9 +6,10 @@
 
 use smallvec::SmallVec;
 
-use super::arithmetic::{Data, both, each, operation};
+use super::arithmetic::{Data, both, each, negative, operation};
 use super::cells::{ReadOrigin, Store, element_number};
-use super::functions;
+use super::functions::{self, substring};
+use super::internal::read_from_text;
 use crate::analysis::inputs::expression::{
     DataExpression, DataSubscript, DataType, DataVariable, DataVariableId, Value, type_of,
 };
@@ -228,14 +229,7 @@ impl<'c> DataEvaluator<'c> {
                 Value::Logical(value) => Some(Value::Logical(!value)),
                 _ => None,
             }),
-            DataExpression::Negate(of) => each(self.data(of), &|value| {
-                Some(match value {
-                    Value::Integer(value) => Value::Integer(-value),
-                    Value::Real(value, kind) => Value::Real(-value, *kind),
-                    Value::Complex(re, im, kind) => Value::Complex(-re, -im, *kind),
-                    Value::Logical(_) | Value::Character(_) => return None,
-                })
-            }),
+            DataExpression::Negate(of) => each(self.data(of), &negative),
             DataExpression::Binary(operator, left, right) => {
                 let kind = match type_of(expression, self.variables) {
                     Some(DataType::Integer(kind @ (1 | 2))) => kind,
@@ -263,19 +257,17 @@ impl<'c> DataEvaluator<'c> {
                 }
                 Data::Array(elements)
             }
+            DataExpression::FromText(read) => each(self.data(&read.text), &|text| read_from_text(read, text)),
             DataExpression::Unknown => Data::Scalar(None),
         }
     }
 
     fn substring(&self, of: &DataExpression, from: &DataExpression, to: Option<&DataExpression>) -> Option<Value> {
-        let Value::Character(text) = self.scalar(of)? else { return None };
-        let from = usize::try_from(self.integer(from)?).ok()?.checked_sub(1)?;
         let to = match to {
-            Some(to) => usize::try_from(self.integer(to)?.max(0)).ok()?,
-            None => text.len(),
+            Some(to) => Some(self.integer(to)?),
+            None => None,
         };
-        // A string is blank after its last stored character.
-        Some(Value::text(text.get(from..to.min(text.len())).unwrap_or_default()))
+        substring(&self.scalar(of)?, self.integer(from)?, to)
     }
 
     /// Returns the most recently read of the values that make a condition false.

@@ -1,12 +1,16 @@
 //! Evaluates the intrinsic functions in conditions on data, where their results are exact.
 
 use super::arithmetic::{Data, as_real, both, each, operation, rounded};
-use crate::analysis::inputs::expression::{DataOperator, DataType, Value};
+use crate::analysis::inputs::expression::{CONCATENATE, DataOperator, DataType, Value};
 use crate::intrinsics;
 
 /// Evaluates an intrinsic function, given by its lower-case name.
 pub fn call(name: &str, arguments: Vec<Data>) -> Data {
+    let name = generic_name(name);
     match (name, arguments.as_slice()) {
+        (CONCATENATE, [Data::Scalar(left), Data::Scalar(length), Data::Scalar(right)]) => {
+            Data::Scalar(concatenated(left.as_ref(), length.as_ref(), right.as_ref()))
+        }
         ("all" | "any", [mask]) => Data::Scalar(quantified(mask, name == "any")),
         ("count", [mask]) => Data::Scalar(count(mask)),
         ("sum" | "product" | "maxval" | "minval", [of]) => Data::Scalar(reduced(name, of)),
@@ -32,6 +36,37 @@ pub fn call(name: &str, arguments: Vec<Data>) -> Data {
         }
         _ => Data::Scalar(None),
     }
+}
+
+/// Returns the generic name for a specific name of an intrinsic function whose result has the type of its arguments.
+fn generic_name(name: &str) -> &str {
+    match name {
+        "iabs" | "dabs" => "abs",
+        "max0" | "amax1" | "dmax1" => "max",
+        "min0" | "amin1" | "dmin1" => "min",
+        "isign" | "dsign" => "sign",
+        "dsqrt" => "sqrt",
+        "idnint" => "nint",
+        _ => name,
+    }
+}
+
+fn concatenated(left: Option<&Value>, length: Option<&Value>, right: Option<&Value>) -> Option<Value> {
+    let (Value::Character(left), Value::Integer(length), Value::Character(right)) = (left?, length?, right?) else {
+        return None;
+    };
+    let mut text = left.to_vec();
+    text.resize(u16::try_from(*length).ok()?.into(), b' ');
+    Some(Value::text(&[&text, &right[..]].concat()))
+}
+
+/// Returns the characters of a string from one position to another, or to its end.
+pub fn substring(text: &Value, from: i128, to: Option<i128>) -> Option<Value> {
+    let Value::Character(text) = text else { return None };
+    let from = usize::try_from(from).ok()?.checked_sub(1)?;
+    let to = to.map_or(Some(text.len()), |to| usize::try_from(to.max(0)).ok())?;
+    // A string is blank after its last stored character.
+    Some(Value::text(text.get(from..to.min(text.len())).unwrap_or_default()))
 }
 
 fn quantified(mask: &Data, decides: bool) -> Option<Value> {
@@ -156,7 +191,7 @@ fn real(value: &Value, kind: u8) -> Option<Value> {
 }
 
 /// Converts a number to an integer of a kind. An integer wraps around, and a real that does not fit yields `None`.
-pub fn integer_of_kind(value: &Value, kind: u8) -> Option<Value> {
+fn integer_of_kind(value: &Value, kind: u8) -> Option<Value> {
     if !matches!(kind, 1 | 2 | 4 | 8) {
         return None;
     }
@@ -170,4 +205,18 @@ pub fn integer_of_kind(value: &Value, kind: u8) -> Option<Value> {
 /// Converts a whole real to an integer, if it is within the default integer range.
 fn integer(value: f64) -> Option<Value> {
     (value.abs() < 2_147_483_648.0).then_some(Value::Integer(value as i128))
+}
+
+/// Converts a value to the type of the variable to which it is assigned.
+pub fn assigned_value(value: &Value, to: DataType) -> Option<Value> {
+    Some(match (to, value) {
+        (DataType::Integer(kind), Value::Integer(_) | Value::Real(..)) => integer_of_kind(value, kind)?,
+        (DataType::Real(kind @ (4 | 8)), Value::Integer(_) | Value::Real(..)) => rounded(as_real(value, kind)?, kind),
+        (DataType::Complex(to), Value::Complex(_, _, from)) if to == *from => value.clone(),
+        (DataType::Logical(_), Value::Logical(_)) => value.clone(),
+        (DataType::Character(Some(length)), Value::Character(text)) => {
+            Value::text(&text[..text.len().min(length as usize)])
+        }
+        _ => return None,
+    })
 }

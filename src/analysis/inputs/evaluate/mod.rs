@@ -4,8 +4,10 @@ mod arithmetic;
 mod cells;
 mod evaluator;
 mod functions;
+mod internal;
 
-pub use arithmetic::{Data, as_real, rounded};
-pub use cells::{Cell, ReadOrigin, Store};
+pub use arithmetic::{Data, both, each, negative, operation};
+pub use cells::{Cell, ReadOrigin, Store, element_number};
 pub use evaluator::{DataEvaluator, trip_count};
-pub use functions::integer_of_kind;
+pub use functions::{assigned_value, call as call_intrinsic, substring};
+pub use internal::{END_OF_FILE, READ_ERROR, read_from_text, scan_text};

@@ -1,6 +1,6 @@
 //! Prints expressions as Fortran text.
 
-use super::tree::{DataExpression, DataOperator, DataSubscript, DataVariable, DataVariableId};
+use super::tree::{CONCATENATE, DataExpression, DataOperator, DataSubscript, DataVariable, DataVariableId};
 use crate::engines::backward::BindingStrength;
 
 /// Formats an expression. With `is_loose`, a negated comparison is written as its opposite, ignoring NaNs.
@@ -62,6 +62,17 @@ impl Printer<'_> {
             DataExpression::Binary(operator, left, right) => self.operation(*operator, left, right),
             DataExpression::And(parts) => self.joined(parts, " .and. ", BindingStrength::And),
             DataExpression::Or(parts) => self.joined(parts, " .or. ", BindingStrength::Or),
+            DataExpression::Call(name, arguments) if name == CONCATENATE => {
+                let operands = arguments.iter().step_by(2).map(|it| self.text(it, BindingStrength::Concatenation));
+                (operands.collect::<Vec<_>>().join("//"), BindingStrength::Concatenation)
+            }
+            DataExpression::FromText(read) => {
+                let name = if read.is_status { "iostat" } else { "read" };
+                let format = read.format.as_ref().map_or("*".to_owned(), |format| format!("'{format}'"));
+                let items: Vec<&str> = read.items.iter().map(|(item, _)| item.as_str()).collect();
+                let text = self.text(&read.text, BindingStrength::Equivalence);
+                (format!("{name}({text}, {format}, {})", items.join(", ")), BindingStrength::Primary)
+            }
             DataExpression::Call(name, arguments) => {
                 (format!("{name}({})", self.list(arguments)), BindingStrength::Primary)
             }

@@ -82,8 +82,28 @@ pub enum DataExpression {
         /// The condition that must hold.
         condition: Box<DataExpression>,
     },
+    /// A result of a READ from an internal file.
+    FromText(Box<InternalRead>),
     /// An unknown value.
     Unknown,
+}
+
+/// The name of the function for `//`. Its arguments are the left operand, that operand's length, and the right operand.
+pub const CONCATENATE: &str = "concatenate";
+
+/// A READ of scalars from a string.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct InternalRead {
+    /// The string.
+    pub text: DataExpression,
+    /// The format with its parentheses, or `None` for list-directed input.
+    pub format: Option<String>,
+    /// The source text and the type of each item.
+    pub items: Vec<(String, DataType)>,
+    /// Whether the result is the value of IOSTAT. Otherwise it is the value of the last item.
+    pub is_status: bool,
 }
 
 /// A subscript of a section.
@@ -98,7 +118,7 @@ pub enum DataSubscript {
 }
 
 /// The binary operators other than the logical connectives.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[allow(missing_docs, reason = "each is named after its operator")]
 pub enum DataOperator {
@@ -315,6 +335,7 @@ impl DataExpression {
                 to.as_deref().into_iter().for_each(visit);
             }
             DataExpression::Not(of) | DataExpression::Negate(of) => visit(of),
+            DataExpression::FromText(read) => visit(&read.text),
             DataExpression::Binary(_, left, right) => {
                 visit(left);
                 visit(right);
@@ -390,6 +411,10 @@ impl DataExpression {
             DataExpression::Substring(of, from, to) => {
                 DataExpression::Substring(boxed(of), boxed(from), to.as_deref().map(boxed))
             }
+            DataExpression::FromText(read) => match each(&read.text) {
+                DataExpression::Unknown => DataExpression::Unknown,
+                text => DataExpression::FromText(Box::new(InternalRead { text, ..read.as_ref().clone() })),
+            },
             DataExpression::Not(of) => each(of).not(),
             DataExpression::Negate(of) => DataExpression::Negate(boxed(of)),
             DataExpression::Binary(operator, left, right) => DataExpression::binary(*operator, each(left), each(right)),

@@ -57,6 +57,8 @@ pub fn type_of(expression: &DataExpression, variables: &[DataVariable]) -> Optio
                 ResultType::Character | ResultType::Other => None,
             }
         }
+        DataExpression::FromText(read) if read.is_status => Some(DataType::Integer(4)),
+        DataExpression::FromText(read) => Some(read.items.last()?.1),
         DataExpression::Substring(..) | DataExpression::Unknown => None,
     }
 }

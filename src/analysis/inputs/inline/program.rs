@@ -13,7 +13,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::targets::{CallTarget, SideEffects, TargetKey};
 use crate::analysis::inputs::code::{
     ActualArgument, CallKind, CodeLine, CodeNode, CodeNodeId, CodeVariable, FileCode, GroupVariable, Invocation,
-    NodeKind, Owner, Presence, ProcedureCode, ReadForm, UNKNOWN_GROUP, UsedGroup, in_order, is_alike, renamed,
+    NodeKind, Owner, Presence, ProcedureCode, ReadForm, UNKNOWN_GROUP, UsedGroup, defined_variables, in_order, is_alike, renamed,
     renamed_item, variable_of,
 };
 use crate::analysis::inputs::expression::{DataExpression, DataVariable, DataVariableId};
@@ -372,6 +372,12 @@ impl Assembly<'_> {
                         self.unknown_calls.push(read.next);
                         UNKNOWN_GROUP
                     });
+                }
+                if read.is_internal {
+                    let site = self.site(frame.of, node.site);
+                    let branch = |after, handler| self.add(site, NodeKind::Branch(DataExpression::Unknown, handler, after));
+                    let after = [read.end, read.error].into_iter().flatten().fold(read.next, branch);
+                    return NodeKind::Forget(defined_variables(&read), after);
                 }
                 if !matches!(read.form, ReadForm::Other(_)) {
                     self.last_read = self.program.nodes.len();

@@ -79,12 +79,7 @@ pub(super) fn targets_in(files: Vec<Arc<FileCode>>, call: &Invocation) -> Vec<Ca
         return found;
     }
     for code in files {
-        let is_reached = |it: &ProcedureCode| (it.module.is_some() || it.is_external) && it.module == call.module;
-        let is_meant = |it: &ProcedureCode| it.key == call.name || is_reached(it) && it.name == call.name;
-        let is_entry = |it: &ProcedureCode| is_reached(it) && it.entries.contains(&call.name);
-        let place = code.procedures.iter().position(is_meant).map(|index| (index, false));
-        let place = place.or_else(|| code.procedures.iter().position(is_entry).map(|index| (index, true)));
-        if let Some((index, is_entry)) = place {
+        if let Some((index, is_entry)) = code.find(call.module.as_deref(), &call.name) {
             found.push(CallTarget { code, index, is_entry });
         }
     }

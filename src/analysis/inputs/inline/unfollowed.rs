@@ -10,7 +10,7 @@ use rustc_hash::FxHashSet;
 use super::program::{Assembly, Unfollowed};
 use super::targets::{CallTarget, SideEffects, is_known_outside, reached, targets_in};
 use crate::analysis::inputs::code::{
-    CallKind, CodeNodeId, FileCode, Invocation, NodeKind, Owner, Positioning, changed_variables,
+    CallKind, CodeNodeId, FileCode, Invocation, NodeKind, Owner, Positioning, ReadForm, changed_variables,
 };
 use crate::analysis::inputs::expression::{DataExpression, DataVariableId};
 
@@ -165,6 +165,10 @@ impl Assembly<'_> {
         let mut changed: FxHashSet<DataVariableId> = FxHashSet::default();
         for node in reached(of, target.is_entry) {
             match &of.nodes[node].kind {
+                kind @ NodeKind::Read(read) if read.is_internal => {
+                    deeds.is_unknown |= matches!(read.form, ReadForm::UsedNamelist(_));
+                    changed.extend(changed_variables(kind));
+                }
                 NodeKind::Read(_) | NodeKind::Open(_) | NodeKind::Lost => deeds.reads = true,
                 NodeKind::Position(_, positioning, _) => deeds.reads |= *positioning != Positioning::Unknown,
                 NodeKind::Stop => deeds.stops = true,

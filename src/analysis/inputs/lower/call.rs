@@ -67,10 +67,7 @@ impl<'t> Lower<'t> {
             [] => self.forget(id, at, None, next),
             [(place, kind)] => self.invocation(at, call, (place.clone(), *kind), &message, next),
             several => several.iter().fold(next, |next, (place, kind)| {
-                let node = self.refer(id, place.clone(), kind.not_inlined(), next);
-                let symbols = self.changed(at, at + 1);
-                self.forgotten.push((node, symbols));
-                node
+                self.invocation(at, call, (place.clone(), kind.not_inlined()), &message, next)
             }),
         };
         let Some(condition) = only_if else { return node };

@@ -5,14 +5,15 @@ use rustc_hash::FxHashMap;
 use super::blocks::CommonBlock;
 use crate::analysis::inputs::code::{CodeVariable, Owner};
 use crate::analysis::inputs::expression::{
-    DataExpression, DataOperator, DataSubscript, DataType, DataVariable, DataVariableId, Value, converted,
+    CONCATENATE, DataExpression, DataOperator, DataSubscript, DataType, DataVariable, DataVariableId, Value, converted,
 };
 use crate::engines::forward::InitialValues;
 use crate::limits;
 use crate::names::{BaseType, Bounds, PartClass, Resolved, Shape, Symbol, SymbolId, SymbolKind, SymbolType, TypeId};
+use crate::source::Span;
 use crate::syntax::{
     ArgumentList, ArgumentValue, BinaryOperator, DimensionSpec, Expression as Syntax, ExpressionKind, Literal,
-    LiteralKind, Name, Operations, Reference, StatementId, Tree, UnaryOperator,
+    LiteralKind, Name, Operations, Reference, StatementId, StatementKind, Tree, UnaryOperator,
 };
 
 /// The maximum depth to which structures are split into components.
@@ -45,6 +46,11 @@ pub struct Lowering<'t> {
     declared_values: FxHashMap<SymbolId, Option<DataExpression>>,
     /// The last upper bounds of explicit-shape dummy arguments, whose actual arguments may be longer.
     ends: FxHashMap<SymbolId, (StatementId, &'t Syntax)>,
+    /// Whether a statement of the unit could not be parsed.
+    pub has_unparsed: bool,
+    /// The included texts with such a statement. They are often templates that each build replaces, so the values of
+    /// their constants are unknown.
+    templates: Vec<usize>,
 }
 
 impl<'t> Lowering<'t> {
@@ -69,11 +75,18 @@ impl<'t> Lowering<'t> {
             roots,
             declared_values: FxHashMap::default(),
             ends: FxHashMap::default(),
+            has_unparsed: false,
+            templates: Vec::new(),
         }
     }
 
-    /// Records the last upper bounds of the dummy arrays that a statement declares.
-    pub fn note_bounds(&mut self, id: StatementId) {
+    /// Records the last upper bounds of the dummy arrays that a statement declares, and whether it was parsed.
+    pub fn note_statement(&mut self, id: StatementId) {
+        if let StatementKind::Unparsed(_) = self.tree.statements[id].kind {
+            let text = self.tree.source.texts.index_at(self.tree.statements[id].span.start);
+            self.has_unparsed = true;
+            self.templates.extend(Some(text).filter(|&text| text > 0));
+        }
         for (entity, spec) in self.tree.statements[id].kind.shapes() {
             if let Some(DimensionSpec::Explicit(_, upper)) = spec.dimensions.last()
                 && let Some(symbol) =
@@ -299,6 +312,9 @@ impl<'t> Lowering<'t> {
         if is_power && operations.rest.len() > 1 {
             return DataExpression::Unknown;
         }
+        if matches!(operations.rest[0].0, BinaryOperator::Concatenate) {
+            return self.concatenation(at, operations).unwrap_or(DataExpression::Unknown);
+        }
         let mut result = self.expression(at, &operations.first);
         for (operator, operand) in &operations.rest {
             let operand = self.expression(at, operand);
@@ -324,6 +340,29 @@ impl<'t> Lowering<'t> {
         result
     }
 
+    /// Lowers `a // b` to a call of [`CONCATENATE`], if the length of each left operand is known.
+    fn concatenation(&mut self, at: StatementId, operations: &Operations) -> Option<DataExpression> {
+        let mut operands = std::iter::once(&operations.first).chain(operations.rest.iter().map(|(_, it)| it)).rev();
+        let mut result = self.expression(at, operands.next()?);
+        for operand in operands {
+            let left = self.expression(at, operand);
+            let is_literal = matches!(operand.kind, ExpressionKind::Literal(_)) && !self.tree.ends_with_blank(operand);
+            let length = match &left {
+                DataExpression::Variable(it) | DataExpression::Element(it, _) => {
+                    let DataType::Character(length) = self.variables[it.index()].variable.data_type? else { return None };
+                    DataExpression::integer(length?.into())
+                }
+                DataExpression::Constant(Value::Character(text)) if is_literal => {
+                    DataExpression::integer(i64::try_from(text.len()).ok()?)
+                }
+                DataExpression::Call(name, text) if name == "trim" => DataExpression::Call("len_trim".to_owned(), text.clone()),
+                _ => return None,
+            };
+            result = DataExpression::Call(CONCATENATE.to_owned(), vec![left, length, result]);
+        }
+        Some(result).filter(|result| !result.has_unknown())
+    }
+
     /// Lowers a designator or a function reference.
     pub fn reference(&mut self, at: StatementId, reference: &Reference) -> DataExpression {
         let first = &reference.parts[0];
@@ -332,7 +371,9 @@ impl<'t> Lowering<'t> {
         };
         let (resolved, tree) = (self.resolved, self.tree);
         let of = resolved.symbol(symbol);
+        let is_in_template = |span: Span| self.templates.contains(&tree.source.texts.index_at(span.start));
         match &of.kind {
+            SymbolKind::Parameter(_) if of.declared.is_some_and(is_in_template) => return DataExpression::Unknown,
             SymbolKind::Parameter(Some(value))
                 if of.type_.is_none_or(|type_| type_.is_integer())
                     && reference.parts.len() == 1
@@ -340,6 +381,8 @@ impl<'t> Lowering<'t> {
             {
                 return DataExpression::integer(*value);
             }
+            // The value of a constant from another file is the initial value of its variable.
+            SymbolKind::Parameter(_) if of.use_associated && self.declared_value(symbol).is_none() => {}
             SymbolKind::Parameter(_) if reference.as_name().is_some() => {
                 let value = self.value_of_declaration(symbol).unwrap_or(DataExpression::Unknown);
                 let type_ = of.type_.and_then(data_type);

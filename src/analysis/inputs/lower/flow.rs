@@ -168,28 +168,33 @@ impl<'t> Lower<'t> {
         let last = if construct.end.is_some() { end - 1 } else { end };
         let headers: Vec<usize> = construct.headers.iter().map(|&header| self.index(header)).collect();
         let mut otherwise = next;
-        let mut cases = Vec::new();
+        let (mut cases, mut default) = (Vec::new(), None);
         for (index, &header) in headers.iter().enumerate().rev() {
             let to = headers.get(index + 1).copied().unwrap_or(last);
             let id = self.own[header];
-            let body = self.sequence(header + 1, to.max(header + 1), next);
+            let block = (header + 1, to.max(header + 1));
+            let body = self.sequence(block.0, block.1, next);
             match &self.tree().statements[id].kind {
                 StatementKind::IfThen(condition) | StatementKind::ElseIf(condition, _) => {
                     let condition = self.lowering.expression(id, condition);
-                    cases.push((id, condition, body));
+                    cases.push((id, condition, body, block));
                 }
-                StatementKind::Else(_) => otherwise = body,
-                StatementKind::Case { ranges, .. } if ranges.is_empty() => otherwise = body,
+                StatementKind::Else(_) => (otherwise, default) = (body, Some(block)),
+                StatementKind::Case { ranges, .. } if ranges.is_empty() => (otherwise, default) = (body, Some(block)),
                 StatementKind::Case { ranges, .. } => {
                     let condition = self.case(id, &selector, ranges);
-                    cases.push((id, condition, body));
+                    cases.push((id, condition, body, block));
                 }
                 StatementKind::SelectCase(_) | StatementKind::SelectType(_) | StatementKind::SelectRank(_) => {}
-                _ => cases.push((id, DataExpression::Unknown, body)),
+                _ => cases.push((id, DataExpression::Unknown, body, block)),
             }
         }
-        for (id, condition, body) in cases {
+        for (id, condition, body, (from, to)) in cases {
             otherwise = self.add(self.site(id), NodeKind::Branch(condition, body, otherwise));
+            self.note_message(otherwise, true, from, to);
+            if let Some((from, to)) = default.take() {
+                self.note_message(otherwise, false, from, to);
+            }
         }
         otherwise
     }

@@ -5,6 +5,7 @@ use super::unit::Lower;
 use crate::analysis::inputs::code::{
     CallKind, CodeNodeId, InputItem, NodeKind, Open, Positioning, ReadForm, ReadStatement, UNKNOWN_GROUP,
 };
+use crate::analysis::inputs::evaluate::{END_OF_FILE, READ_ERROR};
 use crate::analysis::inputs::expression::{DataExpression, DataType, Value};
 use crate::flow::FlowPosition;
 use crate::names::{BaseType, SymbolId, SymbolKind};
@@ -14,24 +15,26 @@ use crate::syntax::{
 };
 
 /// The control list of a statement, by keyword.
-struct Control<'t> {
+pub(super) struct Control<'t> {
     unit: Option<&'t Syntax>,
-    format: Option<&'t Syntax>,
+    pub(super) format: Option<&'t Syntax>,
     named: Vec<(&'t str, &'t Syntax)>,
 }
 
 impl<'t> Control<'t> {
-    fn get(&self, keyword: &str) -> Option<&'t Syntax> {
+    pub(super) fn get(&self, keyword: &str) -> Option<&'t Syntax> {
         self.named.iter().find(|(name, _)| *name == keyword).map(|(_, value)| *value)
+    }
+
+    fn label(&self, keyword: &str) -> Option<u32> {
+        let ExpressionKind::Literal(literal) = &self.get(keyword)?.kind else { return None };
+        let LiteralKind::Integer(Some(label)) = literal.kind else { return None };
+        u32::try_from(label).ok()
     }
 }
 
 /// A format that is not a constant.
 const UNKNOWN_FORMAT: ReadForm = ReadForm::Other("a format");
-/// The value of IOSTAT at the end of a file.
-const END_OF_FILE: i64 = -1;
-/// A value of IOSTAT after an error.
-const ERROR: i64 = 5010;
 
 impl<'t> Lower<'t> {
     fn control(&self, transfer: &'t InputOutput) -> Control<'t> {
@@ -107,11 +110,30 @@ impl<'t> Lower<'t> {
         self.set_status(id, control.get("iostat"), 0, next)
     }
 
+    /// Returns the label in `err=` or `end=` of a statement.
+    pub(super) fn handler(&self, transfer: &'t InputOutput, keyword: &str) -> Option<u32> {
+        self.control(transfer).label(keyword)
+    }
+
     /// Returns the node of the label in `err=` or `end=`.
-    fn branch(&mut self, control: &Control<'t>, keyword: &str) -> Option<CodeNodeId> {
-        let ExpressionKind::Literal(literal) = &control.get(keyword)?.kind else { return None };
-        let LiteralKind::Integer(Some(label)) = literal.kind else { return None };
-        u32::try_from(label).ok().map(|label| self.label(label))
+    pub(super) fn branch(&mut self, control: &Control<'t>, keyword: &str) -> Option<CodeNodeId> {
+        control.label(keyword).map(|label| self.label(label))
+    }
+
+    /// Returns the successors of a READ after success, at the end of the file and after an error. The last two exist
+    /// only if the program handles these cases.
+    pub(super) fn outcomes(
+        &mut self,
+        id: StatementId,
+        control: &Control<'t>,
+        next: CodeNodeId,
+    ) -> (CodeNodeId, Option<CodeNodeId>, Option<CodeNodeId>) {
+        let status = control.get("iostat");
+        let success = self.set_status(id, status, 0, next);
+        let (end, error) = (self.branch(control, "end"), self.branch(control, "err"));
+        let end = end.or(status.and(Some(next))).map(|end| self.set_status(id, status, END_OF_FILE, end));
+        let error = error.or(status.and(Some(next))).map(|error| self.set_status(id, status, READ_ERROR, error));
+        (success, end, error)
     }
 
     /// Returns whether a unit is an internal file.
@@ -134,8 +156,8 @@ impl<'t> Lower<'t> {
         next: CodeNodeId,
     ) -> CodeNodeId {
         let site = self.site(id);
-        if control.unit.is_some_and(|unit| self.is_internal(id, unit)) {
-            return self.read_internal(id, at, control, next);
+        if let Some(unit) = control.unit.filter(|unit| self.is_internal(id, unit)) {
+            return self.read_internal((id, at), (transfer, unit), control, next);
         }
         let unit = control.unit.filter(|unit| !matches!(unit.kind, ExpressionKind::Star));
         let unit = unit.map(|unit| self.lowering.expression(id, unit));
@@ -159,13 +181,7 @@ impl<'t> Lower<'t> {
             }
             items.extend(found);
         }
-        let has_status = has("iostat");
-        let ok = self.set_status(id, control.get("iostat"), 0, next);
-        let (end, error) = (self.branch(control, "end"), self.branch(control, "err"));
-        let end =
-            end.or(has_status.then_some(next)).map(|end| self.set_status(id, control.get("iostat"), END_OF_FILE, end));
-        let error =
-            error.or(has_status.then_some(next)).map(|error| self.set_status(id, control.get("iostat"), ERROR, error));
+        let (ok, end, error) = self.outcomes(id, control, next);
         let decimal_comma = self.text_of(control.get("decimal")).map(|mode| mode == "comma");
         // The items do not cover variables that are not represented.
         let after = match form {
@@ -176,34 +192,12 @@ impl<'t> Lower<'t> {
             ReadForm::Other(_) => self.forget(id, at, None, ok),
             _ => self.forget_symbols(site, unknown, ok),
         };
-        let read = ReadStatement { unit, form, items, decimal_comma, next: after, end, error };
+        let read = ReadStatement { unit, is_internal: false, form, items, decimal_comma, next: after, end, error };
         self.add(site, NodeKind::Read(Box::new(read)))
     }
 
-    /// Lowers a READ from an internal file. Both its values and its success are unknown.
-    fn read_internal(
-        &mut self,
-        id: StatementId,
-        at: FlowPosition,
-        control: &Control<'t>,
-        next: CodeNodeId,
-    ) -> CodeNodeId {
-        let site = self.site(id);
-        let mut after = next;
-        for keyword in ["end", "err"] {
-            if let Some(label) = self.branch(control, keyword) {
-                after = self.add(site, NodeKind::Branch(DataExpression::Unknown, label, after));
-            }
-        }
-        // The variables of other modules that it defines are not known here.
-        if matches!(self.form(id, control.format), ReadForm::UsedNamelist(_)) {
-            after = self.refer(id, Default::default(), CallKind::Reference, after);
-        }
-        self.forget(id, at, None, after)
-    }
-
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other format is unknown")]
-    fn form(&mut self, id: StatementId, format: Option<&'t Syntax>) -> ReadForm {
+    pub(super) fn form(&mut self, id: StatementId, format: Option<&'t Syntax>) -> ReadForm {
         let Some(format) = format else { return ReadForm::Other("unformatted") };
         match &format.kind {
             ExpressionKind::Star => ReadForm::List,
@@ -257,7 +251,7 @@ impl<'t> Lower<'t> {
 
     /// Lowers an expression of an input list to items.
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other item is unknown")]
-    fn items(&mut self, id: StatementId, item: &'t Syntax) -> Vec<InputItem> {
+    pub(super) fn items(&mut self, id: StatementId, item: &'t Syntax) -> Vec<InputItem> {
         match &item.kind {
             ExpressionKind::Reference(reference) => {
                 self.reference_items(id, reference).unwrap_or_else(|| vec![InputItem::Unknown(self.written(item))])

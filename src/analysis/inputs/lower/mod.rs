@@ -4,9 +4,11 @@ mod blocks;
 mod call;
 mod expression;
 mod flow;
+mod internal;
 mod io;
 mod module;
 mod references;
+mod stops;
 mod unit;
 
 pub use expression::{character, data_type};

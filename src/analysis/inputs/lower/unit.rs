@@ -8,11 +8,11 @@ use std::sync::Arc;
 use rustc_hash::FxHashMap;
 
 use super::blocks::CommonBlocks;
-use super::expression::{Lowering, character};
+use super::expression::Lowering;
 use crate::analysis::inputs::code::{
-    CodeLine, CodeNode, CodeNodeId, CodeVariable, FileCode, NodeKind, Owner, Positioning, ProcedureCode, successors,
+    CodeLine, CodeNode, CodeNodeId, CodeVariable, FileCode, NodeKind, Owner, Positioning, ProcedureCode,
 };
-use crate::analysis::inputs::expression::{DataExpression, DataOperator, Value};
+use crate::analysis::inputs::expression::{DataExpression, DataOperator};
 use crate::engines::backward::FailureOptions;
 use crate::engines::forward::InitialValues;
 use crate::flow::{Effects, FlowPosition, is_statement_function};
@@ -21,7 +21,7 @@ use crate::procedures::{FileProcedures, KnownProcedures};
 use crate::program::calls::{FileCalls, ProgramCalls};
 use crate::syntax::{
     ArgumentValue, Construct, DummyArgument, Expression as Syntax, ExpressionKind, Identifier, Intent, IoOperation,
-    LiteralKind, Name, Prefix, Reference, Statement, StatementId, StatementKind, Tree, Unit, UnitId, UnitKind,
+    Name, Prefix, Reference, Statement, StatementId, StatementKind, Tree, Unit, UnitId, UnitKind,
 };
 use crate::workspace::FileView;
 
@@ -104,8 +104,10 @@ pub struct Lower<'t> {
     /// The ENTRYs of the file.
     pub(super) entries: &'t FxHashMap<Name, UnitId>,
     /// The nodes of STOPs with a text.
-    text_stops: Vec<CodeNodeId>,
-    entry: CodeNodeId,
+    pub(super) text_stops: Vec<CodeNodeId>,
+    /// The message that is printed on one side of a branch.
+    pub(super) messages: FxHashMap<(CodeNodeId, bool), String>,
+    pub(super) entry: CodeNodeId,
     pub(super) depth: usize,
 }
 
@@ -133,7 +135,7 @@ impl<'t> Lower<'t> {
             }
         }
         let mut lowering = Lowering::new(tree, resolved, key, dummies, (initial, blocks.of_unit(unit)));
-        own.iter().for_each(|&id| lowering.note_bounds(id));
+        own.iter().for_each(|&id| lowering.note_statement(id));
         Lower {
             lowering,
             nodes: Vec::new(),
@@ -149,6 +151,7 @@ impl<'t> Lower<'t> {
             wholes: FxHashMap::default(),
             entries,
             text_stops: Vec::new(),
+            messages: FxHashMap::default(),
             entry: 0,
             depth: 0,
         }
@@ -221,42 +224,9 @@ impl<'t> Lower<'t> {
         }
     }
 
-    fn is_main(&self) -> bool {
+    pub(super) fn is_main(&self) -> bool {
         let unit = self.own.last().and_then(|&last| self.tree().unit_of[last]);
         unit.is_some_and(|unit| self.tree().units[unit].kind == UnitKind::MainProgram)
-    }
-
-    /// Treats the last statement of a main program, outside any construct, as its normal end.
-    fn last_stop(&mut self) {
-        let tree = self.tree();
-        let is_last = |id: &&StatementId| !matches!(tree.statements[**id].kind, StatementKind::End { .. });
-        let Some(&last) = self.own.iter().rev().find(is_last).filter(|_| self.is_main()) else { return };
-        if tree.construct_of[last].is_none() && matches!(tree.statements[last].kind, StatementKind::Stop { .. }) {
-            let site = self.site(last);
-            for &node in &self.text_stops {
-                if self.nodes[node].site == site {
-                    self.nodes[node].kind = NodeKind::Stop;
-                }
-            }
-        }
-    }
-
-    /// Treats the last STOP with a message as the normal end, if no other normal end is reachable.
-    fn normal_stop(&mut self) {
-        let mut reached = vec![false; self.nodes.len()];
-        let mut pending = vec![self.entry];
-        let mut ends = false;
-        while let Some(node) = pending.pop() {
-            if std::mem::replace(&mut reached[node], true) {
-                continue;
-            }
-            ends |= matches!(self.nodes[node].kind, NodeKind::Stop | NodeKind::Return);
-            pending.extend(successors(&self.nodes[node].kind));
-        }
-        let last = self.text_stops.iter().copied().filter(|&node| reached[node]).max_by_key(|&it| self.nodes[it].site);
-        if let Some(last) = last.filter(|_| !ends) {
-            self.nodes[last].kind = NodeKind::Stop;
-        }
     }
 
     /// Marks the saved local variables that nothing outside the unit can change: the variables of a main program, and
@@ -304,6 +274,8 @@ impl<'t> Lower<'t> {
             dummies: subprogram.map_or(0, |subprogram| subprogram.dummies.len()),
             entries: self.own.iter().filter_map(entry).collect(),
             blocks: self.lowering.blocks.iter().map(|block| (block.name.clone(), block.layout.clone())).collect(),
+            messages: self.messages,
+            has_unparsed: self.lowering.has_unparsed,
             nodes: self.nodes,
             entry: self.entry,
         }
@@ -425,7 +397,9 @@ impl<'t> Lower<'t> {
             StatementKind::If { condition, action } => {
                 let then = self.statement(id, at, action, next);
                 let condition = self.lowering.expression(id, condition);
-                self.add(site, NodeKind::Branch(condition, then, next))
+                let branch = self.add(site, NodeKind::Branch(condition, then, next));
+                self.note_message(branch, true, at.index(), at.index() + 1);
+                branch
             }
             StatementKind::GoTo(label) => self.label(*label),
             StatementKind::ComputedGoTo(labels, selector) => {
@@ -447,6 +421,7 @@ impl<'t> Lower<'t> {
                     self.add(site, NodeKind::Branch(compare(DataOperator::Equal, value.clone()), zero, positive));
                 self.add(site, NodeKind::Branch(compare(DataOperator::Less, value), negative, rest))
             }
+            StatementKind::Unparsed(_) if self.precedes_declaration(at) => next,
             StatementKind::AssignedGoTo(..) | StatementKind::Unparsed(_) | StatementKind::MacroStatement(_) => {
                 self.add(site, NodeKind::Lost)
             }
@@ -493,6 +468,13 @@ impl<'t> Lower<'t> {
         }
     }
 
+    /// Returns whether a statement is in the specification part of the unit, and is therefore not executable.
+    fn precedes_declaration(&self, at: FlowPosition) -> bool {
+        let is_parsed = |id: &&StatementId| !matches!(self.tree().statements[**id].kind, StatementKind::Unparsed(_));
+        let next = self.own[at.index()..].iter().find(is_parsed);
+        next.is_some_and(|&id| matches!(self.tree().statements[id].kind, StatementKind::TypeDeclaration(_)))
+    }
+
     /// Returns the successor of an ALLOCATE, which is assumed to succeed.
     fn succeeds(&mut self, id: StatementId, options: &[(Identifier, Syntax)], next: CodeNodeId) -> CodeNodeId {
         let status = options.iter().find(|(name, _)| self.text(name.name) == "stat");
@@ -522,38 +504,6 @@ impl<'t> Lower<'t> {
             });
         }
         self.add(self.site(id), NodeKind::Allocate(variable, bounds, next))
-    }
-
-    pub(super) fn stop(&mut self, id: StatementId, is_error: bool, code: Option<&Syntax>) -> CodeNodeId {
-        let site = self.site(id);
-        let text = code.and_then(|code| self.literal_text(code));
-        if let (Some(text), false) = (&text, is_error) {
-            let node = self.add(site, NodeKind::Fail(text.clone()));
-            self.text_stops.push(node);
-            return node;
-        }
-        let value = code.map(|code| self.lowering.expression(id, code));
-        match value {
-            _ if is_error => self.add(site, NodeKind::Fail(text.unwrap_or_default())),
-            None => self.add(site, NodeKind::Stop),
-            Some(DataExpression::Constant(Value::Integer(0))) => self.add(site, NodeKind::Stop),
-            Some(DataExpression::Constant(Value::Integer(code))) => self.add(site, NodeKind::Fail(code.to_string())),
-            Some(code) => {
-                let fails = self.add(site, NodeKind::Fail(String::new()));
-                let ends = self.add(site, NodeKind::Stop);
-                let condition = DataExpression::binary(DataOperator::NotEqual, code, DataExpression::integer(0));
-                self.add(site, NodeKind::Branch(condition, fails, ends))
-            }
-        }
-    }
-
-    /// Returns the text of a character literal.
-    pub fn literal_text(&self, expression: &Syntax) -> Option<String> {
-        let ExpressionKind::Literal(literal) = &expression.kind else { return None };
-        if literal.kind != LiteralKind::Character {
-            return None;
-        }
-        character(self.text(literal.text)).map(|text| String::from_utf8_lossy(&text).into_owned())
     }
 
     /// Returns the effect on the file position of a statement other than READ and OPEN.

@@ -9,6 +9,8 @@ use super::declarations::MemberDeclaration;
 use super::group::{GroupMember, NamelistGroup};
 use super::key::EntityKey;
 use super::usage::ProgramUsage;
+use crate::analysis::inputs::startup::StartupConditions;
+use crate::engines::backward::FailureOptions;
 use crate::program::Collector;
 
 /// The namelist groups that some READ statement of a project uses, in any preprocessor branch.
@@ -20,15 +22,26 @@ pub struct Catalogue {
     undeclared: Vec<String>,
     /// Whether some statement may select DECIMAL='COMMA'.
     has_decimal_comma: bool,
+    /// The conditions on the values of the groups.
+    pub(super) conditions: StartupConditions,
 }
 
 /// The declarations of a project, by the two parts of their keys.
 type DeclarationIndex<'f> = FxHashMap<(&'f Path, &'f str), &'f MemberDeclaration>;
 
 impl Catalogue {
-    /// Collects the groups of all files of a project.
-    pub fn new(collector: &mut Collector<'_, '_>) -> Self {
-        Catalogue::solve(&collector.collect(&FileNamelists::collect).parts(|file| file))
+    /// Collects the groups of all files of a project, and the conditions on their values.
+    pub fn new(collector: &mut Collector<'_, '_>, failures: &FailureOptions) -> Self {
+        let mut catalogue = Catalogue::solve(&collector.collect(&FileNamelists::collect).parts(|file| file));
+        if !catalogue.groups.is_empty() {
+            catalogue.conditions = StartupConditions::new(collector, failures);
+        }
+        for group in &mut catalogue.groups {
+            for member in &mut group.members {
+                add_conditions(member, member.name.clone(), &|name| catalogue.conditions.of_variable(&group.name, name));
+            }
+        }
+        catalogue
     }
 
     /// Returns all groups, sorted by name. Several scopes may have a group of the same name.
@@ -117,4 +130,12 @@ fn describe(member: &mut GroupMember, declarations: &DeclarationIndex<'_>) {
         declaration.describe(member);
     }
     member.components.iter_mut().for_each(|component| describe(component, declarations));
+}
+
+/// Sets the conditions of a member, which has this name with all its parents, and those of its components.
+fn add_conditions(member: &mut GroupMember, name: String, conditions: &dyn Fn(&str) -> Vec<String>) {
+    member.conditions = conditions(&name);
+    for component in &mut member.components {
+        add_conditions(component, format!("{name}%{}", component.name), conditions);
+    }
 }

@@ -4,7 +4,7 @@ use std::fmt;
 use std::path::Path;
 
 use super::catalogue::Catalogue;
-use super::given::GivenGroup;
+use crate::analysis::inputs::data::GivenGroup;
 use super::group::NamelistGroup;
 use super::messages::FileMessages;
 use super::outline::{NamelistOutline, OutlineGroup};
@@ -95,6 +95,9 @@ pub fn check_namelists(catalogue: &Catalogue, path: &Path, text: &[u8]) -> Namel
             check.add(messages, written, reading);
         }
     }
+    let (violations, checked) = catalogue.conditions.check(&check.given, path, text);
+    check.findings.extend(violations);
+    check.coverage.conditions = checked;
     check.findings.sort_by_key(|finding| finding.location.start);
     check
 }

@@ -17,7 +17,6 @@ mod collect;
 mod comments;
 mod declarations;
 mod defaults;
-mod given;
 mod group;
 mod key;
 mod members;
@@ -31,7 +30,6 @@ mod usage;
 
 pub use catalogue::Catalogue;
 pub use checker::{NamelistCheck, NamelistCoverage, check_namelists};
-pub use given::{GivenGroup, GivenValue};
 pub use group::{CodeRange, GroupMember, NamelistGroup};
 pub use outline::{NamelistOutline, OutlineAssignment, OutlineGroup, OutlineName};
 pub use schema::reference_schema;

@@ -6,7 +6,7 @@
 use std::ops::Range;
 
 use super::catalogue::Catalogue;
-use super::given::GivenValue;
+use crate::analysis::inputs::data::GivenValue;
 use super::group::NamelistGroup;
 use super::messages::FileMessages;
 use super::outline::{OutlineAssignment, OutlineGroup};

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::analysis::inputs::data::DataPosition;
+use super::cursor::DataPosition;
 use crate::analysis::inputs::expression::Value;
 
 /// One occurrence of a known group in a file.

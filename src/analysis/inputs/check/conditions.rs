@@ -1,0 +1,119 @@
+//! Checks the values that a READ has stored against the plan's conditions, and its items against their array bounds.
+
+use super::checker::{Checker, MAX_FACTS};
+use super::facts::{Catches, DataFault, FactKind};
+use crate::analysis::inputs::data::{DataPosition, FaultKind, Scanned};
+use crate::analysis::inputs::evaluate::{ReadOrigin, scan_text};
+use crate::analysis::inputs::expression::{DataExpression, DataSubscript, Value, text};
+use crate::analysis::inputs::plan::{FailurePoint, ReadStep};
+
+impl<'p> Checker<'p, '_> {
+    /// Checks the values against the conditions after a READ.
+    pub(super) fn needs(&mut self, read: &'p ReadStep) {
+        for need in &read.needs {
+            // Several elements of an array may violate a condition, and each is reported.
+            for _ in 0..if need.is_approximate { 1 } else { MAX_FACTS } {
+                let evaluator = self.evaluator(false);
+                if evaluator.truth(&need.condition) != Some(false) {
+                    break;
+                }
+                let Some(origin) = evaluator.witness(&need.condition) else { break };
+                let unreadable = self.unreadable(&need.condition, origin);
+                let found = self.broken(&need.condition, origin, need.is_approximate);
+                let breaks = || FactKind::Breaks(text(&need.condition, &self.plan.variables, true));
+                let (place, found, kind) = unreadable.unwrap_or_else(|| (origin.place, found, breaks()));
+                let failure = Some(need.failure.clone());
+                let data = origin.file as usize;
+                let is_approximate = need.is_approximate;
+                self.add(DataFault {
+                    data,
+                    place,
+                    found,
+                    kind,
+                    read: read.at,
+                    failure,
+                    catches: Catches::Not,
+                    is_approximate,
+                });
+            }
+        }
+    }
+
+    /// Returns the text of the value in a condition that was read from `origin`. Marks it as invalid unless `is_kept`
+    /// is set.
+    fn broken(&mut self, condition: &DataExpression, origin: ReadOrigin, is_kept: bool) -> String {
+        let mut variables = Vec::new();
+        condition.variables(&mut |variable| variables.push(variable));
+        for variable in variables {
+            if let Some(cell) = self.cells.find(variable, origin) {
+                cell.is_broken |= !is_kept;
+                return cell.value.as_ref().map_or(String::new(), ToString::to_string);
+            }
+        }
+        String::new()
+    }
+
+    /// Finds an internal READ in a condition that fails on the string from `origin`. Returns the position and the text
+    /// of the invalid value, and the fault.
+    fn unreadable(&self, condition: &DataExpression, origin: ReadOrigin) -> Option<(DataPosition, String, FactKind)> {
+        let DataExpression::FromText(read) = condition else {
+            let mut found = None;
+            condition.each_part(&mut |part| found = found.take().or_else(|| self.unreadable(part, origin)));
+            return found;
+        };
+        let evaluator = self.evaluator(false);
+        let Value::Character(text) = evaluator.scalar(&read.text)? else { return None };
+        let (index, Scanned::Bad(fault)) = scan_text(read, &text)? else { return None };
+        let first = match &read.text {
+            DataExpression::Substring(_, from, _) => u32::try_from(evaluator.integer(from)?).ok()?,
+            _ => 1,
+        };
+        let column = origin.place.column.saturating_add(first).saturating_add(fault.place.column).saturating_sub(2);
+        let (name, data_type) = read.items[index].clone();
+        let kind = match fault.kind {
+            FaultKind::Overflow => FactKind::Overflows(name, Some(data_type), true),
+            FaultKind::Malformed | FaultKind::Repeat | FaultKind::RepeatedType(_) => {
+                FactKind::NotAValue(name, Some(data_type))
+            }
+        };
+        let place = DataPosition { column, ..origin.place };
+        (evaluator.witness(&read.text) == Some(origin)).then_some((place, fault.text, kind))
+    }
+
+    /// Reports the value that makes an input item exceed an upper bound of its array: a subscript, or the count of a
+    /// loop over the subscript.
+    pub(super) fn check_capacity(&mut self, read: &'p ReadStep, place: &'p DataExpression) {
+        let last = |subscript: &'p DataSubscript| match subscript {
+            DataSubscript::Index(index) => Some(index),
+            DataSubscript::Range(_, upper, step) => upper.as_ref().filter(|_| step.is_none()),
+        };
+        let (array, subscripts): (_, Vec<Option<&DataExpression>>) = match place {
+            DataExpression::Element(array, subscripts) => (*array, subscripts.iter().map(Some).collect()),
+            DataExpression::Section(array, subscripts) => (*array, subscripts.iter().map(last).collect()),
+            _ => return,
+        };
+        let (plan, evaluator) = (self.plan, self.evaluator(false));
+        let is_empty = || evaluator.element_numbers(place).is_some_and(|numbers| numbers.is_empty());
+        let exceeded = subscripts.into_iter().zip(&plan.variables[array.index()].bounds).find_map(|(subscript, bounds)| {
+            // Old programs declare dummy arrays with one element.
+            let (subscript, upper) = (subscript?, bounds[1].filter(|&upper| Some(upper) > bounds[0])?);
+            (evaluator.integer(subscript)? > i128::from(upper) && !is_empty()).then_some((subscript, upper))
+        });
+        let Some((subscript, upper)) = exceeded else { return };
+        let limit = self.limits.iter().rev().find(|(variable, _)| *subscript == DataExpression::Variable(*variable));
+        let cause = limit.map_or(subscript, |(_, limit)| limit);
+        let Some(origin) = evaluator.witness(cause).filter(|_| evaluator.integer(cause).is_some()) else { return };
+        let message = format!("a subscript of '{}' is out of bounds", plan.variables[array.index()].name);
+        let fault = DataFault {
+            data: origin.file as usize,
+            place: origin.place,
+            found: self.broken(cause, origin, false),
+            kind: FactKind::Breaks(format!("{} <= {upper}", text(cause, &plan.variables, true))),
+            read: read.at,
+            failure: Some(FailurePoint { at: read.at, message }),
+            catches: Catches::Not,
+            is_approximate: false,
+        };
+        self.add(fault);
+    }
+}

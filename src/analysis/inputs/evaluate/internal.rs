@@ -1,0 +1,45 @@
+//! Executes a READ from an internal file.
+
+use crate::analysis::inputs::data::{Cursor, FormatSpecification, FormatSteps, FormattedReader, ListReader, Scanned};
+use crate::analysis::inputs::expression::{InternalRead, Value};
+
+/// The value of IOSTAT at the end of a file.
+pub const END_OF_FILE: i64 = -1;
+/// A value of IOSTAT after an error.
+pub const READ_ERROR: i64 = 5010;
+
+/// Reads items from a text until one fails. Returns the index and the result of the last item that was tried, or `None`
+/// if the format is not supported.
+pub fn scan_text(read: &InternalRead, text: &[u8]) -> Option<(usize, Scanned)> {
+    let format = match &read.format {
+        Some(format) => Some(FormatSteps::new(&FormatSpecification::parse(format)?)),
+        None => None,
+    };
+    let mut cursor = Cursor::new(std::io::Cursor::new([text, b"\n"].concat()));
+    let (mut list, mut formatted) = (ListReader::new(false), FormattedReader::new());
+    list.restart(false);
+    formatted.restart(false, false);
+    let mut last = None;
+    for (index, &(_, data_type)) in read.items.iter().enumerate() {
+        last = Some(match &format {
+            Some(format) => (index, formatted.item(&mut cursor, format, data_type)),
+            None => (index, list.item(&mut cursor, data_type)),
+        });
+        if matches!(last, Some((_, Scanned::Bad(_) | Scanned::End))) {
+            break;
+        }
+    }
+    last
+}
+
+/// Returns the status of a READ from a text, or the value of its last item.
+pub fn read_from_text(read: &InternalRead, text: &Value) -> Option<Value> {
+    let Value::Character(text) = text else { return None };
+    match (scan_text(read, text)?.1, read.is_status) {
+        (Scanned::Value(_) | Scanned::Null, true) => Some(Value::Integer(0)),
+        (Scanned::Bad(_), true) => Some(Value::Integer(READ_ERROR.into())),
+        (Scanned::End, true) => Some(Value::Integer(END_OF_FILE.into())),
+        (Scanned::Value(field), false) => field.value,
+        (Scanned::Null | Scanned::Bad(_) | Scanned::End, false) => None,
+    }
+}

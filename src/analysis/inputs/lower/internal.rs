@@ -1,0 +1,86 @@
+//! Lowers a READ from an internal file.
+
+use super::io::Control;
+use super::unit::Lower;
+use crate::analysis::inputs::code::{CodeNodeId, InputItem, NodeKind, ReadForm, ReadStatement, variable_of};
+use crate::analysis::inputs::evaluate::{END_OF_FILE, READ_ERROR};
+use crate::analysis::inputs::expression::{DataExpression, DataOperator, DataType, InternalRead, text};
+use crate::flow::FlowPosition;
+use crate::syntax::{Expression as Syntax, InputOutput, StatementId};
+
+impl<'t> Lower<'t> {
+    /// Lowers a READ from the internal file `unit`.
+    pub(super) fn read_internal(
+        &mut self,
+        (id, at): (StatementId, FlowPosition),
+        (transfer, unit): (&'t InputOutput, &'t Syntax),
+        control: &Control<'t>,
+        next: CodeNodeId,
+    ) -> CodeNodeId {
+        let site = self.site(id);
+        let form = self.form(id, control.format);
+        if matches!(form, ReadForm::Namelist(..) | ReadForm::UsedNamelist(_)) {
+            let (next, end, error) = self.outcomes(id, control, next);
+            let (unit, items, decimal_comma) = (None, Vec::new(), None);
+            let read = ReadStatement { unit, is_internal: true, form, items, decimal_comma, next, end, error };
+            return self.add(site, NodeKind::Read(Box::new(read)));
+        }
+        let is_plain = ["decimal", "blank", "pad"].iter().all(|mode| control.get(mode).is_none());
+        let Some((read, places)) = self.scalar_read(id, (transfer, unit), form).filter(|_| is_plain) else {
+            let handlers = ["end", "err"].map(|keyword| self.branch(control, keyword)).into_iter().flatten();
+            let branch = |after, label| self.add(site, NodeKind::Branch(DataExpression::Unknown, label, after));
+            let after = handlers.fold(next, branch);
+            return self.forget(id, at, None, after);
+        };
+        let (mut success, end, error) = self.outcomes(id, control, next);
+        for (index, place) in places.into_iter().enumerate().rev() {
+            let item = InternalRead { items: read.items[..=index].to_vec(), is_status: false, ..read.clone() };
+            success = self.add(site, NodeKind::Assign(place, DataExpression::FromText(Box::new(item)), success));
+        }
+        let status_is = |status: i64| {
+            let own = DataExpression::FromText(Box::new(read.clone()));
+            DataExpression::binary(DataOperator::Equal, own, DataExpression::integer(status))
+        };
+        let fails = self.add(site, NodeKind::Fail(String::new()));
+        let [end, error] = [end, error].map(|handler| handler.map_or(fails, |it| self.forget(id, at, None, it)));
+        if end == error {
+            return self.add(site, NodeKind::Branch(status_is(0), success, fails));
+        }
+        let other = self.add(site, NodeKind::Branch(status_is(END_OF_FILE), end, success));
+        self.add(site, NodeKind::Branch(status_is(READ_ERROR), error, other))
+    }
+
+    /// Returns the status of a READ of scalars from one string, and its items. Returns `None` for any other READ.
+    fn scalar_read(
+        &mut self,
+        id: StatementId,
+        (transfer, unit): (&'t InputOutput, &'t Syntax),
+        form: ReadForm,
+    ) -> Option<(InternalRead, Vec<DataExpression>)> {
+        let format = match form {
+            ReadForm::List => None,
+            ReadForm::Formatted(format) => Some(format),
+            ReadForm::Namelist(..) | ReadForm::UsedNamelist(_) | ReadForm::Other(_) => return None,
+        };
+        let is_scalar = |it: &Syntax| self.resolved().rank(self.tree(), id, it) == Some(0);
+        if !is_scalar(unit) || !transfer.items.iter().all(is_scalar) {
+            return None;
+        }
+        let source = self.lowering.expression(id, unit);
+        let found: Vec<InputItem> = transfer.items.iter().flat_map(|item| self.items(id, item)).collect();
+        let variables: Vec<_> = self.lowering.variables.iter().map(|it| it.variable.clone()).collect();
+        let (mut items, mut places) = (Vec::new(), Vec::new());
+        for item in found {
+            let InputItem::Reference(place, data_type) = item else { return None };
+            let is_whole = matches!(place, DataExpression::Variable(_) | DataExpression::Element(..));
+            let is_modelled = !matches!(data_type, DataType::Complex(_) | DataType::Character(None));
+            if !is_whole || !is_modelled || source.mentions(&|it| Some(it) == variable_of(&place)) {
+                return None;
+            }
+            items.push((text(&place, &variables, true), data_type));
+            places.push(place);
+        }
+        let is_known = !places.is_empty() && !source.has_unknown();
+        is_known.then_some((InternalRead { text: source, format, items, is_status: true }, places))
+    }
+}

@@ -1,0 +1,114 @@
+//! Splits the test of an error flag or an error counter into the tests that set the flag or raised the counter.
+//!
+//! Many programs check all their values first and then stop once: `if (errors > 0) stop`. Each check is a condition of
+//! its own, with its own message, and one that is violated makes the program fail whatever the unknown others do.
+
+use std::rc::Rc;
+
+use rustc_hash::FxHashMap;
+
+use super::values::{SymbolicValue, ValueBuilder, ValueOperation};
+use crate::analysis::inputs::expression::DataOperator;
+use crate::limits;
+
+/// The maximum number of nested assignments to a flag or counter that are split.
+const MAX_DEPTH: usize = 600;
+/// The maximum number of causes of one test.
+const MAX_CAUSES: usize = 600;
+
+/// Alternative conjunctions, outermost test first, of which each implies a condition.
+type Causes = Rc<Vec<Vec<SymbolicValue>>>;
+
+/// The property of a value whose causes are wanted.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+enum Alarm {
+    /// It is this logical value.
+    Is(bool),
+    /// It is an integer that is positive. Such a counter must never be negative.
+    Positive,
+}
+
+/// Finds the causes of conditions.
+pub struct CauseFinder<'a> {
+    builder: &'a mut ValueBuilder,
+    /// The conditions for which the program prints a message, which are not split further.
+    messages: &'a FxHashMap<SymbolicValue, &'a str>,
+    known: FxHashMap<(SymbolicValue, Alarm), Option<Causes>>,
+    depth: usize,
+}
+
+impl<'a> CauseFinder<'a> {
+    /// Creates a finder.
+    pub fn new(builder: &'a mut ValueBuilder, messages: &'a FxHashMap<SymbolicValue, &'a str>) -> Self {
+        CauseFinder { builder, messages, known: FxHashMap::default(), depth: 0 }
+    }
+
+    /// Returns alternative conjunctions of which each implies a condition.
+    pub fn causes(&mut self, condition: SymbolicValue) -> Vec<Vec<SymbolicValue>> {
+        self.split(condition, Alarm::Is(true)).map_or_else(|| vec![vec![condition]], Rc::unwrap_or_clone)
+    }
+
+    /// Returns the causes of a part of a condition, or `None` for an integer that is not a counter.
+    fn part(&mut self, value: SymbolicValue, alarm: Alarm) -> Option<Causes> {
+        if let Some(known) = self.known.get(&(value, alarm)) {
+            return known.clone();
+        }
+        let whole = match alarm {
+            Alarm::Is(true) => Some(value),
+            Alarm::Is(false) => Some(self.builder.not(value)),
+            Alarm::Positive => None,
+        };
+        let has_message = whole.is_some_and(|whole| self.messages.contains_key(&whole));
+        self.depth += 1;
+        let causes = if has_message || limits::exceeds!(self.depth, MAX_DEPTH) { None } else { self.split(value, alarm) };
+        self.depth -= 1;
+        let causes = causes.filter(|it| !limits::exceeds!(it.len(), MAX_CAUSES)).or_else(|| Some(Rc::new(vec![vec![whole?]])));
+        self.known.insert((value, alarm), causes.clone());
+        causes
+    }
+
+    fn split(&mut self, value: SymbolicValue, alarm: Alarm) -> Option<Causes> {
+        let constant = |holds: bool| Some(Rc::new(if holds { vec![Vec::new()] } else { Vec::new() }));
+        let (operation, operands) = self.builder.graph.parts(value)?;
+        let operands = operands.to_vec();
+        let last = operands.last().and_then(|&last| self.builder.as_integer(last));
+        match (alarm, operation, operands.as_slice()) {
+            (Alarm::Is(truth), ValueOperation::Constant(_), _) => constant((value == SymbolicValue::TRUE) == truth),
+            (Alarm::Positive, ValueOperation::Constant(_), _) => constant(self.builder.as_integer(value).filter(|&it| it >= 0)? > 0),
+            (Alarm::Is(truth), ValueOperation::Not, &[operand]) => self.part(operand, Alarm::Is(!truth)),
+            (Alarm::Is(true), ValueOperation::Or, &[left, right]) | (Alarm::Is(false), ValueOperation::And, &[left, right]) => {
+                Some(Rc::new([self.part(left, alarm)?.to_vec(), self.part(right, alarm)?.to_vec()].concat()))
+            }
+            (Alarm::Is(truth), ValueOperation::Binary(operator), &[counter, _]) => {
+                let operator = if truth { operator } else { operator.opposite()? };
+                let is_positive = matches!((operator, last?), (DataOperator::Greater | DataOperator::NotEqual, 0) | (DataOperator::GreaterEqual, 1));
+                if is_positive { self.part(counter, Alarm::Positive) } else { None }
+            }
+            (Alarm::Positive, ValueOperation::Binary(DataOperator::Add), &[counter, _]) if last? > 0 => {
+                self.part(counter, alarm).and(constant(true))
+            }
+            (Alarm::Positive, ValueOperation::AtLeast, &[counter]) => self.part(counter, alarm),
+            (_, ValueOperation::Choice, &[condition, then, otherwise]) => {
+                let sides = [self.part(then, alarm)?, self.part(otherwise, alarm)?];
+                Some(either([condition, self.builder.not(condition)], sides))
+            }
+            _ => None,
+        }
+    }
+}
+
+/// Returns the causes of a choice. A cause that suffices on both sides does not depend on the choice.
+    fn either(conditions: [SymbolicValue; 2], sides: [Causes; 2]) -> Causes {
+        let mut causes: Vec<Vec<SymbolicValue>> = Vec::new();
+        let is_shared = |cause: &Vec<SymbolicValue>| sides.iter().all(|side| side.iter().any(|it| it.is_empty() || it == cause));
+        // The earlier checks, which both sides share, come first.
+        for cause in sides.iter().flat_map(|side| side.iter()).filter(|cause| is_shared(cause)) {
+            if !causes.contains(cause) {
+                causes.push(cause.clone());
+            }
+        }
+        for (condition, side) in conditions.into_iter().zip(&sides) {
+            causes.extend(side.iter().filter(|cause| !is_shared(cause)).map(|cause| [&[condition], &cause[..]].concat()));
+        }
+        Rc::new(causes)
+    }

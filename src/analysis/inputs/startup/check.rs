@@ -1,0 +1,245 @@
+//! Evaluates the conditions of one program on the groups of a namelist file.
+//!
+//! The check is of a run that reads the groups of the file. An unknown condition on the path to their READs, such as
+//! `myid == 0`, is therefore true wherever it occurs.
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::conditions::{Consequence, ProgramConditions, StartupCondition};
+use super::values::{MAX_ELEMENTS, SymbolicValue, ValueOperation, apply, truth};
+use crate::analysis::inputs::evaluate::Data;
+use crate::analysis::inputs::expression::Value;
+use crate::analysis::inputs::data::{GivenGroup, GivenValue};
+
+/// The maximum number of values that are tried as the cause of one violation.
+const MAX_SUSPECTS: usize = 100;
+
+/// A violated condition.
+#[derive(Clone, Copy, Debug)]
+pub struct ViolatedCondition<'a> {
+    /// The condition.
+    pub condition: &'a StartupCondition,
+    /// The group that violates it.
+    pub group: &'a GivenGroup,
+    /// The value that violates it, or `None` if a default value does.
+    pub value: Option<&'a GivenValue>,
+    /// The name of the variable.
+    pub variable: &'a str,
+    /// The READ of the group, as `file:line`.
+    pub read: &'a str,
+    /// Whether the failure is certain.
+    pub is_exact: bool,
+}
+
+/// The part of the file that an executed READ sees.
+#[derive(Clone, Copy, Debug)]
+enum GroupSource<'a> {
+    Given(&'a GivenGroup),
+    /// The READ is from this file, which does not have its group.
+    Absent,
+    /// The READ may be from another file, or the file has the group more than once.
+    Unseen,
+}
+
+/// The evaluation of a program's conditions on a file.
+pub struct FileEvaluation<'a> {
+    program: &'a ProgramConditions,
+    /// The source of each READ.
+    sources: Vec<GroupSource<'a>>,
+    assumed: FxHashMap<SymbolicValue, bool>,
+    /// A value of the file that is treated as unknown, to see whether a violation depends on it.
+    hidden: Option<&'a GivenValue>,
+    known: FxHashMap<SymbolicValue, Data>,
+}
+
+impl<'a> FileEvaluation<'a> {
+    /// Prepares the evaluation.
+    pub fn new(program: &'a ProgramConditions, groups: &'a [GivenGroup]) -> Self {
+        let named = |name: &str| groups.iter().filter(|group| group.name == name).collect::<Vec<_>>();
+        let files: FxHashSet<u32> = program.reads.iter().filter(|it| !named(&it.group).is_empty()).map(|it| it.file).collect();
+        let sources = program.reads.iter().map(|read| match named(&read.group).as_slice() {
+            [group] => GroupSource::Given(group),
+            [] if files.contains(&read.file) => GroupSource::Absent,
+            _ => GroupSource::Unseen,
+        });
+        let (assumed, known) = Default::default();
+        let mut evaluation = FileEvaluation { program, sources: sources.collect(), assumed, hidden: None, known };
+        let mut is_read = FxHashSet::default();
+        for (index, read) in program.reads.iter().enumerate() {
+            let is_given = matches!(evaluation.sources[index], GroupSource::Given(_));
+            if is_given && evaluation.all(&read.path) != Some(false) && is_read.insert(&read.group) {
+                read.path.iter().for_each(|&condition| evaluation.assume(condition, true));
+            }
+        }
+        evaluation
+    }
+
+    /// Gives an unknown condition a value, together with the parts that this decides.
+    fn assume(&mut self, condition: SymbolicValue, value: bool) {
+        let mut pending = vec![(condition, value)];
+        while let Some((condition, value)) = pending.pop() {
+            if self.all(&[condition]).is_some() {
+                continue;
+            }
+            self.assumed.insert(condition, value);
+            self.known.clear();
+            match (self.program.graph.parts(condition), value) {
+                (Some((ValueOperation::Not, &[operand])), _) => pending.push((operand, !value)),
+                (Some((ValueOperation::And, operands)), true) | (Some((ValueOperation::Or, operands)), false) => {
+                    pending.extend(operands.iter().map(|&operand| (operand, value)));
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// Evaluates a conjunction.
+    fn all(&mut self, conditions: &[SymbolicValue]) -> Option<bool> {
+        let mut result = Some(true);
+        for &condition in conditions {
+            self.evaluate(condition);
+            match truth(&self.known[&condition]) {
+                Some(false) => return Some(false),
+                Some(true) => {}
+                None => result = None,
+            }
+        }
+        result
+    }
+
+    /// Adds a value and its dependencies to the known ones. The graph is too deep for recursion.
+    fn evaluate(&mut self, value: SymbolicValue) {
+        let graph = &self.program.graph;
+        let mut pending = vec![value];
+        while let Some(&value) = pending.last() {
+            let operands = graph.parts(value).map_or(&[][..], |(_, operands)| operands);
+            let waiting = pending.len();
+            pending.extend(operands.iter().filter(|operand| !self.known.contains_key(operand)));
+            if pending.len() > waiting {
+                continue;
+            }
+            pending.pop();
+            if !self.known.contains_key(&value) {
+                let operands: Vec<&Data> = operands.iter().map(|operand| &self.known[operand]).collect();
+                let data = self.result(value, &operands);
+                self.known.insert(value, data);
+            }
+        }
+    }
+
+    fn result(&self, value: SymbolicValue, operands: &[&Data]) -> Data {
+        if let Some(&assumed) = self.assumed.get(&value) {
+            return Data::Scalar(Some(Value::Logical(assumed)));
+        }
+        match self.program.graph.parts(value) {
+            Some((ValueOperation::Input(input), _)) => self.input(input, operands[0]).unwrap_or(Data::Scalar(None)),
+            Some((ValueOperation::Found(read), _)) => Data::Scalar(match self.sources[read as usize] {
+                GroupSource::Given(_) => Some(Value::Logical(true)),
+                GroupSource::Absent => Some(Value::Logical(false)),
+                GroupSource::Unseen => None,
+            }),
+            Some((operation, _)) => apply(&self.program.graph, operation, operands),
+            None => Data::Scalar(None),
+        }
+    }
+
+    /// Returns the group of an input and the values that it gives to the input, if the file has the group.
+    fn given(&self, input: u32) -> Option<(&'a GivenGroup, impl DoubleEndedIterator<Item = &'a GivenValue> + use<'a>)> {
+        let input = &self.program.inputs[input as usize];
+        let GroupSource::Given(group) = self.sources[input.read as usize] else { return None };
+        Some((group, group.values.iter().filter(|value| value.name == input.name)))
+    }
+
+    /// Returns the value of a variable after its READ.
+    fn input(&self, input: u32, previous: &Data) -> Option<Data> {
+        let variable = &self.program.inputs[input as usize];
+        if matches!(self.sources[variable.read as usize], GroupSource::Absent) {
+            return Some(previous.clone());
+        }
+        let (group, given) = self.given(input)?;
+        let mut elements = match previous {
+            _ if !group.is_complete => Vec::new(),
+            Data::Scalar(value) => vec![value.clone()],
+            Data::Array(elements) => elements.clone(),
+        };
+        for value in given {
+            let number = if variable.is_array { value.number? } else { 0 };
+            if number < MAX_ELEMENTS {
+                let is_known = value.substring.is_none() && !self.hidden.is_some_and(|it| std::ptr::eq(it, value));
+                elements.resize(elements.len().max(number + 1), None);
+                elements[number] = value.value.clone().filter(|_| is_known);
+            }
+        }
+        Some(if variable.is_array { Data::Array(elements) } else { Data::Scalar(elements.pop().flatten()) })
+    }
+
+    /// Returns whether a condition concerns the file, and the file decides it.
+    pub fn is_checked(&mut self, condition: &StartupCondition) -> bool {
+        condition.inputs.iter().any(|&input| self.given(input).is_some()) && self.all(&condition.tests).is_some()
+    }
+
+    /// Returns the violation of a condition, if there is one.
+    pub fn violation(&mut self, condition: &'a StartupCondition) -> Option<ViolatedCondition<'a>> {
+        if !self.all(&condition.tests)? || !self.all(&condition.guards)? {
+            return None;
+        }
+        let mut is_exact = self.all(&[condition.doubt]) == Some(false);
+        for &likely in &condition.likely {
+            match self.all(&[likely]) {
+                Some(true) => {}
+                // The switch of a package is often in another file, and is usually off.
+                None if !self.depends_on_unseen_group(likely) => is_exact = false,
+                Some(false) | None => return None,
+            }
+        }
+        // Subscripts are reported only where the statement is certainly executed.
+        let is_bound = matches!(condition.consequence, Consequence::FixedBound | Consequence::AllocatedBound);
+        if is_bound && self.all(&condition.likely) != Some(true) {
+            return None;
+        }
+        is_exact &= condition.consequence != Consequence::NegativeExtent;
+        let default = || condition.inputs.iter().copied().find(|&input| self.given(input).is_some());
+        let default = default().map(|input| (input, None));
+        let (input, value) = self.culprit(condition).map(|(input, value)| (input, Some(value))).or(default)?;
+        let (program, (group, _)) = (self.program, self.given(input)?);
+        let variable = &program.inputs[input as usize];
+        let read = &program.reads[variable.read as usize].place;
+        Some(ViolatedCondition { condition, group, value, variable: &variable.name, read, is_exact })
+    }
+
+    fn depends_on_unseen_group(&self, value: SymbolicValue) -> bool {
+        let graph = &self.program.graph;
+        graph.dependencies(&[value]).into_iter().any(|value| match graph.parts(value) {
+            Some((ValueOperation::Input(input), _)) => {
+                let source = self.sources[self.program.inputs[input as usize].read as usize];
+                !matches!(source, GroupSource::Absent | GroupSource::Given(GivenGroup { is_complete: true, .. }))
+            }
+            _ => false,
+        })
+    }
+
+    /// Returns a value of the file without which a violation would be unknown. The variables that the text names are
+    /// tried first, and the inner tests before the outer ones.
+    fn culprit(&mut self, condition: &StartupCondition) -> Option<(u32, &'a GivenValue)> {
+        let graph = &self.program.graph;
+        let as_input = |value| if let (ValueOperation::Input(input), _) = graph.parts(value)? { Some(input) } else { None };
+        let mut suspects = Vec::new();
+        for is_named in [true, false] {
+            for &test in &condition.tests {
+                let inputs = graph.dependencies(&[test]).into_iter().rev().filter_map(as_input);
+                for input in inputs.filter(|input| condition.inputs.contains(input) == is_named) {
+                    let values = self.given(input).into_iter().flat_map(|(_, values)| values.rev());
+                    suspects.extend(values.map(|value| (test, input, value)));
+                }
+            }
+        }
+        let known = std::mem::take(&mut self.known);
+        let found = suspects.into_iter().take(MAX_SUSPECTS).find(|&(test, _, value)| {
+            self.hidden = Some(value);
+            self.known.clear();
+            self.all(&[test]).is_none()
+        });
+        (self.hidden, self.known) = (None, known);
+        found.map(|(_, input, value)| (input, value))
+    }
+}

@@ -1,0 +1,79 @@
+//! Chooses the entry points of a project, and executes each of them.
+
+use std::path::PathBuf;
+
+use rustc_hash::FxHashSet;
+
+use super::conditions::StartupConditions;
+use super::derive;
+use super::program::{FlowTable, LinkedFile, LinkedProgram, ProcedureNumber};
+use super::run::Machine;
+use crate::analysis::inputs::code::{NodeKind, ReadForm};
+use crate::engines::backward::FailureOptions;
+use crate::limits;
+use crate::program::Collector;
+use crate::program::calls::ProgramCalls;
+
+/// The number of steps of all executions after which no further entry point is started.
+const MAX_STEPS: usize = 12_000_000;
+
+impl StartupConditions {
+    /// Infers the conditions of a project, or takes them from the cache if no source file has changed.
+    pub fn new(collector: &mut Collector<'_, '_>, failures: &FailureOptions) -> Self {
+        collector.combine(failures, &|collector| {
+            let calls = ProgramCalls::new(collector);
+            let files = collector.map(&|view| LinkedFile::new(view, &calls, failures));
+            let mut included: Vec<String> = files.iter().flat_map(|file| file.included.iter().cloned()).collect();
+            included.sort_unstable();
+            included.dedup();
+            (infer(&files), included.into_iter().map(PathBuf::from).collect())
+        })
+    }
+}
+
+/// Executes the main programs that read a namelist group. The READs that they do not reach, such as those of a library,
+/// are followed from their outermost callers, or else from their own procedures.
+fn infer(files: &[LinkedFile]) -> StartupConditions {
+    let _phase = tracing::info_span!("conditions").entered();
+    let program = LinkedProgram::new(files);
+    let all = 0..program.procedure_count();
+    let mut callers = vec![Vec::new(); all.len()];
+    for caller in all.clone() {
+        program.called(caller).for_each(|callee| callers[callee].push(caller));
+    }
+    let readers: Vec<ProcedureNumber> = all.clone().filter(|&procedure| reads_group(&program, procedure)).collect();
+    let mut leads_to_read = vec![false; all.len()];
+    closure(readers.clone(), &|it| callers[it].clone()).into_iter().for_each(|it| leads_to_read[it] = true);
+    let outermost = all.filter(|&procedure| leads_to_read[procedure] && callers[procedure].is_empty());
+    let (mains, others): (Vec<_>, Vec<_>) = outermost.partition(|&procedure| program.code(procedure).is_main);
+    let mut unread: FxHashSet<ProcedureNumber> = readers.iter().copied().collect();
+    let (mut conditions, mut flows, mut steps) = (StartupConditions::default(), FlowTable::default(), 0);
+    let mut started = FxHashSet::default();
+    for entry in [mains, others, readers].concat() {
+        let procedures = closure(vec![entry], &|it| program.called(it).collect());
+        let is_needed = program.code(entry).is_main || procedures.iter().any(|it| unread.contains(it));
+        if is_needed && started.insert(entry) && !limits::exceeds!(steps, MAX_STEPS) {
+            let trace = Machine::new(&program, &procedures, &mut flows, &leads_to_read).run(entry);
+            tracing::debug!(entry = program.code(entry).name, steps = trace.steps, reads = trace.reads.len(), "executed");
+            steps += trace.steps;
+            unread.retain(|reader| !trace.readers.contains(reader));
+            conditions.programs.push(derive::conditions(trace));
+        }
+    }
+    conditions
+}
+
+fn reads_group(program: &LinkedProgram<'_>, procedure: ProcedureNumber) -> bool {
+    let is_group = |form: &ReadForm| matches!(form, ReadForm::Namelist(..) | ReadForm::UsedNamelist(_));
+    program.code(procedure).nodes.iter().any(|node| matches!(&node.kind, NodeKind::Read(read) if is_group(&read.form)))
+}
+
+/// Returns some procedures and all that can be reached from them.
+fn closure(mut found: Vec<ProcedureNumber>, neighbours: &dyn Fn(ProcedureNumber) -> Vec<ProcedureNumber>) -> Vec<ProcedureNumber> {
+    let (mut met, mut next): (FxHashSet<ProcedureNumber>, _) = (found.iter().copied().collect(), 0);
+    while let Some(&procedure) = found.get(next) {
+        found.extend(neighbours(procedure).into_iter().filter(|&neighbour| met.insert(neighbour)));
+        next += 1;
+    }
+    found
+}

@@ -1,0 +1,111 @@
+//! Turns the failures of an execution into conditions.
+
+use rustc_hash::FxHashSet;
+
+use super::causes::CauseFinder;
+use super::conditions::{Consequence, ProgramConditions, StartupCondition};
+use super::run::{ExecutionTrace, LiteralRole, PathLiteral, ReachedFailure};
+use super::text::violated_condition;
+use super::values::{SymbolicValue, ValueBuilder, ValueOperation};
+
+/// Returns the conditions under which an execution does not fail.
+pub fn conditions(mut trace: ExecutionTrace<'_>) -> ProgramConditions {
+    let failures = std::mem::take(&mut trace.failures);
+    let causes: Vec<Vec<Vec<SymbolicValue>>> = {
+        let tests: Vec<SymbolicValue> = failures.iter().map(|it| it.path[innermost_test(&trace.builder, it)].condition).collect();
+        let mut finder = CauseFinder::new(&mut trace.builder, &trace.messages);
+        tests.into_iter().map(|test| finder.causes(test)).collect()
+    };
+    // The check assumes these to be true if they are unknown.
+    let assumed: FxHashSet<SymbolicValue> = trace.reads.iter().flat_map(|read| conjuncts(&trace.builder, &read.path)).collect();
+    let (mut conditions, mut seen) = (Vec::new(), FxHashSet::default());
+    for (failure, causes) in failures.iter().zip(causes) {
+        for cause in causes {
+            let Some(mut condition) = outline(&trace.builder, failure, &cause, &assumed) else { continue };
+            let key = [&condition.tests[..], &condition.guards, &condition.likely].concat();
+            if seen.insert(key) {
+                describe(&trace, &mut condition, failure, &cause);
+                conditions.push(condition);
+            }
+        }
+    }
+    let ExecutionTrace { builder, mut reads, inputs, .. } = trace;
+    let of_conditions = conditions.iter_mut().flat_map(|it| it.tests.iter_mut().chain(&mut it.guards).chain(&mut it.likely).chain([&mut it.doubt]));
+    let graph = builder.graph.restricted(of_conditions.chain(reads.iter_mut().flat_map(|read| &mut read.path)).collect());
+    ProgramConditions { graph, reads, inputs, conditions }
+}
+
+/// Returns the index of the last test on a failure's path that depends on an input.
+fn innermost_test(builder: &ValueBuilder, failure: &ReachedFailure) -> usize {
+    failure.path.iter().rposition(|test| builder.has_input(test.condition)).unwrap_or(0)
+}
+
+/// Splits conditions at their outermost `.and.` operators.
+fn conjuncts(builder: &ValueBuilder, conditions: &[SymbolicValue]) -> Vec<SymbolicValue> {
+    let (mut found, mut pending) = (Vec::new(), conditions.iter().rev().copied().collect::<Vec<_>>());
+    while let Some(condition) = pending.pop() {
+        match builder.graph.parts(condition) {
+            Some((ValueOperation::And, &[left, right])) => pending.extend([right, left]),
+            _ if !found.contains(&condition) => found.push(condition),
+            _ => {}
+        }
+    }
+    found
+}
+
+/// Sorts the tests on the path of a failure with one cause. Returns `None` if no namelist file can make them true.
+///
+/// The text states the cause and the other tests of its procedure, unless the READ is under the same test.
+fn outline(builder: &ValueBuilder, failure: &ReachedFailure, cause: &[SymbolicValue], assumed: &FxHashSet<SymbolicValue>) -> Option<StartupCondition> {
+    let innermost = innermost_test(builder, failure);
+    let (mut tests, mut guards, mut likely) = (Vec::new(), Vec::new(), Vec::new());
+    for (index, PathLiteral { condition, role, depth, .. }) in failure.path.iter().enumerate() {
+        for test in conjuncts(builder, if index == innermost { cause } else { std::slice::from_ref(condition) }) {
+            let is_stated = index == innermost || *depth == failure.path[innermost].depth && !assumed.contains(&test);
+            let is_stated = is_stated && builder.has_input(test) && builder.can_hold(test);
+            match role {
+                _ if is_stated && (index == innermost || *role == LiteralRole::Test) => tests.push(test),
+                LiteralRole::Likely => likely.push(test),
+                LiteralRole::Test if builder.can_hold(test) || assumed.contains(&test) => guards.push(test),
+                LiteralRole::Test => return None,
+            }
+        }
+    }
+    tests.reverse();
+    (!tests.is_empty()).then(|| StartupCondition {
+        text: String::new(),
+        place: failure.place.clone(),
+        message: failure.message.clone(),
+        consequence: failure.consequence,
+        tests,
+        guards,
+        likely,
+        doubt: failure.doubt,
+        inputs: Vec::new(),
+    })
+}
+
+/// Adds the text, the inputs and the most specific message to a condition.
+fn describe(trace: &ExecutionTrace<'_>, condition: &mut StartupCondition, failure: &ReachedFailure, cause: &[SymbolicValue]) {
+    // The other tests on the path to a subscript only say that its statement is executed.
+    let stated = if failure.consequence == Consequence::Stop { condition.tests.len() } else { 1 };
+    let outermost_first: Vec<SymbolicValue> = condition.tests[..stated].iter().rev().copied().collect();
+    let (text, names) = violated_condition(trace, &outermost_first);
+    let graph = &trace.builder.graph;
+    let as_input = |value| if let (ValueOperation::Input(input), _) = graph.parts(value)? { Some(input) } else { None };
+    let mut inputs: Vec<u32> = graph.dependencies(&outermost_first).into_iter().filter_map(as_input).collect();
+    let is_named = |input: &u32| names.contains(&trace.inputs[*input as usize].name);
+    if inputs.iter().any(is_named) {
+        inputs.retain(is_named);
+    }
+    (condition.text, condition.inputs) = (text, inputs);
+    if failure.consequence != Consequence::Stop {
+        return;
+    }
+    let own = failure.path[innermost_test(&trace.builder, failure)].condition;
+    let printed = |test: &SymbolicValue| trace.messages.get(test).filter(|_| *test != own);
+    let fallback = || trace.messages.get(&own).filter(|_| !failure.message.contains(char::is_alphabetic));
+    if let Some(message) = cause.iter().rev().find_map(printed).or_else(fallback) {
+        (*message).clone_into(&mut condition.message);
+    }
+}

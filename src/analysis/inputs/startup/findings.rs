@@ -1,0 +1,101 @@
+//! Checks a namelist file against the conditions of all programs, and reports the violations.
+
+use std::path::Path;
+
+use rustc_hash::FxHashSet;
+
+use super::check::{FileEvaluation, ViolatedCondition};
+use super::conditions::{Consequence, ProgramConditions, StartupConditions};
+use crate::analysis::inputs::data::{DataPosition, GivenGroup, quoted};
+use crate::analysis::inputs::rules;
+use crate::diagnostics::{Finding, Location, Severity};
+use crate::source::LineColumn;
+
+/// The result of one program for a file.
+struct ProgramVerdict<'a> {
+    /// The groups of the file that the program reads.
+    groups: FxHashSet<&'a str>,
+    violations: Vec<ViolatedCondition<'a>>,
+    /// The texts of the conditions that the file decides.
+    checked: FxHashSet<&'a str>,
+}
+
+impl StartupConditions {
+    /// Checks the groups of the file with a path and a text. Returns the findings and the number of checked conditions.
+    ///
+    /// A group is meant for the program that reads most of the file's groups. If there are several such programs, a value
+    /// is wrong only if it is wrong for all of them.
+    pub fn check(&self, groups: &[GivenGroup], path: &Path, text: &[u8]) -> (Vec<Finding>, usize) {
+        let verdicts: Vec<ProgramVerdict<'_>> = self.programs.iter().filter_map(|it| verdict(it, groups)).collect();
+        let (mut findings, mut reported, mut checked) = (Vec::new(), FxHashSet::default(), FxHashSet::default());
+        for verdict in &verdicts {
+            let rivals = |group: &str| -> Vec<&ProgramVerdict<'_>> {
+                verdicts.iter().filter(|it| it.groups.contains(group) && it.groups.len() >= verdict.groups.len()).collect()
+            };
+            let is_meant = |group: &str| rivals(group).iter().all(|rival| rival.groups.len() == verdict.groups.len());
+            if verdict.groups.iter().any(|group| is_meant(group)) {
+                checked.extend(verdict.checked.iter().copied());
+            }
+            // A value is reported once, and as an error if any of its violations is certain.
+            let (exact, approximate): (Vec<&ViolatedCondition<'_>>, Vec<_>) = verdict.violations.iter().partition(|it| it.is_exact);
+            for violation in [exact, approximate].concat() {
+                let agrees = |rival: &&ProgramVerdict<'_>| rival.violations.iter().any(|it| culprit(it) == culprit(violation));
+                let group = &violation.group.name;
+                if is_meant(group) && rivals(group).iter().all(agrees) && reported.insert(culprit(violation)) {
+                    findings.push(finding(violation, path, text));
+                }
+            }
+        }
+        (findings, checked.len())
+    }
+}
+
+fn verdict<'a>(program: &'a ProgramConditions, groups: &'a [GivenGroup]) -> Option<ProgramVerdict<'a>> {
+    let names = groups.iter().map(|group| group.name.as_str());
+    let read: FxHashSet<&str> = names.filter(|name| program.reads.iter().any(|read| read.group == *name)).collect();
+    if read.is_empty() {
+        return None;
+    }
+    let mut evaluation = FileEvaluation::new(program, groups);
+    let violations = program.conditions.iter().filter_map(|condition| evaluation.violation(condition)).collect();
+    let checked = program.conditions.iter().filter(|condition| condition.is_listed() && evaluation.is_checked(condition));
+    Some(ProgramVerdict { groups: read, violations, checked: checked.map(|it| it.text.as_str()).collect() })
+}
+
+/// Identifies the value, or the variable without a value, to which a violation is attributed.
+fn culprit<'a>(violation: &ViolatedCondition<'a>) -> (DataPosition, &'a str) {
+    (violation.value.map_or(violation.group.place, |value| value.place), violation.variable)
+}
+
+fn finding(violation: &ViolatedCondition<'_>, path: &Path, text: &[u8]) -> Finding {
+    let ViolatedCondition { condition, group, value, variable, read, is_exact } = *violation;
+    let written = value.and_then(|value| text.get(value.range.clone()));
+    let (length, message) = match written {
+        Some(written) => {
+            let found = quoted(written);
+            let found = if found.starts_with(['\'', '"']) { found } else { format!("'{found}'") };
+            (written.len(), format!("{found} violates the condition '{}'", condition.text))
+        }
+        None => (group.name.len() + 1, format!("'{variable}' is not given, and its default violates the condition '{}'", condition.text)),
+    };
+    let DataPosition { line, column } = culprit(violation).0;
+    let end = LineColumn { line, column: column.saturating_add(u32::try_from(length).unwrap_or(u32::MAX)) };
+    let location = Location { path: path.to_path_buf(), start: LineColumn { line, column }, end };
+    let mut finding = Finding::new(&rules::BREAKS_CONDITION, location, message);
+    let (place, message) = (&condition.place, &condition.message);
+    let failure = match condition.consequence {
+        Consequence::Stop if message.is_empty() => format!("The program stops at {place}"),
+        Consequence::Stop => format!("The program stops at {place} (\"{message}\")"),
+        Consequence::FixedBound | Consequence::AllocatedBound => format!("A subscript of '{message}' is out of bounds at {place}"),
+        Consequence::NegativeExtent => format!("'{message}' is allocated with a negative extent at {place}"),
+    };
+    finding.remark(format!("{failure}; the value is read at {read}"));
+    if !is_exact {
+        finding.severity = Severity::Warning;
+    }
+    if !is_exact && condition.consequence != Consequence::NegativeExtent {
+        finding.remark("Whether the program reaches this point depends on an unknown value");
+    }
+    finding.record("read", read);
+    finding
+}

@@ -1,0 +1,48 @@
+//! The branches of the preprocessor that another build of the program may not compile.
+
+use std::ops::Range;
+
+use crate::workspace::FileView;
+
+/// The lines of one branch of an `#if`.
+#[derive(Clone, Debug)]
+pub struct BuildBranch {
+    /// The lines.
+    pub lines: Range<u32>,
+    /// The directives of the conditional up to this branch. Branches with equal directives are compiled together.
+    pub directives: String,
+}
+
+/// Returns the branches of a file that depend on a macro about which the options say nothing. A compilation database
+/// describes the build completely.
+pub fn open_branches(view: &FileView<'_>) -> Vec<BuildBranch> {
+    let options = view.project().options();
+    if !view.tree().source.is_preprocessed || !options.build.databases.is_empty() {
+        return Vec::new();
+    }
+    let is_open = |word: &str| {
+        let is_macro = word.starts_with(|it: char| it.is_alphabetic() || it == '_')
+            && !matches!(word, "if" | "ifdef" | "ifndef" | "elif" | "else" | "defined");
+        is_macro && options.defines.iter().chain(&options.undefines).all(|it| it.split('=').next() != Some(word))
+    };
+    let text = view.texts().root();
+    let (mut found, mut enclosing) = (Vec::new(), Vec::<(u32, String)>::new());
+    for number in 1..=text.line_count() {
+        let Some(directive) = text.line(number).trim_ascii().strip_prefix(b"#") else { continue };
+        let directive = String::from_utf8_lossy(directive);
+        let directive = directive.split("/*").next().unwrap_or_default().trim();
+        if directive.starts_with("if") {
+            enclosing.push((number, directive.to_owned()));
+        } else if (directive.starts_with("el") || directive.starts_with("endif"))
+            && let Some((first, directives)) = enclosing.pop()
+        {
+            if directive.starts_with("el") {
+                enclosing.push((number, format!("{directives} {directive}")));
+            }
+            if directives.split(|it: char| !it.is_alphanumeric() && it != '_').any(is_open) {
+                found.push(BuildBranch { lines: first..number, directives });
+            }
+        }
+    }
+    found
+}

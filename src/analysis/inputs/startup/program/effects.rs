@@ -1,0 +1,176 @@
+//! The variables that nodes and procedures may change, for the code that is not executed.
+
+use std::rc::Rc;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::linked::{LinkedProgram, ProcedureNumber};
+use super::storage::{SlotNumber, SlotTable};
+use crate::analysis::inputs::code::{
+    ActualArgument, CallKind, CodeNodeId, Invocation, NodeKind, Owner, UNKNOWN_GROUP, changed_variables, variable_of,
+};
+use crate::analysis::inputs::expression::DataVariableId;
+use crate::limits;
+
+/// The maximum length of a chain of calls through which an unchanged argument is followed.
+const MAX_DEPTH: usize = 32;
+
+/// The effects of code on other procedures.
+#[derive(Clone, Debug, Default)]
+pub struct ChangeSummary {
+    /// The non-local and saved variables that it may change.
+    pub slots: Vec<SlotNumber>,
+    /// Whether it may end the program normally, or change any variable. Later failures are then not certain.
+    pub is_doubtful: bool,
+}
+
+/// The direct effects of a procedure.
+#[derive(Debug, Default)]
+struct OwnEffects {
+    summary: ChangeSummary,
+    /// The positions of the dummy arguments that it may change.
+    arguments: FxHashSet<usize>,
+}
+
+/// The effects of procedures, which are computed on first use.
+pub struct EffectTable<'p, 'f> {
+    program: &'p LinkedProgram<'f>,
+    /// The slots of the program.
+    pub slots: SlotTable<'f>,
+    /// `None` while the procedure's effects are being computed.
+    own: FxHashMap<ProcedureNumber, Option<Rc<OwnEffects>>>,
+    transitive: FxHashMap<ProcedureNumber, Rc<ChangeSummary>>,
+    depth: usize,
+}
+
+impl<'p, 'f> EffectTable<'p, 'f> {
+    /// Creates an empty table.
+    pub fn new(program: &'p LinkedProgram<'f>, slots: SlotTable<'f>) -> Self {
+        EffectTable { program, slots, own: FxHashMap::default(), transitive: FxHashMap::default(), depth: 0 }
+    }
+
+    /// Returns the variables of a procedure that one of its nodes may change. For a call, these are only the arguments.
+    pub fn changed(&mut self, procedure: ProcedureNumber, node: CodeNodeId) -> Vec<DataVariableId> {
+        let (program, code) = (self.program, self.program.code(procedure));
+        let NodeKind::Call(call) = &code.nodes[node].kind else { return changed_variables(&code.nodes[node].kind) };
+        let callees = program.callees(procedure, node);
+        let mut changed: Vec<DataVariableId> = call.result.into_iter().collect();
+        if callees.is_empty() && is_broadcast(call) {
+            return changed;
+        }
+        let effects: Option<Vec<Rc<OwnEffects>>> = callees.iter().map(|it| self.own(it.procedure).filter(|_| !it.is_entry)).collect();
+        let Some(effects) = effects.filter(|effects| !effects.is_empty()) else { return [changed, call.changes.clone()].concat() };
+        let is_changed = |position: usize| effects.iter().any(|it| it.arguments.contains(&position));
+        let has_positions = !call.arguments.is_empty() && call.arguments.len() == call.presence.0.len();
+        if !has_positions && effects.iter().any(|it| !it.arguments.is_empty()) {
+            changed.extend(&call.changes);
+        }
+        for (_, argument) in call.arguments.iter().enumerate().filter(|(position, _)| is_changed(*position)) {
+            let ActualArgument::Variable(owner, path) = argument else {
+                changed.extend(&call.parts);
+                changed.extend(if let ActualArgument::Value(place) = argument { variable_of(place) } else { None });
+                continue;
+            };
+            let is_part = |variable: &&DataVariableId| {
+                let own = &code.variables[variable.index()];
+                own.owner == *owner && own.path.strip_prefix(path).is_some_and(|it| it.is_empty() || it.starts_with(['%', '(']))
+            };
+            changed.extend(call.changes.iter().filter(is_part));
+        }
+        changed.extend(self.changed_by_host_association(procedure, node));
+        changed
+    }
+
+    /// Returns the dummy arguments of a procedure that a call of one of its internal procedures may change. The internal
+    /// procedure has other slots for them.
+    pub fn changed_by_host_association(&self, procedure: ProcedureNumber, node: CodeNodeId) -> Vec<DataVariableId> {
+        let code = self.program.code(procedure);
+        let is_internal = self.program.callees(procedure, node).iter().any(|callee| {
+            let callee = self.program.code(callee.procedure);
+            callee.module.is_none() && !callee.is_external
+        });
+        let NodeKind::Call(call) = &code.nodes[node].kind else { return Vec::new() };
+        let is_dummy = |variable: &DataVariableId| matches!(code.variables[variable.index()].owner, Owner::Dummy(_));
+        call.parts.iter().copied().filter(|variable| is_internal && is_dummy(variable)).collect()
+    }
+
+    /// Returns whether a node may change variables that are not known.
+    pub fn has_unknown_effects(&self, procedure: ProcedureNumber, node: CodeNodeId) -> bool {
+        match &self.program.code(procedure).nodes[node].kind {
+            // A procedure of a module that is not in the project belongs to a library, which does not know the program's
+            // variables.
+            NodeKind::Call(call) if self.program.callees(procedure, node).is_empty() => match call.kind {
+                CallKind::Call => !call.name.is_empty() && !is_broadcast(call),
+                CallKind::Indirect => true,
+                CallKind::Reference | CallKind::Passed => false,
+            },
+            NodeKind::Read(read) => read.form == UNKNOWN_GROUP,
+            kind => *kind == NodeKind::Lost,
+        }
+    }
+
+    /// Returns the slots of the namelist group that a node reads, if the group is declared in a module.
+    pub fn group_slots(&mut self, procedure: ProcedureNumber, node: CodeNodeId) -> Vec<SlotNumber> {
+        let program = self.program;
+        let NodeKind::Read(read) = &program.code(procedure).nodes[node].kind else { return Vec::new() };
+        let members = program.group(procedure, &read.form).into_iter().flat_map(|(_, members)| members);
+        let of_modules = members.filter(|(_, member)| matches!(member.owner, Owner::Module(_)));
+        of_modules.map(|(_, it)| self.slots.slot(SlotTable::key(program, procedure, &it.owner, &it.path), it)).collect()
+    }
+
+    /// Returns the direct effects of a procedure, or `None` in a recursion.
+    fn own(&mut self, procedure: ProcedureNumber) -> Option<Rc<OwnEffects>> {
+        if let Some(known) = self.own.get(&procedure) {
+            return known.clone();
+        }
+        if limits::reached!(MAX_DEPTH, self.depth >= MAX_DEPTH) {
+            return None;
+        }
+        self.own.insert(procedure, None);
+        self.depth += 1;
+        let (code, mut effects) = (self.program.code(procedure), OwnEffects::default());
+        let mut is_changed = vec![false; code.variables.len()];
+        for node in 0..code.nodes.len() {
+            self.changed(procedure, node).into_iter().for_each(|variable| is_changed[variable.index()] = true);
+            effects.summary.slots.extend(self.group_slots(procedure, node));
+            effects.summary.is_doubtful |= code.nodes[node].kind == NodeKind::Stop || self.has_unknown_effects(procedure, node);
+        }
+        // A change through a pointer is not seen as a change of the pointer.
+        for (variable, _) in code.variables.iter().zip(is_changed).filter(|(it, changed)| *changed || it.variable.is_opaque) {
+            if let Owner::Dummy(position) = variable.owner {
+                effects.arguments.insert(position);
+            } else if variable.is_shared {
+                let key = SlotTable::key(self.program, procedure, &variable.owner, &variable.path);
+                effects.summary.slots.push(self.slots.slot(key, variable));
+            }
+        }
+        self.depth -= 1;
+        let effects = Some(Rc::new(effects));
+        self.own.insert(procedure, effects.clone());
+        effects
+    }
+
+    /// Returns the effects of a procedure and all procedures that it may call.
+    pub fn summary(&mut self, procedure: ProcedureNumber) -> Rc<ChangeSummary> {
+        if let Some(known) = self.transitive.get(&procedure) {
+            return Rc::clone(known);
+        }
+        let mut summary = ChangeSummary::default();
+        let (mut met, mut pending) = (FxHashSet::from_iter([procedure]), vec![procedure]);
+        while let Some(next) = pending.pop() {
+            let own = self.own(next).unwrap_or_default();
+            summary.slots.extend(&own.summary.slots);
+            summary.is_doubtful |= own.summary.is_doubtful;
+            pending.extend(self.program.called(next).filter(|&callee| met.insert(callee)));
+        }
+        summary.slots.sort_unstable();
+        summary.slots.dedup();
+        Rc::clone(self.transitive.entry(procedure).or_insert(Rc::new(summary)))
+    }
+}
+
+/// Returns whether a procedure that is not in the project is named like a broadcast, which changes nothing in the
+/// process that has read the values.
+fn is_broadcast(call: &Invocation) -> bool {
+    [&call.name, &call.written].iter().any(|name| name.contains("bcast") || name.contains("broadcast"))
+}

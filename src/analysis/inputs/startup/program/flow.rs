@@ -1,0 +1,119 @@
+//! The order of a procedure's nodes, its loops, and the nodes that can only lead to a failure.
+
+use std::rc::Rc;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::linked::{LinkedProgram, ProcedureNumber};
+use crate::analysis::inputs::code::{CodeNodeId, NodeKind, in_order, successors};
+use crate::limits;
+
+/// The maximum length of a chain of calls that is searched for a procedure that always fails.
+const MAX_DEPTH: usize = 16;
+
+/// The nodes of a loop.
+#[derive(Debug, Default)]
+pub struct LoopBody {
+    /// The nodes, including the head, in the order of execution.
+    pub nodes: Vec<CodeNodeId>,
+    members: FxHashSet<CodeNodeId>,
+    /// The nodes at which execution continues after the loop, other than those that lead to a failure.
+    pub exits: Vec<CodeNodeId>,
+    /// Whether it contains another loop.
+    pub has_loops: bool,
+}
+
+impl LoopBody {
+    /// Returns whether a node belongs to the loop.
+    pub fn contains(&self, node: CodeNodeId) -> bool {
+        self.members.contains(&node)
+    }
+}
+
+/// The control flow of a procedure.
+#[derive(Debug)]
+pub struct ProcedureFlow {
+    /// The position of each node in topological order, apart from loops.
+    pub rank: Vec<usize>,
+    /// Whether every path from a node ends in a failure.
+    pub is_doomed: Vec<bool>,
+    /// The loops by their heads.
+    pub loops: FxHashMap<CodeNodeId, LoopBody>,
+}
+
+/// The control flow of procedures, which is computed on first use.
+#[derive(Debug, Default)]
+pub struct FlowTable {
+    /// `None` while the procedure's flow is being computed.
+    known: FxHashMap<ProcedureNumber, Option<Rc<ProcedureFlow>>>,
+    depth: usize,
+}
+
+impl FlowTable {
+    /// Returns the flow of a procedure.
+    pub fn flow(&mut self, program: &LinkedProgram<'_>, procedure: ProcedureNumber) -> Rc<ProcedureFlow> {
+        if let Some(Some(flow)) = self.known.get(&procedure) {
+            return Rc::clone(flow);
+        }
+        self.known.insert(procedure, None);
+        let code = program.code(procedure);
+        let order = in_order(&code.nodes, code.entry);
+        let (mut rank, mut predecessors) = (vec![0; code.nodes.len()], vec![Vec::new(); code.nodes.len()]);
+        for (position, &node) in order.iter().enumerate() {
+            rank[node] = position;
+            if !program.only_callee(procedure, node).is_some_and(|callee| self.always_fails(program, callee)) {
+                successors(&code.nodes[node].kind).into_iter().for_each(|next| predecessors[next].push(node));
+            }
+        }
+        let is_end = |node: &CodeNodeId| matches!(code.nodes[*node].kind, NodeKind::Return | NodeKind::Stop | NodeKind::Lost);
+        let alive = reaching(&predecessors, order.iter().copied().filter(is_end).collect(), &|_| true);
+        let is_doomed: Vec<bool> = (0..code.nodes.len()).map(|node| !alive.contains(&node)).collect();
+        let mut loops: FxHashMap<CodeNodeId, LoopBody> = FxHashMap::default();
+        // Inner loops come first.
+        for &head in order.iter().rev() {
+            let ends: Vec<CodeNodeId> = predecessors[head].iter().copied().filter(|&it| rank[it] >= rank[head]).collect();
+            if ends.is_empty() && !matches!(code.nodes[head].kind, NodeKind::Do(_)) {
+                continue;
+            }
+            let mut members = reaching(&predecessors, ends, &|node| rank[node] > rank[head]);
+            members.insert(head);
+            let mut positions: Vec<usize> = members.iter().map(|&node| rank[node]).collect();
+            positions.sort_unstable();
+            let nodes: Vec<CodeNodeId> = positions.into_iter().map(|position| order[position]).collect();
+            let mut exits = Vec::new();
+            for next in nodes.iter().flat_map(|&node| successors(&code.nodes[node].kind)) {
+                if !members.contains(&next) && (!is_doomed[next] || is_doomed[head]) && !exits.contains(&next) {
+                    exits.push(next);
+                }
+            }
+            let has_loops = nodes.iter().any(|node| loops.contains_key(node));
+            loops.insert(head, LoopBody { nodes, members, exits, has_loops });
+        }
+        let flow = Rc::new(ProcedureFlow { rank, is_doomed, loops });
+        self.known.insert(procedure, Some(Rc::clone(&flow)));
+        flow
+    }
+
+    /// Returns whether a procedure certainly ends the program with a failure.
+    pub fn always_fails(&mut self, program: &LinkedProgram<'_>, procedure: ProcedureNumber) -> bool {
+        let is_under_way = matches!(self.known.get(&procedure), Some(None));
+        if is_under_way || limits::reached!(MAX_DEPTH, self.depth >= MAX_DEPTH) {
+            return false;
+        }
+        self.depth += 1;
+        let flow = self.flow(program, procedure);
+        self.depth -= 1;
+        flow.is_doomed[program.code(procedure).entry]
+    }
+}
+
+/// Returns the allowed nodes from which one of the targets can be reached through allowed nodes.
+fn reaching(predecessors: &[Vec<CodeNodeId>], mut pending: Vec<CodeNodeId>, is_allowed: &dyn Fn(CodeNodeId) -> bool) -> FxHashSet<CodeNodeId> {
+    let mut found = FxHashSet::default();
+    while let Some(node) = pending.pop() {
+        if is_allowed(node) && found.insert(node) {
+            pending.extend(&predecessors[node]);
+        }
+    }
+    found
+}

@@ -1,0 +1,177 @@
+//! Numbers the procedures of all files, and resolves their calls.
+
+use rustc_hash::FxHashMap;
+
+use super::branches::{BuildBranch, open_branches};
+use crate::analysis::inputs::code::{
+    CallKind, CodeLine, CodeNodeId, CodeVariable, FileCode, GroupVariable, Invocation, NodeKind, Owner, ProcedureCode,
+    ReadForm,
+};
+use crate::analysis::inputs::expression::DataExpression;
+use crate::analysis::inputs::lower::lower_file;
+use crate::engines::backward::FailureOptions;
+use crate::program::calls::ProgramCalls;
+use crate::workspace::FileView;
+
+/// A lowered file, with the facts about it that need its tree.
+#[derive(Debug)]
+pub struct LinkedFile {
+    /// The files that it includes.
+    pub included: Vec<String>,
+    code: FileCode,
+    /// The files that may define each procedure name that it calls, as an external procedure.
+    externals: FxHashMap<String, Vec<String>>,
+    branches: Vec<BuildBranch>,
+}
+
+impl LinkedFile {
+    /// Lowers a file.
+    pub fn new(view: &FileView<'_>, calls: &ProgramCalls, failures: &FailureOptions) -> Self {
+        let code = lower_file(view, calls, failures);
+        let mut externals = FxHashMap::default();
+        for node in code.procedures.iter().flat_map(|procedure| &procedure.nodes) {
+            if let NodeKind::Call(call) = &node.kind
+                && !externals.contains_key(&call.name)
+            {
+                let files = calls.externals.files(&call.name, view.tree());
+                externals.insert(call.name.clone(), files.iter().map(|path| path.display().to_string()).collect());
+            }
+        }
+        let included = view.texts().all()[1..].iter().map(|text| text.path.display().to_string()).collect();
+        LinkedFile { included, code, externals, branches: open_branches(view) }
+    }
+}
+
+/// The index of a procedure among those of all files.
+pub type ProcedureNumber = usize;
+
+/// A possible callee.
+#[derive(Clone, Copy, Debug)]
+pub struct LinkedCallee {
+    /// The procedure.
+    pub procedure: ProcedureNumber,
+    /// Whether it is entered at an ENTRY statement, which has dummy arguments of its own.
+    pub is_entry: bool,
+}
+
+/// The procedures of a project.
+pub struct LinkedProgram<'f> {
+    files: &'f [LinkedFile],
+    by_path: FxHashMap<&'f str, usize>,
+    /// The number of the first procedure of each file.
+    first: Vec<ProcedureNumber>,
+    /// Each procedure with the index of its file.
+    procedures: Vec<(usize, &'f ProcedureCode)>,
+    /// The possible callees of each node that calls a procedure of the project.
+    callees: FxHashMap<(ProcedureNumber, CodeNodeId), Vec<LinkedCallee>>,
+}
+
+impl<'f> LinkedProgram<'f> {
+    /// Links the files.
+    pub fn new(files: &'f [LinkedFile]) -> Self {
+        let by_path = files.iter().enumerate().map(|(index, file)| (file.code.path.as_str(), index)).collect();
+        let (first, procedures, callees) = Default::default();
+        let mut program = LinkedProgram { files, by_path, first, procedures, callees };
+        for (index, file) in files.iter().enumerate() {
+            program.first.push(program.procedures.len());
+            program.procedures.extend(file.code.procedures.iter().map(|procedure| (index, procedure)));
+        }
+        for number in 0..program.procedures.len() {
+            let (file, code) = program.procedures[number];
+            for (node, kind) in code.nodes.iter().map(|node| &node.kind).enumerate() {
+                if let NodeKind::Call(call) = kind
+                    && call.kind != CallKind::Passed
+                    && !call.name.is_empty()
+                {
+                    let callees = program.resolve(&files[file], call);
+                    program.callees.insert((number, node), callees);
+                }
+            }
+        }
+        program
+    }
+
+    fn resolve(&self, caller: &LinkedFile, call: &Invocation) -> Vec<LinkedCallee> {
+        let find = |path: &str, module: Option<&str>| {
+            let file = *self.by_path.get(path)?;
+            let (index, is_entry) = self.files[file].code.find(module, &call.name)?;
+            Some(LinkedCallee { procedure: self.first[file] + index, is_entry })
+        };
+        // A module may have only the interface of an external procedure.
+        let externals = || caller.externals[&call.name].iter().filter_map(|path| find(path, None)).collect();
+        find(&call.file, call.module.as_deref()).map_or_else(externals, |callee| vec![callee])
+    }
+
+    /// Returns the number of procedures.
+    pub fn procedure_count(&self) -> usize {
+        self.procedures.len()
+    }
+
+    /// Returns the code of a procedure.
+    pub fn code(&self, procedure: ProcedureNumber) -> &'f ProcedureCode {
+        self.procedures[procedure].1
+    }
+
+    /// Returns the index of a procedure's file.
+    pub fn file(&self, procedure: ProcedureNumber) -> usize {
+        self.procedures[procedure].0
+    }
+
+    /// Returns the possible callees of a node. A call of a procedure that is not in the project has none.
+    pub fn callees(&self, procedure: ProcedureNumber, node: CodeNodeId) -> &[LinkedCallee] {
+        self.callees.get(&(procedure, node)).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns the callee of a node that certainly calls one procedure, with known arguments.
+    pub fn only_callee(&self, procedure: ProcedureNumber, node: CodeNodeId) -> Option<ProcedureNumber> {
+        let NodeKind::Call(call) = &self.code(procedure).nodes[node].kind else { return None };
+        let &[callee] = self.callees(procedure, node) else { return None };
+        (call.kind == CallKind::Call && !callee.is_entry).then_some(callee.procedure)
+    }
+
+    /// Returns the procedures that a procedure may call directly.
+    pub fn called(&self, procedure: ProcedureNumber) -> impl Iterator<Item = ProcedureNumber> {
+        let nodes = 0..self.code(procedure).nodes.len();
+        nodes.flat_map(move |node| self.callees(procedure, node)).map(|callee| callee.procedure)
+    }
+
+    /// Returns the name and the variables of the namelist group that a procedure reads in this form.
+    pub fn group(&self, procedure: ProcedureNumber, form: &'f ReadForm) -> Option<(&'f str, Vec<(&'f str, &'f CodeVariable)>)> {
+        let resolved = |members: &'f [GroupVariable], variables: &'f [CodeVariable]| {
+            members.iter().map(|member| (member.name.as_str(), &variables[member.variable.index()])).collect()
+        };
+        match form {
+            ReadForm::Namelist(name, members) => Some((name, resolved(members, &self.code(procedure).variables))),
+            ReadForm::UsedNamelist(group) => {
+                let module = self.files[*self.by_path.get(group.file.as_str())?].code.modules.get(&group.module)?;
+                Some((&group.name, resolved(module.groups.get(&group.name)?, &module.variables)))
+            }
+            ReadForm::List | ReadForm::Formatted(_) | ReadForm::Other(_) => None,
+        }
+    }
+
+    /// Returns the value that a variable has when the program begins, if it is known.
+    pub fn initial_value(&self, variable: &'f CodeVariable) -> Option<&'f DataExpression> {
+        variable.initial.as_ref().or_else(|| {
+            let Owner::Module(module) = &variable.owner else { return None };
+            let file = *self.by_path.get(variable.module_file.as_deref()?)?;
+            self.files[file].code.modules.get(module)?.initial.get(&variable.path)
+        })
+    }
+
+    /// Returns the directives of the preprocessor branches that contain a line, but not its whole procedure.
+    pub fn branches(&self, procedure: ProcedureNumber, site: CodeLine) -> impl Iterator<Item = &'f str> + use<'f> {
+        let (file, code) = self.procedures[procedure];
+        // The first node is that of the END statement.
+        let end = code.nodes.first().map_or(0, |node| node.site.line);
+        let is_around = move |branch: &&BuildBranch| branch.lines.contains(&site.line) && !branch.lines.contains(&end);
+        self.files[file].branches.iter().filter(move |_| site.file == 0).filter(is_around).map(|it| it.directives.as_str())
+    }
+
+    /// Formats a line of a procedure as `file:line`.
+    pub fn place(&self, procedure: ProcedureNumber, site: CodeLine) -> String {
+        let code = self.code(procedure);
+        let included = code.paths.get(site.file as usize).filter(|_| site.file > 0);
+        format!("{}:{}", included.unwrap_or(&code.path), site.line)
+    }
+}

@@ -1,0 +1,89 @@
+//! Gives each variable of the program one slot, whatever name a procedure has for it.
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::linked::{LinkedProgram, ProcedureNumber};
+use crate::analysis::inputs::code::{CodeVariable, Owner};
+
+/// The index of a slot. The slot after it holds the bounds, if the variable is an allocatable array.
+pub type SlotNumber = usize;
+
+/// A variable or a component.
+#[derive(Debug)]
+pub struct StorageSlot<'f> {
+    key: String,
+    /// The first declaration that was seen, in which a variable that is passed as an argument has its true bounds.
+    pub declaration: &'f CodeVariable,
+    /// Whether it may change without being named.
+    pub is_opaque: bool,
+}
+
+/// The slots, which are created on first use.
+#[derive(Debug, Default)]
+pub struct SlotTable<'f> {
+    slots: Vec<StorageSlot<'f>>,
+    by_key: FxHashMap<String, SlotNumber>,
+    /// The slots of the components of each variable, by the variable's key.
+    components: FxHashMap<String, Vec<SlotNumber>>,
+    /// The COMMON blocks that procedures lay out differently.
+    irregular: FxHashSet<&'f str>,
+}
+
+impl<'f> SlotTable<'f> {
+    /// Creates the table for a program that consists of some procedures.
+    pub fn new(program: &LinkedProgram<'f>, procedures: &[ProcedureNumber]) -> Self {
+        let (mut layouts, mut irregular) = (FxHashMap::default(), FxHashSet::default());
+        for (block, layout) in procedures.iter().flat_map(|&procedure| &program.code(procedure).blocks) {
+            if *layouts.entry(block.as_str()).or_insert(layout) != layout {
+                irregular.insert(block.as_str());
+            }
+        }
+        SlotTable { irregular, ..SlotTable::default() }
+    }
+
+    /// Returns the key of a variable of a procedure, unless it is a dummy argument that stands for another variable.
+    pub fn key(program: &LinkedProgram<'_>, procedure: ProcedureNumber, owner: &Owner, path: &str) -> String {
+        match owner {
+            // The first parenthesis of a key must be that of a component.
+            Owner::Unit(scope) => format!("{}#{}#{path}", program.file(procedure), scope.replace('(', "")),
+            Owner::Module(module) => format!("{module}::{path}"),
+            Owner::Common(block) => format!("/{block}/{path}"),
+            Owner::Dummy(position) => format!("{procedure}@{position}{path}"),
+        }
+    }
+
+    /// Returns the slot with a key, for one of its declarations.
+    pub fn slot(&mut self, key: String, declaration: &'f CodeVariable) -> SlotNumber {
+        let is_irregular = matches!(&declaration.owner, Owner::Common(block) if self.irregular.contains(block.as_str()));
+        let is_opaque = is_irregular || declaration.variable.is_opaque;
+        if let Some(&slot) = self.by_key.get(&key) {
+            let known = &mut self.slots[slot / 2];
+            let types = known.declaration.variable.data_type.zip(declaration.variable.data_type);
+            let is_scalar = |it: &CodeVariable| it.variable.bounds.is_empty();
+            let is_alike = types.is_none_or(|(one, other)| one.is_like(other) && is_scalar(known.declaration) == is_scalar(declaration));
+            known.is_opaque |= is_opaque || !is_alike;
+            return slot;
+        }
+        let slot = 2 * self.slots.len();
+        if let Some(end) = key.find(['%', '(']) {
+            self.components.entry(key[..end].to_owned()).or_default().push(slot);
+        }
+        self.by_key.insert(key.clone(), slot);
+        self.slots.push(StorageSlot { key, declaration, is_opaque });
+        slot
+    }
+
+    /// Returns the variable of a slot.
+    pub fn get(&self, slot: SlotNumber) -> &StorageSlot<'f> {
+        &self.slots[slot / 2]
+    }
+
+    /// Returns a slot, followed by the slots of its components if it is a structure.
+    pub fn with_components(&self, slot: SlotNumber) -> impl Iterator<Item = SlotNumber> {
+        let StorageSlot { key, declaration, .. } = self.get(slot);
+        let root = key.split(['%', '(']).next().filter(|_| declaration.variable.data_type.is_none());
+        let is_part = move |other: &SlotNumber| self.get(*other).key.strip_prefix(key).is_some_and(|rest| rest.starts_with(['%', '(']));
+        let family = root.and_then(|root| self.components.get(root)).into_iter().flatten();
+        std::iter::once(slot).chain(family.copied().filter(is_part))
+    }
+}

@@ -1,0 +1,88 @@
+//! Records the subscripts and extents that a namelist variable can take out of range.
+
+use super::machine::Machine;
+use super::paths::{MergeContext, PathState};
+use crate::analysis::inputs::code::{CodeLine, InputItem, NodeKind};
+use crate::analysis::inputs::expression::{DataExpression, DataOperator, DataVariableId};
+use crate::analysis::inputs::startup::conditions::Consequence;
+use crate::analysis::inputs::startup::values::{SymbolicValue, ValueOperation};
+
+impl Machine<'_, '_> {
+    /// Checks the array references of an assignment or a READ. Those in conditions are often guarded by another operand.
+    pub(super) fn check_subscripts(&mut self, state: &PathState, kind: &NodeKind, site: CodeLine) {
+        if let NodeKind::Assign(place, value, _) = kind {
+            self.check_references(state, place, site);
+            self.check_references(state, value, site);
+        } else if let NodeKind::Read(read) = kind {
+            for item in &read.items {
+                if let InputItem::Reference(place, _) = item {
+                    self.check_references(state, place, site);
+                }
+            }
+        }
+    }
+
+    /// Checks the array references in an expression.
+    pub(super) fn check_references(&mut self, state: &PathState, expression: &DataExpression, site: CodeLine) {
+        // The bounds in a procedure with an unparsed declaration are not reliable.
+        if self.trace.reads.is_empty() || self.frame().code.has_unparsed {
+            return;
+        }
+        match expression {
+            DataExpression::Element(array, _) | DataExpression::Section(array, _) => {
+                self.check_reference(state, *array, expression, site);
+            }
+            // Only one of the operands of MERGE need be valid.
+            DataExpression::Call(name, _) if name == "merge" => {}
+            _ => expression.each_part(&mut |part| self.check_references(state, part, site)),
+        }
+    }
+
+    fn check_reference(&mut self, state: &PathState, array: DataVariableId, reference: &DataExpression, site: CodeLine) {
+        let (ranges, operands) = self.selection(state, array, reference);
+        let Some((ValueOperation::Array, bounds)) = self.trace.builder.graph.parts(operands[1]) else { return };
+        let (bounds, mut subscripts) = (bounds.to_vec(), operands[2..].iter().copied());
+        let (mut tests, mut has_elements) = (Vec::new(), SymbolicValue::TRUE);
+        for (dimension, bounds) in bounds.chunks_exact(2).enumerate() {
+            let Some(mut first) = subscripts.next() else { return };
+            let mut last = first;
+            if (ranges >> dimension) & 1 == 1 {
+                let (Some(end), Some(SymbolicValue::OMITTED)) = (subscripts.next(), subscripts.next()) else { return };
+                let or = |given, bound| if given == SymbolicValue::OMITTED { bound } else { given };
+                (first, last) = (or(first, bounds[0]), or(end, bounds[1]));
+                let is_filled = self.builder().binary(DataOperator::LessEqual, first, last);
+                has_elements = self.builder().and(has_elements, is_filled);
+            }
+            // Old programs declare arrays of unknown size with one element.
+            if bounds[0] != bounds[1] {
+                tests.extend([(DataOperator::Less, first, bounds[0]), (DataOperator::Greater, last, bounds[1])]);
+            }
+        }
+        for (operator, subscript, bound) in tests {
+            let is_outside = self.builder().binary(operator, subscript, bound);
+            let builder = &self.trace.builder;
+            if subscript != bound && builder.has_input(is_outside) && builder.can_hold(is_outside) {
+                let consequence = if builder.has_input(bound) { Consequence::AllocatedBound } else { Consequence::FixedBound };
+                let when = self.builder().and(has_elements, is_outside);
+                self.fail(state, when, (site, &self.declaration(array).variable.name), consequence);
+            }
+        }
+    }
+
+    /// Executes the allocation of an array.
+    pub(super) fn allocate(&mut self, state: &mut PathState, array: DataVariableId, bounds: &[[DataExpression; 2]], site: CodeLine) {
+        let bounds: Vec<SymbolicValue> = bounds.iter().flatten().map(|bound| self.value(state, bound)).collect();
+        for pair in bounds.chunks_exact(2) {
+            let builder = self.builder();
+            let is_input = matches!(builder.graph.parts(pair[1]), Some((ValueOperation::Input(_), _)));
+            if is_input && builder.as_integer(pair[0]) == Some(1) {
+                let zero = builder.integer(0);
+                let when = builder.binary(DataOperator::Less, pair[1], zero);
+                self.fail(state, when, (site, &self.declaration(array).variable.name), Consequence::NegativeExtent);
+            }
+        }
+        let slot = self.slot(array);
+        self.forget(state, slot, false);
+        state.set(slot + 1, Some(self.builder().operation(ValueOperation::Array, bounds)));
+    }
+}

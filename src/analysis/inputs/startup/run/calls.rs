@@ -1,0 +1,166 @@
+//! Executes calls. A callee that is too expensive, ambiguous or recursive is replaced by its side effects.
+
+use super::machine::{CallFrame, ExecutionTrace, Machine};
+use super::paths::{MergeContext, PathState};
+use crate::analysis::inputs::code::{ActualArgument, CodeLine, CodeNodeId, Invocation, Owner, Presence, variable_of};
+use crate::analysis::inputs::expression::{DataExpression, DataVariableId};
+use crate::analysis::inputs::startup::program::{ProcedureNumber, SlotNumber};
+use crate::analysis::inputs::startup::values::{SymbolicValue, ValueOperation};
+use crate::limits;
+
+/// The maximum number of active procedures.
+const MAX_DEPTH: usize = 32;
+/// The number of steps in a procedure and its callees after which it is not executed again.
+const MAX_SPENT: usize = 20_000;
+/// The number of steps after a namelist READ within which procedures that read no group are executed.
+const MAX_DISTANCE: usize = 600_000;
+
+/// An actual argument that is not a whole variable, and is therefore copied to its dummy argument.
+struct CopiedArgument<'f> {
+    position: usize,
+    expression: &'f DataExpression,
+    value: SymbolicValue,
+}
+
+impl<'f> Machine<'_, 'f> {
+    /// Executes a main program, or a procedure with unknown arguments.
+    pub fn run(mut self, entry: ProcedureNumber) -> ExecutionTrace<'f> {
+        self.enter(entry, Vec::new(), Vec::new(), (CodeLine::default(), ""));
+        self.run_from(self.frame().code.entry, PathState::default());
+        self.trace
+    }
+
+    fn enter(&mut self, procedure: ProcedureNumber, aliases: Vec<Option<String>>, presence: Vec<Option<bool>>, call: (CodeLine, &'f str)) {
+        let (code, flow) = (self.program.code(procedure), self.flows.flow(self.program, procedure));
+        let slots = vec![None; code.variables.len()];
+        self.frames.push(CallFrame { procedure, code, flow, aliases, presence, slots, call });
+    }
+
+    /// Executes a call. Returns the state after it, unless the callee always fails.
+    pub(super) fn call(&mut self, mut state: PathState, node: CodeNodeId, call: &'f Invocation) -> Option<PathState> {
+        let (caller, site) = (self.frame().procedure, self.frame().code.nodes[node].site);
+        let copied = self.copied_arguments(&state, call, site);
+        let Some(callee) = self.program.only_callee(caller, node).filter(|&callee| self.is_affordable(callee)) else {
+            self.skip_nodes(&mut state, &[node]);
+            return Some(state);
+        };
+        let (start, dummies) = (self.trace.steps, self.program.code(callee).dummies);
+        let aliases = (0..dummies).map(|position| self.alias(call.arguments.get(position)?)).collect();
+        let presence = (0..dummies).map(|position| self.presence(call, position)).collect();
+        self.enter(callee, aliases, presence, (site, &call.message));
+        let slots: Vec<Option<SlotNumber>> = copied.iter().map(|argument| self.copy_in(&mut state, argument)).collect();
+        let mut state = self.run_from(self.frame().code.entry, state);
+        let mut results = Vec::new();
+        if let Some(state) = &mut state {
+            let result = self.frame().code.result.map(|result| self.slot(result));
+            results = slots.into_iter().chain([result]).map(|slot| Some(self.load(state, slot?))).collect();
+            self.release_locals(state);
+        }
+        self.frames.pop();
+        *self.spent.entry(callee).or_default() += self.trace.steps - start;
+        let mut state = state?;
+        self.copy_out(&mut state, (node, call), &copied, &results);
+        Some(state)
+    }
+
+    fn is_affordable(&mut self, callee: ProcedureNumber) -> bool {
+        if limits::reached!(MAX_DEPTH, self.frames.len() >= MAX_DEPTH) || self.frames.iter().any(|it| it.procedure == callee) {
+            return false;
+        }
+        let is_far = !self.leads_to_read[callee] && limits::exceeds!(self.trace.steps - self.last_read, MAX_DISTANCE);
+        let is_spent = limits::exceeds!(self.spent.get(&callee).copied().unwrap_or(0), MAX_SPENT);
+        !is_far && !is_spent || self.flows.always_fails(self.program, callee)
+    }
+
+    /// Returns the key of an actual argument that is a whole variable.
+    fn alias(&mut self, argument: &ActualArgument) -> Option<String> {
+        let ActualArgument::Variable(owner, path) = argument else { return None };
+        // The slot must be created from the caller's declaration, which has the initial value and the true bounds.
+        if let Some(index) = self.frame().code.variables.iter().position(|it| it.path == *path && it.owner == *owner) {
+            self.slot(DataVariableId(index as u32));
+        }
+        Some(self.key(owner, path))
+    }
+
+    fn presence(&self, call: &Invocation, position: usize) -> Option<bool> {
+        match call.presence.0.get(position).unwrap_or(&call.presence.1) {
+            Presence::Given => Some(true),
+            Presence::Absent => Some(false),
+            Presence::As(position) => self.frame().presence.get(*position).copied().flatten(),
+            Presence::Unknown => None,
+        }
+    }
+
+    fn copied_arguments(&mut self, state: &PathState, call: &'f Invocation, site: CodeLine) -> Vec<CopiedArgument<'f>> {
+        let mut copied = Vec::new();
+        for (position, argument) in call.arguments.iter().enumerate() {
+            let ActualArgument::Value(expression) = argument else { continue };
+            // An element after the last may be passed as an empty array.
+            if matches!(expression, DataExpression::Section(..)) {
+                self.check_references(state, expression, site);
+            }
+            copied.push(CopiedArgument { position, expression, value: self.value(state, expression) });
+        }
+        copied
+    }
+
+    /// Gives a dummy argument of the current procedure its value. Returns its slot, unless it is an array or unused.
+    fn copy_in(&mut self, state: &mut PathState, argument: &CopiedArgument<'_>) -> Option<SlotNumber> {
+        let variables = &self.frame().code.variables;
+        let index = variables.iter().position(|it| it.owner == Owner::Dummy(argument.position) && it.path.is_empty())?;
+        let slot = self.slot(DataVariableId(index as u32));
+        let is_array = matches!(argument.expression, DataExpression::Section(..) | DataExpression::Array(_));
+        match variables[index].variable.bounds.as_slice() {
+            [] if !is_array => {}
+            &[[Some(1), _]] if is_array => {
+                let builder = self.builder();
+                let bounds = vec![builder.integer(1), builder.function("size", vec![argument.value])];
+                state.set(slot + 1, Some(builder.operation(ValueOperation::Array, bounds)));
+            }
+            _ => return None,
+        }
+        state.set(slot, Some(argument.value));
+        Some(slot)
+    }
+
+    /// Restores the initial state of the variables that exist only during the current call, so that paths do not differ
+    /// in them.
+    fn release_locals(&self, state: &mut PathState) {
+        let frame = self.frame();
+        for (variable, slot) in frame.code.variables.iter().zip(&frame.slots) {
+            let is_local = match variable.owner {
+                Owner::Dummy(position) => frame.aliases.get(position).is_none_or(Option::is_none),
+                _ => !variable.is_shared,
+            };
+            for slot in slot.filter(|_| is_local).into_iter().flat_map(|slot| self.effects.slots.with_components(slot)) {
+                state.set(slot, None);
+                state.set(slot + 1, None);
+            }
+        }
+    }
+
+    /// Updates the caller's variables after a call. `results` has the final value of each copied argument where it is
+    /// known, and then the result of a function.
+    fn copy_out(&mut self, state: &mut PathState, (node, call): (CodeNodeId, &Invocation), copied: &[CopiedArgument<'_>], results: &[Option<SymbolicValue>]) {
+        let caller = self.frame().procedure;
+        let mut unknown = self.effects.changed_by_host_association(caller, node);
+        // The callee's changes to an argument that is not represented are lost.
+        let is_lost = |(argument, presence): (&ActualArgument, &Presence)| *argument == ActualArgument::None && *presence != Presence::Absent;
+        let mut is_inexact = call.arguments.iter().zip(&call.presence.0).any(is_lost) || call.presence.1 != Presence::Absent;
+        for (argument, result) in copied.iter().zip(results) {
+            match result {
+                Some(value) if *value != argument.value => self.store(state, argument.expression, *value),
+                Some(_) => {}
+                None => is_inexact |= variable_of(argument.expression).is_some(),
+            }
+        }
+        if is_inexact {
+            unknown.extend(self.effects.changed(caller, node).into_iter().filter(|it| call.parts.contains(it)));
+        }
+        self.forget_variables(state, &unknown, false);
+        if let Some(variable) = call.result {
+            let value = results.last().copied().flatten().unwrap_or_else(|| self.builder().unknown());
+            self.store_converted(state, &DataExpression::Variable(variable), value);
+        }
+    }
+}

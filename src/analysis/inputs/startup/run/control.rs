@@ -1,0 +1,160 @@
+//! Walks the graph of a procedure in topological order, merging the paths that meet at a node.
+//!
+//! A *region* is a procedure, one iteration of a loop, or code that can only fail. Each has its own set of live paths,
+//! whose conditions are relative to the region's entry.
+
+use std::rc::Rc;
+
+use super::machine::Machine;
+use super::paths::{LiteralRole, LivePaths, MergeContext, PathState};
+use crate::analysis::inputs::code::{CodeNodeId, NodeKind, Positioning, successors};
+use crate::analysis::inputs::expression::DataExpression;
+use crate::analysis::inputs::startup::conditions::Consequence;
+use crate::analysis::inputs::startup::values::SymbolicValue;
+use crate::limits;
+
+/// The maximum number of steps of an execution. The remaining paths are abandoned.
+const MAX_STEPS: usize = 4_000_000;
+/// The maximum number of live paths of a region.
+const MAX_PATHS: usize = 300;
+
+/// The node at which paths wait after they have returned.
+pub(super) const RETURNED: CodeNodeId = CodeNodeId::MAX;
+
+impl<'f> Machine<'_, 'f> {
+    /// Runs a function in a new region that a path enters. The paths that the function returns are made relative to the
+    /// current region again.
+    pub(super) fn in_region(&mut self, mut state: PathState, run: &mut dyn FnMut(&mut Self, PathState) -> LivePaths) -> Vec<(CodeNodeId, PathState)> {
+        let start = self.outer.len();
+        self.outer.append(&mut state.path);
+        let LivePaths(mut paths) = run(self, state);
+        let entry = self.outer.split_off(start);
+        paths.iter_mut().for_each(|(_, state)| drop(state.path.splice(0..0, entry.iter().cloned())));
+        paths
+    }
+
+    /// Executes the current procedure from a node to its end. Returns the state on return, unless it always fails.
+    pub(super) fn run_from(&mut self, node: CodeNodeId, state: PathState) -> Option<PathState> {
+        let returned = self.in_region(state, &mut |machine, state| {
+            let mut paths = LivePaths(vec![(node, state)]);
+            machine.advance(&mut paths, &|node| node != RETURNED);
+            LivePaths(paths.take(RETURNED, machine).map(|state| (RETURNED, state)).into_iter().collect())
+        });
+        returned.into_iter().next().map(|(_, state)| state)
+    }
+
+    /// Advances paths until all wait at nodes outside the region.
+    pub(super) fn advance(&mut self, paths: &mut LivePaths, is_inside: &dyn Fn(CodeNodeId) -> bool) {
+        let flow = Rc::clone(&self.frame().flow);
+        while let Some(node) = paths.0.iter().map(|(node, _)| *node).filter(|&it| is_inside(it)).min_by_key(|&it| flow.rank[it]) {
+            self.trace.steps += paths.0.len();
+            if limits::exceeds!(self.trace.steps, MAX_STEPS) || limits::exceeds!(paths.0.len(), MAX_PATHS) {
+                // Without the abandoned paths, the conditions of all others would be wrong.
+                self.trace.steps = MAX_STEPS;
+                return paths.0.clear();
+            }
+            let Some(state) = paths.take(node, self) else { continue };
+            let next = if flow.loops.contains_key(&node) { self.run_loop(node, state) } else { self.step(node, state) };
+            self.continue_from(node, next, paths);
+        }
+    }
+
+    /// Adds the paths that leave a node to the live ones. A path that can only fail is executed at once, so that the
+    /// others do not depend on its condition.
+    pub(super) fn continue_from(&mut self, node: CodeNodeId, next: Vec<(CodeNodeId, PathState)>, paths: &mut LivePaths) {
+        for (next, state) in next {
+            let is_doomed = &self.frame().flow.is_doomed;
+            if next != RETURNED && is_doomed[next] && !is_doomed[node] {
+                self.run_from(next, state);
+            } else {
+                paths.0.push((next, state));
+            }
+        }
+    }
+
+    /// Executes a node. If another build may not compile its statement, the statement is under an unknown condition.
+    pub(super) fn step(&mut self, node: CodeNodeId, state: PathState) -> Vec<(CodeNodeId, PathState)> {
+        let (procedure, own) = (self.frame().procedure, &self.frame().code.nodes[node]);
+        let has_effect = matches!(own.kind, NodeKind::Assign(..) | NodeKind::Call(_) | NodeKind::Read(_) | NodeKind::Fail(_));
+        let mut is_compiled = SymbolicValue::TRUE;
+        for directives in self.program.branches(procedure, own.site).filter(|_| has_effect) {
+            let branch = *self.build.entry(directives).or_insert_with(|| self.trace.builder.unknown());
+            is_compiled = self.builder().and(is_compiled, branch);
+        }
+        let [compiled, skipped] = self.fork(state, is_compiled, [LiteralRole::Test; 2]);
+        let mut next = compiled.map_or(Vec::new(), |state| self.execute(node, state));
+        next.extend(successors(&own.kind).first().copied().zip(skipped));
+        next
+    }
+
+    fn execute(&mut self, node: CodeNodeId, mut state: PathState) -> Vec<(CodeNodeId, PathState)> {
+        let (procedure, own) = (self.frame().procedure, &self.frame().code.nodes[node]);
+        self.check_subscripts(&state, &own.kind, own.site);
+        if self.effects.has_unknown_effects(procedure, node) {
+            self.add_doubt(&state);
+        }
+        match &own.kind {
+            NodeKind::Pass(_) | NodeKind::Again(_) | NodeKind::Do(_) => {}
+            NodeKind::Assign(place, value, _) => self.assign(&mut state, place, value),
+            NodeKind::Allocate(array, bounds, _) => self.allocate(&mut state, *array, bounds, own.site),
+            NodeKind::Forget(variables, _) => self.forget_variables(&mut state, variables, false),
+            NodeKind::Open(open) => self.open(&mut state, open),
+            NodeKind::Position(unit, positioning, _) => {
+                if *positioning == Positioning::Close {
+                    let unit = self.value(&state, unit);
+                    self.connections.remove(&unit);
+                }
+            }
+            NodeKind::Branch(condition, then, otherwise) => return self.branch(state, node, condition, [*then, *otherwise]),
+            NodeKind::Read(read) => return self.read(state, node, read),
+            NodeKind::Call(call) => return self.call(state, node, call).map(|it| (call.next, it)).into_iter().collect(),
+            NodeKind::Fail(message) => self.fail(&state, SymbolicValue::TRUE, (own.site, message), Consequence::Stop),
+            NodeKind::Stop => self.add_doubt(&state),
+            NodeKind::Return => return vec![(RETURNED, state)],
+            NodeKind::Lost => {
+                let nodes: Vec<CodeNodeId> = (0..self.frame().code.nodes.len()).collect();
+                self.skip_nodes(&mut state, &nodes);
+                return vec![(RETURNED, state)];
+            }
+        }
+        successors(&own.kind).first().map(|&next| (next, state)).into_iter().collect()
+    }
+
+    fn branch(&mut self, state: PathState, node: CodeNodeId, condition: &DataExpression, targets: [CodeNodeId; 2]) -> Vec<(CodeNodeId, PathState)> {
+        let (code, condition) = (self.frame().code, self.value(&state, condition));
+        // The first node is the END statement, which is not an early return.
+        let returns = |target: CodeNodeId| target > 0 && code.nodes[target].kind == NodeKind::Return;
+        let roles = [targets[1], targets[0]].map(|other| if returns(other) { LiteralRole::Likely } else { LiteralRole::Test });
+        for side in [true, false] {
+            if let Some(message) = code.messages.get(&(node, side)).filter(|_| self.trace.builder.has_input(condition)) {
+                let holds = if side { condition } else { self.builder().not(condition) };
+                self.trace.messages.insert(holds, message);
+            }
+        }
+        let states = self.fork(state, condition, roles);
+        targets.into_iter().zip(states).filter_map(|(target, state)| Some((target, state?))).collect()
+    }
+
+    /// Makes everything unknown that some nodes of the current procedure may change.
+    pub(super) fn skip_nodes(&mut self, state: &mut PathState, nodes: &[CodeNodeId]) {
+        let (program, procedure, code) = (self.program, self.frame().procedure, self.frame().code);
+        self.trace.steps += nodes.len();
+        let mut skipped = Vec::new();
+        for &node in nodes {
+            let changed = self.effects.changed(procedure, node);
+            let may_allocate = matches!(code.nodes[node].kind, NodeKind::Allocate(..) | NodeKind::Call(_));
+            self.forget_variables(state, &changed, may_allocate);
+            self.effects.group_slots(procedure, node).into_iter().for_each(|slot| self.forget(state, slot, false));
+            if self.effects.has_unknown_effects(procedure, node) {
+                self.add_doubt(state);
+            }
+            for callee in program.callees(procedure, node).iter().map(|callee| callee.procedure) {
+                if !skipped.contains(&callee) {
+                    skipped.push(callee);
+                    let summary = self.effects.summary(callee);
+                    self.apply_summary(state, &summary);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,239 @@
+//! Evaluates expressions and assignments on a path.
+
+use super::machine::Machine;
+use super::paths::{MergeContext, PathState};
+use crate::analysis::inputs::code::{Owner, variable_of};
+use crate::analysis::inputs::expression::{
+    DataExpression, DataSubscript, DataType, DataVariable, DataVariableId, Value,
+};
+use crate::analysis::inputs::startup::program::SlotNumber;
+use crate::analysis::inputs::startup::values::{SymbolicValue, ValueBuilder, ValueOperation};
+
+impl MergeContext for Machine<'_, '_> {
+    fn builder(&mut self) -> &mut ValueBuilder {
+        &mut self.trace.builder
+    }
+
+    fn initial(&mut self, slot: SlotNumber) -> SymbolicValue {
+        if let Some(&known) = self.initial_values.get(&slot) {
+            return known;
+        }
+        let declaration = self.effects.slots.get(slot).declaration;
+        // Only a main program starts with the declared values. A named constant always has its value.
+        let is_start = self.frames[0].code.is_main;
+        let declared = self.program.initial_value(declaration).filter(|_| is_start || !declaration.is_shared);
+        let value = match (declared, declaration.variable.data_type) {
+            _ if slot % 2 == 1 && is_start => SymbolicValue::OMITTED,
+            (Some(declared), Some(data_type)) if slot % 2 == 0 => {
+                let value = self.value(&PathState::default(), declared);
+                let value = self.converted(value, data_type);
+                match self.constant_bounds(&declaration.variable) {
+                    _ if declaration.variable.bounds.is_empty() => value,
+                    Some(bounds) => {
+                        let array = self.builder().unknown();
+                        self.builder().operation(ValueOperation::Store(0), vec![value, array, bounds])
+                    }
+                    None => self.builder().unknown(),
+                }
+            }
+            _ => self.builder().unknown(),
+        };
+        self.initial_values.insert(slot, value);
+        value
+    }
+}
+
+impl Machine<'_, '_> {
+    /// Returns the value of a slot on a path.
+    pub(super) fn load(&mut self, state: &PathState, slot: SlotNumber) -> SymbolicValue {
+        if self.effects.slots.get(slot).is_opaque {
+            return self.builder().unknown();
+        }
+        state.get(slot).unwrap_or_else(|| self.initial(slot))
+    }
+
+    /// Returns the value of a variable of the current procedure.
+    fn variable(&mut self, state: &PathState, variable: DataVariableId) -> SymbolicValue {
+        let slot = self.slot(variable);
+        let value = self.load(state, slot);
+        if self.trace.builder.has_input(value) {
+            self.trace.names.entry(value).or_insert(&self.effects.slots.get(slot).declaration.variable.name);
+        }
+        value
+    }
+
+    fn constant_bounds(&mut self, array: &DataVariable) -> Option<SymbolicValue> {
+        let bounds: Vec<i64> = array.bounds.iter().flatten().copied().collect::<Option<_>>()?;
+        let bounds = bounds.into_iter().map(|bound| self.builder().integer(bound.into())).collect();
+        Some(self.builder().operation(ValueOperation::Array, bounds))
+    }
+
+    /// Returns the bounds of an array of the current procedure.
+    pub(super) fn bounds(&mut self, state: &PathState, array: DataVariableId) -> SymbolicValue {
+        let (slot, own) = (self.slot(array), &self.declaration(array).variable);
+        if let Some(bounds) = self.constant_bounds(own) {
+            return bounds;
+        }
+        // A dummy argument has the extent of its actual argument.
+        let actual = &self.effects.slots.get(slot).declaration.variable;
+        let is_allocated = |array: &DataVariable| array.bounds.iter().all(|bounds| *bounds == [None, None]);
+        let bounds = self.constant_bounds(actual).unwrap_or_else(|| self.load(state, slot + 1));
+        let lower = match self.trace.builder.graph.parts(bounds) {
+            Some((ValueOperation::Array, &[lower, _])) => self.trace.builder.as_integer(lower),
+            _ => None,
+        };
+        match own.bounds.as_slice() {
+            _ if is_allocated(own) && is_allocated(actual) => bounds,
+            [[Some(own), _]] if lower == Some((*own).into()) => bounds,
+            _ => self.builder().unknown(),
+        }
+    }
+
+    /// Returns the operands of `Select` for a reference to an array, and the mask of its ranges.
+    pub(super) fn selection(&mut self, state: &PathState, array: DataVariableId, reference: &DataExpression) -> (u16, Vec<SymbolicValue>) {
+        let (mut ranges, mut operands) = (0u16, vec![self.variable(state, array), self.bounds(state, array)]);
+        if let DataExpression::Element(_, indices) = reference {
+            operands.extend(self.values(state, indices));
+        } else if let DataExpression::Section(_, subscripts) = reference {
+            for (dimension, subscript) in subscripts.iter().enumerate().take(u16::BITS as usize) {
+                match subscript {
+                    DataSubscript::Index(index) => operands.push(self.value(state, index)),
+                    DataSubscript::Range(first, last, step) => {
+                        ranges |= 1 << dimension;
+                        operands.extend([first, last, step].map(|part| self.optional(state, part.as_ref())));
+                    }
+                }
+            }
+        }
+        (ranges, operands)
+    }
+
+    fn optional(&mut self, state: &PathState, expression: Option<&DataExpression>) -> SymbolicValue {
+        expression.map_or(SymbolicValue::OMITTED, |expression| self.value(state, expression))
+    }
+
+    fn values(&mut self, state: &PathState, expressions: &[DataExpression]) -> Vec<SymbolicValue> {
+        expressions.iter().map(|expression| self.value(state, expression)).collect()
+    }
+
+    /// Evaluates an expression of the current procedure.
+    pub(super) fn value(&mut self, state: &PathState, expression: &DataExpression) -> SymbolicValue {
+        let (operation, operands) = match expression {
+            DataExpression::Constant(value) => return self.builder().scalar(value.clone()),
+            DataExpression::Variable(scalar) if self.declaration(*scalar).variable.bounds.is_empty() => {
+                return self.variable(state, *scalar);
+            }
+            DataExpression::Variable(array) | DataExpression::Element(array, _) | DataExpression::Section(array, _) => {
+                let (ranges, operands) = self.selection(state, *array, expression);
+                (ValueOperation::Select(ranges), operands)
+            }
+            DataExpression::Substring(text, from, to) => {
+                let operands = vec![self.value(state, text), self.value(state, from), self.optional(state, to.as_deref())];
+                (ValueOperation::Substring, operands)
+            }
+            DataExpression::Not(operand) => {
+                let operand = self.value(state, operand);
+                return self.builder().not(operand);
+            }
+            DataExpression::And(parts) => {
+                let parts = self.values(state, parts).into_iter();
+                return parts.fold(SymbolicValue::TRUE, |all, part| self.builder().and(all, part));
+            }
+            DataExpression::Or(parts) => {
+                let parts = self.values(state, parts).into_iter();
+                return parts.fold(SymbolicValue::FALSE, |any, part| self.builder().or(any, part));
+            }
+            DataExpression::Negate(operand) => (ValueOperation::Negate, vec![self.value(state, operand)]),
+            DataExpression::Binary(operator, left, right) => {
+                (ValueOperation::Binary(*operator), vec![self.value(state, left), self.value(state, right)])
+            }
+            DataExpression::Call(name, arguments) => return self.intrinsic(state, name, arguments),
+            DataExpression::Array(parts) => (ValueOperation::Array, self.values(state, parts)),
+            DataExpression::All { .. } | DataExpression::FromText(_) | DataExpression::Unknown => {
+                return self.builder().unknown();
+            }
+        };
+        self.builder().operation(operation, operands)
+    }
+
+    fn intrinsic(&mut self, state: &PathState, name: &str, arguments: &[DataExpression]) -> SymbolicValue {
+        match (name, arguments) {
+            // Strings are stored without trailing blanks.
+            ("trim", [text]) => self.value(state, text),
+            ("present", [DataExpression::Variable(dummy)]) => {
+                let is_present = match self.declaration(*dummy).owner {
+                    Owner::Dummy(position) => self.frame().presence.get(position).copied().flatten(),
+                    _ => None,
+                };
+                match is_present {
+                    Some(is_present) => self.builder().scalar(Value::Logical(is_present)),
+                    None => self.builder().unknown(),
+                }
+            }
+            _ => {
+                let arguments = self.values(state, arguments);
+                self.builder().function(name, arguments)
+            }
+        }
+    }
+
+    /// Converts a value for a variable of a type.
+    fn converted(&mut self, value: SymbolicValue, to: DataType) -> SymbolicValue {
+        match to {
+            DataType::Logical(_) => value,
+            _ => self.builder().operation(ValueOperation::Convert(to), vec![value]),
+        }
+    }
+
+    /// Returns whether an expression is certainly a default integer or shorter, so that it fits any integer variable of
+    /// at least that kind.
+    fn is_default_integer(&self, expression: &DataExpression) -> bool {
+        match expression {
+            DataExpression::Constant(value) => matches!(value, Value::Integer(value) if i32::try_from(*value).is_ok()),
+            DataExpression::Binary(operator, left, right) => {
+                operator.opposite().is_none() && self.is_default_integer(left) && self.is_default_integer(right)
+            }
+            _ => variable_of(expression).is_some_and(|it| matches!(self.declaration(it).variable.data_type, Some(DataType::Integer(..=4)))),
+        }
+    }
+
+    /// Executes an assignment.
+    pub(super) fn assign(&mut self, state: &mut PathState, place: &DataExpression, expression: &DataExpression) {
+        let value = self.value(state, expression);
+        let to = variable_of(place).and_then(|variable| self.declaration(variable).variable.data_type);
+        let is_copy = variable_of(expression).is_some_and(|it| self.declaration(it).variable.data_type == to);
+        let fits = matches!(to, Some(DataType::Integer(4..))) && self.is_default_integer(expression);
+        if fits || is_copy && to != Some(DataType::Character(None)) {
+            self.store(state, place, value);
+        } else {
+            self.store_converted(state, place, value);
+        }
+    }
+
+    /// Converts a value to the type of a variable, and stores it in the variable or a part of it.
+    pub(super) fn store_converted(&mut self, state: &mut PathState, place: &DataExpression, value: SymbolicValue) {
+        let Some(variable) = variable_of(place) else { return };
+        // The actual argument has the length of a string.
+        let slot = self.slot(variable);
+        let value = match self.effects.slots.get(slot).declaration.variable.data_type {
+            Some(to) => self.converted(value, to),
+            None => self.builder().unknown(),
+        };
+        self.store(state, place, value);
+    }
+
+    /// Stores a value in a variable or a part of it.
+    pub(super) fn store(&mut self, state: &mut PathState, place: &DataExpression, mut value: SymbolicValue) {
+        let Some(variable) = variable_of(place) else { return };
+        let (slot, declaration) = (self.slot(variable), &self.declaration(variable).variable);
+        if declaration.data_type.is_none() || matches!(place, DataExpression::Substring(..)) {
+            return self.forget(state, slot, false);
+        }
+        if !declaration.bounds.is_empty() {
+            let (ranges, mut operands) = self.selection(state, variable, place);
+            operands.insert(0, value);
+            value = self.builder().operation(ValueOperation::Store(ranges), operands);
+        }
+        state.set(slot, Some(value));
+    }
+}

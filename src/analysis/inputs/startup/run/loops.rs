@@ -1,0 +1,190 @@
+//! Executes loops. A short loop with constant bounds is unrolled. Any other loop is executed for its first iteration,
+//! after which everything that it may change is unknown.
+
+use std::rc::Rc;
+
+use rustc_hash::FxHashMap;
+
+use super::machine::Machine;
+use super::paths::{LiteralRole, LivePaths, MergeContext, PathState};
+use crate::analysis::inputs::code::{CodeNodeId, CodeVariable, DoLoop, NodeKind, Owner, successors};
+use crate::analysis::inputs::evaluate::trip_count;
+use crate::analysis::inputs::expression::{DataExpression, DataOperator, DataVariableId, Value};
+use crate::analysis::inputs::startup::program::LoopBody;
+use crate::analysis::inputs::startup::values::{SymbolicValue, ValueOperation};
+
+/// The maximum product of the trip counts of nested loops that are unrolled.
+const MAX_UNROLLED: i128 = 128;
+/// The maximum trip count of an unrolled loop that contains other loops, or that can be left early.
+const MAX_OUTER_TRIPS: i128 = 4;
+
+impl Machine<'_, '_> {
+    /// Executes the loop with a head, and returns the paths that leave it.
+    pub(super) fn run_loop(&mut self, head: CodeNodeId, state: PathState) -> Vec<(CodeNodeId, PathState)> {
+        let (flow, code) = (Rc::clone(&self.frame().flow), self.frame().code);
+        let body = &flow.loops[&head];
+        self.in_region(state, &mut |machine, state| {
+            let mut paths = LivePaths::default();
+            if let NodeKind::Do(counted) = &code.nodes[head].kind {
+                machine.run_counted(counted, (head, body), state, &mut paths);
+            } else {
+                let first = machine.step(head, state);
+                if let Some(mut state) = machine.iterate(first, (head, body), &mut paths) {
+                    machine.skip_iterations(&mut state, body);
+                    machine.leave(state, body, &mut paths);
+                }
+            }
+            let exits: Vec<CodeNodeId> = paths.0.iter().map(|(node, _)| *node).collect();
+            for exit in exits {
+                let merged = paths.take(exit, machine);
+                paths.0.extend(merged.map(|state| (exit, state)));
+            }
+            paths
+        })
+    }
+
+    /// Executes one iteration. Returns the path that reaches the head again, and leaves those that exit in `paths`.
+    fn iterate(&mut self, first: Vec<(CodeNodeId, PathState)>, (head, body): (CodeNodeId, &LoopBody), paths: &mut LivePaths) -> Option<PathState> {
+        self.continue_from(head, first, paths);
+        self.advance(paths, &|node| node != head && body.contains(node));
+        paths.take(head, self)
+    }
+
+    fn run_counted(&mut self, counted: &DoLoop, (head, body): (CodeNodeId, &LoopBody), mut state: PathState, paths: &mut LivePaths) {
+        let variable = DataExpression::Variable(counted.variable);
+        let (lower, upper) = (self.value(&state, &counted.lower), self.value(&state, &counted.upper));
+        if let Some((first, step, trips)) = self.unrolling(counted, [lower, upper], body) {
+            let outer = self.unrolled;
+            self.unrolled *= trips.max(1);
+            for round in 0..=trips {
+                let value = self.builder().integer(first + round * step);
+                self.store(&mut state, &variable, value);
+                if round == trips {
+                    self.continue_from(head, vec![(counted.after, state)], paths);
+                    break;
+                }
+                let Some(next) = self.iterate(vec![(counted.body, state)], (head, body), paths) else { break };
+                state = next;
+            }
+            self.unrolled = outer;
+            return;
+        }
+        let runs = match counted.step {
+            Some(1..) => self.builder().binary(DataOperator::LessEqual, lower, upper),
+            Some(_) => self.builder().binary(DataOperator::GreaterEqual, lower, upper),
+            None => self.builder().unknown(),
+        };
+        self.store(&mut state, &variable, lower);
+        let [entered, skipped] = self.fork(state, runs, [LiteralRole::Likely, LiteralRole::Test]);
+        paths.0.extend(skipped.map(|state| (counted.after, state)));
+        let first = entered.map(|state| (counted.body, state)).into_iter().collect();
+        let Some(mut state) = self.iterate(first, (head, body), paths) else { return };
+        self.skip_iterations(&mut state, body);
+        if body.exits == [counted.after] && matches!(counted.step, Some(1 | -1)) && !self.has_early_exit(counted, body) {
+            let mut last = state.clone();
+            self.store(&mut last, &variable, upper);
+            self.check_last_iteration(&last, counted);
+        }
+        self.leave(state, body, paths);
+    }
+
+    /// Returns the first value, the step and the trip count of a loop that is unrolled.
+    fn unrolling(&self, counted: &DoLoop, [lower, upper]: [SymbolicValue; 2], body: &LoopBody) -> Option<(i128, i128, i128)> {
+        let (first, step) = (self.trace.builder.as_integer(lower)?, counted.step?.into());
+        let trips = trip_count(first, self.trace.builder.as_integer(upper)?, step)?;
+        let is_simple = !body.has_loops && !self.has_early_exit(counted, body);
+        let is_short = trips * self.unrolled <= MAX_UNROLLED && (is_simple || trips <= MAX_OUTER_TRIPS);
+        is_short.then_some((first, step, trips))
+    }
+
+    /// Returns whether a statement in the body of a DO loop may leave the loop, other than by a failure.
+    fn has_early_exit(&self, counted: &DoLoop, body: &LoopBody) -> bool {
+        let leaves = |&node: &CodeNodeId| successors(&self.frame().code.nodes[node].kind).contains(&counted.after);
+        body.exits.len() > 1 || body.nodes[1..].iter().any(leaves)
+    }
+
+    /// Checks the subscripts of the statements that the last iteration executes before its first branch.
+    fn check_last_iteration(&mut self, state: &PathState, counted: &DoLoop) {
+        let (code, mut node) = (self.frame().code, counted.body);
+        while !self.frame().flow.loops.contains_key(&node) {
+            let own = &code.nodes[node];
+            let &[next] = successors(&own.kind).as_slice() else { return };
+            if self.program.branches(self.frame().procedure, own.site).next().is_none() {
+                self.check_subscripts(state, &own.kind, own.site);
+            }
+            node = next;
+        }
+    }
+
+    /// Applies any number of further iterations. An error counter or an error flag keeps the errors that it has.
+    fn skip_iterations(&mut self, state: &mut PathState, body: &LoopBody) {
+        let mut kept = Vec::new();
+        for (variable, change) in self.monotonic_variables(body) {
+            let (slot, repeats) = (self.slot(variable), self.builder().unknown());
+            let before = self.load(state, slot);
+            kept.push(match change {
+                MonotonicChange::Increment => (slot, self.builder().operation(ValueOperation::AtLeast, vec![before])),
+                MonotonicChange::Set(true) => (slot, self.builder().choice(repeats, SymbolicValue::TRUE, before)),
+                MonotonicChange::Set(false) => (slot, self.builder().choice(repeats, SymbolicValue::FALSE, before)),
+            });
+        }
+        self.skip_nodes(state, &body.nodes);
+        kept.into_iter().for_each(|(slot, value)| state.set(slot, Some(value)));
+    }
+
+    /// Returns the local scalars that a loop only increments, or only sets to one logical constant.
+    fn monotonic_variables(&mut self, body: &LoopBody) -> Vec<(DataVariableId, MonotonicChange)> {
+        let (procedure, code) = (self.frame().procedure, self.frame().code);
+        let mut changes: FxHashMap<DataVariableId, Option<MonotonicChange>> = FxHashMap::default();
+        let mut candidates = Vec::new();
+        for &node in &body.nodes {
+            let change = MonotonicChange::of_node(&code.nodes[node].kind);
+            for variable in self.effects.changed(procedure, node) {
+                let known = changes.entry(variable).or_insert_with(|| {
+                    candidates.push(variable);
+                    change
+                });
+                *known = change.filter(|_| *known == change);
+            }
+        }
+        let is_private = |it: &CodeVariable| it.variable.bounds.is_empty() && (!it.is_shared || matches!(it.owner, Owner::Dummy(_)));
+        candidates.retain(|variable| is_private(&code.variables[variable.index()]));
+        candidates.into_iter().filter_map(|variable| Some((variable, changes[&variable]?))).collect()
+    }
+
+    /// Lets a path leave a loop by any of its exits.
+    fn leave(&mut self, state: PathState, body: &LoopBody, paths: &mut LivePaths) {
+        let mut remaining = Some(state);
+        for (index, &exit) in body.exits.iter().enumerate() {
+            let Some(state) = remaining else { return };
+            let is_taken = if index + 1 == body.exits.len() { SymbolicValue::TRUE } else { self.builder().unknown() };
+            let [taken, rest] = self.fork(state, is_taken, [LiteralRole::Test; 2]);
+            paths.0.extend(taken.map(|state| (exit, state)));
+            remaining = rest;
+        }
+    }
+}
+
+/// An assignment whose repetition does not undo its effect.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum MonotonicChange {
+    /// `n = n + 1`, with any positive constant.
+    Increment,
+    /// `flag = .true.` or `flag = .false.`. `flag = flag .or. …` and `flag = flag .and. …` have the same effect.
+    Set(bool),
+}
+
+impl MonotonicChange {
+    fn of_node(kind: &NodeKind) -> Option<Self> {
+        let NodeKind::Assign(place, value, _) = kind else { return None };
+        match value {
+            DataExpression::Constant(Value::Logical(value)) => Some(MonotonicChange::Set(*value)),
+            DataExpression::Or(parts) if parts.contains(place) => Some(MonotonicChange::Set(true)),
+            DataExpression::And(parts) if parts.contains(place) => Some(MonotonicChange::Set(false)),
+            DataExpression::Binary(DataOperator::Add, left, right) if **left == *place => {
+                matches!(**right, DataExpression::Constant(Value::Integer(1..))).then_some(MonotonicChange::Increment)
+            }
+            _ => None,
+        }
+    }
+}

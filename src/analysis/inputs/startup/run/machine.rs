@@ -1,0 +1,221 @@
+//! The state of an execution that all paths share: the active procedures, the slots, and the results so far.
+
+use std::rc::Rc;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::paths::{LiteralRole, PathLiteral, PathState};
+use crate::analysis::inputs::code::{CodeLine, CodeVariable, Owner, ProcedureCode};
+use crate::analysis::inputs::expression::DataVariableId;
+use crate::analysis::inputs::startup::conditions::{Consequence, ExecutedRead, InputVariable};
+use crate::analysis::inputs::startup::program::{
+    ChangeSummary, EffectTable, FlowTable, LinkedProgram, ProcedureFlow, ProcedureNumber, SlotNumber, SlotTable,
+};
+use crate::analysis::inputs::startup::values::{SymbolicValue, ValueBuilder};
+
+/// A failure on a path that depends on a namelist variable.
+#[derive(Debug)]
+pub struct ReachedFailure {
+    /// The tests of the path, outermost first.
+    pub path: Vec<PathLiteral>,
+    /// The failing statement, as `file:line`.
+    pub place: String,
+    /// The message that the program prints.
+    pub message: String,
+    /// The kind of failure.
+    pub consequence: Consequence,
+    /// Whether the program may have ended or executed unknown code before.
+    pub doubt: SymbolicValue,
+}
+
+/// The result of an execution.
+#[derive(Debug, Default)]
+pub struct ExecutionTrace<'f> {
+    /// The values that the other fields refer to.
+    pub builder: ValueBuilder,
+    /// The namelist READs, in order.
+    pub reads: Vec<ExecutedRead>,
+    /// The variables of their groups.
+    pub inputs: Vec<InputVariable>,
+    /// The failures, in order.
+    pub failures: Vec<ReachedFailure>,
+    /// The first variable from which each value was read, for values that depend on an input.
+    pub names: FxHashMap<SymbolicValue, &'f str>,
+    /// The message that the program prints if a condition holds.
+    pub messages: FxHashMap<SymbolicValue, &'f str>,
+    /// The procedures that executed a namelist READ.
+    pub readers: FxHashSet<ProcedureNumber>,
+    /// The number of nodes that were executed.
+    pub steps: usize,
+}
+
+/// An active procedure.
+pub(super) struct CallFrame<'f> {
+    pub procedure: ProcedureNumber,
+    pub code: &'f ProcedureCode,
+    pub flow: Rc<ProcedureFlow>,
+    /// The key of the variable that each dummy argument stands for. Other dummy arguments have slots of their own.
+    pub aliases: Vec<Option<String>>,
+    /// Whether each dummy argument is present, where that is known.
+    pub presence: Vec<Option<bool>>,
+    /// The slots of the variables that have been used.
+    pub slots: Vec<Option<SlotNumber>>,
+    /// The line of the call in the caller, and the strings that it passes.
+    pub call: (CodeLine, &'f str),
+}
+
+/// Executes a program.
+pub struct Machine<'p, 'f> {
+    pub(super) program: &'p LinkedProgram<'f>,
+    pub(super) flows: &'p mut FlowTable,
+    pub(super) effects: EffectTable<'p, 'f>,
+    /// Whether each procedure may read a namelist group, itself or through its callees.
+    pub(super) leads_to_read: &'p [bool],
+    pub(super) trace: ExecutionTrace<'f>,
+    pub(super) frames: Vec<CallFrame<'f>>,
+    /// The tests that lead to the current region.
+    pub(super) outer: Vec<PathLiteral>,
+    pub(super) initial_values: FxHashMap<SlotNumber, SymbolicValue>,
+    /// The file that was last connected to each unit, and the number of each file name.
+    pub(super) connections: FxHashMap<SymbolicValue, u32>,
+    pub(super) file_numbers: FxHashMap<SymbolicValue, u32>,
+    /// Whether each branch of the preprocessor is compiled, by its directives.
+    pub(super) build: FxHashMap<&'f str, SymbolicValue>,
+    /// The number of steps that were spent in each procedure and its callees.
+    pub(super) spent: FxHashMap<ProcedureNumber, usize>,
+    /// The number of steps when a procedure last read its first namelist group.
+    pub(super) last_read: usize,
+    /// The product of the trip counts of the enclosing loops that are unrolled.
+    pub(super) unrolled: i128,
+    branches: u32,
+    doubt: SymbolicValue,
+}
+
+impl<'p, 'f> Machine<'p, 'f> {
+    /// Creates a machine for the program that consists of some procedures.
+    pub fn new(program: &'p LinkedProgram<'f>, procedures: &[ProcedureNumber], flows: &'p mut FlowTable, leads_to_read: &'p [bool]) -> Self {
+        Machine {
+            program,
+            flows,
+            effects: EffectTable::new(program, SlotTable::new(program, procedures)),
+            leads_to_read,
+            trace: ExecutionTrace::default(),
+            frames: Vec::new(),
+            outer: Vec::new(),
+            initial_values: FxHashMap::default(),
+            connections: FxHashMap::default(),
+            file_numbers: FxHashMap::default(),
+            build: FxHashMap::default(),
+            spent: FxHashMap::default(),
+            last_read: 0,
+            unrolled: 1,
+            branches: 0,
+            doubt: SymbolicValue::FALSE,
+        }
+    }
+
+    /// Returns the innermost active procedure.
+    pub(super) fn frame(&self) -> &CallFrame<'f> {
+        &self.frames[self.frames.len() - 1]
+    }
+
+    /// Returns the declaration of a variable of the current procedure.
+    pub(super) fn declaration(&self, variable: DataVariableId) -> &'f CodeVariable {
+        &self.frame().code.variables[variable.index()]
+    }
+
+    /// Returns the key of a variable of the current procedure.
+    pub(super) fn key(&self, owner: &Owner, path: &str) -> String {
+        let frame = self.frame();
+        let alias = if let Owner::Dummy(position) = owner { frame.aliases.get(*position) } else { None };
+        match alias {
+            Some(Some(alias)) => format!("{alias}{path}"),
+            _ => SlotTable::key(self.program, frame.procedure, owner, path),
+        }
+    }
+
+    /// Returns the slot of a variable of the current procedure.
+    pub(super) fn slot(&mut self, variable: DataVariableId) -> SlotNumber {
+        self.frame().slots[variable.index()].unwrap_or_else(|| {
+            let declaration = self.declaration(variable);
+            let slot = self.effects.slots.slot(self.key(&declaration.owner, &declaration.path), declaration);
+            let innermost = self.frames.len() - 1;
+            self.frames[innermost].slots[variable.index()] = Some(slot);
+            slot
+        })
+    }
+
+    /// Makes the value of a slot and its components unknown. `may_allocate` makes their bounds unknown too.
+    pub(super) fn forget(&mut self, state: &mut PathState, slot: SlotNumber, may_allocate: bool) {
+        for slot in self.effects.slots.with_components(slot) {
+            state.set(slot, Some(self.trace.builder.unknown()));
+            if may_allocate && !self.effects.slots.get(slot).declaration.variable.bounds.is_empty() {
+                state.set(slot + 1, Some(self.trace.builder.unknown()));
+            }
+        }
+    }
+
+    /// Makes variables of the current procedure unknown.
+    pub(super) fn forget_variables(&mut self, state: &mut PathState, variables: &[DataVariableId], may_allocate: bool) {
+        for &variable in variables {
+            let slot = self.slot(variable);
+            self.forget(state, slot, may_allocate);
+        }
+    }
+
+    /// Applies the effects of code that is not executed.
+    pub(super) fn apply_summary(&mut self, state: &mut PathState, summary: &ChangeSummary) {
+        self.trace.steps += summary.slots.len() / 16;
+        summary.slots.iter().for_each(|&slot| self.forget(state, slot, true));
+        if summary.is_doubtful {
+            self.add_doubt(state);
+        }
+    }
+
+    /// Splits a path into the one on which a condition is true and the one on which it is false.
+    pub(super) fn fork(&mut self, state: PathState, condition: SymbolicValue, roles: [LiteralRole; 2]) -> [Option<PathState>; 2] {
+        match condition {
+            SymbolicValue::TRUE => [Some(state), None],
+            SymbolicValue::FALSE => [None, Some(state)],
+            _ => {
+                let [mut then, mut otherwise] = [state.clone(), state];
+                let opposite = self.trace.builder.not(condition);
+                self.branches += 1;
+                then.path.push(PathLiteral::new(condition, roles[0], self.frames.len(), (self.branches, true)));
+                otherwise.path.push(PathLiteral::new(opposite, roles[1], self.frames.len(), (self.branches, false)));
+                [Some(then), Some(otherwise)]
+            }
+        }
+    }
+
+    /// Returns the conditions of a path from the start of the program.
+    pub(super) fn conditions(&self, state: &PathState) -> Vec<SymbolicValue> {
+        self.outer.iter().chain(&state.path).map(|test| test.condition).collect()
+    }
+
+    /// Records that no later failure is certain if this path is taken. Before the first namelist READ that does not
+    /// matter, because the check is of a run that reads the file.
+    pub(super) fn add_doubt(&mut self, state: &PathState) {
+        if !self.trace.reads.is_empty() {
+            let conditions = self.conditions(state);
+            let taken = conditions.into_iter().fold(SymbolicValue::TRUE, |all, it| self.trace.builder.and(all, it));
+            self.doubt = self.trace.builder.or(self.doubt, taken);
+        }
+    }
+
+    /// Records a failure at a line of the current procedure. It occurs on a path if a further condition holds.
+    pub(super) fn fail(&mut self, state: &PathState, when: SymbolicValue, (site, message): (CodeLine, &str), consequence: Consequence) {
+        let mut path: Vec<PathLiteral> = self.outer.iter().chain(&state.path).cloned().collect();
+        if when != SymbolicValue::TRUE {
+            path.push(PathLiteral::new(when, LiteralRole::Test, self.frames.len(), (0, true)));
+        }
+        let Some(test) = path.iter().rfind(|test| self.trace.builder.has_input(test.condition)) else { return };
+        // A failure in a procedure that tests no input is reported at the call of that procedure.
+        let helpers = &self.frames[test.depth.min(self.frames.len())..];
+        let procedure = self.frames[self.frames.len() - helpers.len() - 1].procedure;
+        let place = self.program.place(procedure, helpers.first().map_or(site, |helper| helper.call.0));
+        let passed = helpers.iter().map(|helper| helper.call.1).find(|text| !text.is_empty());
+        let message = passed.unwrap_or(message).to_owned();
+        self.trace.failures.push(ReachedFailure { path, place, message, consequence, doubt: self.doubt });
+    }
+}

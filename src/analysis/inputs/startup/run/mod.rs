@@ -1,0 +1,17 @@
+//! Executes a program symbolically from one entry point, and records its namelist READs and its failures.
+//!
+//! `control` walks the graph of a procedure, `loops` and `calls` handle the nodes of those kinds, `transfers` handles
+//! input, and `expressions` evaluates expressions and assignments. All work on one `machine`. The values and the
+//! condition of each path are in `paths`.
+
+mod bounds;
+mod calls;
+mod control;
+mod expressions;
+mod loops;
+mod machine;
+mod paths;
+mod transfers;
+
+pub use machine::{ExecutionTrace, Machine, ReachedFailure};
+pub use paths::{LiteralRole, PathLiteral};

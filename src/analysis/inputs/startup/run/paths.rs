@@ -1,0 +1,161 @@
+//! The state of a path through a procedure, and the set of paths that are under way.
+//!
+//! The condition of a path holds only the tests that distinguish it from other live paths. After `if (status /= 0)
+//! stop`, the continuing path does not depend on the unknown status: a later failure is certain either way.
+
+use std::rc::Rc;
+
+use smallvec::{SmallVec, smallvec};
+
+use crate::analysis::inputs::code::CodeNodeId;
+use crate::analysis::inputs::startup::program::SlotNumber;
+use crate::analysis::inputs::startup::values::{SymbolicValue, ValueBuilder};
+
+/// The number of slots that paths share or copy together.
+const PAGE: usize = 64;
+
+/// The origin of a test on a path.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum LiteralRole {
+    /// Any test.
+    Test,
+    /// A test that usually holds: a loop runs, or a procedure does not return early.
+    Likely,
+}
+
+/// A test on a path.
+#[derive(Clone, Debug)]
+pub struct PathLiteral {
+    /// The condition that holds on the path.
+    pub condition: SymbolicValue,
+    /// Its origin.
+    pub role: LiteralRole,
+    /// The number of active procedures when it was tested.
+    pub depth: usize,
+    /// The sides of executed branches that it covers. The two sides of a branch differ in the lowest bit.
+    sides: SmallVec<[u32; 2]>,
+}
+
+impl PathLiteral {
+    /// Creates the literal for one side of the executed branch with a number.
+    pub fn new(condition: SymbolicValue, role: LiteralRole, depth: usize, (branch, side): (u32, bool)) -> Self {
+        PathLiteral { condition, role, depth, sides: smallvec![2 * branch + u32::from(side)] }
+    }
+
+    fn is_opposed_by(&self, other: &PathLiteral) -> bool {
+        self.sides.iter().any(|side| other.sides.contains(&(side ^ 1)))
+    }
+}
+
+/// The values of the variables on a path, and the condition of the path within the current region.
+#[derive(Clone, Debug, Default)]
+pub struct PathState {
+    /// The values by slot. A slot without a value still has its initial one.
+    pages: Vec<Option<Rc<[Option<SymbolicValue>; PAGE]>>>,
+    /// The tests, outermost first.
+    pub path: Vec<PathLiteral>,
+}
+
+impl PathState {
+    /// Returns the value of a slot, unless it is the initial one.
+    pub fn get(&self, slot: SlotNumber) -> Option<SymbolicValue> {
+        self.pages.get(slot / PAGE)?.as_ref()?[slot % PAGE]
+    }
+
+    /// Sets the value of a slot, or restores the initial one.
+    pub fn set(&mut self, slot: SlotNumber, value: Option<SymbolicValue>) {
+        if self.get(slot) != value {
+            self.pages.resize(self.pages.len().max(slot / PAGE + 1), None);
+            let page = self.pages[slot / PAGE].get_or_insert_with(|| Rc::new([None; PAGE]));
+            Rc::make_mut(page)[slot % PAGE] = value;
+        }
+    }
+
+    /// Returns the number of leading tests that two paths share.
+    fn shared_tests(&self, other: &PathState) -> usize {
+        self.path.iter().zip(&other.path).take_while(|(one, other)| one.sides == other.sides).count()
+    }
+
+    /// Merges another path into this one.
+    fn merge(&mut self, mut other: PathState, values: &mut dyn MergeContext) {
+        let selector = self.merge_tests(&mut other, values.builder());
+        for index in 0..self.pages.len().max(other.pages.len()) {
+            let page = |state: &PathState| state.pages.get(index)?.as_ref().map(Rc::as_ptr);
+            if page(self) == page(&other) {
+                continue;
+            }
+            for slot in index * PAGE..(index + 1) * PAGE {
+                let (own, others) = (self.get(slot), other.get(slot));
+                if own != others {
+                    let [own, others] = [own, others].map(|value| value.unwrap_or_else(|| values.initial(slot)));
+                    self.set(slot, Some(values.builder().choice(selector, own, others)));
+                }
+            }
+        }
+    }
+
+    /// Replaces the tests in which two paths differ by their disjunction. Returns the condition that selects this path.
+    fn merge_tests(&mut self, other: &mut PathState, builder: &mut ValueBuilder) -> SymbolicValue {
+        let shared = self.shared_tests(other);
+        let (own, others) = (self.path.split_off(shared), other.path.split_off(shared));
+        let mut all = |tests: &[PathLiteral]| tests.iter().fold(SymbolicValue::TRUE, |all, it| builder.and(all, it.condition));
+        let (selector, either) = match (own.as_slice(), others.as_slice()) {
+            ([first, own @ ..], [second, others @ ..]) if matches!((&*first.sides, &*second.sides), ([one], [other]) if one ^ 1 == *other) => {
+                let (own, others) = (all(own), all(others));
+                (first.condition, builder.choice(first.condition, own, others))
+            }
+            _ => {
+                let (own, others) = (all(&own), all(&others));
+                (if own == SymbolicValue::TRUE { builder.not(others) } else { own }, builder.or(own, others))
+            }
+        };
+        if either != SymbolicValue::TRUE {
+            let tests = || own.iter().chain(&others);
+            let sides = tests().flat_map(|test| test.sides.iter().copied()).collect();
+            let depth = tests().map(|test| test.depth).min().unwrap_or(0);
+            self.path.push(PathLiteral { condition: either, role: LiteralRole::Test, depth, sides });
+        }
+        selector
+    }
+}
+
+/// The source of the values that a merge needs.
+pub trait MergeContext {
+    /// Returns the builder of values.
+    fn builder(&mut self) -> &mut ValueBuilder;
+
+    /// Returns the initial value of a slot.
+    fn initial(&mut self, slot: SlotNumber) -> SymbolicValue;
+}
+
+/// The live paths of a region, each with the node at which it waits.
+#[derive(Debug, Default)]
+pub struct LivePaths(pub Vec<(CodeNodeId, PathState)>);
+
+impl LivePaths {
+    /// Removes the paths that wait at a node, and returns them merged into one. Paths that separated last are merged
+    /// first, which restores the nesting of the source.
+    pub fn take(&mut self, node: CodeNodeId, values: &mut dyn MergeContext) -> Option<PathState> {
+        loop {
+            let waiting: SmallVec<[usize; 4]> = (0..self.0.len()).filter(|&index| self.0[index].0 == node).collect();
+            waiting.iter().for_each(|&index| self.drop_unopposed_tests(index));
+            let pairs = waiting.iter().enumerate().flat_map(|(at, &one)| waiting[at + 1..].iter().map(move |&other| (one, other)));
+            let Some((one, other)) = pairs.max_by_key(|&(one, other)| self.0[one].1.shared_tests(&self.0[other].1)) else {
+                return waiting.first().map(|&index| self.0.remove(index).1);
+            };
+            let (_, other) = self.0.remove(other);
+            self.0[one].1.merge(other, values);
+        }
+    }
+
+    /// Removes the last tests of a path as long as no other live path took their opposite side.
+    fn drop_unopposed_tests(&mut self, index: usize) {
+        while let Some(last) = self.0[index].1.path.last() {
+            let mut others = self.0.iter().enumerate().filter(|(other, _)| *other != index);
+            if others.any(|(_, (_, other))| other.path.iter().rev().any(|test| last.is_opposed_by(test))) {
+                return;
+            }
+            self.0[index].1.path.pop();
+        }
+    }
+}

@@ -1,0 +1,81 @@
+//! Executes READ and OPEN statements.
+
+use super::machine::Machine;
+use super::paths::{LiteralRole, MergeContext, PathState};
+use crate::analysis::inputs::code::{CodeNodeId, CodeVariable, Open, ReadStatement, defined_variables};
+use crate::analysis::inputs::expression::DataExpression;
+use crate::analysis::inputs::startup::conditions::{ExecutedRead, InputVariable};
+use crate::analysis::inputs::startup::values::{SymbolicValue, ValueOperation};
+
+/// The unit that stands for standard input.
+const STANDARD_INPUT: i128 = 5;
+
+impl<'f> Machine<'_, 'f> {
+    /// Returns the number of the file with a name.
+    fn file_number(&mut self, name: SymbolicValue) -> u32 {
+        let next = self.file_numbers.len() as u32;
+        *self.file_numbers.entry(name).or_insert(next)
+    }
+
+    /// Executes an OPEN.
+    pub(super) fn open(&mut self, state: &mut PathState, open: &Open) {
+        self.forget_variables(state, open.new_unit.as_slice(), false);
+        let Some(unit) = open.unit.clone().or(open.new_unit.map(DataExpression::Variable)) else { return };
+        let unit = self.value(state, &unit);
+        let name = self.value(state, open.file.as_ref().unwrap_or(&DataExpression::Unknown));
+        let file = self.file_number(name);
+        self.connections.insert(unit, file);
+    }
+
+    /// Executes a READ, and returns the paths that continue after it.
+    pub(super) fn read(&mut self, mut state: PathState, node: CodeNodeId, read: &'f ReadStatement) -> Vec<(CodeNodeId, PathState)> {
+        let handlers = match self.program.group(self.frame().procedure, &read.form) {
+            // Errors in a group are reported by the check of its names and types.
+            Some(group) => vec![(read.end, self.read_group(&mut state, node, read, group))],
+            None => {
+                self.forget_variables(&mut state, &defined_variables(read), false);
+                vec![(read.end, self.builder().unknown()), (read.error, self.builder().unknown())]
+            }
+        };
+        let (mut paths, mut succeeding) = (Vec::new(), Some(state));
+        for (handler, succeeds) in handlers {
+            if let Some(handler) = handler
+                && let Some(state) = succeeding.take()
+            {
+                let [success, failure] = self.fork(state, succeeds, [LiteralRole::Test; 2]);
+                paths.extend(failure.map(|state| (handler, state)));
+                succeeding = success;
+            }
+        }
+        paths.extend(succeeding.map(|state| (read.next, state)));
+        paths
+    }
+
+    /// Makes the variables of a group inputs. Returns whether the group is found.
+    fn read_group(&mut self, state: &mut PathState, node: CodeNodeId, read: &ReadStatement, (group, members): (&str, Vec<(&str, &'f CodeVariable)>)) -> SymbolicValue {
+        let (procedure, index) = (self.frame().procedure, self.trace.reads.len() as u32);
+        if self.trace.readers.insert(procedure) {
+            self.last_read = self.trace.steps;
+        }
+        let unit = match &read.unit {
+            Some(unit) => self.value(state, unit),
+            None if read.is_internal => self.builder().unknown(),
+            None => self.builder().integer(STANDARD_INPUT),
+        };
+        let file = self.connections.get(&unit).copied().unwrap_or_else(|| {
+            let name = if read.unit.is_none() { unit } else { self.builder().unknown() };
+            self.file_number(name)
+        });
+        let place = self.program.place(procedure, self.frame().code.nodes[node].site);
+        let path = self.conditions(state);
+        self.trace.reads.push(ExecutedRead { group: group.to_owned(), file, place, path });
+        for (name, member) in members {
+            let slot = self.effects.slots.slot(self.key(&member.owner, &member.path), member);
+            let (previous, input) = (self.load(state, slot), self.trace.inputs.len() as u32);
+            let is_array = !member.variable.bounds.is_empty();
+            self.trace.inputs.push(InputVariable { read: index, name: name.to_owned(), is_array });
+            state.set(slot, Some(self.builder().operation(ValueOperation::Input(input), vec![previous])));
+        }
+        self.builder().operation(ValueOperation::Found(index), Vec::new())
+    }
+}

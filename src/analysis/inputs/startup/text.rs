@@ -1,0 +1,108 @@
+//! Writes conditions on symbolic values in Fortran.
+
+use super::run::ExecutionTrace;
+use super::values::{SymbolicValue, ValueOperation};
+use crate::analysis::inputs::evaluate::Data;
+use crate::analysis::inputs::expression::{DataExpression, DataSubscript, DataVariable, DataVariableId, text};
+
+/// The number of operations of a test after which values are written as the variables that held them.
+const MAX_EXPANDED: usize = 40;
+/// The number of operations of a test after which the remaining values are written as unknown.
+const MAX_WRITTEN: usize = 120;
+
+/// Returns the text of the condition that not all of some tests are true, and the names of the variables in it.
+pub fn violated_condition(trace: &ExecutionTrace<'_>, tests: &[SymbolicValue]) -> (String, Vec<String>) {
+    let mut writer = ConditionWriter { trace, variables: Vec::new(), written: 0 };
+    let mut condition = DataExpression::logical(false);
+    for &test in tests {
+        writer.written = 0;
+        condition = condition.or(writer.expression(test).not());
+    }
+    (text(&condition, &writer.variables, true), writer.variables.into_iter().map(|it| it.name).collect())
+}
+
+struct ConditionWriter<'a> {
+    trace: &'a ExecutionTrace<'a>,
+    variables: Vec<DataVariable>,
+    /// The number of operations of the current test so far.
+    written: usize,
+}
+
+impl ConditionWriter<'_> {
+    /// Returns the variable that holds a value, if there is one.
+    fn variable(&mut self, value: SymbolicValue) -> Option<DataVariableId> {
+        let name = match self.trace.builder.graph.parts(value)? {
+            (ValueOperation::Input(input), _) => self.trace.inputs[input as usize].name.as_str(),
+            _ => self.trace.names.get(&value)?,
+        };
+        let index = self.variables.iter().position(|known| known.name == name).unwrap_or_else(|| {
+            self.variables.push(DataVariable { name: name.to_owned(), data_type: None, bounds: Vec::new(), is_opaque: false });
+            self.variables.len() - 1
+        });
+        Some(DataVariableId(index as u32))
+    }
+
+    fn expression(&mut self, value: SymbolicValue) -> DataExpression {
+        self.written += 1;
+        let is_short = self.written <= MAX_EXPANDED || self.written <= MAX_WRITTEN && !self.trace.names.contains_key(&value);
+        let expanded = if is_short { self.operation(value) } else { None };
+        expanded.or_else(|| self.variable(value).map(DataExpression::Variable)).unwrap_or(DataExpression::Unknown)
+    }
+
+    /// Writes a value as an operation, unless Fortran has none for it.
+    fn operation(&mut self, value: SymbolicValue) -> Option<DataExpression> {
+        let graph = &self.trace.builder.graph;
+        let (operation, operands) = graph.parts(value)?;
+        Some(match (operation, operands) {
+            (ValueOperation::Constant(_), _) => match graph.constant(value)? {
+                Data::Scalar(value) => DataExpression::Constant(value.clone()?),
+                Data::Array(values) => {
+                    let elements = values.iter().map(|value| value.clone().map(DataExpression::Constant));
+                    DataExpression::Array(elements.collect::<Option<_>>()?)
+                }
+            },
+            (ValueOperation::Not, &[operand]) => self.expression(operand).not(),
+            (ValueOperation::And, &[left, right]) => self.expression(left).and(self.expression(right)),
+            (ValueOperation::Or, &[left, right]) => self.expression(left).or(self.expression(right)),
+            (ValueOperation::Negate, &[operand]) => DataExpression::Negate(Box::new(self.expression(operand))),
+            (ValueOperation::Binary(operator), &[left, right]) => {
+                DataExpression::binary(operator, self.expression(left), self.expression(right))
+            }
+            (ValueOperation::Function(name), _) => DataExpression::Call(graph.function(name).to_owned(), self.list(operands)),
+            (ValueOperation::Convert(_), &[operand]) => self.expression(operand),
+            (ValueOperation::Array, _) => DataExpression::Array(self.list(operands)),
+            (ValueOperation::Substring, &[text, from, to]) => {
+                let (text, from) = (self.expression(text), self.expression(from));
+                DataExpression::Substring(Box::new(text), Box::new(from), self.optional(to).map(Box::new))
+            }
+            (ValueOperation::Select(_), &[array, _]) => DataExpression::Variable(self.variable(array)?),
+            (ValueOperation::Select(ranges), [array, _, subscripts @ ..]) => {
+                DataExpression::Section(self.variable(*array)?, self.subscripts(ranges, subscripts))
+            }
+            _ => return None,
+        })
+    }
+
+    fn list(&mut self, values: &[SymbolicValue]) -> Vec<DataExpression> {
+        values.iter().map(|&value| self.expression(value)).collect()
+    }
+
+    fn optional(&mut self, value: SymbolicValue) -> Option<DataExpression> {
+        (value != SymbolicValue::OMITTED).then(|| self.expression(value))
+    }
+
+    fn subscripts(&mut self, ranges: u16, mut operands: &[SymbolicValue]) -> Vec<DataSubscript> {
+        let mut subscripts = Vec::new();
+        loop {
+            let (subscript, rest) = match operands {
+                [first, last, step, rest @ ..] if (ranges >> subscripts.len()) & 1 == 1 => {
+                    (DataSubscript::Range(self.optional(*first), self.optional(*last), self.optional(*step)), rest)
+                }
+                [index, rest @ ..] => (DataSubscript::Index(self.expression(*index)), rest),
+                [] => return subscripts,
+            };
+            subscripts.push(subscript);
+            operands = rest;
+        }
+    }
+}

@@ -1,0 +1,215 @@
+//! Builds symbolic values. Equal operations on equal operands share one node, and operations on constants are folded.
+
+use rustc_hash::FxHashMap;
+
+use super::graph::{SymbolicValue, ValueGraph, ValueNode, ValueOperation};
+use super::operations::apply;
+use crate::analysis::inputs::evaluate::Data;
+use crate::analysis::inputs::expression::{DataOperator, Value};
+
+/// The influence that the contents of a namelist file can have on a value.
+#[derive(Clone, Copy, Debug, Default)]
+struct Influence {
+    /// Whether the value depends on a namelist variable.
+    has_input: bool,
+    /// Whether some file makes the value known to be false, and known to be true. For a value that is not logical, both
+    /// state whether it can be known.
+    can_be: [bool; 2],
+}
+
+/// A graph under construction.
+#[derive(Debug)]
+pub struct ValueBuilder {
+    /// The nodes so far.
+    pub graph: ValueGraph,
+    influences: Vec<Influence>,
+    by_node: FxHashMap<ValueNode, SymbolicValue>,
+    /// The constants by their encoding, because reals cannot be hashed.
+    by_constant: FxHashMap<Vec<u8>, SymbolicValue>,
+    unknowns: u32,
+}
+
+impl Default for ValueBuilder {
+    fn default() -> Self {
+        let (by_node, by_constant) = Default::default();
+        let mut builder = ValueBuilder { graph: ValueGraph::default(), influences: Vec::new(), by_node, by_constant, unknowns: 0 };
+        // These become `FALSE`, `TRUE` and `OMITTED`.
+        builder.scalar(Value::Logical(false));
+        builder.scalar(Value::Logical(true));
+        builder.constant(Data::Array(Vec::new()));
+        builder
+    }
+}
+
+impl ValueBuilder {
+    /// Returns a new unknown value.
+    pub fn unknown(&mut self) -> SymbolicValue {
+        self.unknowns = (self.unknowns + 1) % (SymbolicValue::FIRST_UNKNOWN - 1);
+        SymbolicValue(SymbolicValue::FIRST_UNKNOWN + self.unknowns)
+    }
+
+    /// Returns a scalar constant.
+    pub fn scalar(&mut self, value: Value) -> SymbolicValue {
+        self.constant(Data::Scalar(Some(value)))
+    }
+
+    /// Returns an integer constant.
+    pub fn integer(&mut self, value: i128) -> SymbolicValue {
+        self.scalar(Value::Integer(value))
+    }
+
+    fn constant(&mut self, data: Data) -> SymbolicValue {
+        let key = postcard::to_stdvec(&data).ok().filter(|_| data != Data::Scalar(None));
+        let Some(key) = key else { return self.unknown() };
+        if let Some(&known) = self.by_constant.get(&key) {
+            return known;
+        }
+        let operation = ValueOperation::Constant(self.graph.constants.len() as u32);
+        self.graph.constants.push(data);
+        let value = self.add(operation, Vec::new(), Influence { has_input: false, can_be: [true; 2] });
+        self.by_constant.insert(key, value);
+        value
+    }
+
+    fn add(&mut self, operation: ValueOperation, operands: Vec<SymbolicValue>, influence: Influence) -> SymbolicValue {
+        *self.by_node.entry(ValueNode { operation, operands }).or_insert_with_key(|node| {
+            self.graph.nodes.push(node.clone());
+            self.influences.push(influence);
+            SymbolicValue(self.graph.nodes.len() as u32 - 1)
+        })
+    }
+
+    fn influence(&self, value: SymbolicValue) -> Influence {
+        match value {
+            SymbolicValue::FALSE => Influence { has_input: false, can_be: [true, false] },
+            SymbolicValue::TRUE => Influence { has_input: false, can_be: [false, true] },
+            _ => self.influences.get(value.0 as usize).copied().unwrap_or_default(),
+        }
+    }
+
+    /// Returns whether a value depends on a namelist variable.
+    pub fn has_input(&self, value: SymbolicValue) -> bool {
+        self.influence(value).has_input
+    }
+
+    /// Returns whether some namelist file may make a condition known to be true.
+    pub fn can_hold(&self, value: SymbolicValue) -> bool {
+        self.influence(value).can_be[1]
+    }
+
+    /// Returns the value of an integer constant.
+    pub fn as_integer(&self, value: SymbolicValue) -> Option<i128> {
+        if let Data::Scalar(Some(Value::Integer(value))) = self.graph.constant(value)? { Some(*value) } else { None }
+    }
+
+    /// Returns a reference to an intrinsic function.
+    pub fn function(&mut self, name: &str, arguments: Vec<SymbolicValue>) -> SymbolicValue {
+        let index = self.graph.functions.iter().position(|known| known == name).unwrap_or_else(|| {
+            self.graph.functions.push(name.to_owned());
+            self.graph.functions.len() - 1
+        });
+        self.operation(ValueOperation::Function(index as u32), arguments)
+    }
+
+    /// Returns a binary operation.
+    pub fn binary(&mut self, operator: DataOperator, left: SymbolicValue, right: SymbolicValue) -> SymbolicValue {
+        self.operation(ValueOperation::Binary(operator), vec![left, right])
+    }
+
+    /// Returns the negation of a condition.
+    pub fn not(&mut self, condition: SymbolicValue) -> SymbolicValue {
+        self.negated(condition).unwrap_or_else(|| self.operation(ValueOperation::Not, vec![condition]))
+    }
+
+    /// Returns the operand of a negation.
+    fn negated(&self, condition: SymbolicValue) -> Option<SymbolicValue> {
+        if let (ValueOperation::Not, &[operand]) = self.graph.parts(condition)? { Some(operand) } else { None }
+    }
+
+    /// Returns the conjunction of two conditions.
+    pub fn and(&mut self, left: SymbolicValue, right: SymbolicValue) -> SymbolicValue {
+        self.connect(ValueOperation::And, SymbolicValue::FALSE, [left, right])
+    }
+
+    /// Returns the disjunction of two conditions.
+    pub fn or(&mut self, left: SymbolicValue, right: SymbolicValue) -> SymbolicValue {
+        self.connect(ValueOperation::Or, SymbolicValue::TRUE, [left, right])
+    }
+
+    fn connect(&mut self, operation: ValueOperation, decisive: SymbolicValue, operands: [SymbolicValue; 2]) -> SymbolicValue {
+        match operands {
+            _ if operands.contains(&decisive) => decisive,
+            [SymbolicValue::FALSE | SymbolicValue::TRUE, other] | [other, SymbolicValue::FALSE | SymbolicValue::TRUE] => other,
+            [left, right] if left == right => left,
+            _ => self.operation(operation, operands.to_vec()),
+        }
+    }
+
+    /// Returns `then` if a condition is true, and `otherwise` if it is false.
+    pub fn choice(&mut self, condition: SymbolicValue, then: SymbolicValue, otherwise: SymbolicValue) -> SymbolicValue {
+        match (condition, then, otherwise) {
+            _ if then == otherwise => then,
+            // An array is not used on the path on which it is not allocated.
+            (SymbolicValue::TRUE, ..) | (_, _, SymbolicValue::OMITTED) => then,
+            (SymbolicValue::FALSE, ..) | (_, SymbolicValue::OMITTED, _) => otherwise,
+            _ if then.is_unknown() && otherwise.is_unknown() => self.unknown(),
+            (_, SymbolicValue::TRUE, SymbolicValue::FALSE) => condition,
+            (_, SymbolicValue::FALSE, SymbolicValue::TRUE) => self.not(condition),
+            _ => match self.negated(condition) {
+                Some(opposite) => self.choice(opposite, otherwise, then),
+                None => self.operation(ValueOperation::Choice, vec![condition, then, otherwise]),
+            },
+        }
+    }
+
+    /// Returns any operation.
+    pub fn operation(&mut self, operation: ValueOperation, operands: Vec<SymbolicValue>) -> SymbolicValue {
+        if let Some(data) = self.folded(operation, &operands) {
+            return self.constant(data);
+        }
+        let of = |index: usize| operands.get(index).map_or(Influence::default(), |&operand| self.influence(operand));
+        let can_be_known = |index: usize| of(index).can_be.contains(&true);
+        let can_be = match operation {
+            ValueOperation::Input(_) | ValueOperation::Found(_) => [true; 2],
+            ValueOperation::Not => [of(0).can_be[1], of(0).can_be[0]],
+            ValueOperation::And => [of(0).can_be[0] || of(1).can_be[0], of(0).can_be[1] && of(1).can_be[1]],
+            ValueOperation::Or => [of(0).can_be[0] && of(1).can_be[0], of(0).can_be[1] || of(1).can_be[1]],
+            ValueOperation::Choice => [0, 1].map(|truth| of(1).can_be[truth] || of(2).can_be[truth]),
+            ValueOperation::Array => [(0..operands.len()).any(can_be_known); 2],
+            ValueOperation::Store(_) => [(can_be_known(0) || can_be_known(1)) && (2..operands.len()).all(can_be_known); 2],
+            _ => [(0..operands.len()).all(can_be_known); 2],
+        };
+        // A test of an unknown value keeps its identity, because the READ of a group may show that it is true.
+        let is_test = match operation {
+            ValueOperation::Binary(operator) => operator.opposite().is_some(),
+            _ => matches!(operation, ValueOperation::Not | ValueOperation::And | ValueOperation::Or),
+        };
+        if can_be == [false; 2] && !is_test {
+            return self.unknown();
+        }
+        let has_input = matches!(operation, ValueOperation::Input(_)) || (0..operands.len()).any(|it| of(it).has_input);
+        self.add(operation, operands, Influence { has_input, can_be })
+    }
+
+    /// Returns the result of an operation on constants. The array of a `Store` may be unknown.
+    fn folded(&self, operation: ValueOperation, operands: &[SymbolicValue]) -> Option<Data> {
+        if matches!(operation, ValueOperation::Input(_) | ValueOperation::Found(_) | ValueOperation::AtLeast | ValueOperation::Array) {
+            return None;
+        }
+        let unknown = Data::Scalar(None);
+        let mut data = Vec::new();
+        for (index, &operand) in operands.iter().enumerate() {
+            let is_overwritten = matches!(operation, ValueOperation::Store(_)) && index == 1 && operand.is_unknown();
+            data.push(if is_overwritten { unknown.clone() } else { self.data(operand)? });
+        }
+        Some(apply(&self.graph, operation, &data.iter().collect::<Vec<_>>()))
+    }
+
+    /// Returns the data of a constant, or of an array constructor of constants.
+    fn data(&self, value: SymbolicValue) -> Option<Data> {
+        let (operation, operands) = self.graph.parts(value)?;
+        let operands: Vec<&Data> = operands.iter().map(|&it| self.graph.constant(it)).collect::<Option<_>>()?;
+        let is_constant = matches!(operation, ValueOperation::Constant(_) | ValueOperation::Array);
+        is_constant.then(|| apply(&self.graph, operation, &operands))
+    }
+}

@@ -1,0 +1,139 @@
+//! The graph of symbolic values, as plain data.
+
+use rustc_hash::{FxHashMap, FxHashSet};
+use serde::{Deserialize, Serialize};
+
+use crate::analysis::inputs::evaluate::Data;
+use crate::analysis::inputs::expression::{DataOperator, DataType};
+
+/// A node of a [`ValueGraph`], or an unknown value. Unknown values have no node, only an identity.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub struct SymbolicValue(pub(super) u32);
+
+impl SymbolicValue {
+    /// The constant `.false.`.
+    pub const FALSE: Self = SymbolicValue(0);
+    /// The constant `.true.`.
+    pub const TRUE: Self = SymbolicValue(1);
+    /// An omitted bound of a section, or the bounds of an array that is not allocated.
+    pub const OMITTED: Self = SymbolicValue(2);
+    /// The number of the first unknown value.
+    pub(super) const FIRST_UNKNOWN: u32 = 1 << 31;
+
+    /// Returns whether nothing is known about it.
+    pub fn is_unknown(self) -> bool {
+        self.0 >= Self::FIRST_UNKNOWN
+    }
+}
+
+/// The operation of a node. An array is the list of its elements in array element order, and its bounds are a separate
+/// value: the list of the lower and upper bound of each dimension.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub enum ValueOperation {
+    /// The constant with this index.
+    Constant(u32),
+    /// The namelist variable with this index after its READ. The operand is its previous value.
+    Input(u32),
+    /// Whether the namelist READ with this index finds its group.
+    Found(u32),
+    /// The second operand if the first is true, and otherwise the third.
+    Choice,
+    /// `.not.`
+    Not,
+    /// `.and.` of two operands.
+    And,
+    /// `.or.` of two operands.
+    Or,
+    /// Unary minus.
+    Negate,
+    /// Any other operator.
+    Binary(DataOperator),
+    /// The intrinsic function whose name has this index.
+    Function(u32),
+    /// The conversion in an assignment to a variable of this type.
+    Convert(DataType),
+    /// An array constructor.
+    Array,
+    /// The characters of a string from one position to another, which may be omitted.
+    Substring,
+    /// A part of an array. The operands are the array, its bounds and the subscripts, of which the whole array has none.
+    /// If bit `i` is set, subscript `i` is a range and takes three operands.
+    Select(u16),
+    /// An array after an assignment to a part. The operands are the assigned value, and then those of `Select`.
+    Store(u16),
+    /// An unknown integer that is not less than the operand.
+    AtLeast,
+}
+
+/// An operation with its operands.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub struct ValueNode {
+    /// The operation.
+    pub operation: ValueOperation,
+    /// The operands, which are earlier nodes or unknown.
+    pub operands: Vec<SymbolicValue>,
+}
+
+/// The nodes, and the tables that they refer to.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct ValueGraph {
+    pub(super) nodes: Vec<ValueNode>,
+    pub(super) constants: Vec<Data>,
+    pub(super) functions: Vec<String>,
+}
+
+impl ValueGraph {
+    /// Returns the node of a value, unless the value is unknown.
+    pub fn node(&self, value: SymbolicValue) -> Option<&ValueNode> {
+        self.nodes.get(value.0 as usize)
+    }
+
+    /// Returns the operation and the operands of a value, unless the value is unknown.
+    pub fn parts(&self, value: SymbolicValue) -> Option<(ValueOperation, &[SymbolicValue])> {
+        self.node(value).map(|node| (node.operation, node.operands.as_slice()))
+    }
+
+    /// Returns the data of a constant.
+    pub fn constant(&self, value: SymbolicValue) -> Option<&Data> {
+        let ValueOperation::Constant(index) = self.node(value)?.operation else { return None };
+        self.constants.get(index as usize)
+    }
+
+    /// Returns the name of an intrinsic function.
+    pub fn function(&self, index: u32) -> &str {
+        &self.functions[index as usize]
+    }
+
+    /// Returns the nodes on which some values depend, including their own. Operands precede their users.
+    pub fn dependencies(&self, values: &[SymbolicValue]) -> Vec<SymbolicValue> {
+        let (mut found, mut pending) = (FxHashSet::default(), values.to_vec());
+        while let Some(value) = pending.pop() {
+            if let Some(node) = self.node(value).filter(|_| found.insert(value.0)) {
+                pending.extend(&node.operands);
+            }
+        }
+        let mut found: Vec<u32> = found.into_iter().collect();
+        found.sort_unstable();
+        found.into_iter().map(SymbolicValue).collect()
+    }
+
+    /// Returns the part of the graph on which some values depend, and renumbers these values for it.
+    pub fn restricted(&self, values: Vec<&mut SymbolicValue>) -> ValueGraph {
+        let fixed = [SymbolicValue::FALSE, SymbolicValue::TRUE, SymbolicValue::OMITTED];
+        let roots: Vec<SymbolicValue> = values.iter().map(|value| **value).chain(fixed).collect();
+        let mut graph = ValueGraph { functions: self.functions.clone(), ..ValueGraph::default() };
+        let mut numbers: FxHashMap<SymbolicValue, SymbolicValue> = FxHashMap::default();
+        for value in self.dependencies(&roots) {
+            let mut node = self.nodes[value.0 as usize].clone();
+            node.operands.iter_mut().for_each(|operand| *operand = *numbers.get(operand).unwrap_or(operand));
+            if let Some(data) = self.constant(value) {
+                node.operation = ValueOperation::Constant(graph.constants.len() as u32);
+                graph.constants.push(data.clone());
+            }
+            numbers.insert(value, SymbolicValue(graph.nodes.len() as u32));
+            graph.nodes.push(node);
+        }
+        values.into_iter().for_each(|value| *value = *numbers.get(value).unwrap_or(value));
+        graph
+    }
+}

@@ -1,0 +1,139 @@
+//! The meaning of the operations on known and partly known data.
+
+use super::graph::{ValueGraph, ValueOperation};
+use crate::analysis::inputs::evaluate::{
+    Data, assigned_value, both, call_intrinsic, each, element_number, negative, operation, substring, trip_count,
+};
+use crate::analysis::inputs::expression::{DataType, Value};
+
+/// The maximum number of elements of an array whose values are tracked. Larger arrays hold fields, not settings.
+pub const MAX_ELEMENTS: usize = 1024;
+
+const UNKNOWN: Data = Data::Scalar(None);
+
+/// Applies an operation. The result of one that reads a namelist group is unknown here.
+pub fn apply(graph: &ValueGraph, applied: ValueOperation, operands: &[&Data]) -> Data {
+    match (applied, operands) {
+        (ValueOperation::Constant(index), _) => graph.constants[index as usize].clone(),
+        (ValueOperation::Choice, &[condition, then, otherwise]) => match truth(condition) {
+            Some(true) => then.clone(),
+            Some(false) => otherwise.clone(),
+            None => both(then.clone(), otherwise.clone(), &|one, other| (one == other).then(|| one.clone())),
+        },
+        (ValueOperation::Not, &[operand]) => each(operand.clone(), &|value| Some(Value::Logical(!logical(value)?))),
+        (ValueOperation::And, &[left, right]) => connected(left, right, false),
+        (ValueOperation::Or, &[left, right]) => connected(left, right, true),
+        (ValueOperation::Negate, &[operand]) => each(operand.clone(), &negative),
+        (ValueOperation::Binary(operator), &[left, right]) => {
+            both(left.clone(), right.clone(), &|left, right| operation(operator, left, right))
+        }
+        (ValueOperation::Function(name), _) => {
+            call_intrinsic(graph.function(name), operands.iter().map(|&operand| operand.clone()).collect())
+        }
+        (ValueOperation::Convert(DataType::Character(None)), _) => UNKNOWN,
+        (ValueOperation::Convert(to), &[operand]) => each(operand.clone(), &|value| assigned_value(value, to)),
+        (ValueOperation::Array, _) => Data::Array(operands.iter().flat_map(|it| elements(it)).cloned().collect()),
+        (ValueOperation::Substring, &[Data::Scalar(Some(text)), from, to]) => {
+            let range = integer(from).zip(if is_omitted(to) { Some(None) } else { integer(to).map(Some) });
+            Data::Scalar(range.and_then(|(from, to)| substring(text, from, to)))
+        }
+        (ValueOperation::Select(ranges), [array, bounds, subscripts @ ..]) => {
+            select(array, bounds, ranges, subscripts).unwrap_or(UNKNOWN)
+        }
+        (ValueOperation::Store(ranges), [value, array, bounds, subscripts @ ..]) => {
+            positions(bounds, ranges, subscripts).and_then(|at| store(array, &at, value)).unwrap_or(UNKNOWN)
+        }
+        _ => UNKNOWN,
+    }
+}
+
+/// Returns the value of a logical scalar, if it is known.
+pub fn truth(data: &Data) -> Option<bool> {
+    if let Data::Scalar(Some(value)) = data { logical(value) } else { None }
+}
+
+fn logical(value: &Value) -> Option<bool> {
+    if let Value::Logical(value) = value { Some(*value) } else { None }
+}
+
+fn integer(data: &Data) -> Option<i128> {
+    if let Data::Scalar(Some(Value::Integer(value))) = data { Some(*value) } else { None }
+}
+
+fn is_omitted(data: &Data) -> bool {
+    matches!(data, Data::Array(elements) if elements.is_empty())
+}
+
+fn elements(data: &Data) -> &[Option<Value>] {
+    match data {
+        Data::Scalar(value) => std::slice::from_ref(value),
+        Data::Array(elements) => elements,
+    }
+}
+
+/// Evaluates a conjunction (`decides` is false) or a disjunction (true), element by element.
+fn connected(left: &Data, right: &Data, decides: bool) -> Data {
+    let pair = |left: &Option<Value>, right: &Option<Value>| {
+        let decided = Some(Value::Logical(decides));
+        if *left == decided || *right == decided { decided } else { left.as_ref().and(right.clone()) }
+    };
+    match (left, right) {
+        (Data::Scalar(left), Data::Scalar(right)) => Data::Scalar(pair(left, right)),
+        (Data::Array(many), Data::Scalar(one)) | (Data::Scalar(one), Data::Array(many)) => {
+            Data::Array(many.iter().map(|element| pair(element, one)).collect())
+        }
+        (Data::Array(left), Data::Array(right)) => Data::Array(left.iter().zip(right).map(|(a, b)| pair(a, b)).collect()),
+    }
+}
+
+/// Returns the elements of an array that subscripts select. An array may omit unknown elements at its end.
+fn select(array: &Data, bounds: &Data, ranges: u16, subscripts: &[&Data]) -> Option<Data> {
+    let element = |position: &usize| elements(array).get(*position).cloned().flatten();
+    let positions = positions(bounds, ranges, subscripts)?;
+    let is_element = ranges == 0 && !subscripts.is_empty();
+    Some(if is_element { Data::Scalar(element(positions.first()?)) } else { Data::Array(positions.iter().map(element).collect()) })
+}
+
+fn store(array: &Data, positions: &[usize], value: &Data) -> Option<Data> {
+    let mut stored = elements(array).to_vec();
+    for (index, &position) in positions.iter().enumerate() {
+        stored.resize(stored.len().max(position + 1), None);
+        stored[position] = match value {
+            Data::Scalar(value) => value.clone(),
+            Data::Array(values) => values.get(index)?.clone(),
+        };
+    }
+    Some(Data::Array(stored))
+}
+
+/// Returns the positions of the elements that subscripts denote, if they are known and within the bounds.
+fn positions(bounds: &Data, ranges: u16, mut subscripts: &[&Data]) -> Option<Vec<usize>> {
+    let bound = |value: &Option<Value>| if let Some(Value::Integer(it)) = value { i64::try_from(*it).ok() } else { None };
+    let bounds: Vec<[Option<i64>; 2]> = elements(bounds).chunks_exact(2).map(|it| [bound(&it[0]), bound(&it[1])]).collect();
+    let is_whole = subscripts.is_empty();
+    let mut indices: Vec<Vec<i128>> = vec![Vec::new()];
+    for (dimension, [lower, upper]) in bounds.iter().enumerate() {
+        let given = |operand: &Data, default: Option<i64>| if is_omitted(operand) { default.map(i128::from) } else { integer(operand) };
+        let (first, last, step) = match subscripts {
+            _ if is_whole => ((*lower)?.into(), (*upper)?.into(), 1),
+            [first, last, step, rest @ ..] if (ranges >> dimension) & 1 == 1 => {
+                subscripts = rest;
+                (given(first, *lower)?, given(last, *upper)?, given(step, Some(1))?)
+            }
+            [index, rest @ ..] => {
+                subscripts = rest;
+                (integer(index)?, integer(index)?, 1)
+            }
+            [] => return None,
+        };
+        let count = trip_count(first, last, step)?;
+        if usize::try_from(count).ok()?.checked_mul(indices.len().max(1))? > MAX_ELEMENTS {
+            return None;
+        }
+        // The first subscript varies fastest.
+        let extended = |index: i128| indices.iter().map(move |inner| [inner.as_slice(), &[index]].concat());
+        indices = (0..count).flat_map(|round| extended(first + round * step)).collect();
+    }
+    let position = |index: &Vec<i128>| element_number(&bounds, index).filter(|&position| position < MAX_ELEMENTS);
+    indices.iter().map(position).collect::<Option<_>>().filter(|_| !bounds.is_empty())
+}
