@@ -12,9 +12,7 @@ use rustc_hash::FxHashMap;
 use super::facts::{Catches, DataFault, DataPath, FactKind};
 use crate::analysis::inputs::code::variable_of;
 use crate::analysis::inputs::data::{Cursor, FormatSteps, FormattedReader, ListReader};
-use crate::analysis::inputs::evaluate::{
-    Cell, Data, DataEvaluator, Store, assigned_value, trip_count,
-};
+use crate::analysis::inputs::evaluate::{Cell, Data, DataEvaluator, Store, assigned_value, trip_count};
 use crate::analysis::inputs::expression::{DataExpression, DataVariableId, Value};
 use crate::analysis::inputs::plan::*;
 use crate::limits;

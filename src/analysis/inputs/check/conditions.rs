@@ -94,11 +94,12 @@ impl<'p> Checker<'p, '_> {
         };
         let (plan, evaluator) = (self.plan, self.evaluator(false));
         let is_empty = || evaluator.element_numbers(place).is_some_and(|numbers| numbers.is_empty());
-        let exceeded = subscripts.into_iter().zip(&plan.variables[array.index()].bounds).find_map(|(subscript, bounds)| {
-            // Old programs declare dummy arrays with one element.
-            let (subscript, upper) = (subscript?, bounds[1].filter(|&upper| Some(upper) > bounds[0])?);
-            (evaluator.integer(subscript)? > i128::from(upper) && !is_empty()).then_some((subscript, upper))
-        });
+        let exceeded =
+            subscripts.into_iter().zip(&plan.variables[array.index()].bounds).find_map(|(subscript, bounds)| {
+                // Old programs declare dummy arrays with one element.
+                let (subscript, upper) = (subscript?, bounds[1].filter(|&upper| Some(upper) > bounds[0])?);
+                (evaluator.integer(subscript)? > i128::from(upper) && !is_empty()).then_some((subscript, upper))
+            });
         let Some((subscript, upper)) = exceeded else { return };
         let limit = self.limits.iter().rev().find(|(variable, _)| *subscript == DataExpression::Variable(*variable));
         let cause = limit.map_or(subscript, |(_, limit)| limit);

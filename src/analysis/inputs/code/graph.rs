@@ -127,6 +127,8 @@ pub struct ProcedureCode {
     pub entries: Vec<String>,
     /// The message that is printed first on the true or false side of a branch.
     pub messages: FxHashMap<(CodeNodeId, bool), String>,
+    /// The [`NodeKind::Stop`] nodes that follow a report which states neither an error nor a success.
+    pub unclear_stops: Vec<CodeNodeId>,
     /// Whether one of its statements could not be parsed.
     pub has_unparsed: bool,
     /// The graph.
@@ -358,6 +360,8 @@ pub struct Invocation {
     pub result: Option<DataVariableId>,
     /// The string that is passed to it, if any.
     pub message: String,
+    /// Whether the callee takes arguments, and may be declared in a module or an included file that is missing.
+    pub may_be_library: bool,
     /// The kind of reference.
     pub kind: CallKind,
     /// The next node.

@@ -10,4 +10,4 @@ pub use arithmetic::{Data, both, each, negative, operation};
 pub use cells::{Cell, ReadOrigin, Store, element_number};
 pub use evaluator::{DataEvaluator, trip_count};
 pub use functions::{assigned_value, call as call_intrinsic, substring};
-pub use internal::{END_OF_FILE, READ_ERROR, read_from_text, scan_text};
+pub use internal::{END_OF_FILE, READ_ERROR, scan_text};

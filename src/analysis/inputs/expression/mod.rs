@@ -8,6 +8,6 @@ mod value;
 
 pub use simplify::simplified;
 pub use text::text;
-pub use tree::{CONCATENATE, InternalRead, DataExpression, DataOperator, DataSubscript, DataVariable, DataVariableId};
+pub use tree::{CONCATENATE, DataExpression, DataOperator, DataSubscript, DataVariable, DataVariableId, InternalRead};
 pub use types::{converted, type_of};
 pub use value::{DataType, Value, trimmed};

@@ -64,7 +64,7 @@ impl Printer<'_> {
             DataExpression::Or(parts) => self.joined(parts, " .or. ", BindingStrength::Or),
             DataExpression::Call(name, arguments) if name == CONCATENATE => {
                 let operands = arguments.iter().step_by(2).map(|it| self.text(it, BindingStrength::Concatenation));
-                (operands.collect::<Vec<_>>().join("//"), BindingStrength::Concatenation)
+                (operands.collect::<Vec<_>>().join("//"), BindingStrength::Sum)
             }
             DataExpression::FromText(read) => {
                 let name = if read.is_status { "iostat" } else { "read" };

@@ -13,8 +13,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::targets::{CallTarget, SideEffects, TargetKey};
 use crate::analysis::inputs::code::{
     ActualArgument, CallKind, CodeLine, CodeNode, CodeNodeId, CodeVariable, FileCode, GroupVariable, Invocation,
-    NodeKind, Owner, Presence, ProcedureCode, ReadForm, UNKNOWN_GROUP, UsedGroup, defined_variables, in_order, is_alike, renamed,
-    renamed_item, variable_of,
+    NodeKind, Owner, Presence, ProcedureCode, ReadForm, UNKNOWN_GROUP, UsedGroup, defined_variables, in_order,
+    is_alike, renamed, renamed_item, variable_of,
 };
 use crate::analysis::inputs::expression::{DataExpression, DataVariable, DataVariableId};
 use crate::limits;
@@ -375,7 +375,8 @@ impl Assembly<'_> {
                 }
                 if read.is_internal {
                     let site = self.site(frame.of, node.site);
-                    let branch = |after, handler| self.add(site, NodeKind::Branch(DataExpression::Unknown, handler, after));
+                    let branch =
+                        |after, handler| self.add(site, NodeKind::Branch(DataExpression::Unknown, handler, after));
                     let after = [read.end, read.error].into_iter().flatten().fold(read.next, branch);
                     return NodeKind::Forget(defined_variables(&read), after);
                 }

@@ -18,6 +18,8 @@ use crate::syntax::{
 
 /// The maximum number of arguments of a call that are passed to an inlined procedure.
 const MAX_ARGUMENTS: usize = 1000;
+/// The maximum number of dimensions of a grid of processes.
+const MAX_GRID_RANK: i64 = 7;
 
 impl<'t> Lower<'t> {
     /// Returns the call that makes up a whole statement, or its action, and can therefore be inlined: a CALL, a defined
@@ -102,6 +104,7 @@ impl<'t> Lower<'t> {
                 let next = self.set_status(id, expression(1), 0, next);
                 self.set_status(id, expression(2), 0, next)
             }
+            "mpi_dims_create" => self.create_dimensions(id, (expression(2)?, expression(3)), next)?,
             "move_alloc" => {
                 let next = self.forget(id, at, None, next);
                 call.arguments
@@ -136,6 +139,7 @@ impl<'t> Lower<'t> {
             }
             _ => None,
         };
+        let is_doubtful = call.symbol.is_some_and(|symbol| self.resolved().symbol(symbol).is_doubtful);
         let invocation = Invocation {
             result,
             file,
@@ -147,6 +151,7 @@ impl<'t> Lower<'t> {
             changes: Vec::new(),
             parts: Vec::new(),
             message: message.to_owned(),
+            may_be_library: is_doubtful && !call.arguments.is_empty(),
             kind,
             next,
         };
@@ -167,6 +172,30 @@ impl<'t> Lower<'t> {
         };
         let status = items.iter().enumerate().find(is_status).and_then(|(_, item)| item.expression());
         self.set_status(id, status, 0, next)
+    }
+
+    /// Lowers MPI_DIMS_CREATE, which chooses only the extents that are not positive, for an array of constant size.
+    fn create_dimensions(
+        &mut self,
+        id: StatementId,
+        (extents, status): (&Expression, Option<&Expression>),
+        next: CodeNodeId,
+    ) -> Option<CodeNodeId> {
+        let DataExpression::Variable(array) = self.lowering.expression(id, extents) else { return None };
+        let &[[Some(1), Some(count @ ..=MAX_GRID_RANK)]] =
+            self.lowering.variables[array.index()].variable.bounds.as_slice()
+        else {
+            return None;
+        };
+        let site = self.site(id);
+        let mut next = self.set_status(id, status, 0, next);
+        for index in 1..=count {
+            let extent = DataExpression::Element(array, vec![DataExpression::integer(index)]);
+            let is_given = DataExpression::binary(DataOperator::Greater, extent.clone(), DataExpression::integer(0));
+            let chosen = self.add(site, NodeKind::Assign(extent, DataExpression::Unknown, next));
+            next = self.add(site, NodeKind::Branch(is_given, next, chosen));
+        }
+        Some(next)
     }
 
     /// Lowers the actual arguments, by position.

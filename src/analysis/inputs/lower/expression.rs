@@ -349,13 +349,17 @@ impl<'t> Lowering<'t> {
             let is_literal = matches!(operand.kind, ExpressionKind::Literal(_)) && !self.tree.ends_with_blank(operand);
             let length = match &left {
                 DataExpression::Variable(it) | DataExpression::Element(it, _) => {
-                    let DataType::Character(length) = self.variables[it.index()].variable.data_type? else { return None };
+                    let DataType::Character(length) = self.variables[it.index()].variable.data_type? else {
+                        return None;
+                    };
                     DataExpression::integer(length?.into())
                 }
                 DataExpression::Constant(Value::Character(text)) if is_literal => {
                     DataExpression::integer(i64::try_from(text.len()).ok()?)
                 }
-                DataExpression::Call(name, text) if name == "trim" => DataExpression::Call("len_trim".to_owned(), text.clone()),
+                DataExpression::Call(name, text) if name == "trim" => {
+                    DataExpression::Call("len_trim".to_owned(), text.clone())
+                }
                 _ => return None,
             };
             result = DataExpression::Call(CONCATENATE.to_owned(), vec![left, length, result]);
@@ -413,7 +417,7 @@ impl<'t> Lowering<'t> {
             }
             let mut lists = part.lists.iter();
             match classes.get(index) {
-                Some(PartClass::Scalar) => {}
+                Some(PartClass::Scalar | PartClass::Constant) => {}
                 Some(PartClass::Substring) if shapes.get(index).is_some_and(|shape| shape.is_none()) => {}
                 Some(PartClass::Array { .. } | PartClass::Substring) => {}
                 _ => return DataExpression::Unknown,

@@ -84,6 +84,7 @@ impl<'t> Lower<'t> {
             parts: Vec::new(),
             result: None,
             message: String::new(),
+            may_be_library: false,
             kind,
             next,
         };

@@ -5,7 +5,8 @@ use super::unit::Lower;
 use crate::analysis::inputs::code::{CodeNodeId, NodeKind, successors};
 use crate::analysis::inputs::expression::{DataExpression, DataOperator, Value};
 use crate::syntax::{
-    ConstructKind, Expression as Syntax, ExpressionKind, IoOperation, LiteralKind, StatementId, StatementKind,
+    ConstructId, ConstructKind, Expression as Syntax, ExpressionKind, IoOperation, LiteralKind, StatementId,
+    StatementKind,
 };
 
 /// The maximum number of statements before a STOP that are searched for its message.
@@ -17,12 +18,16 @@ const ERROR_WORDS: &str = "abort,bad ,cannot ,error ,errors ,exceed,fail,fatal,i
 /// The beginnings of words that occur in the message of a normal end, possibly beside one of [`ERROR_WORDS`].
 const SUCCESS_WORDS: &str = "complete,converge,done ,finish,no error,normal,nothing ,success,without error";
 
-/// Returns whether a message reports an error.
-fn is_error_message(text: &str) -> bool {
-    let words = text.split(|it: char| !it.is_ascii_alphabetic()).filter(|word| !word.is_empty());
+/// Returns whether a message has a word from a list.
+fn has_word(message: &str, list: &str) -> bool {
+    let words = message.split(|it: char| !it.is_ascii_alphabetic()).filter(|word| !word.is_empty());
     let text = format!(" {} ", words.collect::<Vec<_>>().join(" ").to_ascii_lowercase());
-    let has_any = |list: &str| list.split(',').any(|word| text.contains(&format!(" {word}")));
-    has_any(ERROR_WORDS) && !has_any(SUCCESS_WORDS)
+    list.split(',').any(|word| text.contains(&format!(" {word}")))
+}
+
+/// Returns whether a message reports an error.
+fn is_error_message(message: &str) -> bool {
+    has_word(message, ERROR_WORDS) && !has_word(message, SUCCESS_WORDS)
 }
 
 impl Lower<'_> {
@@ -38,7 +43,7 @@ impl Lower<'_> {
         let value = code.map(|code| self.lowering.expression(id, code));
         match value {
             _ if is_error => self.add(site, NodeKind::Fail(text.unwrap_or_default())),
-            None => self.add(site, self.reported_error(id).map_or(NodeKind::Stop, NodeKind::Fail)),
+            None => self.bare_stop(id),
             Some(DataExpression::Constant(Value::Integer(0))) => self.add(site, NodeKind::Stop),
             Some(DataExpression::Constant(Value::Integer(code))) => self.add(site, NodeKind::Fail(code.to_string())),
             Some(code) => {
@@ -50,17 +55,25 @@ impl Lower<'_> {
         }
     }
 
-    /// Returns the message of a STOP without a code that is a failure: one that ends the ERR= branch of a READ, or one
-    /// that follows an error message under a condition or in a subprogram.
-    fn reported_error(&self, stop: StatementId) -> Option<String> {
+    /// Lowers a STOP without a code. It is a failure if it ends the ERR= branch of a READ, or if it follows an error
+    /// message under a condition or in a subprogram.
+    fn bare_stop(&mut self, stop: StatementId) -> CodeNodeId {
         let (tree, end) = (self.tree(), self.index(stop));
         let start = self.start_of_report(end);
         let message = self.printed(start, end);
-        let is_choice = |it| matches!(tree.constructs[it].kind, ConstructKind::If | ConstructKind::SelectCase);
+        let is_choice =
+            |it: ConstructId| matches!(tree.constructs[it].kind, ConstructKind::If | ConstructKind::SelectCase);
         let is_logical_if = matches!(tree.statements[stop].kind, StatementKind::If { .. });
         let is_exceptional = is_logical_if || tree.construct_of[stop].is_some_and(is_choice) || !self.is_main();
         let is_failure = !is_logical_if && self.is_error_handler(start) || is_exceptional && is_error_message(&message);
-        is_failure.then_some(message)
+        if is_failure {
+            return self.add(self.site(stop), NodeKind::Fail(message));
+        }
+        let node = self.add(self.site(stop), NodeKind::Stop);
+        if start < end && is_exceptional && !has_word(&message, SUCCESS_WORDS) {
+            self.unclear_stops.push(node);
+        }
+        node
     }
 
     /// Returns the index of the first of the statements that only report and clean up before a STOP, in its block.
@@ -86,7 +99,8 @@ impl Lower<'_> {
                 break;
             }
             // A nested construct counts only as a whole, because it may have a STOP of its own.
-            if !is_nested || is_boundary && tree.construct_of[id].is_some_and(|it| tree.constructs[it].end != Some(id)) {
+            if !is_nested || is_boundary && tree.construct_of[id].is_some_and(|it| tree.constructs[it].end != Some(id))
+            {
                 start = at;
             }
         }
@@ -107,7 +121,8 @@ impl Lower<'_> {
             })
         };
         let before = (0..at).rev().map(|at| &statement(at).kind).find(|it| !matches!(it, StatementKind::Format(_)));
-        let jumps = matches!(before, Some(StatementKind::Stop { .. } | StatementKind::Return(_) | StatementKind::GoTo(_)));
+        let jumps =
+            matches!(before, Some(StatementKind::Stop { .. } | StatementKind::Return(_) | StatementKind::GoTo(_)));
         jumps && is_named("err") && !is_named("end")
     }
 

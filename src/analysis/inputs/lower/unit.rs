@@ -105,6 +105,8 @@ pub struct Lower<'t> {
     pub(super) entries: &'t FxHashMap<Name, UnitId>,
     /// The nodes of STOPs with a text.
     pub(super) text_stops: Vec<CodeNodeId>,
+    /// The nodes of STOPs that may or may not be failures.
+    pub(super) unclear_stops: Vec<CodeNodeId>,
     /// The message that is printed on one side of a branch.
     pub(super) messages: FxHashMap<(CodeNodeId, bool), String>,
     pub(super) entry: CodeNodeId,
@@ -151,6 +153,7 @@ impl<'t> Lower<'t> {
             wholes: FxHashMap::default(),
             entries,
             text_stops: Vec::new(),
+            unclear_stops: Vec::new(),
             messages: FxHashMap::default(),
             entry: 0,
             depth: 0,
@@ -275,6 +278,7 @@ impl<'t> Lower<'t> {
             entries: self.own.iter().filter_map(entry).collect(),
             blocks: self.lowering.blocks.iter().map(|block| (block.name.clone(), block.layout.clone())).collect(),
             messages: self.messages,
+            unclear_stops: self.unclear_stops,
             has_unparsed: self.lowering.has_unparsed,
             nodes: self.nodes,
             entry: self.entry,

@@ -38,7 +38,9 @@ impl Catalogue {
         }
         for group in &mut catalogue.groups {
             for member in &mut group.members {
-                add_conditions(member, member.name.clone(), &|name| catalogue.conditions.of_variable(&group.name, name));
+                add_conditions(member, member.name.clone(), &|name| {
+                    catalogue.conditions.of_variable(&group.name, name)
+                });
             }
         }
         catalogue

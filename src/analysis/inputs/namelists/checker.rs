@@ -4,11 +4,11 @@ use std::fmt;
 use std::path::Path;
 
 use super::catalogue::Catalogue;
-use crate::analysis::inputs::data::GivenGroup;
 use super::group::NamelistGroup;
 use super::messages::FileMessages;
 use super::outline::{NamelistOutline, OutlineGroup};
 use super::reading::{GroupMatch, GroupReading};
+use crate::analysis::inputs::data::GivenGroup;
 use crate::diagnostics::Finding;
 use crate::diagnostics::counts::counted;
 use crate::source::SourceTexts;

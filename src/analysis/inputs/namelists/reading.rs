@@ -6,11 +6,11 @@
 use std::ops::Range;
 
 use super::catalogue::Catalogue;
-use crate::analysis::inputs::data::GivenValue;
 use super::group::NamelistGroup;
 use super::messages::FileMessages;
 use super::outline::{OutlineAssignment, OutlineGroup};
 use crate::analysis::inputs::check::FactKind;
+use crate::analysis::inputs::data::GivenValue;
 use crate::analysis::inputs::data::{
     Cursor, DataPosition, GroupEnd, GroupRead, NamelistEvent, NamelistVariable, Scanned, read_group,
 };

@@ -29,17 +29,17 @@ enum Alarm {
 }
 
 /// Finds the causes of conditions.
-pub struct CauseFinder<'a> {
+pub struct CauseFinder<'a, 'f> {
     builder: &'a mut ValueBuilder,
-    /// The conditions for which the program prints a message, which are not split further.
-    messages: &'a FxHashMap<SymbolicValue, &'a str>,
+    /// The messages that the program prints if conditions hold. The causes of a condition inherit its message.
+    messages: &'a mut FxHashMap<SymbolicValue, &'f str>,
     known: FxHashMap<(SymbolicValue, Alarm), Option<Causes>>,
     depth: usize,
 }
 
-impl<'a> CauseFinder<'a> {
+impl<'a, 'f> CauseFinder<'a, 'f> {
     /// Creates a finder.
-    pub fn new(builder: &'a mut ValueBuilder, messages: &'a FxHashMap<SymbolicValue, &'a str>) -> Self {
+    pub fn new(builder: &'a mut ValueBuilder, messages: &'a mut FxHashMap<SymbolicValue, &'f str>) -> Self {
         CauseFinder { builder, messages, known: FxHashMap::default(), depth: 0 }
     }
 
@@ -58,30 +58,42 @@ impl<'a> CauseFinder<'a> {
             Alarm::Is(false) => Some(self.builder.not(value)),
             Alarm::Positive => None,
         };
-        let has_message = whole.is_some_and(|whole| self.messages.contains_key(&whole));
         self.depth += 1;
-        let causes = if has_message || limits::exceeds!(self.depth, MAX_DEPTH) { None } else { self.split(value, alarm) };
+        let causes = if limits::exceeds!(self.depth, MAX_DEPTH) { None } else { self.split(value, alarm) };
         self.depth -= 1;
-        let causes = causes.filter(|it| !limits::exceeds!(it.len(), MAX_CAUSES)).or_else(|| Some(Rc::new(vec![vec![whole?]])));
+        let causes =
+            causes.filter(|it| !limits::exceeds!(it.len(), MAX_CAUSES)).or_else(|| Some(Rc::new(vec![vec![whole?]])));
+        if let Some(&message) = whole.and_then(|whole| self.messages.get(&whole)) {
+            for &test in causes.iter().flat_map(|causes| causes.iter()).filter_map(|cause| cause.last()) {
+                self.messages.entry(test).or_insert(message);
+            }
+        }
         self.known.insert((value, alarm), causes.clone());
         causes
     }
 
     fn split(&mut self, value: SymbolicValue, alarm: Alarm) -> Option<Causes> {
         let constant = |holds: bool| Some(Rc::new(if holds { vec![Vec::new()] } else { Vec::new() }));
-        let (operation, operands) = self.builder.graph.parts(value)?;
+        // A namelist variable is not a flag, even if the program sometimes overrides it.
+        let (operation, operands) = self.builder.graph.parts(value).filter(|_| !self.builder.is_input(value))?;
         let operands = operands.to_vec();
         let last = operands.last().and_then(|&last| self.builder.as_integer(last));
         match (alarm, operation, operands.as_slice()) {
             (Alarm::Is(truth), ValueOperation::Constant(_), _) => constant((value == SymbolicValue::TRUE) == truth),
-            (Alarm::Positive, ValueOperation::Constant(_), _) => constant(self.builder.as_integer(value).filter(|&it| it >= 0)? > 0),
+            (Alarm::Positive, ValueOperation::Constant(_), _) => {
+                constant(self.builder.as_integer(value).filter(|&it| it >= 0)? > 0)
+            }
             (Alarm::Is(truth), ValueOperation::Not, &[operand]) => self.part(operand, Alarm::Is(!truth)),
-            (Alarm::Is(true), ValueOperation::Or, &[left, right]) | (Alarm::Is(false), ValueOperation::And, &[left, right]) => {
+            (Alarm::Is(true), ValueOperation::Or, &[left, right])
+            | (Alarm::Is(false), ValueOperation::And, &[left, right]) => {
                 Some(Rc::new([self.part(left, alarm)?.to_vec(), self.part(right, alarm)?.to_vec()].concat()))
             }
             (Alarm::Is(truth), ValueOperation::Binary(operator), &[counter, _]) => {
                 let operator = if truth { operator } else { operator.opposite()? };
-                let is_positive = matches!((operator, last?), (DataOperator::Greater | DataOperator::NotEqual, 0) | (DataOperator::GreaterEqual, 1));
+                let is_positive = matches!(
+                    (operator, last?),
+                    (DataOperator::Greater | DataOperator::NotEqual, 0) | (DataOperator::GreaterEqual, 1)
+                );
                 if is_positive { self.part(counter, Alarm::Positive) } else { None }
             }
             (Alarm::Positive, ValueOperation::Binary(DataOperator::Add), &[counter, _]) if last? > 0 => {
@@ -98,17 +110,18 @@ impl<'a> CauseFinder<'a> {
 }
 
 /// Returns the causes of a choice. A cause that suffices on both sides does not depend on the choice.
-    fn either(conditions: [SymbolicValue; 2], sides: [Causes; 2]) -> Causes {
-        let mut causes: Vec<Vec<SymbolicValue>> = Vec::new();
-        let is_shared = |cause: &Vec<SymbolicValue>| sides.iter().all(|side| side.iter().any(|it| it.is_empty() || it == cause));
-        // The earlier checks, which both sides share, come first.
-        for cause in sides.iter().flat_map(|side| side.iter()).filter(|cause| is_shared(cause)) {
-            if !causes.contains(cause) {
-                causes.push(cause.clone());
-            }
+fn either(conditions: [SymbolicValue; 2], sides: [Causes; 2]) -> Causes {
+    let mut causes: Vec<Vec<SymbolicValue>> = Vec::new();
+    let is_shared =
+        |cause: &Vec<SymbolicValue>| sides.iter().all(|side| side.iter().any(|it| it.is_empty() || it == cause));
+    // The earlier checks, which both sides share, come first.
+    for cause in sides.iter().flat_map(|side| side.iter()).filter(|cause| is_shared(cause)) {
+        if !causes.contains(cause) {
+            causes.push(cause.clone());
         }
-        for (condition, side) in conditions.into_iter().zip(&sides) {
-            causes.extend(side.iter().filter(|cause| !is_shared(cause)).map(|cause| [&[condition], &cause[..]].concat()));
-        }
-        Rc::new(causes)
     }
+    for (condition, side) in conditions.into_iter().zip(&sides) {
+        causes.extend(side.iter().filter(|cause| !is_shared(cause)).map(|cause| [&[condition], &cause[..]].concat()));
+    }
+    Rc::new(causes)
+}

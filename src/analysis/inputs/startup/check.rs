@@ -7,9 +7,9 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::conditions::{Consequence, ProgramConditions, StartupCondition};
 use super::values::{MAX_ELEMENTS, SymbolicValue, ValueOperation, apply, truth};
+use crate::analysis::inputs::data::{GivenGroup, GivenValue};
 use crate::analysis::inputs::evaluate::Data;
 use crate::analysis::inputs::expression::Value;
-use crate::analysis::inputs::data::{GivenGroup, GivenValue};
 
 /// The maximum number of values that are tried as the cause of one violation.
 const MAX_SUSPECTS: usize = 100;
@@ -56,7 +56,8 @@ impl<'a> FileEvaluation<'a> {
     /// Prepares the evaluation.
     pub fn new(program: &'a ProgramConditions, groups: &'a [GivenGroup]) -> Self {
         let named = |name: &str| groups.iter().filter(|group| group.name == name).collect::<Vec<_>>();
-        let files: FxHashSet<u32> = program.reads.iter().filter(|it| !named(&it.group).is_empty()).map(|it| it.file).collect();
+        let files: FxHashSet<u32> =
+            program.reads.iter().filter(|it| !named(&it.group).is_empty()).map(|it| it.file).collect();
         let sources = program.reads.iter().map(|read| match named(&read.group).as_slice() {
             [group] => GroupSource::Given(group),
             [] if files.contains(&read.file) => GroupSource::Absent,
@@ -180,7 +181,7 @@ impl<'a> FileEvaluation<'a> {
 
     /// Returns the violation of a condition, if there is one.
     pub fn violation(&mut self, condition: &'a StartupCondition) -> Option<ViolatedCondition<'a>> {
-        if !self.all(&condition.tests)? || !self.all(&condition.guards)? {
+        if !self.all(&condition.tests)? || !self.all(&condition.guards)? || self.all(&[condition.ended]) == Some(true) {
             return None;
         }
         let mut is_exact = self.all(&[condition.doubt]) == Some(false);
@@ -222,7 +223,8 @@ impl<'a> FileEvaluation<'a> {
     /// tried first, and the inner tests before the outer ones.
     fn culprit(&mut self, condition: &StartupCondition) -> Option<(u32, &'a GivenValue)> {
         let graph = &self.program.graph;
-        let as_input = |value| if let (ValueOperation::Input(input), _) = graph.parts(value)? { Some(input) } else { None };
+        let as_input =
+            |value| if let (ValueOperation::Input(input), _) = graph.parts(value)? { Some(input) } else { None };
         let mut suspects = Vec::new();
         for is_named in [true, false] {
             for &test in &condition.tests {

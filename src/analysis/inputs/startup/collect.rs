@@ -54,7 +54,12 @@ fn infer(files: &[LinkedFile]) -> StartupConditions {
         let is_needed = program.code(entry).is_main || procedures.iter().any(|it| unread.contains(it));
         if is_needed && started.insert(entry) && !limits::exceeds!(steps, MAX_STEPS) {
             let trace = Machine::new(&program, &procedures, &mut flows, &leads_to_read).run(entry);
-            tracing::debug!(entry = program.code(entry).name, steps = trace.steps, reads = trace.reads.len(), "executed");
+            tracing::debug!(
+                entry = program.code(entry).name,
+                steps = trace.steps,
+                reads = trace.reads.len(),
+                "executed"
+            );
             steps += trace.steps;
             unread.retain(|reader| !trace.readers.contains(reader));
             conditions.programs.push(derive::conditions(trace));
@@ -69,7 +74,10 @@ fn reads_group(program: &LinkedProgram<'_>, procedure: ProcedureNumber) -> bool 
 }
 
 /// Returns some procedures and all that can be reached from them.
-fn closure(mut found: Vec<ProcedureNumber>, neighbours: &dyn Fn(ProcedureNumber) -> Vec<ProcedureNumber>) -> Vec<ProcedureNumber> {
+fn closure(
+    mut found: Vec<ProcedureNumber>,
+    neighbours: &dyn Fn(ProcedureNumber) -> Vec<ProcedureNumber>,
+) -> Vec<ProcedureNumber> {
     let (mut met, mut next): (FxHashSet<ProcedureNumber>, _) = (found.iter().copied().collect(), 0);
     while let Some(&procedure) = found.get(next) {
         found.extend(neighbours(procedure).into_iter().filter(|&neighbour| met.insert(neighbour)));

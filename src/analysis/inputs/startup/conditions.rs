@@ -21,9 +21,7 @@ impl StartupConditions {
                 input.name == variable && program.reads[input.read as usize].group == group
             };
             for condition in program.conditions.iter().filter(|it| it.is_listed() && it.inputs.iter().any(is_meant)) {
-                if !texts.contains(&condition.text) {
-                    texts.push(condition.text.clone());
-                }
+                texts.extend(condition.text.clone().filter(|text| !texts.contains(text)));
             }
         }
         texts
@@ -72,9 +70,9 @@ pub struct InputVariable {
 pub enum Consequence {
     /// The program stops.
     Stop,
-    /// A subscript is outside constant bounds.
+    /// A subscript is outside the bounds of an array whose size does not depend on the input.
     FixedBound,
-    /// A subscript is outside bounds that depend on the input.
+    /// A subscript is outside the bounds of any other array.
     AllocatedBound,
     /// An array is allocated with a negative extent. The standard allows that, and the array is empty.
     NegativeExtent,
@@ -83,8 +81,8 @@ pub enum Consequence {
 /// A condition, given by the way in which the program fails without it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct StartupCondition {
-    /// The condition in Fortran.
-    pub text: String,
+    /// The condition in Fortran, unless it is too long or has parts without a name.
+    pub text: Option<String>,
     /// The failing statement, as `file:line`.
     pub place: String,
     /// The message that the program prints.
@@ -101,6 +99,8 @@ pub struct StartupCondition {
     /// Whether the program may have ended normally before, or executed unknown code. The failure is approximate unless
     /// this is false.
     pub doubt: SymbolicValue,
+    /// Whether the program has ended before. The failure is not reported if this is true.
+    pub ended: SymbolicValue,
     /// The indices of the inputs that the text names, or else of all on which the tests depend.
     pub inputs: Vec<u32>,
 }

@@ -7,17 +7,23 @@ use super::conditions::{Consequence, ProgramConditions, StartupCondition};
 use super::run::{ExecutionTrace, LiteralRole, PathLiteral, ReachedFailure};
 use super::text::violated_condition;
 use super::values::{SymbolicValue, ValueBuilder, ValueOperation};
+use crate::analysis::inputs::expression::DataOperator;
 
 /// Returns the conditions under which an execution does not fail.
 pub fn conditions(mut trace: ExecutionTrace<'_>) -> ProgramConditions {
-    let failures = std::mem::take(&mut trace.failures);
-    let causes: Vec<Vec<Vec<SymbolicValue>>> = {
-        let tests: Vec<SymbolicValue> = failures.iter().map(|it| it.path[innermost_test(&trace.builder, it)].condition).collect();
-        let mut finder = CauseFinder::new(&mut trace.builder, &trace.messages);
-        tests.into_iter().map(|test| finder.causes(test)).collect()
-    };
     // The check assumes these to be true if they are unknown.
-    let assumed: FxHashSet<SymbolicValue> = trace.reads.iter().flat_map(|read| conjuncts(&trace.builder, &read.path)).collect();
+    let assumed: FxHashSet<SymbolicValue> =
+        trace.reads.iter().flat_map(|read| conjuncts(&trace.builder, &read.path)).collect();
+    let mut failures = std::mem::take(&mut trace.failures);
+    // A failure that a later test on something else decides is not a condition on the input.
+    failures.retain(|failure| {
+        let later = &failure.path[innermost_test(&trace.builder, failure) + 1..];
+        later.iter().all(|test| conjuncts(&trace.builder, &[test.condition]).iter().all(|it| assumed.contains(it)))
+    });
+    let tests: Vec<SymbolicValue> =
+        failures.iter().map(|it| it.path[innermost_test(&trace.builder, it)].condition).collect();
+    let mut finder = CauseFinder::new(&mut trace.builder, &mut trace.messages);
+    let causes: Vec<Vec<Vec<SymbolicValue>>> = tests.into_iter().map(|test| finder.causes(test)).collect();
     let (mut conditions, mut seen) = (Vec::new(), FxHashSet::default());
     for (failure, causes) in failures.iter().zip(causes) {
         for cause in causes {
@@ -30,8 +36,11 @@ pub fn conditions(mut trace: ExecutionTrace<'_>) -> ProgramConditions {
         }
     }
     let ExecutionTrace { builder, mut reads, inputs, .. } = trace;
-    let of_conditions = conditions.iter_mut().flat_map(|it| it.tests.iter_mut().chain(&mut it.guards).chain(&mut it.likely).chain([&mut it.doubt]));
-    let graph = builder.graph.restricted(of_conditions.chain(reads.iter_mut().flat_map(|read| &mut read.path)).collect());
+    let of_conditions = conditions.iter_mut().flat_map(|it| {
+        it.tests.iter_mut().chain(&mut it.guards).chain(&mut it.likely).chain([&mut it.doubt, &mut it.ended])
+    });
+    let graph =
+        builder.graph.restricted(of_conditions.chain(reads.iter_mut().flat_map(|read| &mut read.path)).collect());
     ProgramConditions { graph, reads, inputs, conditions }
 }
 
@@ -53,27 +62,51 @@ fn conjuncts(builder: &ValueBuilder, conditions: &[SymbolicValue]) -> Vec<Symbol
     found
 }
 
+/// Returns the value that a test compares for equality with a constant.
+fn compared(builder: &ValueBuilder, test: SymbolicValue) -> Option<SymbolicValue> {
+    let (ValueOperation::Binary(DataOperator::Equal), &[left, right]) = builder.graph.parts(test)? else { return None };
+    builder.graph.constant(right).map(|_| left)
+}
+
+/// Returns whether a test is a logical namelist variable, its negation, or the selection of one case.
+fn is_switch(builder: &ValueBuilder, test: SymbolicValue) -> bool {
+    builder.is_input(builder.negated(test).or_else(|| compared(builder, test)).unwrap_or(test))
+}
+
 /// Sorts the tests on the path of a failure with one cause. Returns `None` if no namelist file can make them true.
 ///
-/// The text states the cause and the other tests of its procedure, unless the READ is under the same test.
-fn outline(builder: &ValueBuilder, failure: &ReachedFailure, cause: &[SymbolicValue], assumed: &FxHashSet<SymbolicValue>) -> Option<StartupCondition> {
+/// The text states the cause and the other tests of its procedure, and the switches of its callers, unless a READ is under
+/// the same test.
+fn outline(
+    builder: &ValueBuilder,
+    failure: &ReachedFailure,
+    cause: &[SymbolicValue],
+    assumed: &FxHashSet<SymbolicValue>,
+) -> Option<StartupCondition> {
     let innermost = innermost_test(builder, failure);
     let (mut tests, mut guards, mut likely) = (Vec::new(), Vec::new(), Vec::new());
     for (index, PathLiteral { condition, role, depth, .. }) in failure.path.iter().enumerate() {
         for test in conjuncts(builder, if index == innermost { cause } else { std::slice::from_ref(condition) }) {
-            let is_stated = index == innermost || *depth == failure.path[innermost].depth && !assumed.contains(&test);
-            let is_stated = is_stated && builder.has_input(test) && builder.can_hold(test);
+            let is_own = *depth == failure.path[innermost].depth && *role == LiteralRole::Test;
+            let is_stated = index == innermost || (is_own || is_switch(builder, test)) && !assumed.contains(&test);
             match role {
-                _ if is_stated && (index == innermost || *role == LiteralRole::Test) => tests.push(test),
+                _ if is_stated && builder.has_input(test) && builder.can_hold(test) => tests.push(test),
                 LiteralRole::Likely => likely.push(test),
                 LiteralRole::Test if builder.can_hold(test) || assumed.contains(&test) => guards.push(test),
                 LiteralRole::Test => return None,
             }
         }
     }
+    // In the case `n == 2`, the earlier cases for `n` need not be stated.
+    let selectors: Vec<SymbolicValue> = tests.iter().filter_map(|&test| compared(builder, test)).collect();
+    let is_earlier_case = |test: &SymbolicValue| {
+        builder.negated(*test).and_then(|case| compared(builder, case)).is_some_and(|it| selectors.contains(&it))
+    };
+    guards.extend(tests.iter().copied().filter(is_earlier_case));
+    tests.retain(|test| !is_earlier_case(test));
     tests.reverse();
     (!tests.is_empty()).then(|| StartupCondition {
-        text: String::new(),
+        text: None,
         place: failure.place.clone(),
         message: failure.message.clone(),
         consequence: failure.consequence,
@@ -81,12 +114,18 @@ fn outline(builder: &ValueBuilder, failure: &ReachedFailure, cause: &[SymbolicVa
         guards,
         likely,
         doubt: failure.doubt,
+        ended: failure.ended,
         inputs: Vec::new(),
     })
 }
 
 /// Adds the text, the inputs and the most specific message to a condition.
-fn describe(trace: &ExecutionTrace<'_>, condition: &mut StartupCondition, failure: &ReachedFailure, cause: &[SymbolicValue]) {
+fn describe(
+    trace: &ExecutionTrace<'_>,
+    condition: &mut StartupCondition,
+    failure: &ReachedFailure,
+    cause: &[SymbolicValue],
+) {
     // The other tests on the path to a subscript only say that its statement is executed.
     let stated = if failure.consequence == Consequence::Stop { condition.tests.len() } else { 1 };
     let outermost_first: Vec<SymbolicValue> = condition.tests[..stated].iter().rev().copied().collect();
@@ -98,7 +137,8 @@ fn describe(trace: &ExecutionTrace<'_>, condition: &mut StartupCondition, failur
     if inputs.iter().any(is_named) {
         inputs.retain(is_named);
     }
-    (condition.text, condition.inputs) = (text, inputs);
+    // A text that names no namelist variable does not tell the user what to change.
+    (condition.text, condition.inputs) = (text.filter(|_| inputs.iter().any(is_named)), inputs);
     if failure.consequence != Consequence::Stop {
         return;
     }

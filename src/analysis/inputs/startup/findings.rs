@@ -16,8 +16,8 @@ struct ProgramVerdict<'a> {
     /// The groups of the file that the program reads.
     groups: FxHashSet<&'a str>,
     violations: Vec<ViolatedCondition<'a>>,
-    /// The texts of the conditions that the file decides.
-    checked: FxHashSet<&'a str>,
+    /// The place and the text of each condition that the file decides.
+    checked: FxHashSet<(&'a str, Option<&'a str>)>,
 }
 
 impl StartupConditions {
@@ -30,16 +30,21 @@ impl StartupConditions {
         let (mut findings, mut reported, mut checked) = (Vec::new(), FxHashSet::default(), FxHashSet::default());
         for verdict in &verdicts {
             let rivals = |group: &str| -> Vec<&ProgramVerdict<'_>> {
-                verdicts.iter().filter(|it| it.groups.contains(group) && it.groups.len() >= verdict.groups.len()).collect()
+                verdicts
+                    .iter()
+                    .filter(|it| it.groups.contains(group) && it.groups.len() >= verdict.groups.len())
+                    .collect()
             };
             let is_meant = |group: &str| rivals(group).iter().all(|rival| rival.groups.len() == verdict.groups.len());
             if verdict.groups.iter().any(|group| is_meant(group)) {
                 checked.extend(verdict.checked.iter().copied());
             }
             // A value is reported once, and as an error if any of its violations is certain.
-            let (exact, approximate): (Vec<&ViolatedCondition<'_>>, Vec<_>) = verdict.violations.iter().partition(|it| it.is_exact);
+            let (exact, approximate): (Vec<&ViolatedCondition<'_>>, Vec<_>) =
+                verdict.violations.iter().partition(|it| it.is_exact);
             for violation in [exact, approximate].concat() {
-                let agrees = |rival: &&ProgramVerdict<'_>| rival.violations.iter().any(|it| culprit(it) == culprit(violation));
+                let agrees =
+                    |rival: &&ProgramVerdict<'_>| rival.violations.iter().any(|it| culprit(it) == culprit(violation));
                 let group = &violation.group.name;
                 if is_meant(group) && rivals(group).iter().all(agrees) && reported.insert(culprit(violation)) {
                     findings.push(finding(violation, path, text));
@@ -58,8 +63,13 @@ fn verdict<'a>(program: &'a ProgramConditions, groups: &'a [GivenGroup]) -> Opti
     }
     let mut evaluation = FileEvaluation::new(program, groups);
     let violations = program.conditions.iter().filter_map(|condition| evaluation.violation(condition)).collect();
-    let checked = program.conditions.iter().filter(|condition| condition.is_listed() && evaluation.is_checked(condition));
-    Some(ProgramVerdict { groups: read, violations, checked: checked.map(|it| it.text.as_str()).collect() })
+    let checked =
+        program.conditions.iter().filter(|condition| condition.is_listed() && evaluation.is_checked(condition));
+    Some(ProgramVerdict {
+        groups: read,
+        violations,
+        checked: checked.map(|it| (it.place.as_str(), it.text.as_deref())).collect(),
+    })
 }
 
 /// Identifies the value, or the variable without a value, to which a violation is attributed.
@@ -70,13 +80,17 @@ fn culprit<'a>(violation: &ViolatedCondition<'a>) -> (DataPosition, &'a str) {
 fn finding(violation: &ViolatedCondition<'_>, path: &Path, text: &[u8]) -> Finding {
     let ViolatedCondition { condition, group, value, variable, read, is_exact } = *violation;
     let written = value.and_then(|value| text.get(value.range.clone()));
+    let violates = match &condition.text {
+        Some(text) => format!("violates the condition '{text}'"),
+        None => "fails one of the program's tests".to_owned(),
+    };
     let (length, message) = match written {
         Some(written) => {
             let found = quoted(written);
             let found = if found.starts_with(['\'', '"']) { found } else { format!("'{found}'") };
-            (written.len(), format!("{found} violates the condition '{}'", condition.text))
+            (written.len(), format!("{found} {violates}"))
         }
-        None => (group.name.len() + 1, format!("'{variable}' is not given, and its default violates the condition '{}'", condition.text)),
+        None => (group.name.len() + 1, format!("'{variable}' is not given, and its default {violates}")),
     };
     let DataPosition { line, column } = culprit(violation).0;
     let end = LineColumn { line, column: column.saturating_add(u32::try_from(length).unwrap_or(u32::MAX)) };
@@ -86,7 +100,9 @@ fn finding(violation: &ViolatedCondition<'_>, path: &Path, text: &[u8]) -> Findi
     let failure = match condition.consequence {
         Consequence::Stop if message.is_empty() => format!("The program stops at {place}"),
         Consequence::Stop => format!("The program stops at {place} (\"{message}\")"),
-        Consequence::FixedBound | Consequence::AllocatedBound => format!("A subscript of '{message}' is out of bounds at {place}"),
+        Consequence::FixedBound | Consequence::AllocatedBound => {
+            format!("A subscript of '{message}' is out of bounds at {place}")
+        }
         Consequence::NegativeExtent => format!("'{message}' is allocated with a negative extent at {place}"),
     };
     finding.remark(format!("{failure}; the value is read at {read}"));
@@ -96,6 +112,6 @@ fn finding(violation: &ViolatedCondition<'_>, path: &Path, text: &[u8]) -> Findi
     if !is_exact && condition.consequence != Consequence::NegativeExtent {
         finding.remark("Whether the program reaches this point depends on an unknown value");
     }
-    finding.record("read", read);
+    finding.record("read", &read);
     finding
 }

@@ -5,20 +5,23 @@ use super::values::{SymbolicValue, ValueOperation};
 use crate::analysis::inputs::evaluate::Data;
 use crate::analysis::inputs::expression::{DataExpression, DataSubscript, DataVariable, DataVariableId, text};
 
-/// The number of operations of a test after which values are written as the variables that held them.
-const MAX_EXPANDED: usize = 40;
-/// The number of operations of a test after which the remaining values are written as unknown.
-const MAX_WRITTEN: usize = 120;
+/// The maximum number of operations of a test that are written.
+const MAX_WRITTEN: usize = 150;
+/// The maximum length of a text that helps a reader.
+const MAX_LENGTH: usize = 320;
 
-/// Returns the text of the condition that not all of some tests are true, and the names of the variables in it.
-pub fn violated_condition(trace: &ExecutionTrace<'_>, tests: &[SymbolicValue]) -> (String, Vec<String>) {
+/// Returns the text of the condition that not all of some tests are true, unless it is too long or incomplete. Also
+/// returns the names of the variables in it.
+pub fn violated_condition(trace: &ExecutionTrace<'_>, tests: &[SymbolicValue]) -> (Option<String>, Vec<String>) {
     let mut writer = ConditionWriter { trace, variables: Vec::new(), written: 0 };
     let mut condition = DataExpression::logical(false);
     for &test in tests {
         writer.written = 0;
         condition = condition.or(writer.expression(test).not());
     }
-    (text(&condition, &writer.variables, true), writer.variables.into_iter().map(|it| it.name).collect())
+    let is_complete = !condition.has_unknown() && !matches!(condition, DataExpression::Constant(_));
+    let text = Some(text(&condition, &writer.variables, true)).filter(|text| is_complete && text.len() <= MAX_LENGTH);
+    (text, writer.variables.into_iter().map(|it| it.name).collect())
 }
 
 struct ConditionWriter<'a> {
@@ -36,7 +39,12 @@ impl ConditionWriter<'_> {
             _ => self.trace.names.get(&value)?,
         };
         let index = self.variables.iter().position(|known| known.name == name).unwrap_or_else(|| {
-            self.variables.push(DataVariable { name: name.to_owned(), data_type: None, bounds: Vec::new(), is_opaque: false });
+            self.variables.push(DataVariable {
+                name: name.to_owned(),
+                data_type: None,
+                bounds: Vec::new(),
+                is_opaque: false,
+            });
             self.variables.len() - 1
         });
         Some(DataVariableId(index as u32))
@@ -44,8 +52,10 @@ impl ConditionWriter<'_> {
 
     fn expression(&mut self, value: SymbolicValue) -> DataExpression {
         self.written += 1;
-        let is_short = self.written <= MAX_EXPANDED || self.written <= MAX_WRITTEN && !self.trace.names.contains_key(&value);
-        let expanded = if is_short { self.operation(value) } else { None };
+        if self.written > MAX_WRITTEN {
+            return DataExpression::Unknown;
+        }
+        let expanded = self.operation(value);
         expanded.or_else(|| self.variable(value).map(DataExpression::Variable)).unwrap_or(DataExpression::Unknown)
     }
 
@@ -68,7 +78,9 @@ impl ConditionWriter<'_> {
             (ValueOperation::Binary(operator), &[left, right]) => {
                 DataExpression::binary(operator, self.expression(left), self.expression(right))
             }
-            (ValueOperation::Function(name), _) => DataExpression::Call(graph.function(name).to_owned(), self.list(operands)),
+            (ValueOperation::Function(name), _) => {
+                DataExpression::Call(graph.function(name).to_owned(), self.list(operands))
+            }
             (ValueOperation::Convert(_), &[operand]) => self.expression(operand),
             (ValueOperation::Array, _) => DataExpression::Array(self.list(operands)),
             (ValueOperation::Substring, &[text, from, to]) => {

@@ -58,8 +58,11 @@ impl<'p, 'f> EffectTable<'p, 'f> {
         if callees.is_empty() && is_broadcast(call) {
             return changed;
         }
-        let effects: Option<Vec<Rc<OwnEffects>>> = callees.iter().map(|it| self.own(it.procedure).filter(|_| !it.is_entry)).collect();
-        let Some(effects) = effects.filter(|effects| !effects.is_empty()) else { return [changed, call.changes.clone()].concat() };
+        let effects: Option<Vec<Rc<OwnEffects>>> =
+            callees.iter().map(|it| self.own(it.procedure).filter(|_| !it.is_entry)).collect();
+        let Some(effects) = effects.filter(|effects| !effects.is_empty()) else {
+            return [changed, call.changes.clone()].concat();
+        };
         let is_changed = |position: usize| effects.iter().any(|it| it.arguments.contains(&position));
         let has_positions = !call.arguments.is_empty() && call.arguments.len() == call.presence.0.len();
         if !has_positions && effects.iter().any(|it| !it.arguments.is_empty()) {
@@ -73,7 +76,8 @@ impl<'p, 'f> EffectTable<'p, 'f> {
             };
             let is_part = |variable: &&DataVariableId| {
                 let own = &code.variables[variable.index()];
-                own.owner == *owner && own.path.strip_prefix(path).is_some_and(|it| it.is_empty() || it.starts_with(['%', '(']))
+                own.owner == *owner
+                    && own.path.strip_prefix(path).is_some_and(|it| it.is_empty() || it.starts_with(['%', '(']))
             };
             changed.extend(call.changes.iter().filter(is_part));
         }
@@ -94,18 +98,20 @@ impl<'p, 'f> EffectTable<'p, 'f> {
         call.parts.iter().copied().filter(|variable| is_internal && is_dummy(variable)).collect()
     }
 
-    /// Returns whether a node may change variables that are not known.
-    pub fn has_unknown_effects(&self, procedure: ProcedureNumber, node: CodeNodeId) -> bool {
-        match &self.program.code(procedure).nodes[node].kind {
-            // A procedure of a module that is not in the project belongs to a library, which does not know the program's
-            // variables.
+    /// Returns whether a node may change variables that are not known, or is a normal end of the program.
+    pub fn is_doubtful(&self, procedure: ProcedureNumber, node: CodeNodeId) -> bool {
+        let code = self.program.code(procedure);
+        match &code.nodes[node].kind {
+            NodeKind::Stop => !code.unclear_stops.contains(&node),
+            // A library does not know the program's variables.
             NodeKind::Call(call) if self.program.callees(procedure, node).is_empty() => match call.kind {
-                CallKind::Call => !call.name.is_empty() && !is_broadcast(call),
+                CallKind::Call => !call.name.is_empty() && !call.may_be_library && !is_broadcast(call),
                 CallKind::Indirect => true,
                 CallKind::Reference | CallKind::Passed => false,
             },
             NodeKind::Read(read) => read.form == UNKNOWN_GROUP,
-            kind => *kind == NodeKind::Lost,
+            // A label that is never defined also has such a node, without a line.
+            kind => *kind == NodeKind::Lost && code.nodes[node].site.line > 0,
         }
     }
 
@@ -133,10 +139,12 @@ impl<'p, 'f> EffectTable<'p, 'f> {
         for node in 0..code.nodes.len() {
             self.changed(procedure, node).into_iter().for_each(|variable| is_changed[variable.index()] = true);
             effects.summary.slots.extend(self.group_slots(procedure, node));
-            effects.summary.is_doubtful |= code.nodes[node].kind == NodeKind::Stop || self.has_unknown_effects(procedure, node);
+            effects.summary.is_doubtful |= self.is_doubtful(procedure, node);
         }
         // A change through a pointer is not seen as a change of the pointer.
-        for (variable, _) in code.variables.iter().zip(is_changed).filter(|(it, changed)| *changed || it.variable.is_opaque) {
+        for (variable, _) in
+            code.variables.iter().zip(is_changed).filter(|(it, changed)| *changed || it.variable.is_opaque)
+        {
             if let Owner::Dummy(position) = variable.owner {
                 effects.arguments.insert(position);
             } else if variable.is_shared {

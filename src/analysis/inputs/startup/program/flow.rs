@@ -5,7 +5,7 @@ use std::rc::Rc;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::linked::{LinkedProgram, ProcedureNumber};
-use crate::analysis::inputs::code::{CodeNodeId, NodeKind, in_order, successors};
+use crate::analysis::inputs::code::{CodeNode, CodeNodeId, NodeKind, in_order, successors};
 use crate::limits;
 
 /// The maximum length of a chain of calls that is searched for a procedure that always fails.
@@ -61,34 +61,19 @@ impl FlowTable {
         let (mut rank, mut predecessors) = (vec![0; code.nodes.len()], vec![Vec::new(); code.nodes.len()]);
         for (position, &node) in order.iter().enumerate() {
             rank[node] = position;
-            if !program.only_callee(procedure, node).is_some_and(|callee| self.always_fails(program, callee)) {
-                successors(&code.nodes[node].kind).into_iter().for_each(|next| predecessors[next].push(node));
-            }
+            successors(&code.nodes[node].kind).into_iter().for_each(|next| predecessors[next].push(node));
         }
-        let is_end = |node: &CodeNodeId| matches!(code.nodes[*node].kind, NodeKind::Return | NodeKind::Stop | NodeKind::Lost);
-        let alive = reaching(&predecessors, order.iter().copied().filter(is_end).collect(), &|_| true);
+        let mut is_fatal_call = vec![false; code.nodes.len()];
+        for &node in &order {
+            let callee = program.only_callee(procedure, node);
+            let is_optional = || program.branches(procedure, code.nodes[node].site).next().is_some();
+            is_fatal_call[node] = callee.is_some_and(|callee| self.always_fails(program, callee)) && !is_optional();
+        }
+        let is_end =
+            |node: &CodeNodeId| matches!(code.nodes[*node].kind, NodeKind::Return | NodeKind::Stop | NodeKind::Lost);
+        let alive = reaching(&predecessors, order.iter().copied().filter(is_end).collect(), &|it| !is_fatal_call[it]);
         let is_doomed: Vec<bool> = (0..code.nodes.len()).map(|node| !alive.contains(&node)).collect();
-        let mut loops: FxHashMap<CodeNodeId, LoopBody> = FxHashMap::default();
-        // Inner loops come first.
-        for &head in order.iter().rev() {
-            let ends: Vec<CodeNodeId> = predecessors[head].iter().copied().filter(|&it| rank[it] >= rank[head]).collect();
-            if ends.is_empty() && !matches!(code.nodes[head].kind, NodeKind::Do(_)) {
-                continue;
-            }
-            let mut members = reaching(&predecessors, ends, &|node| rank[node] > rank[head]);
-            members.insert(head);
-            let mut positions: Vec<usize> = members.iter().map(|&node| rank[node]).collect();
-            positions.sort_unstable();
-            let nodes: Vec<CodeNodeId> = positions.into_iter().map(|position| order[position]).collect();
-            let mut exits = Vec::new();
-            for next in nodes.iter().flat_map(|&node| successors(&code.nodes[node].kind)) {
-                if !members.contains(&next) && (!is_doomed[next] || is_doomed[head]) && !exits.contains(&next) {
-                    exits.push(next);
-                }
-            }
-            let has_loops = nodes.iter().any(|node| loops.contains_key(node));
-            loops.insert(head, LoopBody { nodes, members, exits, has_loops });
-        }
+        let loops = loops(&code.nodes, &order, (&rank, &predecessors), &is_doomed);
         let flow = Rc::new(ProcedureFlow { rank, is_doomed, loops });
         self.known.insert(procedure, Some(Rc::clone(&flow)));
         flow
@@ -107,8 +92,43 @@ impl FlowTable {
     }
 }
 
+/// Finds the loops among the reachable nodes, which are given in order. The target of each backward edge is a head.
+fn loops(
+    graph: &[CodeNode],
+    order: &[CodeNodeId],
+    (rank, predecessors): (&[usize], &[Vec<CodeNodeId>]),
+    is_doomed: &[bool],
+) -> FxHashMap<CodeNodeId, LoopBody> {
+    let mut loops: FxHashMap<CodeNodeId, LoopBody> = FxHashMap::default();
+    // Inner loops come first.
+    for &head in order.iter().rev() {
+        let ends: Vec<CodeNodeId> = predecessors[head].iter().copied().filter(|&it| rank[it] >= rank[head]).collect();
+        if ends.is_empty() && !matches!(graph[head].kind, NodeKind::Do(_)) {
+            continue;
+        }
+        let mut members = reaching(predecessors, ends, &|node| rank[node] > rank[head]);
+        members.insert(head);
+        let mut positions: Vec<usize> = members.iter().map(|&node| rank[node]).collect();
+        positions.sort_unstable();
+        let nodes: Vec<CodeNodeId> = positions.into_iter().map(|position| order[position]).collect();
+        let mut exits = Vec::new();
+        for next in nodes.iter().flat_map(|&node| successors(&graph[node].kind)) {
+            if !members.contains(&next) && (!is_doomed[next] || is_doomed[head]) && !exits.contains(&next) {
+                exits.push(next);
+            }
+        }
+        let has_loops = nodes.iter().any(|node| loops.contains_key(node));
+        loops.insert(head, LoopBody { nodes, members, exits, has_loops });
+    }
+    loops
+}
+
 /// Returns the allowed nodes from which one of the targets can be reached through allowed nodes.
-fn reaching(predecessors: &[Vec<CodeNodeId>], mut pending: Vec<CodeNodeId>, is_allowed: &dyn Fn(CodeNodeId) -> bool) -> FxHashSet<CodeNodeId> {
+fn reaching(
+    predecessors: &[Vec<CodeNodeId>],
+    mut pending: Vec<CodeNodeId>,
+    is_allowed: &dyn Fn(CodeNodeId) -> bool,
+) -> FxHashSet<CodeNodeId> {
     let mut found = FxHashSet::default();
     while let Some(node) = pending.pop() {
         if is_allowed(node) && found.insert(node) {

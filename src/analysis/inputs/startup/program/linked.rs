@@ -136,7 +136,11 @@ impl<'f> LinkedProgram<'f> {
     }
 
     /// Returns the name and the variables of the namelist group that a procedure reads in this form.
-    pub fn group(&self, procedure: ProcedureNumber, form: &'f ReadForm) -> Option<(&'f str, Vec<(&'f str, &'f CodeVariable)>)> {
+    pub fn group(
+        &self,
+        procedure: ProcedureNumber,
+        form: &'f ReadForm,
+    ) -> Option<(&'f str, Vec<(&'f str, &'f CodeVariable)>)> {
         let resolved = |members: &'f [GroupVariable], variables: &'f [CodeVariable]| {
             members.iter().map(|member| (member.name.as_str(), &variables[member.variable.index()])).collect()
         };
@@ -165,7 +169,12 @@ impl<'f> LinkedProgram<'f> {
         // The first node is that of the END statement.
         let end = code.nodes.first().map_or(0, |node| node.site.line);
         let is_around = move |branch: &&BuildBranch| branch.lines.contains(&site.line) && !branch.lines.contains(&end);
-        self.files[file].branches.iter().filter(move |_| site.file == 0).filter(is_around).map(|it| it.directives.as_str())
+        self.files[file]
+            .branches
+            .iter()
+            .filter(move |_| site.file == 0)
+            .filter(is_around)
+            .map(|it| it.directives.as_str())
     }
 
     /// Formats a line of a procedure as `file:line`.

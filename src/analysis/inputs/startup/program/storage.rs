@@ -54,13 +54,16 @@ impl<'f> SlotTable<'f> {
 
     /// Returns the slot with a key, for one of its declarations.
     pub fn slot(&mut self, key: String, declaration: &'f CodeVariable) -> SlotNumber {
-        let is_irregular = matches!(&declaration.owner, Owner::Common(block) if self.irregular.contains(block.as_str()));
+        let is_irregular =
+            matches!(&declaration.owner, Owner::Common(block) if self.irregular.contains(block.as_str()));
         let is_opaque = is_irregular || declaration.variable.is_opaque;
         if let Some(&slot) = self.by_key.get(&key) {
             let known = &mut self.slots[slot / 2];
             let types = known.declaration.variable.data_type.zip(declaration.variable.data_type);
             let is_scalar = |it: &CodeVariable| it.variable.bounds.is_empty();
-            let is_alike = types.is_none_or(|(one, other)| one.is_like(other) && is_scalar(known.declaration) == is_scalar(declaration));
+            let is_alike = types.is_none_or(|(one, other)| {
+                one.is_like(other) && is_scalar(known.declaration) == is_scalar(declaration)
+            });
             known.is_opaque |= is_opaque || !is_alike;
             return slot;
         }
@@ -82,7 +85,9 @@ impl<'f> SlotTable<'f> {
     pub fn with_components(&self, slot: SlotNumber) -> impl Iterator<Item = SlotNumber> {
         let StorageSlot { key, declaration, .. } = self.get(slot);
         let root = key.split(['%', '(']).next().filter(|_| declaration.variable.data_type.is_none());
-        let is_part = move |other: &SlotNumber| self.get(*other).key.strip_prefix(key).is_some_and(|rest| rest.starts_with(['%', '(']));
+        let is_part = move |other: &SlotNumber| {
+            self.get(*other).key.strip_prefix(key).is_some_and(|rest| rest.starts_with(['%', '(']))
+        };
         let family = root.and_then(|root| self.components.get(root)).into_iter().flatten();
         std::iter::once(slot).chain(family.copied().filter(is_part))
     }

@@ -7,6 +7,9 @@ use crate::analysis::inputs::expression::{DataExpression, DataOperator, DataVari
 use crate::analysis::inputs::startup::conditions::Consequence;
 use crate::analysis::inputs::startup::values::{SymbolicValue, ValueOperation};
 
+/// The maximum number of places at which one test of a subscript is recorded.
+const MAX_PLACES: usize = 4;
+
 impl Machine<'_, '_> {
     /// Checks the array references of an assignment or a READ. Those in conditions are often guarded by another operand.
     pub(super) fn check_subscripts(&mut self, state: &PathState, kind: &NodeKind, site: CodeLine) {
@@ -38,7 +41,13 @@ impl Machine<'_, '_> {
         }
     }
 
-    fn check_reference(&mut self, state: &PathState, array: DataVariableId, reference: &DataExpression, site: CodeLine) {
+    fn check_reference(
+        &mut self,
+        state: &PathState,
+        array: DataVariableId,
+        reference: &DataExpression,
+        site: CodeLine,
+    ) {
         let (ranges, operands) = self.selection(state, array, reference);
         let Some((ValueOperation::Array, bounds)) = self.trace.builder.graph.parts(operands[1]) else { return };
         let (bounds, mut subscripts) = (bounds.to_vec(), operands[2..].iter().copied());
@@ -61,8 +70,19 @@ impl Machine<'_, '_> {
         for (operator, subscript, bound) in tests {
             let is_outside = self.builder().binary(operator, subscript, bound);
             let builder = &self.trace.builder;
-            if subscript != bound && builder.has_input(is_outside) && builder.can_hold(is_outside) {
-                let consequence = if builder.has_input(bound) { Consequence::AllocatedBound } else { Consequence::FixedBound };
+            let is_setting = |value| !builder.has_input(value) || builder.is_near_input(value);
+            if subscript == bound
+                || !builder.has_input(is_outside)
+                || !is_setting(subscript)
+                || !builder.can_hold(is_outside)
+            {
+                continue;
+            }
+            let places = self.subscript_tests.entry(is_outside).or_default();
+            *places += 1;
+            if *places <= MAX_PLACES {
+                let consequence =
+                    if builder.has_input(operands[1]) { Consequence::AllocatedBound } else { Consequence::FixedBound };
                 let when = self.builder().and(has_elements, is_outside);
                 self.fail(state, when, (site, &self.declaration(array).variable.name), consequence);
             }
@@ -70,7 +90,13 @@ impl Machine<'_, '_> {
     }
 
     /// Executes the allocation of an array.
-    pub(super) fn allocate(&mut self, state: &mut PathState, array: DataVariableId, bounds: &[[DataExpression; 2]], site: CodeLine) {
+    pub(super) fn allocate(
+        &mut self,
+        state: &mut PathState,
+        array: DataVariableId,
+        bounds: &[[DataExpression; 2]],
+        site: CodeLine,
+    ) {
         let bounds: Vec<SymbolicValue> = bounds.iter().flatten().map(|bound| self.value(state, bound)).collect();
         for pair in bounds.chunks_exact(2) {
             let builder = self.builder();

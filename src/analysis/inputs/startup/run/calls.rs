@@ -4,6 +4,7 @@ use super::machine::{CallFrame, ExecutionTrace, Machine};
 use super::paths::{MergeContext, PathState};
 use crate::analysis::inputs::code::{ActualArgument, CodeLine, CodeNodeId, Invocation, Owner, Presence, variable_of};
 use crate::analysis::inputs::expression::{DataExpression, DataVariableId};
+use crate::analysis::inputs::startup::conditions::Consequence;
 use crate::analysis::inputs::startup::program::{ProcedureNumber, SlotNumber};
 use crate::analysis::inputs::startup::values::{SymbolicValue, ValueOperation};
 use crate::limits;
@@ -30,7 +31,13 @@ impl<'f> Machine<'_, 'f> {
         self.trace
     }
 
-    fn enter(&mut self, procedure: ProcedureNumber, aliases: Vec<Option<String>>, presence: Vec<Option<bool>>, call: (CodeLine, &'f str)) {
+    fn enter(
+        &mut self,
+        procedure: ProcedureNumber,
+        aliases: Vec<Option<String>>,
+        presence: Vec<Option<bool>>,
+        call: (CodeLine, &'f str),
+    ) {
         let (code, flow) = (self.program.code(procedure), self.flows.flow(self.program, procedure));
         let slots = vec![None; code.variables.len()];
         self.frames.push(CallFrame { procedure, code, flow, aliases, presence, slots, call });
@@ -40,7 +47,12 @@ impl<'f> Machine<'_, 'f> {
     pub(super) fn call(&mut self, mut state: PathState, node: CodeNodeId, call: &'f Invocation) -> Option<PathState> {
         let (caller, site) = (self.frame().procedure, self.frame().code.nodes[node].site);
         let copied = self.copied_arguments(&state, call, site);
-        let Some(callee) = self.program.only_callee(caller, node).filter(|&callee| self.is_affordable(callee)) else {
+        let only = self.program.only_callee(caller, node);
+        let Some(callee) = only.filter(|&callee| self.is_affordable(callee)) else {
+            if only.is_some_and(|callee| self.flows.always_fails(self.program, callee)) {
+                self.fail(&state, SymbolicValue::TRUE, (site, &call.message), Consequence::Stop);
+                return None;
+            }
             self.skip_nodes(&mut state, &[node]);
             return Some(state);
         };
@@ -63,13 +75,15 @@ impl<'f> Machine<'_, 'f> {
         Some(state)
     }
 
-    fn is_affordable(&mut self, callee: ProcedureNumber) -> bool {
-        if limits::reached!(MAX_DEPTH, self.frames.len() >= MAX_DEPTH) || self.frames.iter().any(|it| it.procedure == callee) {
+    fn is_affordable(&self, callee: ProcedureNumber) -> bool {
+        if limits::reached!(MAX_DEPTH, self.frames.len() >= MAX_DEPTH)
+            || self.frames.iter().any(|it| it.procedure == callee)
+        {
             return false;
         }
         let is_far = !self.leads_to_read[callee] && limits::exceeds!(self.trace.steps - self.last_read, MAX_DISTANCE);
         let is_spent = limits::exceeds!(self.spent.get(&callee).copied().unwrap_or(0), MAX_SPENT);
-        !is_far && !is_spent || self.flows.always_fails(self.program, callee)
+        !is_far && !is_spent
     }
 
     /// Returns the key of an actual argument that is a whole variable.
@@ -107,7 +121,8 @@ impl<'f> Machine<'_, 'f> {
     /// Gives a dummy argument of the current procedure its value. Returns its slot, unless it is an array or unused.
     fn copy_in(&mut self, state: &mut PathState, argument: &CopiedArgument<'_>) -> Option<SlotNumber> {
         let variables = &self.frame().code.variables;
-        let index = variables.iter().position(|it| it.owner == Owner::Dummy(argument.position) && it.path.is_empty())?;
+        let index =
+            variables.iter().position(|it| it.owner == Owner::Dummy(argument.position) && it.path.is_empty())?;
         let slot = self.slot(DataVariableId(index as u32));
         let is_array = matches!(argument.expression, DataExpression::Section(..) | DataExpression::Array(_));
         match variables[index].variable.bounds.as_slice() {
@@ -132,7 +147,8 @@ impl<'f> Machine<'_, 'f> {
                 Owner::Dummy(position) => frame.aliases.get(position).is_none_or(Option::is_none),
                 _ => !variable.is_shared,
             };
-            for slot in slot.filter(|_| is_local).into_iter().flat_map(|slot| self.effects.slots.with_components(slot)) {
+            for slot in slot.filter(|_| is_local).into_iter().flat_map(|slot| self.effects.slots.with_components(slot))
+            {
                 state.set(slot, None);
                 state.set(slot + 1, None);
             }
@@ -141,12 +157,21 @@ impl<'f> Machine<'_, 'f> {
 
     /// Updates the caller's variables after a call. `results` has the final value of each copied argument where it is
     /// known, and then the result of a function.
-    fn copy_out(&mut self, state: &mut PathState, (node, call): (CodeNodeId, &Invocation), copied: &[CopiedArgument<'_>], results: &[Option<SymbolicValue>]) {
+    fn copy_out(
+        &mut self,
+        state: &mut PathState,
+        (node, call): (CodeNodeId, &Invocation),
+        copied: &[CopiedArgument<'_>],
+        results: &[Option<SymbolicValue>],
+    ) {
         let caller = self.frame().procedure;
         let mut unknown = self.effects.changed_by_host_association(caller, node);
         // The callee's changes to an argument that is not represented are lost.
-        let is_lost = |(argument, presence): (&ActualArgument, &Presence)| *argument == ActualArgument::None && *presence != Presence::Absent;
-        let mut is_inexact = call.arguments.iter().zip(&call.presence.0).any(is_lost) || call.presence.1 != Presence::Absent;
+        let is_lost = |(argument, presence): (&ActualArgument, &Presence)| {
+            *argument == ActualArgument::None && *presence != Presence::Absent
+        };
+        let mut is_inexact =
+            call.arguments.iter().zip(&call.presence.0).any(is_lost) || call.presence.1 != Presence::Absent;
         for (argument, result) in copied.iter().zip(results) {
             match result {
                 Some(value) if *value != argument.value => self.store(state, argument.expression, *value),

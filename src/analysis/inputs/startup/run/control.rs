@@ -24,7 +24,11 @@ pub(super) const RETURNED: CodeNodeId = CodeNodeId::MAX;
 impl<'f> Machine<'_, 'f> {
     /// Runs a function in a new region that a path enters. The paths that the function returns are made relative to the
     /// current region again.
-    pub(super) fn in_region(&mut self, mut state: PathState, run: &mut dyn FnMut(&mut Self, PathState) -> LivePaths) -> Vec<(CodeNodeId, PathState)> {
+    pub(super) fn in_region(
+        &mut self,
+        mut state: PathState,
+        run: &mut dyn FnMut(&mut Self, PathState) -> LivePaths,
+    ) -> Vec<(CodeNodeId, PathState)> {
         let start = self.outer.len();
         self.outer.append(&mut state.path);
         let LivePaths(mut paths) = run(self, state);
@@ -46,7 +50,9 @@ impl<'f> Machine<'_, 'f> {
     /// Advances paths until all wait at nodes outside the region.
     pub(super) fn advance(&mut self, paths: &mut LivePaths, is_inside: &dyn Fn(CodeNodeId) -> bool) {
         let flow = Rc::clone(&self.frame().flow);
-        while let Some(node) = paths.0.iter().map(|(node, _)| *node).filter(|&it| is_inside(it)).min_by_key(|&it| flow.rank[it]) {
+        while let Some(node) =
+            paths.0.iter().map(|(node, _)| *node).filter(|&it| is_inside(it)).min_by_key(|&it| flow.rank[it])
+        {
             self.trace.steps += paths.0.len();
             if limits::exceeds!(self.trace.steps, MAX_STEPS) || limits::exceeds!(paths.0.len(), MAX_PATHS) {
                 // Without the abandoned paths, the conditions of all others would be wrong.
@@ -61,7 +67,12 @@ impl<'f> Machine<'_, 'f> {
 
     /// Adds the paths that leave a node to the live ones. A path that can only fail is executed at once, so that the
     /// others do not depend on its condition.
-    pub(super) fn continue_from(&mut self, node: CodeNodeId, next: Vec<(CodeNodeId, PathState)>, paths: &mut LivePaths) {
+    pub(super) fn continue_from(
+        &mut self,
+        node: CodeNodeId,
+        next: Vec<(CodeNodeId, PathState)>,
+        paths: &mut LivePaths,
+    ) {
         for (next, state) in next {
             let is_doomed = &self.frame().flow.is_doomed;
             if next != RETURNED && is_doomed[next] && !is_doomed[node] {
@@ -75,7 +86,8 @@ impl<'f> Machine<'_, 'f> {
     /// Executes a node. If another build may not compile its statement, the statement is under an unknown condition.
     pub(super) fn step(&mut self, node: CodeNodeId, state: PathState) -> Vec<(CodeNodeId, PathState)> {
         let (procedure, own) = (self.frame().procedure, &self.frame().code.nodes[node]);
-        let has_effect = matches!(own.kind, NodeKind::Assign(..) | NodeKind::Call(_) | NodeKind::Read(_) | NodeKind::Fail(_));
+        let has_effect =
+            matches!(own.kind, NodeKind::Assign(..) | NodeKind::Call(_) | NodeKind::Read(_) | NodeKind::Fail(_));
         let mut is_compiled = SymbolicValue::TRUE;
         for directives in self.program.branches(procedure, own.site).filter(|_| has_effect) {
             let branch = *self.build.entry(directives).or_insert_with(|| self.trace.builder.unknown());
@@ -83,14 +95,22 @@ impl<'f> Machine<'_, 'f> {
         }
         let [compiled, skipped] = self.fork(state, is_compiled, [LiteralRole::Test; 2]);
         let mut next = compiled.map_or(Vec::new(), |state| self.execute(node, state));
-        next.extend(successors(&own.kind).first().copied().zip(skipped));
+        match (successors(&own.kind).first(), skipped) {
+            (Some(&after), Some(skipped)) => next.push((after, skipped)),
+            // The code that another build executes instead of a STOP is not known.
+            (None, Some(mut skipped)) => {
+                skipped.path.pop();
+                self.end_path(&skipped);
+            }
+            (_, None) => {}
+        }
         next
     }
 
     fn execute(&mut self, node: CodeNodeId, mut state: PathState) -> Vec<(CodeNodeId, PathState)> {
         let (procedure, own) = (self.frame().procedure, &self.frame().code.nodes[node]);
         self.check_subscripts(&state, &own.kind, own.site);
-        if self.effects.has_unknown_effects(procedure, node) {
+        if self.effects.is_doubtful(procedure, node) {
             self.add_doubt(&state);
         }
         match &own.kind {
@@ -105,11 +125,15 @@ impl<'f> Machine<'_, 'f> {
                     self.connections.remove(&unit);
                 }
             }
-            NodeKind::Branch(condition, then, otherwise) => return self.branch(state, node, condition, [*then, *otherwise]),
+            NodeKind::Branch(condition, then, otherwise) => {
+                return self.branch(state, node, condition, [*then, *otherwise]);
+            }
             NodeKind::Read(read) => return self.read(state, node, read),
-            NodeKind::Call(call) => return self.call(state, node, call).map(|it| (call.next, it)).into_iter().collect(),
+            NodeKind::Call(call) => {
+                return self.call(state, node, call).map(|it| (call.next, it)).into_iter().collect();
+            }
             NodeKind::Fail(message) => self.fail(&state, SymbolicValue::TRUE, (own.site, message), Consequence::Stop),
-            NodeKind::Stop => self.add_doubt(&state),
+            NodeKind::Stop => self.end_path(&state),
             NodeKind::Return => return vec![(RETURNED, state)],
             NodeKind::Lost => {
                 let nodes: Vec<CodeNodeId> = (0..self.frame().code.nodes.len()).collect();
@@ -120,13 +144,21 @@ impl<'f> Machine<'_, 'f> {
         successors(&own.kind).first().map(|&next| (next, state)).into_iter().collect()
     }
 
-    fn branch(&mut self, state: PathState, node: CodeNodeId, condition: &DataExpression, targets: [CodeNodeId; 2]) -> Vec<(CodeNodeId, PathState)> {
+    fn branch(
+        &mut self,
+        state: PathState,
+        node: CodeNodeId,
+        condition: &DataExpression,
+        targets: [CodeNodeId; 2],
+    ) -> Vec<(CodeNodeId, PathState)> {
         let (code, condition) = (self.frame().code, self.value(&state, condition));
         // The first node is the END statement, which is not an early return.
         let returns = |target: CodeNodeId| target > 0 && code.nodes[target].kind == NodeKind::Return;
-        let roles = [targets[1], targets[0]].map(|other| if returns(other) { LiteralRole::Likely } else { LiteralRole::Test });
+        let roles =
+            [targets[1], targets[0]].map(|other| if returns(other) { LiteralRole::Likely } else { LiteralRole::Test });
         for side in [true, false] {
-            if let Some(message) = code.messages.get(&(node, side)).filter(|_| self.trace.builder.has_input(condition)) {
+            if let Some(message) = code.messages.get(&(node, side)).filter(|_| self.trace.builder.has_input(condition))
+            {
                 let holds = if side { condition } else { self.builder().not(condition) };
                 self.trace.messages.insert(holds, message);
             }
@@ -145,7 +177,7 @@ impl<'f> Machine<'_, 'f> {
             let may_allocate = matches!(code.nodes[node].kind, NodeKind::Allocate(..) | NodeKind::Call(_));
             self.forget_variables(state, &changed, may_allocate);
             self.effects.group_slots(procedure, node).into_iter().for_each(|slot| self.forget(state, slot, false));
-            if self.effects.has_unknown_effects(procedure, node) {
+            if self.effects.is_doubtful(procedure, node) {
                 self.add_doubt(state);
             }
             for callee in program.callees(procedure, node).iter().map(|callee| callee.procedure) {

@@ -90,7 +90,12 @@ impl Machine<'_, '_> {
     }
 
     /// Returns the operands of `Select` for a reference to an array, and the mask of its ranges.
-    pub(super) fn selection(&mut self, state: &PathState, array: DataVariableId, reference: &DataExpression) -> (u16, Vec<SymbolicValue>) {
+    pub(super) fn selection(
+        &mut self,
+        state: &PathState,
+        array: DataVariableId,
+        reference: &DataExpression,
+    ) -> (u16, Vec<SymbolicValue>) {
         let (mut ranges, mut operands) = (0u16, vec![self.variable(state, array), self.bounds(state, array)]);
         if let DataExpression::Element(_, indices) = reference {
             operands.extend(self.values(state, indices));
@@ -128,7 +133,8 @@ impl Machine<'_, '_> {
                 (ValueOperation::Select(ranges), operands)
             }
             DataExpression::Substring(text, from, to) => {
-                let operands = vec![self.value(state, text), self.value(state, from), self.optional(state, to.as_deref())];
+                let operands =
+                    vec![self.value(state, text), self.value(state, from), self.optional(state, to.as_deref())];
                 (ValueOperation::Substring, operands)
             }
             DataExpression::Not(operand) => {
@@ -193,7 +199,8 @@ impl Machine<'_, '_> {
             DataExpression::Binary(operator, left, right) => {
                 operator.opposite().is_none() && self.is_default_integer(left) && self.is_default_integer(right)
             }
-            _ => variable_of(expression).is_some_and(|it| matches!(self.declaration(it).variable.data_type, Some(DataType::Integer(..=4)))),
+            _ => variable_of(expression)
+                .is_some_and(|it| matches!(self.declaration(it).variable.data_type, Some(DataType::Integer(..=4)))),
         }
     }
 

@@ -44,13 +44,24 @@ impl Machine<'_, '_> {
     }
 
     /// Executes one iteration. Returns the path that reaches the head again, and leaves those that exit in `paths`.
-    fn iterate(&mut self, first: Vec<(CodeNodeId, PathState)>, (head, body): (CodeNodeId, &LoopBody), paths: &mut LivePaths) -> Option<PathState> {
+    fn iterate(
+        &mut self,
+        first: Vec<(CodeNodeId, PathState)>,
+        (head, body): (CodeNodeId, &LoopBody),
+        paths: &mut LivePaths,
+    ) -> Option<PathState> {
         self.continue_from(head, first, paths);
         self.advance(paths, &|node| node != head && body.contains(node));
         paths.take(head, self)
     }
 
-    fn run_counted(&mut self, counted: &DoLoop, (head, body): (CodeNodeId, &LoopBody), mut state: PathState, paths: &mut LivePaths) {
+    fn run_counted(
+        &mut self,
+        counted: &DoLoop,
+        (head, body): (CodeNodeId, &LoopBody),
+        mut state: PathState,
+        paths: &mut LivePaths,
+    ) {
         let variable = DataExpression::Variable(counted.variable);
         let (lower, upper) = (self.value(&state, &counted.lower), self.value(&state, &counted.upper));
         if let Some((first, step, trips)) = self.unrolling(counted, [lower, upper], body) {
@@ -80,7 +91,8 @@ impl Machine<'_, '_> {
         let first = entered.map(|state| (counted.body, state)).into_iter().collect();
         let Some(mut state) = self.iterate(first, (head, body), paths) else { return };
         self.skip_iterations(&mut state, body);
-        if body.exits == [counted.after] && matches!(counted.step, Some(1 | -1)) && !self.has_early_exit(counted, body) {
+        if body.exits == [counted.after] && matches!(counted.step, Some(1 | -1)) && !self.has_early_exit(counted, body)
+        {
             let mut last = state.clone();
             self.store(&mut last, &variable, upper);
             self.check_last_iteration(&last, counted);
@@ -89,7 +101,12 @@ impl Machine<'_, '_> {
     }
 
     /// Returns the first value, the step and the trip count of a loop that is unrolled.
-    fn unrolling(&self, counted: &DoLoop, [lower, upper]: [SymbolicValue; 2], body: &LoopBody) -> Option<(i128, i128, i128)> {
+    fn unrolling(
+        &self,
+        counted: &DoLoop,
+        [lower, upper]: [SymbolicValue; 2],
+        body: &LoopBody,
+    ) -> Option<(i128, i128, i128)> {
         let (first, step) = (self.trace.builder.as_integer(lower)?, counted.step?.into());
         let trips = trip_count(first, self.trace.builder.as_integer(upper)?, step)?;
         let is_simple = !body.has_loops && !self.has_early_exit(counted, body);
@@ -147,7 +164,8 @@ impl Machine<'_, '_> {
                 *known = change.filter(|_| *known == change);
             }
         }
-        let is_private = |it: &CodeVariable| it.variable.bounds.is_empty() && (!it.is_shared || matches!(it.owner, Owner::Dummy(_)));
+        let is_private =
+            |it: &CodeVariable| it.variable.bounds.is_empty() && (!it.is_shared || matches!(it.owner, Owner::Dummy(_)));
         candidates.retain(|variable| is_private(&code.variables[variable.index()]));
         candidates.into_iter().filter_map(|variable| Some((variable, changes[&variable]?))).collect()
     }

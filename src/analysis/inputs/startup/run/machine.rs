@@ -26,6 +26,8 @@ pub struct ReachedFailure {
     pub consequence: Consequence,
     /// Whether the program may have ended or executed unknown code before.
     pub doubt: SymbolicValue,
+    /// Whether the program has ended before.
+    pub ended: SymbolicValue,
 }
 
 /// The result of an execution.
@@ -87,13 +89,21 @@ pub struct Machine<'p, 'f> {
     pub(super) last_read: usize,
     /// The product of the trip counts of the enclosing loops that are unrolled.
     pub(super) unrolled: i128,
+    /// The number of places at which each test of a subscript was recorded.
+    pub(super) subscript_tests: FxHashMap<SymbolicValue, usize>,
     branches: u32,
     doubt: SymbolicValue,
+    ended: SymbolicValue,
 }
 
 impl<'p, 'f> Machine<'p, 'f> {
     /// Creates a machine for the program that consists of some procedures.
-    pub fn new(program: &'p LinkedProgram<'f>, procedures: &[ProcedureNumber], flows: &'p mut FlowTable, leads_to_read: &'p [bool]) -> Self {
+    pub fn new(
+        program: &'p LinkedProgram<'f>,
+        procedures: &[ProcedureNumber],
+        flows: &'p mut FlowTable,
+        leads_to_read: &'p [bool],
+    ) -> Self {
         Machine {
             program,
             flows,
@@ -109,8 +119,10 @@ impl<'p, 'f> Machine<'p, 'f> {
             spent: FxHashMap::default(),
             last_read: 0,
             unrolled: 1,
+            subscript_tests: FxHashMap::default(),
             branches: 0,
             doubt: SymbolicValue::FALSE,
+            ended: SymbolicValue::FALSE,
         }
     }
 
@@ -173,7 +185,12 @@ impl<'p, 'f> Machine<'p, 'f> {
     }
 
     /// Splits a path into the one on which a condition is true and the one on which it is false.
-    pub(super) fn fork(&mut self, state: PathState, condition: SymbolicValue, roles: [LiteralRole; 2]) -> [Option<PathState>; 2] {
+    pub(super) fn fork(
+        &mut self,
+        state: PathState,
+        condition: SymbolicValue,
+        roles: [LiteralRole; 2],
+    ) -> [Option<PathState>; 2] {
         match condition {
             SymbolicValue::TRUE => [Some(state), None],
             SymbolicValue::FALSE => [None, Some(state)],
@@ -196,15 +213,32 @@ impl<'p, 'f> Machine<'p, 'f> {
     /// Records that no later failure is certain if this path is taken. Before the first namelist READ that does not
     /// matter, because the check is of a run that reads the file.
     pub(super) fn add_doubt(&mut self, state: &PathState) {
-        if !self.trace.reads.is_empty() {
-            let conditions = self.conditions(state);
-            let taken = conditions.into_iter().fold(SymbolicValue::TRUE, |all, it| self.trace.builder.and(all, it));
-            self.doubt = self.trace.builder.or(self.doubt, taken);
+        self.doubt = self.or_taken(self.doubt, state);
+    }
+
+    /// Records that no later failure occurs if this path is taken.
+    pub(super) fn end_path(&mut self, state: &PathState) {
+        self.ended = self.or_taken(self.ended, state);
+    }
+
+    /// Returns the condition that another one holds, or that a path is taken after a namelist READ.
+    fn or_taken(&mut self, other: SymbolicValue, state: &PathState) -> SymbolicValue {
+        if self.trace.reads.is_empty() {
+            return other;
         }
+        let taken =
+            self.conditions(state).into_iter().fold(SymbolicValue::TRUE, |all, it| self.trace.builder.and(all, it));
+        self.trace.builder.or(other, taken)
     }
 
     /// Records a failure at a line of the current procedure. It occurs on a path if a further condition holds.
-    pub(super) fn fail(&mut self, state: &PathState, when: SymbolicValue, (site, message): (CodeLine, &str), consequence: Consequence) {
+    pub(super) fn fail(
+        &mut self,
+        state: &PathState,
+        when: SymbolicValue,
+        (site, message): (CodeLine, &str),
+        consequence: Consequence,
+    ) {
         let mut path: Vec<PathLiteral> = self.outer.iter().chain(&state.path).cloned().collect();
         if when != SymbolicValue::TRUE {
             path.push(PathLiteral::new(when, LiteralRole::Test, self.frames.len(), (0, true)));
@@ -216,6 +250,13 @@ impl<'p, 'f> Machine<'p, 'f> {
         let place = self.program.place(procedure, helpers.first().map_or(site, |helper| helper.call.0));
         let passed = helpers.iter().map(|helper| helper.call.1).find(|text| !text.is_empty());
         let message = passed.unwrap_or(message).to_owned();
-        self.trace.failures.push(ReachedFailure { path, place, message, consequence, doubt: self.doubt });
+        self.trace.failures.push(ReachedFailure {
+            path,
+            place,
+            message,
+            consequence,
+            doubt: self.doubt,
+            ended: self.ended,
+        });
     }
 }

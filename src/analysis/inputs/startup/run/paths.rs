@@ -98,9 +98,11 @@ impl PathState {
     fn merge_tests(&mut self, other: &mut PathState, builder: &mut ValueBuilder) -> SymbolicValue {
         let shared = self.shared_tests(other);
         let (own, others) = (self.path.split_off(shared), other.path.split_off(shared));
-        let mut all = |tests: &[PathLiteral]| tests.iter().fold(SymbolicValue::TRUE, |all, it| builder.and(all, it.condition));
+        let mut all =
+            |tests: &[PathLiteral]| tests.iter().fold(SymbolicValue::TRUE, |all, it| builder.and(all, it.condition));
         let (selector, either) = match (own.as_slice(), others.as_slice()) {
-            ([first, own @ ..], [second, others @ ..]) if matches!((&*first.sides, &*second.sides), ([one], [other]) if one ^ 1 == *other) => {
+            ([first, own @ ..], [second, others @ ..]) if matches!((&*first.sides, &*second.sides), ([one], [other]) if one ^ 1 == *other) =>
+            {
                 let (own, others) = (all(own), all(others));
                 (first.condition, builder.choice(first.condition, own, others))
             }
@@ -139,8 +141,12 @@ impl LivePaths {
         loop {
             let waiting: SmallVec<[usize; 4]> = (0..self.0.len()).filter(|&index| self.0[index].0 == node).collect();
             waiting.iter().for_each(|&index| self.drop_unopposed_tests(index));
-            let pairs = waiting.iter().enumerate().flat_map(|(at, &one)| waiting[at + 1..].iter().map(move |&other| (one, other)));
-            let Some((one, other)) = pairs.max_by_key(|&(one, other)| self.0[one].1.shared_tests(&self.0[other].1)) else {
+            let pairs = waiting
+                .iter()
+                .enumerate()
+                .flat_map(|(at, &one)| waiting[at + 1..].iter().map(move |&other| (one, other)));
+            let Some((one, other)) = pairs.max_by_key(|&(one, other)| self.0[one].1.shared_tests(&self.0[other].1))
+            else {
                 return waiting.first().map(|&index| self.0.remove(index).1);
             };
             let (_, other) = self.0.remove(other);

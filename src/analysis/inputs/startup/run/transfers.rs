@@ -28,7 +28,12 @@ impl<'f> Machine<'_, 'f> {
     }
 
     /// Executes a READ, and returns the paths that continue after it.
-    pub(super) fn read(&mut self, mut state: PathState, node: CodeNodeId, read: &'f ReadStatement) -> Vec<(CodeNodeId, PathState)> {
+    pub(super) fn read(
+        &mut self,
+        mut state: PathState,
+        node: CodeNodeId,
+        read: &'f ReadStatement,
+    ) -> Vec<(CodeNodeId, PathState)> {
         let handlers = match self.program.group(self.frame().procedure, &read.form) {
             // Errors in a group are reported by the check of its names and types.
             Some(group) => vec![(read.end, self.read_group(&mut state, node, read, group))],
@@ -52,7 +57,13 @@ impl<'f> Machine<'_, 'f> {
     }
 
     /// Makes the variables of a group inputs. Returns whether the group is found.
-    fn read_group(&mut self, state: &mut PathState, node: CodeNodeId, read: &ReadStatement, (group, members): (&str, Vec<(&str, &'f CodeVariable)>)) -> SymbolicValue {
+    fn read_group(
+        &mut self,
+        state: &mut PathState,
+        node: CodeNodeId,
+        read: &ReadStatement,
+        (group, members): (&str, Vec<(&str, &'f CodeVariable)>),
+    ) -> SymbolicValue {
         let (procedure, index) = (self.frame().procedure, self.trace.reads.len() as u32);
         if self.trace.readers.insert(procedure) {
             self.last_read = self.trace.steps;

@@ -12,6 +12,8 @@ use crate::analysis::inputs::expression::{DataOperator, Value};
 struct Influence {
     /// Whether the value depends on a namelist variable.
     has_input: bool,
+    /// Whether the value is that of a namelist variable, at least on some path.
+    is_input: bool,
     /// Whether some file makes the value known to be false, and known to be true. For a value that is not logical, both
     /// state whether it can be known.
     can_be: [bool; 2],
@@ -32,7 +34,8 @@ pub struct ValueBuilder {
 impl Default for ValueBuilder {
     fn default() -> Self {
         let (by_node, by_constant) = Default::default();
-        let mut builder = ValueBuilder { graph: ValueGraph::default(), influences: Vec::new(), by_node, by_constant, unknowns: 0 };
+        let mut builder =
+            ValueBuilder { graph: ValueGraph::default(), influences: Vec::new(), by_node, by_constant, unknowns: 0 };
         // These become `FALSE`, `TRUE` and `OMITTED`.
         builder.scalar(Value::Logical(false));
         builder.scalar(Value::Logical(true));
@@ -66,7 +69,7 @@ impl ValueBuilder {
         }
         let operation = ValueOperation::Constant(self.graph.constants.len() as u32);
         self.graph.constants.push(data);
-        let value = self.add(operation, Vec::new(), Influence { has_input: false, can_be: [true; 2] });
+        let value = self.add(operation, Vec::new(), Influence { has_input: false, is_input: false, can_be: [true; 2] });
         self.by_constant.insert(key, value);
         value
     }
@@ -81,8 +84,8 @@ impl ValueBuilder {
 
     fn influence(&self, value: SymbolicValue) -> Influence {
         match value {
-            SymbolicValue::FALSE => Influence { has_input: false, can_be: [true, false] },
-            SymbolicValue::TRUE => Influence { has_input: false, can_be: [false, true] },
+            SymbolicValue::FALSE => Influence { has_input: false, is_input: false, can_be: [true, false] },
+            SymbolicValue::TRUE => Influence { has_input: false, is_input: false, can_be: [false, true] },
             _ => self.influences.get(value.0 as usize).copied().unwrap_or_default(),
         }
     }
@@ -90,6 +93,20 @@ impl ValueBuilder {
     /// Returns whether a value depends on a namelist variable.
     pub fn has_input(&self, value: SymbolicValue) -> bool {
         self.influence(value).has_input
+    }
+
+    /// Returns whether a value is that of a namelist variable, at least on some path.
+    pub fn is_input(&self, value: SymbolicValue) -> bool {
+        self.influence(value).is_input
+    }
+
+    /// Returns whether a value is that of a namelist variable, or one operation on such values and constants.
+    pub fn is_near_input(&self, value: SymbolicValue) -> bool {
+        let is_plain = |&operand: &SymbolicValue| self.is_input(operand) || self.graph.constant(operand).is_some();
+        match self.graph.parts(value) {
+            Some((ValueOperation::Binary(_) | ValueOperation::Not, operands)) => operands.iter().all(is_plain),
+            _ => self.is_input(value),
+        }
     }
 
     /// Returns whether some namelist file may make a condition known to be true.
@@ -122,7 +139,7 @@ impl ValueBuilder {
     }
 
     /// Returns the operand of a negation.
-    fn negated(&self, condition: SymbolicValue) -> Option<SymbolicValue> {
+    pub fn negated(&self, condition: SymbolicValue) -> Option<SymbolicValue> {
         if let (ValueOperation::Not, &[operand]) = self.graph.parts(condition)? { Some(operand) } else { None }
     }
 
@@ -136,10 +153,16 @@ impl ValueBuilder {
         self.connect(ValueOperation::Or, SymbolicValue::TRUE, [left, right])
     }
 
-    fn connect(&mut self, operation: ValueOperation, decisive: SymbolicValue, operands: [SymbolicValue; 2]) -> SymbolicValue {
+    fn connect(
+        &mut self,
+        operation: ValueOperation,
+        decisive: SymbolicValue,
+        operands: [SymbolicValue; 2],
+    ) -> SymbolicValue {
         match operands {
             _ if operands.contains(&decisive) => decisive,
-            [SymbolicValue::FALSE | SymbolicValue::TRUE, other] | [other, SymbolicValue::FALSE | SymbolicValue::TRUE] => other,
+            [SymbolicValue::FALSE | SymbolicValue::TRUE, other]
+            | [other, SymbolicValue::FALSE | SymbolicValue::TRUE] => other,
             [left, right] if left == right => left,
             _ => self.operation(operation, operands.to_vec()),
         }
@@ -176,7 +199,9 @@ impl ValueBuilder {
             ValueOperation::Or => [of(0).can_be[0] && of(1).can_be[0], of(0).can_be[1] || of(1).can_be[1]],
             ValueOperation::Choice => [0, 1].map(|truth| of(1).can_be[truth] || of(2).can_be[truth]),
             ValueOperation::Array => [(0..operands.len()).any(can_be_known); 2],
-            ValueOperation::Store(_) => [(can_be_known(0) || can_be_known(1)) && (2..operands.len()).all(can_be_known); 2],
+            ValueOperation::Store(_) => {
+                [(can_be_known(0) || can_be_known(1)) && (2..operands.len()).all(can_be_known); 2]
+            }
             _ => [(0..operands.len()).all(can_be_known); 2],
         };
         // A test of an unknown value keeps its identity, because the READ of a group may show that it is true.
@@ -188,12 +213,21 @@ impl ValueBuilder {
             return self.unknown();
         }
         let has_input = matches!(operation, ValueOperation::Input(_)) || (0..operands.len()).any(|it| of(it).has_input);
-        self.add(operation, operands, Influence { has_input, can_be })
+        let is_input = match operation {
+            ValueOperation::Input(_) => true,
+            ValueOperation::Choice => of(1).is_input || of(2).is_input,
+            ValueOperation::Select(_) | ValueOperation::Convert(_) => of(0).is_input,
+            _ => false,
+        };
+        self.add(operation, operands, Influence { has_input, is_input, can_be })
     }
 
     /// Returns the result of an operation on constants. The array of a `Store` may be unknown.
     fn folded(&self, operation: ValueOperation, operands: &[SymbolicValue]) -> Option<Data> {
-        if matches!(operation, ValueOperation::Input(_) | ValueOperation::Found(_) | ValueOperation::AtLeast | ValueOperation::Array) {
+        if matches!(
+            operation,
+            ValueOperation::Input(_) | ValueOperation::Found(_) | ValueOperation::AtLeast | ValueOperation::Array
+        ) {
             return None;
         }
         let unknown = Data::Scalar(None);

@@ -82,7 +82,9 @@ fn connected(left: &Data, right: &Data, decides: bool) -> Data {
         (Data::Array(many), Data::Scalar(one)) | (Data::Scalar(one), Data::Array(many)) => {
             Data::Array(many.iter().map(|element| pair(element, one)).collect())
         }
-        (Data::Array(left), Data::Array(right)) => Data::Array(left.iter().zip(right).map(|(a, b)| pair(a, b)).collect()),
+        (Data::Array(left), Data::Array(right)) => {
+            Data::Array(left.iter().zip(right).map(|(a, b)| pair(a, b)).collect())
+        }
     }
 }
 
@@ -91,7 +93,11 @@ fn select(array: &Data, bounds: &Data, ranges: u16, subscripts: &[&Data]) -> Opt
     let element = |position: &usize| elements(array).get(*position).cloned().flatten();
     let positions = positions(bounds, ranges, subscripts)?;
     let is_element = ranges == 0 && !subscripts.is_empty();
-    Some(if is_element { Data::Scalar(element(positions.first()?)) } else { Data::Array(positions.iter().map(element).collect()) })
+    Some(if is_element {
+        Data::Scalar(element(positions.first()?))
+    } else {
+        Data::Array(positions.iter().map(element).collect())
+    })
 }
 
 fn store(array: &Data, positions: &[usize], value: &Data) -> Option<Data> {
@@ -108,12 +114,16 @@ fn store(array: &Data, positions: &[usize], value: &Data) -> Option<Data> {
 
 /// Returns the positions of the elements that subscripts denote, if they are known and within the bounds.
 fn positions(bounds: &Data, ranges: u16, mut subscripts: &[&Data]) -> Option<Vec<usize>> {
-    let bound = |value: &Option<Value>| if let Some(Value::Integer(it)) = value { i64::try_from(*it).ok() } else { None };
-    let bounds: Vec<[Option<i64>; 2]> = elements(bounds).chunks_exact(2).map(|it| [bound(&it[0]), bound(&it[1])]).collect();
+    let bound =
+        |value: &Option<Value>| if let Some(Value::Integer(it)) = value { i64::try_from(*it).ok() } else { None };
+    let bounds: Vec<[Option<i64>; 2]> =
+        elements(bounds).chunks_exact(2).map(|it| [bound(&it[0]), bound(&it[1])]).collect();
     let is_whole = subscripts.is_empty();
     let mut indices: Vec<Vec<i128>> = vec![Vec::new()];
     for (dimension, [lower, upper]) in bounds.iter().enumerate() {
-        let given = |operand: &Data, default: Option<i64>| if is_omitted(operand) { default.map(i128::from) } else { integer(operand) };
+        let given = |operand: &Data, default: Option<i64>| {
+            if is_omitted(operand) { default.map(i128::from) } else { integer(operand) }
+        };
         let (first, last, step) = match subscripts {
             _ if is_whole => ((*lower)?.into(), (*upper)?.into(), 1),
             [first, last, step, rest @ ..] if (ranges >> dimension) & 1 == 1 => {
