@@ -29,37 +29,32 @@ enum Alarm {
 }
 
 /// Finds the causes of conditions.
-pub struct CauseFinder<'a, 'f> {
-    builder: &'a mut ValueBuilder,
+#[derive(Default)]
+pub struct CauseFinder<'f> {
     /// The messages that the program prints if conditions hold. The causes of a condition inherit its message.
-    messages: &'a mut FxHashMap<SymbolicValue, &'f str>,
+    pub messages: FxHashMap<SymbolicValue, &'f str>,
     known: FxHashMap<(SymbolicValue, Alarm), Option<Causes>>,
     depth: usize,
 }
 
-impl<'a, 'f> CauseFinder<'a, 'f> {
-    /// Creates a finder.
-    pub fn new(builder: &'a mut ValueBuilder, messages: &'a mut FxHashMap<SymbolicValue, &'f str>) -> Self {
-        CauseFinder { builder, messages, known: FxHashMap::default(), depth: 0 }
-    }
-
+impl CauseFinder<'_> {
     /// Returns alternative conjunctions of which each implies a condition.
-    pub fn causes(&mut self, condition: SymbolicValue) -> Vec<Vec<SymbolicValue>> {
-        self.split(condition, Alarm::Is(true)).map_or_else(|| vec![vec![condition]], Rc::unwrap_or_clone)
+    pub fn causes(&mut self, builder: &mut ValueBuilder, condition: SymbolicValue) -> Vec<Vec<SymbolicValue>> {
+        self.split(builder, condition, Alarm::Is(true)).map_or_else(|| vec![vec![condition]], Rc::unwrap_or_clone)
     }
 
     /// Returns the causes of a part of a condition, or `None` for an integer that is not a counter.
-    fn part(&mut self, value: SymbolicValue, alarm: Alarm) -> Option<Causes> {
+    fn part(&mut self, builder: &mut ValueBuilder, value: SymbolicValue, alarm: Alarm) -> Option<Causes> {
         if let Some(known) = self.known.get(&(value, alarm)) {
             return known.clone();
         }
         let whole = match alarm {
             Alarm::Is(true) => Some(value),
-            Alarm::Is(false) => Some(self.builder.not(value)),
+            Alarm::Is(false) => Some(builder.not(value)),
             Alarm::Positive => None,
         };
         self.depth += 1;
-        let causes = if limits::exceeds!(self.depth, MAX_DEPTH) { None } else { self.split(value, alarm) };
+        let causes = if limits::exceeds!(self.depth, MAX_DEPTH) { None } else { self.split(builder, value, alarm) };
         self.depth -= 1;
         let causes =
             causes.filter(|it| !limits::exceeds!(it.len(), MAX_CAUSES)).or_else(|| Some(Rc::new(vec![vec![whole?]])));
@@ -72,37 +67,44 @@ impl<'a, 'f> CauseFinder<'a, 'f> {
         causes
     }
 
-    fn split(&mut self, value: SymbolicValue, alarm: Alarm) -> Option<Causes> {
+    fn split(&mut self, builder: &mut ValueBuilder, value: SymbolicValue, alarm: Alarm) -> Option<Causes> {
         let constant = |holds: bool| Some(Rc::new(if holds { vec![Vec::new()] } else { Vec::new() }));
         // A namelist variable is not a flag, even if the program sometimes overrides it.
-        let (operation, operands) = self.builder.graph.parts(value).filter(|_| !self.builder.is_input(value))?;
+        let (operation, operands) = builder.graph.parts(value).filter(|_| !builder.is_input(value))?;
         let operands = operands.to_vec();
-        let last = operands.last().and_then(|&last| self.builder.as_integer(last));
+        let last = operands.last().and_then(|&last| builder.as_integer(last));
         match (alarm, operation, operands.as_slice()) {
             (Alarm::Is(truth), ValueOperation::Constant(_), _) => constant((value == SymbolicValue::TRUE) == truth),
             (Alarm::Positive, ValueOperation::Constant(_), _) => {
-                constant(self.builder.as_integer(value).filter(|&it| it >= 0)? > 0)
+                constant(builder.as_integer(value).filter(|&it| it >= 0)? > 0)
             }
-            (Alarm::Is(truth), ValueOperation::Not, &[operand]) => self.part(operand, Alarm::Is(!truth)),
+            (Alarm::Is(truth), ValueOperation::Not, &[operand]) => self.part(builder, operand, Alarm::Is(!truth)),
             (Alarm::Is(true), ValueOperation::Or, &[left, right])
-            | (Alarm::Is(false), ValueOperation::And, &[left, right]) => {
-                Some(Rc::new([self.part(left, alarm)?.to_vec(), self.part(right, alarm)?.to_vec()].concat()))
-            }
+            | (Alarm::Is(false), ValueOperation::And, &[left, right]) => Some(Rc::new(
+                [self.part(builder, left, alarm)?.to_vec(), self.part(builder, right, alarm)?.to_vec()].concat(),
+            )),
             (Alarm::Is(truth), ValueOperation::Binary(operator), &[counter, _]) => {
                 let operator = if truth { operator } else { operator.opposite()? };
                 let is_positive = matches!(
                     (operator, last?),
                     (DataOperator::Greater | DataOperator::NotEqual, 0) | (DataOperator::GreaterEqual, 1)
                 );
-                if is_positive { self.part(counter, Alarm::Positive) } else { None }
+                if is_positive { self.part(builder, counter, Alarm::Positive) } else { None }
             }
             (Alarm::Positive, ValueOperation::Binary(DataOperator::Add), &[counter, _]) if last? > 0 => {
-                self.part(counter, alarm).and(constant(true))
+                self.part(builder, counter, alarm).and(constant(true))
             }
-            (Alarm::Positive, ValueOperation::AtLeast, &[counter]) => self.part(counter, alarm),
+            (Alarm::Positive, ValueOperation::AtLeast, &[counter]) => self.part(builder, counter, alarm),
             (_, ValueOperation::Choice, &[condition, then, otherwise]) => {
-                let sides = [self.part(then, alarm)?, self.part(otherwise, alarm)?];
-                Some(either([condition, self.builder.not(condition)], sides))
+                let sides = [self.part(builder, then, alarm)?, self.part(builder, otherwise, alarm)?];
+                let causes = either([condition, builder.not(condition)], sides);
+                // One counter may raise another.
+                let is_comparison = matches!(builder.graph.parts(condition), Some((ValueOperation::Binary(_), _)));
+                let Some(index) = causes.iter().position(|cause| is_comparison && *cause == [condition]) else {
+                    return Some(causes);
+                };
+                let inner = self.part(builder, condition, Alarm::Is(true))?;
+                Some(Rc::new([&causes[..index], &inner[..], &causes[index + 1..]].concat()))
             }
             _ => None,
         }

@@ -20,17 +20,19 @@ pub fn conditions(mut trace: ExecutionTrace<'_>) -> ProgramConditions {
         let later = &failure.path[innermost_test(&trace.builder, failure) + 1..];
         later.iter().all(|test| conjuncts(&trace.builder, &[test.condition]).iter().all(|it| assumed.contains(it)))
     });
-    let tests: Vec<SymbolicValue> =
-        failures.iter().map(|it| it.path[innermost_test(&trace.builder, it)].condition).collect();
-    let mut finder = CauseFinder::new(&mut trace.builder, &mut trace.messages);
-    let causes: Vec<Vec<Vec<SymbolicValue>>> = tests.into_iter().map(|test| finder.causes(test)).collect();
     let (mut conditions, mut seen) = (Vec::new(), FxHashSet::default());
-    for (failure, causes) in failures.iter().zip(causes) {
-        for cause in causes {
+    let (mut finder, mut printed) = (CauseFinder::default(), 0);
+    for failure in &failures {
+        // A condition that is tested in several places gets the message of the last test before the failure.
+        finder.messages.extend(trace.messages[printed..failure.messages].iter().copied());
+        printed = failure.messages;
+        let test = failure.path[innermost_test(&trace.builder, failure)].condition;
+        for cause in finder.causes(&mut trace.builder, test) {
             let Some(mut condition) = outline(&trace.builder, failure, &cause, &assumed) else { continue };
             let key = [&condition.tests[..], &condition.guards, &condition.likely].concat();
             if seen.insert(key) {
-                describe(&trace, &mut condition, failure, &cause);
+                describe(&trace, &mut condition);
+                choose_message(&finder, &mut condition, test, &cause);
                 conditions.push(condition);
             }
         }
@@ -119,15 +121,10 @@ fn outline(
     })
 }
 
-/// Adds the text, the inputs and the most specific message to a condition.
-fn describe(
-    trace: &ExecutionTrace<'_>,
-    condition: &mut StartupCondition,
-    failure: &ReachedFailure,
-    cause: &[SymbolicValue],
-) {
+/// Adds the text and the inputs to a condition.
+fn describe(trace: &ExecutionTrace<'_>, condition: &mut StartupCondition) {
     // The other tests on the path to a subscript only say that its statement is executed.
-    let stated = if failure.consequence == Consequence::Stop { condition.tests.len() } else { 1 };
+    let stated = if condition.consequence == Consequence::Stop { condition.tests.len() } else { 1 };
     let outermost_first: Vec<SymbolicValue> = condition.tests[..stated].iter().rev().copied().collect();
     let (text, names) = violated_condition(trace, &outermost_first);
     let graph = &trace.builder.graph;
@@ -137,15 +134,23 @@ fn describe(
     if inputs.iter().any(is_named) {
         inputs.retain(is_named);
     }
-    // A text that names no namelist variable does not tell the user what to change.
-    (condition.text, condition.inputs) = (text.filter(|_| inputs.iter().any(is_named)), inputs);
-    if failure.consequence != Consequence::Stop {
-        return;
-    }
-    let own = failure.path[innermost_test(&trace.builder, failure)].condition;
-    let printed = |test: &SymbolicValue| trace.messages.get(test).filter(|_| *test != own);
-    let fallback = || trace.messages.get(&own).filter(|_| !failure.message.contains(char::is_alphabetic));
-    if let Some(message) = cause.iter().rev().find_map(printed).or_else(fallback) {
-        (*message).clone_into(&mut condition.message);
+    // A text whose innermost test names no namelist variable does not tell the user what to change.
+    let (_, innermost) = violated_condition(trace, &condition.tests[..1]);
+    let is_helpful = inputs.iter().any(|&input| innermost.contains(&trace.inputs[input as usize].name));
+    (condition.text, condition.inputs) = (text.filter(|_| is_helpful), inputs);
+}
+
+/// Replaces the message of a STOP by the one that the program prints for the cause of the failing test, if there is one.
+fn choose_message(
+    finder: &CauseFinder<'_>,
+    condition: &mut StartupCondition,
+    test: SymbolicValue,
+    cause: &[SymbolicValue],
+) {
+    let of_cause = cause.iter().rev().filter(|&&part| part != test).find_map(|part| finder.messages.get(part));
+    let is_code = !condition.message.contains(char::is_alphabetic);
+    let message = of_cause.or_else(|| finder.messages.get(&test).filter(|_| is_code));
+    if let Some(&message) = message.filter(|_| condition.consequence == Consequence::Stop) {
+        message.clone_into(&mut condition.message);
     }
 }

@@ -76,7 +76,9 @@ impl<'f> Machine<'_, 'f> {
         for (next, state) in next {
             let is_doomed = &self.frame().flow.is_doomed;
             if next != RETURNED && is_doomed[next] && !is_doomed[node] {
+                let outer = std::mem::replace(&mut self.is_failing, true);
                 self.run_from(next, state);
+                self.is_failing = outer;
             } else {
                 paths.0.push((next, state));
             }
@@ -160,7 +162,7 @@ impl<'f> Machine<'_, 'f> {
             if let Some(message) = code.messages.get(&(node, side)).filter(|_| self.trace.builder.has_input(condition))
             {
                 let holds = if side { condition } else { self.builder().not(condition) };
-                self.trace.messages.insert(holds, message);
+                self.trace.messages.push((holds, message));
             }
         }
         let states = self.fork(state, condition, roles);

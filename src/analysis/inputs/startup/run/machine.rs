@@ -28,6 +28,8 @@ pub struct ReachedFailure {
     pub doubt: SymbolicValue,
     /// Whether the program has ended before.
     pub ended: SymbolicValue,
+    /// The number of entries in [`ExecutionTrace::messages`] that precede it.
+    pub messages: usize,
 }
 
 /// The result of an execution.
@@ -43,8 +45,8 @@ pub struct ExecutionTrace<'f> {
     pub failures: Vec<ReachedFailure>,
     /// The first variable from which each value was read, for values that depend on an input.
     pub names: FxHashMap<SymbolicValue, &'f str>,
-    /// The message that the program prints if a condition holds.
-    pub messages: FxHashMap<SymbolicValue, &'f str>,
+    /// The tested conditions that make the program print a message, in order.
+    pub messages: Vec<(SymbolicValue, &'f str)>,
     /// The procedures that executed a namelist READ.
     pub readers: FxHashSet<ProcedureNumber>,
     /// The number of nodes that were executed.
@@ -91,6 +93,10 @@ pub struct Machine<'p, 'f> {
     pub(super) unrolled: i128,
     /// The number of places at which each test of a subscript was recorded.
     pub(super) subscript_tests: FxHashMap<SymbolicValue, usize>,
+    /// Whether the current path can only fail, whatever it calls on the way.
+    pub(super) is_failing: bool,
+    /// The variables that select the thread or process which reads a namelist. Calls are assumed not to change them.
+    pub(super) reader_selectors: Vec<SlotNumber>,
     branches: u32,
     doubt: SymbolicValue,
     ended: SymbolicValue,
@@ -120,6 +126,8 @@ impl<'p, 'f> Machine<'p, 'f> {
             last_read: 0,
             unrolled: 1,
             subscript_tests: FxHashMap::default(),
+            is_failing: false,
+            reader_selectors: Vec::new(),
             branches: 0,
             doubt: SymbolicValue::FALSE,
             ended: SymbolicValue::FALSE,
@@ -157,8 +165,12 @@ impl<'p, 'f> Machine<'p, 'f> {
         })
     }
 
-    /// Makes the value of a slot and its components unknown. `may_allocate` makes their bounds unknown too.
+    /// Makes the value of a slot and its components unknown. `may_allocate` is set for calls and allocations, and
+    /// makes their bounds unknown too.
     pub(super) fn forget(&mut self, state: &mut PathState, slot: SlotNumber, may_allocate: bool) {
+        if may_allocate && self.reader_selectors.contains(&slot) {
+            return;
+        }
         for slot in self.effects.slots.with_components(slot) {
             state.set(slot, Some(self.trace.builder.unknown()));
             if may_allocate && !self.effects.slots.get(slot).declaration.variable.bounds.is_empty() {
@@ -213,7 +225,9 @@ impl<'p, 'f> Machine<'p, 'f> {
     /// Records that no later failure is certain if this path is taken. Before the first namelist READ that does not
     /// matter, because the check is of a run that reads the file.
     pub(super) fn add_doubt(&mut self, state: &PathState) {
-        self.doubt = self.or_taken(self.doubt, state);
+        if !self.is_failing {
+            self.doubt = self.or_taken(self.doubt, state);
+        }
     }
 
     /// Records that no later failure occurs if this path is taken.
@@ -250,13 +264,7 @@ impl<'p, 'f> Machine<'p, 'f> {
         let place = self.program.place(procedure, helpers.first().map_or(site, |helper| helper.call.0));
         let passed = helpers.iter().map(|helper| helper.call.1).find(|text| !text.is_empty());
         let message = passed.unwrap_or(message).to_owned();
-        self.trace.failures.push(ReachedFailure {
-            path,
-            place,
-            message,
-            consequence,
-            doubt: self.doubt,
-            ended: self.ended,
-        });
+        let (doubt, ended, messages) = (self.doubt, self.ended, self.trace.messages.len());
+        self.trace.failures.push(ReachedFailure { path, place, message, consequence, doubt, ended, messages });
     }
 }

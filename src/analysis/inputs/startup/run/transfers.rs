@@ -2,8 +2,10 @@
 
 use super::machine::Machine;
 use super::paths::{LiteralRole, MergeContext, PathState};
-use crate::analysis::inputs::code::{CodeNodeId, CodeVariable, Open, ReadStatement, defined_variables};
-use crate::analysis::inputs::expression::DataExpression;
+use crate::analysis::inputs::code::{
+    CodeNodeId, CodeVariable, NodeKind, Open, Owner, ReadStatement, changed_variables, defined_variables, in_order,
+};
+use crate::analysis::inputs::expression::{DataExpression, DataOperator, Value};
 use crate::analysis::inputs::startup::conditions::{ExecutedRead, InputVariable};
 use crate::analysis::inputs::startup::values::{SymbolicValue, ValueOperation};
 
@@ -56,6 +58,27 @@ impl<'f> Machine<'_, 'f> {
         paths
     }
 
+    /// Finds the dummy arguments that select the reader of a group, as in `if (thread == 1) read (unit, group)`. Such a
+    /// number is passed to nearly every procedure, including those whose source is missing.
+    fn find_reader_selectors(&mut self, node: CodeNodeId) {
+        let code = self.frame().code;
+        let is_assigned = |variable| code.nodes.iter().any(|node| changed_variables(&node.kind).contains(&variable));
+        for own in &code.nodes {
+            if let NodeKind::Branch(DataExpression::Binary(DataOperator::Equal, left, right), then, otherwise) =
+                &own.kind
+                && let (DataExpression::Variable(variable), DataExpression::Constant(Value::Integer(0 | 1))) =
+                    (&**left, &**right)
+                && matches!(self.declaration(*variable).owner, Owner::Dummy(_))
+                && in_order(&code.nodes, *then).contains(&node)
+                && !in_order(&code.nodes, *otherwise).contains(&node)
+                && !is_assigned(*variable)
+            {
+                let slot = self.slot(*variable);
+                self.reader_selectors.push(slot);
+            }
+        }
+    }
+
     /// Makes the variables of a group inputs. Returns whether the group is found.
     fn read_group(
         &mut self,
@@ -67,6 +90,7 @@ impl<'f> Machine<'_, 'f> {
         let (procedure, index) = (self.frame().procedure, self.trace.reads.len() as u32);
         if self.trace.readers.insert(procedure) {
             self.last_read = self.trace.steps;
+            self.find_reader_selectors(node);
         }
         let unit = match &read.unit {
             Some(unit) => self.value(state, unit),
