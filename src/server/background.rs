@@ -241,7 +241,7 @@ impl Look<'_> {
     /// again.
     fn update_catalogue(&self, path: &Path, document: &OpenDocument, cache: &FileCache<'_>) {
         let file = InputFile::with_text(None, path.to_path_buf(), Arc::clone(&document.text));
-        let build = || Catalogue::new(&mut Collector::new(self.project).with_cache(Some(cache)));
+        let build = || Catalogue::new(&mut Collector::new(self.project).with_cache(Some(cache)), &self.inputs.failures);
         if file.has_groups() && self.board.namelists.update(build) {
             let is_data = |path: &PathBuf| self.documents.get(path).is_some_and(|document| !document.is_fortran);
             self.documents.paths().into_iter().filter(is_data).for_each(|path| self.queue.add(Job::Check(path)));

@@ -39,13 +39,14 @@ pub static BREAKS_CONDITION: Rule = Rule {
     code: "I002",
     name: "breaks-condition",
     explanation: "\
-**What it does.** Reports a value that fails one of the program's own checks. The value leads to ERROR STOP, to a
-STOP with a code or message, or to a procedure that always ends in one. A condition on several values is reported at
-the value that is read last.
+**What it does.** Reports a value that fails one of the program's own checks, or that takes a subscript out of its
+bounds. The check leads to ERROR STOP, to a STOP with a code or after an error message, or to a procedure that always
+ends in one. A condition on several values is reported at one of them.
 
-**Why it matters.** The run would stop with an error.
+**Why it matters.** The run would stop with an error, or overwrite memory.
 
-**Options.** With `--approximate`, partly known conditions are also checked, and reported as warnings.",
+**Options.** A violation in a namelist file is a warning if the program may not reach the check. In other files, such
+partly known conditions are checked only with `--approximate`.",
     bad_example: Example::Sketch("$ camfort-rs inputs --check 10=grades.txt grades.f90   # a grade of -9\n"),
     good_example: Example::Sketch("$ camfort-rs inputs --check 10=grades.txt grades.f90   # a grade of 9\n"),
     ..OF_INPUTS
