@@ -5,19 +5,16 @@ use rustc_hash::FxHashMap;
 use super::blocks::CommonBlock;
 use crate::analysis::inputs::code::{CodeVariable, Owner};
 use crate::analysis::inputs::expression::{
-    CONCATENATE, DataExpression, DataOperator, DataSubscript, DataType, DataVariable, DataVariableId, Value, converted,
+    DataExpression, DataSubscript, DataType, DataVariable, DataVariableId, Value, converted,
 };
 use crate::engines::forward::InitialValues;
 use crate::limits;
 use crate::names::{BaseType, Bounds, PartClass, Resolved, Shape, Symbol, SymbolId, SymbolKind, SymbolType, TypeId};
 use crate::source::Span;
 use crate::syntax::{
-    ArgumentList, ArgumentValue, BinaryOperator, DimensionSpec, Expression as Syntax, ExpressionKind, Literal,
-    LiteralKind, Name, Operations, Reference, StatementId, StatementKind, Tree, UnaryOperator,
+    ArgumentList, ArgumentValue, DimensionSpec, Expression as Syntax, ExpressionKind, Literal, LiteralKind, Name,
+    Reference, StatementId, StatementKind, Tree, UnaryOperator,
 };
-
-/// The maximum depth to which structures are split into components.
-const MAX_DEPTH: usize = 6;
 
 /// The maximum number of nodes in a declared value. Each constant in a chain can double the size of the previous one.
 const MAX_DECLARED_VALUE: usize = 20_000;
@@ -307,66 +304,6 @@ impl<'t> Lowering<'t> {
         }
     }
 
-    fn operations(&mut self, at: StatementId, operations: &Operations) -> DataExpression {
-        let is_power = matches!(operations.rest[0].0, BinaryOperator::Power);
-        if is_power && operations.rest.len() > 1 {
-            return DataExpression::Unknown;
-        }
-        if matches!(operations.rest[0].0, BinaryOperator::Concatenate) {
-            return self.concatenation(at, operations).unwrap_or(DataExpression::Unknown);
-        }
-        let mut result = self.expression(at, &operations.first);
-        for (operator, operand) in &operations.rest {
-            let operand = self.expression(at, operand);
-            result = match operator {
-                BinaryOperator::And => result.and(operand),
-                BinaryOperator::Or => result.or(operand),
-                BinaryOperator::Concatenate | BinaryOperator::Defined(_) => DataExpression::Unknown,
-                BinaryOperator::Power => DataExpression::binary(DataOperator::Power, result, operand),
-                BinaryOperator::Multiply => DataExpression::binary(DataOperator::Multiply, result, operand),
-                BinaryOperator::Divide => DataExpression::binary(DataOperator::Divide, result, operand),
-                BinaryOperator::Add => DataExpression::binary(DataOperator::Add, result, operand),
-                BinaryOperator::Subtract => DataExpression::binary(DataOperator::Subtract, result, operand),
-                BinaryOperator::Equal => DataExpression::binary(DataOperator::Equal, result, operand),
-                BinaryOperator::NotEqual => DataExpression::binary(DataOperator::NotEqual, result, operand),
-                BinaryOperator::Less => DataExpression::binary(DataOperator::Less, result, operand),
-                BinaryOperator::LessEqual => DataExpression::binary(DataOperator::LessEqual, result, operand),
-                BinaryOperator::Greater => DataExpression::binary(DataOperator::Greater, result, operand),
-                BinaryOperator::GreaterEqual => DataExpression::binary(DataOperator::GreaterEqual, result, operand),
-                BinaryOperator::Equivalent => DataExpression::binary(DataOperator::Equivalent, result, operand),
-                BinaryOperator::NotEquivalent => DataExpression::binary(DataOperator::NotEquivalent, result, operand),
-            };
-        }
-        result
-    }
-
-    /// Lowers `a // b` to a call of [`CONCATENATE`], if the length of each left operand is known.
-    fn concatenation(&mut self, at: StatementId, operations: &Operations) -> Option<DataExpression> {
-        let mut operands = std::iter::once(&operations.first).chain(operations.rest.iter().map(|(_, it)| it)).rev();
-        let mut result = self.expression(at, operands.next()?);
-        for operand in operands {
-            let left = self.expression(at, operand);
-            let is_literal = matches!(operand.kind, ExpressionKind::Literal(_)) && !self.tree.ends_with_blank(operand);
-            let length = match &left {
-                DataExpression::Variable(it) | DataExpression::Element(it, _) => {
-                    let DataType::Character(length) = self.variables[it.index()].variable.data_type? else {
-                        return None;
-                    };
-                    DataExpression::integer(length?.into())
-                }
-                DataExpression::Constant(Value::Character(text)) if is_literal => {
-                    DataExpression::integer(i64::try_from(text.len()).ok()?)
-                }
-                DataExpression::Call(name, text) if name == "trim" => {
-                    DataExpression::Call("len_trim".to_owned(), text.clone())
-                }
-                _ => return None,
-            };
-            result = DataExpression::Call(CONCATENATE.to_owned(), vec![left, length, result]);
-        }
-        Some(result).filter(|result| !result.has_unknown())
-    }
-
     /// Lowers a designator or a function reference.
     pub fn reference(&mut self, at: StatementId, reference: &Reference) -> DataExpression {
         let first = &reference.parts[0];
@@ -531,46 +468,6 @@ impl<'t> Lowering<'t> {
         self.resolved.constant(self.tree, at, &expression)
     }
 
-    /// Splits a variable or component into its scalars and arrays of intrinsic type, in order, each with its path.
-    /// Returns `None` if some are unknown.
-    pub fn leaves(&mut self, symbol: SymbolId) -> Option<Vec<Leaf>> {
-        let of = self.resolved.symbol(symbol);
-        let bounds: Vec<Bounds> = of.shape.as_ref().map_or(Vec::new(), |shape| shape_bounds(shape).collect());
-        let mut leaves = Vec::new();
-        let start = Leaf { path: String::new(), type_: of.type_, dimensions: vec![bounds.len()], bounds };
-        self.components(start, &mut leaves, 0)?;
-        Some(leaves)
-    }
-
-    fn components(&self, of: Leaf, leaves: &mut Vec<Leaf>, depth: usize) -> Option<()> {
-        let Some(BaseType::Derived(id)) = of.type_.map(|type_| type_.base) else {
-            data_type(of.type_?)?;
-            leaves.push(of);
-            return Some(());
-        };
-        let table = self.resolved.derived_type(id)?;
-        if limits::reached!(MAX_DEPTH, depth >= MAX_DEPTH) || table.parent.is_some() || table.is_open {
-            return None;
-        }
-        for component in &table.components {
-            if component.properties.pointer || component.properties.allocatable || component.is_procedure {
-                return None;
-            }
-            let own: Vec<Bounds> = component.shape.as_ref().map_or(Vec::new(), |shape| shape_bounds(shape).collect());
-            let brackets = if of.dimensions.last().is_some_and(|&count| count > 0) { "()" } else { "" };
-            let mut dimensions = of.dimensions.clone();
-            dimensions.push(own.len());
-            let leaf = Leaf {
-                path: format!("{}{brackets}%{}", of.path, component.name),
-                type_: component.type_,
-                dimensions,
-                bounds: of.bounds.iter().copied().chain(own).collect(),
-            };
-            self.components(leaf, leaves, depth + 1)?;
-        }
-        Some(())
-    }
-
     /// Returns the type of a reference to a structure.
     pub fn structure(&self, at: StatementId, reference: &Reference) -> Option<TypeId> {
         match self.resolved.type_of(self.tree, at, reference)?.base {
@@ -580,21 +477,8 @@ impl<'t> Lowering<'t> {
     }
 }
 
-/// A scalar or array of an intrinsic type that is part of a variable.
-#[derive(Clone, Debug)]
-pub struct Leaf {
-    /// The components after the variable's name.
-    pub path: String,
-    /// Its type.
-    pub type_: Option<SymbolType>,
-    /// The bounds of all dimensions.
-    pub bounds: Vec<Bounds>,
-    /// How many of them belong to each part of the name.
-    pub dimensions: Vec<usize>,
-}
-
 /// Returns the bounds of a shape. They are unknown if only the rank is known.
-fn shape_bounds(shape: &Shape) -> impl Iterator<Item = Bounds> + '_ {
+pub fn shape_bounds(shape: &Shape) -> impl Iterator<Item = Bounds> + '_ {
     (0..usize::from(shape.rank))
         .map(|index| shape.bounds.get(index).copied().unwrap_or(Bounds { lower: None, upper: None }))
 }

@@ -1,6 +1,6 @@
 //! Lowers namelist groups, and collects the groups and initial values that a module exports to other files.
 
-use super::expression::Leaf;
+use super::leaves::Leaf;
 use super::unit::Lower;
 use crate::analysis::inputs::code::{GroupVariable, Module, ReadForm, UNKNOWN_GROUP, UsedGroup};
 use crate::procedures::namelist_symbols;

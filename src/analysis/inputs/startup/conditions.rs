@@ -11,8 +11,8 @@ pub struct StartupConditions {
 }
 
 impl StartupConditions {
-    /// Returns the Fortran text of each condition that mentions a variable of a group. Names are in lower case, and that
-    /// of the variable includes its components.
+    /// Returns the Fortran text of each condition that mentions a variable of a group. Names are in lower case, and
+    /// that of the variable includes its components.
     pub fn of_variable(&self, group: &str, variable: &str) -> Vec<String> {
         let mut texts = Vec::new();
         for program in self.programs.iter().filter(|program| program.reads.iter().any(|read| read.group == group)) {
@@ -106,8 +106,8 @@ pub struct StartupCondition {
 }
 
 impl StartupCondition {
-    /// Returns whether it is listed and counted. A program has hundreds of conditions on its own allocations, and nearly
-    /// all of them hold for any sensible value.
+    /// Returns whether it is listed and counted. A program has hundreds of conditions on its own allocations, and
+    /// nearly all of them hold for any sensible value.
     pub fn is_listed(&self) -> bool {
         matches!(self.consequence, Consequence::Stop | Consequence::FixedBound)
     }

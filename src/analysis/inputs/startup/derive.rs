@@ -77,8 +77,8 @@ fn is_switch(builder: &ValueBuilder, test: SymbolicValue) -> bool {
 
 /// Sorts the tests on the path of a failure with one cause. Returns `None` if no namelist file can make them true.
 ///
-/// The text states the cause and the other tests of its procedure, and the switches of its callers, unless a READ is under
-/// the same test.
+/// The text states the cause and the other tests of its procedure, and the switches of its callers, unless a READ is
+/// under the same test.
 fn outline(
     builder: &ValueBuilder,
     failure: &ReachedFailure,
@@ -140,7 +140,8 @@ fn describe(trace: &ExecutionTrace<'_>, condition: &mut StartupCondition) {
     (condition.text, condition.inputs) = (text.filter(|_| is_helpful), inputs);
 }
 
-/// Replaces the message of a STOP by the one that the program prints for the cause of the failing test, if there is one.
+/// Replaces the message of a STOP by the one that the program prints for the cause of the failing test, if there is
+/// one.
 fn choose_message(
     finder: &CauseFinder<'_>,
     condition: &mut StartupCondition,

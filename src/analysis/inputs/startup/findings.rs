@@ -23,8 +23,8 @@ struct ProgramVerdict<'a> {
 impl StartupConditions {
     /// Checks the groups of the file with a path and a text. Returns the findings and the number of checked conditions.
     ///
-    /// A group is meant for the program that reads most of the file's groups. If there are several such programs, a value
-    /// is wrong only if it is wrong for all of them.
+    /// A group is meant for the program that reads most of the file's groups. If there are several such programs, a
+    /// value is wrong only if it is wrong for all of them.
     pub fn check(&self, groups: &[GivenGroup], path: &Path, text: &[u8]) -> (Vec<Finding>, usize) {
         let verdicts: Vec<ProgramVerdict<'_>> = self.programs.iter().filter_map(|it| verdict(it, groups)).collect();
         let (mut findings, mut reported, mut checked) = (Vec::new(), FxHashSet::default(), FxHashSet::default());

@@ -11,7 +11,8 @@
 //! 4. `check` evaluates the conditions on the groups of a file, and `findings` reports the violations.
 //!
 //! Weakest preconditions, which the reading plans use, were rejected for this task. Models test their values thousands
-//! of statements after the READ, through flags and error counters, and the conditions outgrow any limit on the way back.
+//! of statements after the READ, through flags and error counters, and the conditions outgrow any limit on the way
+//! back.
 //!
 //! Entry point: [`StartupConditions`].
 

@@ -85,8 +85,8 @@ impl<'p, 'f> EffectTable<'p, 'f> {
         changed
     }
 
-    /// Returns the dummy arguments of a procedure that a call of one of its internal procedures may change. The internal
-    /// procedure has other slots for them.
+    /// Returns the dummy arguments of a procedure that a call of one of its internal procedures may change. The
+    /// internal procedure has other slots for them.
     pub fn changed_by_host_association(&self, procedure: ProcedureNumber, node: CodeNodeId) -> Vec<DataVariableId> {
         let code = self.program.code(procedure);
         let is_internal = self.program.callees(procedure, node).iter().any(|callee| {

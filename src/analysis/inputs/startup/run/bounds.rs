@@ -11,7 +11,8 @@ use crate::analysis::inputs::startup::values::{SymbolicValue, ValueOperation};
 const MAX_PLACES: usize = 4;
 
 impl Machine<'_, '_> {
-    /// Checks the array references of an assignment or a READ. Those in conditions are often guarded by another operand.
+    /// Checks the array references of an assignment or a READ. Those in conditions are often guarded by another
+    /// operand.
     pub(super) fn check_subscripts(&mut self, state: &PathState, kind: &NodeKind, site: CodeLine) {
         if let NodeKind::Assign(place, value, _) = kind {
             self.check_references(state, place, site);

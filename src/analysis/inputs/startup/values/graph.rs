@@ -56,8 +56,8 @@ pub enum ValueOperation {
     Array,
     /// The characters of a string from one position to another, which may be omitted.
     Substring,
-    /// A part of an array. The operands are the array, its bounds and the subscripts, of which the whole array has none.
-    /// If bit `i` is set, subscript `i` is a range and takes three operands.
+    /// A part of an array. The operands are the array, its bounds and the subscripts, of which the whole array has
+    /// none. If bit `i` is set, subscript `i` is a range and takes three operands.
     Select(u16),
     /// An array after an assignment to a part. The operands are the assigned value, and then those of `Select`.
     Store(u16),

@@ -1,0 +1,68 @@
+//! Lowers binary operations.
+
+use super::expression::Lowering;
+use crate::analysis::inputs::expression::{CONCATENATE, DataExpression, DataOperator, DataType, Value};
+use crate::syntax::{BinaryOperator, ExpressionKind, Operations, StatementId};
+
+impl Lowering<'_> {
+    /// Lowers a chain of operations of one precedence.
+    pub(super) fn operations(&mut self, at: StatementId, operations: &Operations) -> DataExpression {
+        let is_power = matches!(operations.rest[0].0, BinaryOperator::Power);
+        if is_power && operations.rest.len() > 1 {
+            return DataExpression::Unknown;
+        }
+        if matches!(operations.rest[0].0, BinaryOperator::Concatenate) {
+            return self.concatenation(at, operations).unwrap_or(DataExpression::Unknown);
+        }
+        let mut result = self.expression(at, &operations.first);
+        for (operator, operand) in &operations.rest {
+            let operand = self.expression(at, operand);
+            result = match operator {
+                BinaryOperator::And => result.and(operand),
+                BinaryOperator::Or => result.or(operand),
+                BinaryOperator::Concatenate | BinaryOperator::Defined(_) => DataExpression::Unknown,
+                BinaryOperator::Power => DataExpression::binary(DataOperator::Power, result, operand),
+                BinaryOperator::Multiply => DataExpression::binary(DataOperator::Multiply, result, operand),
+                BinaryOperator::Divide => DataExpression::binary(DataOperator::Divide, result, operand),
+                BinaryOperator::Add => DataExpression::binary(DataOperator::Add, result, operand),
+                BinaryOperator::Subtract => DataExpression::binary(DataOperator::Subtract, result, operand),
+                BinaryOperator::Equal => DataExpression::binary(DataOperator::Equal, result, operand),
+                BinaryOperator::NotEqual => DataExpression::binary(DataOperator::NotEqual, result, operand),
+                BinaryOperator::Less => DataExpression::binary(DataOperator::Less, result, operand),
+                BinaryOperator::LessEqual => DataExpression::binary(DataOperator::LessEqual, result, operand),
+                BinaryOperator::Greater => DataExpression::binary(DataOperator::Greater, result, operand),
+                BinaryOperator::GreaterEqual => DataExpression::binary(DataOperator::GreaterEqual, result, operand),
+                BinaryOperator::Equivalent => DataExpression::binary(DataOperator::Equivalent, result, operand),
+                BinaryOperator::NotEquivalent => DataExpression::binary(DataOperator::NotEquivalent, result, operand),
+            };
+        }
+        result
+    }
+
+    /// Lowers `a // b` to a call of [`CONCATENATE`], if the length of each left operand is known.
+    fn concatenation(&mut self, at: StatementId, operations: &Operations) -> Option<DataExpression> {
+        let mut operands = std::iter::once(&operations.first).chain(operations.rest.iter().map(|(_, it)| it)).rev();
+        let mut result = self.expression(at, operands.next()?);
+        for operand in operands {
+            let left = self.expression(at, operand);
+            let is_literal = matches!(operand.kind, ExpressionKind::Literal(_)) && !self.tree.ends_with_blank(operand);
+            let length = match &left {
+                DataExpression::Variable(it) | DataExpression::Element(it, _) => {
+                    let DataType::Character(length) = self.variables[it.index()].variable.data_type? else {
+                        return None;
+                    };
+                    DataExpression::integer(length?.into())
+                }
+                DataExpression::Constant(Value::Character(text)) if is_literal => {
+                    DataExpression::integer(i64::try_from(text.len()).ok()?)
+                }
+                DataExpression::Call(name, text) if name == "trim" => {
+                    DataExpression::Call("len_trim".to_owned(), text.clone())
+                }
+                _ => return None,
+            };
+            result = DataExpression::Call(CONCATENATE.to_owned(), vec![left, length, result]);
+        }
+        Some(result).filter(|result| !result.has_unknown())
+    }
+}
