@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use super::check::{Catches, DataFault, DataPath, FactKind, check, data_path, findings};
 use super::namelists::{Catalogue, NamelistCoverage, NamelistOutline, check_namelists};
-use super::plan::{Plan, PlannedForm, ReadStep, Step};
+use super::plan::{Plan, PlannedForm, ReadStep, Step, place};
 use super::rules;
 use crate::diagnostics::{Finding, Severity};
 use crate::workspace::files;
@@ -214,15 +214,21 @@ fn combine(catalogue: Option<&Catalogue>, file: &InputFile, outcomes: Vec<PlanOu
     let is_other_data = result.has_plan && outcomes.iter().all(|outcome| outcome.group_reads.is_empty());
     let catalogue =
         catalogue.filter(|catalogue| file.has_known_group(catalogue) || (file.has_groups() && !is_other_data));
+    let mut failing_places = Vec::new();
     if let (Some(catalogue), Some(bytes)) = (catalogue, &file.bytes) {
         let check = check_namelists(catalogue, &file.path, bytes);
+        failing_places = check.failing_places;
         (result.findings, result.namelists) = (check.findings, Some(check.coverage));
         result.unchecked_from = result.unchecked_from.and_then(|line| file.other_text_from(line));
     }
     let by_name = result.findings.len();
     for outcome in &outcomes {
         for (fault, finding) in &outcome.faults {
-            if result.namelists.is_none() || adds_to(&result.findings[..by_name], file, outcome, fault, finding) {
+            let is_reported = matches!(fault.kind, FactKind::Breaks(_))
+                && outcome.group_reads.iter().any(|read| read.at == fault.read)
+                && fault.failure.as_ref().is_some_and(|it| failing_places.contains(&place(outcome.plan, it.at)));
+            let is_news = || !is_reported && adds_to(&result.findings[..by_name], file, outcome, fault, finding);
+            if result.namelists.is_none() || is_news() {
                 result.findings.push(finding.clone());
             }
         }

@@ -22,6 +22,8 @@ pub struct NamelistCheck {
     pub coverage: NamelistCoverage,
     /// The groups that were checked, with their values.
     pub given: Vec<GivenGroup>,
+    /// The statements that the reported values make fail, as `file:line`.
+    pub failing_places: Vec<String>,
 }
 
 /// The parts of a namelist file that were checked. It is displayed as the closing line for the file.
@@ -95,9 +97,9 @@ pub fn check_namelists(catalogue: &Catalogue, path: &Path, text: &[u8]) -> Namel
             check.add(messages, written, reading);
         }
     }
-    let (violations, checked) = catalogue.conditions.check(&check.given, path, text);
-    check.findings.extend(violations);
-    check.coverage.conditions = checked;
+    let conditions = catalogue.conditions.check(&check.given, path, text);
+    check.findings.extend(conditions.findings);
+    (check.failing_places, check.coverage.conditions) = (conditions.places, conditions.checked);
     check.findings.sort_by_key(|finding| finding.location.start);
     check
 }

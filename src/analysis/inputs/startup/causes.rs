@@ -17,7 +17,7 @@ const MAX_DEPTH: usize = 600;
 const MAX_CAUSES: usize = 600;
 
 /// Alternative conjunctions, outermost test first, of which each implies a condition.
-type Causes = Rc<Vec<Vec<SymbolicValue>>>;
+type CauseList = Rc<Vec<Vec<SymbolicValue>>>;
 
 /// The property of a value whose causes are wanted.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -33,7 +33,7 @@ enum Alarm {
 pub struct CauseFinder<'f> {
     /// The messages that the program prints if conditions hold. The causes of a condition inherit its message.
     pub messages: FxHashMap<SymbolicValue, &'f str>,
-    known: FxHashMap<(SymbolicValue, Alarm), Option<Causes>>,
+    known: FxHashMap<(SymbolicValue, Alarm), Option<CauseList>>,
     depth: usize,
 }
 
@@ -44,7 +44,7 @@ impl CauseFinder<'_> {
     }
 
     /// Returns the causes of a part of a condition, or `None` for an integer that is not a counter.
-    fn part(&mut self, builder: &mut ValueBuilder, value: SymbolicValue, alarm: Alarm) -> Option<Causes> {
+    fn part(&mut self, builder: &mut ValueBuilder, value: SymbolicValue, alarm: Alarm) -> Option<CauseList> {
         if let Some(known) = self.known.get(&(value, alarm)) {
             return known.clone();
         }
@@ -67,7 +67,7 @@ impl CauseFinder<'_> {
         causes
     }
 
-    fn split(&mut self, builder: &mut ValueBuilder, value: SymbolicValue, alarm: Alarm) -> Option<Causes> {
+    fn split(&mut self, builder: &mut ValueBuilder, value: SymbolicValue, alarm: Alarm) -> Option<CauseList> {
         let constant = |holds: bool| Some(Rc::new(if holds { vec![Vec::new()] } else { Vec::new() }));
         // A namelist variable is not a flag, even if the program sometimes overrides it.
         let (operation, operands) = builder.graph.parts(value).filter(|_| !builder.is_input(value))?;
@@ -112,7 +112,7 @@ impl CauseFinder<'_> {
 }
 
 /// Returns the causes of a choice. A cause that suffices on both sides does not depend on the choice.
-fn either(conditions: [SymbolicValue; 2], sides: [Causes; 2]) -> Causes {
+fn either(conditions: [SymbolicValue; 2], sides: [CauseList; 2]) -> CauseList {
     let mut causes: Vec<Vec<SymbolicValue>> = Vec::new();
     let is_shared =
         |cause: &Vec<SymbolicValue>| sides.iter().all(|side| side.iter().any(|it| it.is_empty() || it == cause));

@@ -8,8 +8,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::conditions::{Consequence, ProgramConditions, StartupCondition};
 use super::values::{MAX_ELEMENTS, SymbolicValue, ValueOperation, apply, truth};
 use crate::analysis::inputs::data::{GivenGroup, GivenValue};
-use crate::analysis::inputs::evaluate::Data;
-use crate::analysis::inputs::expression::Value;
+use crate::analysis::inputs::evaluate::{Data, each};
+use crate::analysis::inputs::expression::{DataType, Value};
 
 /// The maximum number of values that are tried as the cause of one violation.
 const MAX_SUSPECTS: usize = 100;
@@ -50,11 +50,13 @@ pub struct FileEvaluation<'a> {
     /// A value of the file that is treated as unknown, to see whether a violation depends on it.
     hidden: Option<&'a GivenValue>,
     known: FxHashMap<SymbolicValue, Data>,
+    /// Whether reals of kind 4 are computed with kind 8.
+    is_promoted: bool,
 }
 
 impl<'a> FileEvaluation<'a> {
-    /// Prepares the evaluation.
-    pub fn new(program: &'a ProgramConditions, groups: &'a [GivenGroup]) -> Self {
+    /// Prepares the evaluation. With `is_promoted`, it models a build in which default reals have double precision.
+    pub fn new(program: &'a ProgramConditions, groups: &'a [GivenGroup], is_promoted: bool) -> Self {
         let named = |name: &str| groups.iter().filter(|group| group.name == name).collect::<Vec<_>>();
         let files: FxHashSet<u32> =
             program.reads.iter().filter(|it| !named(&it.group).is_empty()).map(|it| it.file).collect();
@@ -64,7 +66,8 @@ impl<'a> FileEvaluation<'a> {
             _ => GroupSource::Unseen,
         });
         let (assumed, known) = Default::default();
-        let mut evaluation = FileEvaluation { program, sources: sources.collect(), assumed, hidden: None, known };
+        let mut evaluation =
+            FileEvaluation { program, sources: sources.collect(), assumed, hidden: None, known, is_promoted };
         let mut is_read = FxHashSet::default();
         for (index, read) in program.reads.iter().enumerate() {
             let is_given = matches!(evaluation.sources[index], GroupSource::Given(_));
@@ -123,7 +126,7 @@ impl<'a> FileEvaluation<'a> {
             if !self.known.contains_key(&value) {
                 let operands: Vec<&Data> = operands.iter().map(|operand| &self.known[operand]).collect();
                 let data = self.result(value, &operands);
-                self.known.insert(value, data);
+                self.known.insert(value, if self.is_promoted { promoted(data) } else { data });
             }
         }
     }
@@ -139,6 +142,9 @@ impl<'a> FileEvaluation<'a> {
                 GroupSource::Absent => Some(Value::Logical(false)),
                 GroupSource::Unseen => None,
             }),
+            Some((ValueOperation::Convert(DataType::Real(4)), _)) if self.is_promoted => {
+                apply(&self.program.graph, ValueOperation::Convert(DataType::Real(8)), operands)
+            }
             Some((operation, _)) => apply(&self.program.graph, operation, operands),
             None => Data::Scalar(None),
         }
@@ -177,6 +183,11 @@ impl<'a> FileEvaluation<'a> {
     /// Returns whether a condition concerns the file, and the file decides it.
     pub fn is_checked(&mut self, condition: &StartupCondition) -> bool {
         condition.inputs.iter().any(|&input| self.given(input).is_some()) && self.all(&condition.tests).is_some()
+    }
+
+    /// Returns whether the tests of a condition are true.
+    pub fn fails(&mut self, condition: &StartupCondition) -> bool {
+        self.all(&condition.tests) == Some(true)
     }
 
     /// Returns the violation of a condition, if there is one.
@@ -244,4 +255,12 @@ impl<'a> FileEvaluation<'a> {
         (self.hidden, self.known) = (None, known);
         found.map(|(_, input, value)| (input, value))
     }
+}
+
+/// Converts reals of kind 4 to kind 8, by way of the shortest decimal numbers that denote them.
+fn promoted(data: Data) -> Data {
+    each(data, &|value| match value {
+        Value::Real(single, 4) => Some(Value::Real((*single as f32).to_string().parse().ok()?, 8)),
+        other => Some(other.clone()),
+    })
 }

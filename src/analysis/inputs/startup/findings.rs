@@ -11,6 +11,17 @@ use crate::analysis::inputs::rules;
 use crate::diagnostics::{Finding, Location, Severity};
 use crate::source::LineColumn;
 
+/// The result of checking a file against the conditions.
+#[derive(Debug)]
+pub struct ConditionFindings {
+    /// The findings.
+    pub findings: Vec<Finding>,
+    /// The statements that the reported values make fail, as `file:line`.
+    pub places: Vec<String>,
+    /// The number of conditions that the file decides.
+    pub checked: usize,
+}
+
 /// The result of one program for a file.
 struct ProgramVerdict<'a> {
     /// The groups of the file that the program reads.
@@ -21,11 +32,11 @@ struct ProgramVerdict<'a> {
 }
 
 impl StartupConditions {
-    /// Checks the groups of the file with a path and a text. Returns the findings and the number of checked conditions.
+    /// Checks the groups of the file with a path and a text.
     ///
     /// A group is meant for the program that reads most of the file's groups. If there are several such programs, a
     /// value is wrong only if it is wrong for all of them.
-    pub fn check(&self, groups: &[GivenGroup], path: &Path, text: &[u8]) -> (Vec<Finding>, usize) {
+    pub fn check(&self, groups: &[GivenGroup], path: &Path, text: &[u8]) -> ConditionFindings {
         let verdicts: Vec<ProgramVerdict<'_>> = self.programs.iter().filter_map(|it| verdict(it, groups)).collect();
         let (mut findings, mut reported, mut checked) = (Vec::new(), FxHashSet::default(), FxHashSet::default());
         for verdict in &verdicts {
@@ -51,7 +62,10 @@ impl StartupConditions {
                 }
             }
         }
-        (findings, checked.len())
+        let places =
+            verdicts.iter().flat_map(|verdict| &verdict.violations).filter(|it| reported.contains(&culprit(it)));
+        let places = places.map(|violation| violation.condition.place.clone()).collect();
+        ConditionFindings { findings, places, checked: checked.len() }
     }
 }
 
@@ -61,8 +75,10 @@ fn verdict<'a>(program: &'a ProgramConditions, groups: &'a [GivenGroup]) -> Opti
     if read.is_empty() {
         return None;
     }
-    let mut evaluation = FileEvaluation::new(program, groups);
-    let violations = program.conditions.iter().filter_map(|condition| evaluation.violation(condition)).collect();
+    let [mut evaluation, mut promoted] = [false, true].map(|it| FileEvaluation::new(program, groups, it));
+    let violations = program.conditions.iter().filter_map(|condition| evaluation.violation(condition));
+    // Many programs are compiled with an option such as `-fdefault-real-8`, so rounding must not decide a violation.
+    let violations = violations.filter(|violation| promoted.fails(violation.condition)).collect();
     let checked =
         program.conditions.iter().filter(|condition| condition.is_listed() && evaluation.is_checked(condition));
     Some(ProgramVerdict {

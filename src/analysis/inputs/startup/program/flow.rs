@@ -37,6 +37,8 @@ pub struct ProcedureFlow {
     pub rank: Vec<usize>,
     /// Whether every path from a node ends in a failure.
     pub is_doomed: Vec<bool>,
+    /// Whether the procedure always fails, but another build may replace it by one that works.
+    pub is_placeholder: bool,
     /// The loops by their heads.
     pub loops: FxHashMap<CodeNodeId, LoopBody>,
 }
@@ -74,7 +76,8 @@ impl FlowTable {
         let alive = reaching(&predecessors, order.iter().copied().filter(is_end).collect(), &|it| !is_fatal_call[it]);
         let is_doomed: Vec<bool> = (0..code.nodes.len()).map(|node| !alive.contains(&node)).collect();
         let loops = loops(&code.nodes, &order, (&rank, &predecessors), &is_doomed);
-        let flow = Rc::new(ProcedureFlow { rank, is_doomed, loops });
+        let is_placeholder = is_doomed[code.entry] && program.is_placeholder(procedure);
+        let flow = Rc::new(ProcedureFlow { rank, is_doomed, is_placeholder, loops });
         self.known.insert(procedure, Some(Rc::clone(&flow)));
         flow
     }
@@ -88,7 +91,7 @@ impl FlowTable {
         self.depth += 1;
         let flow = self.flow(program, procedure);
         self.depth -= 1;
-        flow.is_doomed[program.code(procedure).entry]
+        flow.is_doomed[program.code(procedure).entry] && !flow.is_placeholder
     }
 }
 

@@ -102,6 +102,16 @@ impl<'f> LinkedProgram<'f> {
         find(&call.file, call.module.as_deref()).map_or_else(externals, |callee| vec![callee])
     }
 
+    /// Returns whether a module procedure can fail, while its namesake in another copy of the module cannot. It is then
+    /// often a placeholder that some builds replace.
+    pub fn is_placeholder(&self, procedure: ProcedureNumber) -> bool {
+        let can_fail = |code: &ProcedureCode| code.nodes.iter().any(|node| matches!(node.kind, NodeKind::Fail(_)));
+        let own = self.code(procedure);
+        let is_replacement =
+            |other: &ProcedureCode| other.name == own.name && other.module == own.module && !can_fail(other);
+        own.module.is_some() && can_fail(own) && self.procedures.iter().any(|(_, other)| is_replacement(other))
+    }
+
     /// Returns the number of procedures.
     pub fn procedure_count(&self) -> usize {
         self.procedures.len()

@@ -47,7 +47,8 @@ impl<'f> Machine<'_, 'f> {
     pub(super) fn call(&mut self, mut state: PathState, node: CodeNodeId, call: &'f Invocation) -> Option<PathState> {
         let (caller, site) = (self.frame().procedure, self.frame().code.nodes[node].site);
         let copied = self.copied_arguments(&state, call, site);
-        let only = self.program.only_callee(caller, node);
+        let only =
+            self.program.only_callee(caller, node).filter(|&it| !self.flows.flow(self.program, it).is_placeholder);
         let Some(callee) = only.filter(|&callee| self.is_affordable(callee)) else {
             if only.is_some_and(|callee| self.flows.always_fails(self.program, callee)) {
                 self.fail(&state, SymbolicValue::TRUE, (site, &call.message), Consequence::Stop);
