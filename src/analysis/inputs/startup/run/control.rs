@@ -97,15 +97,7 @@ impl<'f> Machine<'_, 'f> {
         }
         let [compiled, skipped] = self.fork(state, is_compiled, [LiteralRole::Test; 2]);
         let mut next = compiled.map_or(Vec::new(), |state| self.execute(node, state));
-        match (successors(&own.kind).first(), skipped) {
-            (Some(&after), Some(skipped)) => next.push((after, skipped)),
-            // The code that another build executes instead of a STOP is not known.
-            (None, Some(mut skipped)) => {
-                skipped.path.pop();
-                self.end_path(&skipped);
-            }
-            (_, None) => {}
-        }
+        next.extend(successors(&own.kind).first().copied().zip(skipped));
         next
     }
 
