@@ -129,8 +129,8 @@ pub struct ProcedureCode {
     pub messages: FxHashMap<(CodeNodeId, bool), String>,
     /// The [`NodeKind::Stop`] nodes that follow a report which states neither an error nor a success.
     pub unclear_stops: Vec<CodeNodeId>,
-    /// Whether one of its statements could not be parsed.
-    pub has_unparsed: bool,
+    /// Whether the declared bounds of its arrays may be wrong.
+    pub has_doubtful_bounds: bool,
     /// The graph.
     pub nodes: Vec<CodeNode>,
     /// The entry node.

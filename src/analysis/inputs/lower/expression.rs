@@ -10,7 +10,7 @@ use crate::analysis::inputs::expression::{
 use crate::engines::forward::InitialValues;
 use crate::limits;
 use crate::names::{BaseType, Bounds, PartClass, Resolved, Shape, Symbol, SymbolId, SymbolKind, SymbolType, TypeId};
-use crate::source::Span;
+use crate::source::{SourceNote, Span};
 use crate::syntax::{
     ArgumentList, ArgumentValue, DimensionSpec, Expression as Syntax, ExpressionKind, Literal, LiteralKind, Name,
     Reference, StatementId, StatementKind, Tree, UnaryOperator,
@@ -43,10 +43,10 @@ pub struct Lowering<'t> {
     declared_values: FxHashMap<SymbolId, Option<DataExpression>>,
     /// The last upper bounds of explicit-shape dummy arguments, whose actual arguments may be longer.
     ends: FxHashMap<SymbolId, (StatementId, &'t Syntax)>,
-    /// Whether a statement of the unit could not be parsed.
-    pub has_unparsed: bool,
-    /// The included texts with such a statement. They are often templates that each build replaces, so the values of
-    /// their constants are unknown.
+    /// Whether the declared bounds of arrays may be wrong, because of a template or an unparsed statement.
+    pub has_doubtful_bounds: bool,
+    /// The included texts that a build may replace: those that exist in several versions or have an unparsed statement.
+    /// The values of their constants are unknown.
     templates: Vec<usize>,
 }
 
@@ -60,6 +60,9 @@ impl<'t> Lowering<'t> {
         (initial, blocks): (&'t InitialValues<'t>, &'t [CommonBlock]),
     ) -> Self {
         let (variables, by_name, roots) = (Vec::new(), FxHashMap::default(), Vec::new());
+        let ambiguous =
+            tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::AmbiguousInclude { .. }));
+        let templates: Vec<usize> = ambiguous.map(|(span, _)| tree.source.texts.index_at(span.start)).collect();
         Lowering {
             tree,
             resolved,
@@ -72,8 +75,8 @@ impl<'t> Lowering<'t> {
             roots,
             declared_values: FxHashMap::default(),
             ends: FxHashMap::default(),
-            has_unparsed: false,
-            templates: Vec::new(),
+            has_doubtful_bounds: !templates.is_empty(),
+            templates,
         }
     }
 
@@ -81,7 +84,7 @@ impl<'t> Lowering<'t> {
     pub fn note_statement(&mut self, id: StatementId) {
         if let StatementKind::Unparsed(_) = self.tree.statements[id].kind {
             let text = self.tree.source.texts.index_at(self.tree.statements[id].span.start);
-            self.has_unparsed = true;
+            self.has_doubtful_bounds = true;
             self.templates.extend(Some(text).filter(|&text| text > 0));
         }
         for (entity, spec) in self.tree.statements[id].kind.shapes() {

@@ -279,7 +279,7 @@ impl<'t> Lower<'t> {
             blocks: self.lowering.blocks.iter().map(|block| (block.name.clone(), block.layout.clone())).collect(),
             messages: self.messages,
             unclear_stops: self.unclear_stops,
-            has_unparsed: self.lowering.has_unparsed,
+            has_doubtful_bounds: self.lowering.has_doubtful_bounds,
             nodes: self.nodes,
             entry: self.entry,
         }

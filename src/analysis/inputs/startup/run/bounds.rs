@@ -28,8 +28,7 @@ impl Machine<'_, '_> {
 
     /// Checks the array references in an expression.
     pub(super) fn check_references(&mut self, state: &PathState, expression: &DataExpression, site: CodeLine) {
-        // The bounds in a procedure with an unparsed declaration are not reliable.
-        if self.trace.reads.is_empty() || self.frame().code.has_unparsed {
+        if self.trace.reads.is_empty() || self.frame().code.has_doubtful_bounds {
             return;
         }
         match expression {
