@@ -152,7 +152,7 @@ fn failures_of_the_configuration_count() {
     let lines: Vec<&str> = found.lines().collect();
     let named = |line: usize, place: &str| lines[line].contains("I002") && lines[line].contains(place);
     assert!(lines.len() == 2 && named(0, "p.f90:4") && named(1, "p.f90:5"), "{found}");
-    let stops = "integer :: n\nread (*, *) n\nif (n < 1) call finish\nend\nsubroutine finish\nstop 'bad'\nend\n";
+    let stops = "integer :: n\nread (*, *) n\nif (n < 1) call finish\nend\nsubroutine finish\nstop 'halt'\nend\n";
     let sources = [file("q.f90", stops)];
     let told = |config: &str| {
         let config = format!("--config={}", file("camfort.toml", config));
