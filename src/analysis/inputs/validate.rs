@@ -9,10 +9,12 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use super::check::{Catches, DataFault, DataPath, FactKind, check, data_path, findings};
+use super::data::DataPosition;
 use super::namelists::{Catalogue, NamelistCoverage, NamelistOutline, check_namelists};
 use super::plan::{Plan, PlannedForm, ReadStep, Step, place};
 use super::rules;
 use crate::diagnostics::{Finding, Severity};
+use crate::source::LineColumn;
 use crate::workspace::files;
 
 /// The maximum size of a file that is held in memory. A larger file is not searched for namelist groups.
@@ -224,17 +226,43 @@ fn combine(catalogue: Option<&Catalogue>, file: &InputFile, outcomes: Vec<PlanOu
     let by_name = result.findings.len();
     for outcome in &outcomes {
         for (fault, finding) in &outcome.faults {
-            let is_reported = matches!(fault.kind, FactKind::Breaks(_))
-                && outcome.group_reads.iter().any(|read| read.at == fault.read)
-                && fault.failure.as_ref().is_some_and(|it| failing_places.contains(&place(outcome.plan, it.at)));
-            let is_news = || !is_reported && adds_to(&result.findings[..by_name], file, outcome, fault, finding);
-            if result.namelists.is_none() || is_news() {
+            let known = &mut result.findings[..by_name];
+            if merge_violation(known, &failing_places, outcome, fault, finding) {
+                continue;
+            }
+            if result.namelists.is_none() || adds_to(known, file, outcome, fault, finding) {
                 result.findings.push(finding.clone());
             }
         }
     }
     result.findings.sort_by_key(|finding| finding.location.start);
     result
+}
+
+/// Returns whether the catalogue has reported the failure that a plan finds in a group. If the two attribute it to
+/// different values, the plan's finding replaces the known one, so that a saved plan reports the same.
+fn merge_violation(
+    known: &mut [Finding],
+    failing_places: &[(DataPosition, String)],
+    outcome: &PlanOutcome<'_>,
+    fault: &DataFault,
+    finding: &Finding,
+) -> bool {
+    let is_in_group = outcome.group_reads.iter().any(|read| read.at == fault.read);
+    let is_violation = is_in_group && matches!(fault.kind, FactKind::Breaks(_));
+    let Some(failure) = fault.failure.as_ref().filter(|_| is_violation) else { return false };
+    let statement = place(outcome.plan, failure.at);
+    let mut values = failing_places.iter().filter(|(_, failing)| *failing == statement).map(|(value, _)| *value);
+    let Some(value) = values.next() else { return false };
+    let index_at = |at: DataPosition| {
+        let start = LineColumn { line: at.line, column: at.column };
+        known.iter().position(|other| other.rule == finding.rule && other.location.start == start)
+    };
+    let is_replaced = !fault.is_approximate && values.all(|other| other == value) && index_at(fault.place).is_none();
+    if let Some(index) = index_at(value).filter(|_| is_replaced) {
+        known[index] = finding.clone();
+    }
+    true
 }
 
 /// Returns whether a fault that a plan finds in a namelist file is news after the findings of the catalogue.

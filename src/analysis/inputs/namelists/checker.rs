@@ -8,7 +8,7 @@ use super::group::NamelistGroup;
 use super::messages::FileMessages;
 use super::outline::{NamelistOutline, OutlineGroup};
 use super::reading::{GroupMatch, GroupReading};
-use crate::analysis::inputs::data::GivenGroup;
+use crate::analysis::inputs::data::{DataPosition, GivenGroup};
 use crate::diagnostics::Finding;
 use crate::diagnostics::counts::counted;
 use crate::source::SourceTexts;
@@ -22,8 +22,8 @@ pub struct NamelistCheck {
     pub coverage: NamelistCoverage,
     /// The groups that were checked, with their values.
     pub given: Vec<GivenGroup>,
-    /// The statements that the reported values make fail, as `file:line`.
-    pub failing_places: Vec<String>,
+    /// The position of each value that violates a condition, with the failing statement as `file:line`.
+    pub failing_places: Vec<(DataPosition, String)>,
 }
 
 /// The parts of a namelist file that were checked. It is displayed as the closing line for the file.

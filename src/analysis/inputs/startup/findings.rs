@@ -16,8 +16,8 @@ use crate::source::LineColumn;
 pub struct ConditionFindings {
     /// The findings.
     pub findings: Vec<Finding>,
-    /// The statements that the reported values make fail, as `file:line`.
-    pub places: Vec<String>,
+    /// The position of each reported value, with each statement that it makes fail as `file:line`.
+    pub places: Vec<(DataPosition, String)>,
     /// The number of conditions that the file decides.
     pub checked: usize,
 }
@@ -64,7 +64,7 @@ impl StartupConditions {
         }
         let places =
             verdicts.iter().flat_map(|verdict| &verdict.violations).filter(|it| reported.contains(&culprit(it)));
-        let places = places.map(|violation| violation.condition.place.clone()).collect();
+        let places = places.map(|violation| (culprit(violation).0, violation.condition.place.clone())).collect();
         ConditionFindings { findings, places, checked: checked.len() }
     }
 }
