@@ -10,7 +10,7 @@ pub fn group_text(group: &NamelistGroup) -> String {
     format!("Namelist group **{}** with {variables}, read at {}", escaped(&group.name), reads.join(", "))
 }
 
-/// Describes a variable or a component: its type and default as a declaration, and then its comment.
+/// Describes a variable or a component: its type and default as a declaration, its comment and its conditions.
 pub fn member_text(member: &GroupMember) -> String {
     let default = member.default.as_ref().map(|value| format!(" = {value}")).unwrap_or_default();
     let mut paragraphs = vec![format!("```fortran\n{} :: {}{default}\n```", member.full_type(), member.spelling)];
@@ -19,6 +19,9 @@ pub fn member_text(member: &GroupMember) -> String {
     }
     if let Some(used) = &member.required_by {
         paragraphs.push(format!("A value is required: there is no default, and {} uses it.", file_and_line(used)));
+    }
+    if !member.conditions.is_empty() {
+        paragraphs.push(format!("The program requires:\n\n```fortran\n{}\n```", member.conditions.join("\n")));
     }
     paragraphs.join("\n\n")
 }

@@ -49,8 +49,11 @@ fn a_namelist_file_is_checked_at_each_edit_without_configuration() {
     let found = editor.diagnostics(&path, 2);
     assert!(found.len() == 1 && found[0]["code"] == "I001", "{found:?}");
     assert_eq!(found[0]["range"]["start"], json!({"line": 3, "character": 12}));
-    editor.change(&path, 3, NAMELIST);
-    assert_eq!(editor.diagnostics(&path, 3), Vec::<Value>::new());
+    editor.change(&path, 3, &NAMELIST.replace("steps = 10", "steps = 0"));
+    let found = editor.diagnostics(&path, 3);
+    assert!(found.len() == 1 && found[0]["code"] == "I002", "{found:?}");
+    editor.change(&path, 4, NAMELIST);
+    assert_eq!(editor.diagnostics(&path, 4), Vec::<Value>::new());
     editor.stop();
 }
 
@@ -88,11 +91,12 @@ fn groups_variables_and_components_are_completed() {
 }
 
 #[test]
-fn the_hover_shows_the_declaration() {
+fn the_hover_shows_the_declaration_and_the_conditions() {
     let (_folder, mut editor, path) = open_namelist("plaintext");
     editor.change(&path, 2, NAMELIST);
     let steps = editor.hover_text(&path, (2, 4));
     assert!(steps.contains("integer :: steps = 100") && steps.contains("The number of time steps"), "{steps}");
+    assert!(steps.ends_with("The program requires:\n\n```fortran\nsteps >= 1\n```"), "{steps}");
     let component = editor.hover_text(&path, (3, 8));
     assert!(component.contains("integer :: nx = 32") && component.contains("The number of columns"), "{component}");
     assert_eq!(editor.hover_text(&path, (1, 2)), "Namelist group **run** with 2 variables, read at main.f90:9");
