@@ -18,10 +18,10 @@ impl<'p> Checker<'p, '_> {
                     break;
                 }
                 let Some(origin) = evaluator.witness(&need.condition) else { break };
-                let unreadable = self.unreadable(&need.condition, origin);
+                let in_string = self.item_in_string(&need.condition, origin);
                 let found = self.broken(&need.condition, origin, need.is_approximate);
-                let breaks = || FactKind::Breaks(text(&need.condition, &self.plan.variables, true));
-                let (place, found, kind) = unreadable.unwrap_or_else(|| (origin.place, found, breaks()));
+                let (place, found, fault) = in_string.unwrap_or((origin.place, found, None));
+                let kind = fault.unwrap_or_else(|| FactKind::Breaks(text(&need.condition, &self.plan.variables, true)));
                 let failure = Some(need.failure.clone());
                 let data = origin.file as usize;
                 let is_approximate = need.is_approximate;
@@ -53,31 +53,37 @@ impl<'p> Checker<'p, '_> {
         String::new()
     }
 
-    /// Finds an internal READ in a condition that fails on the string from `origin`. Returns the position and the text
-    /// of the invalid value, and the fault.
-    fn unreadable(&self, condition: &DataExpression, origin: ReadOrigin) -> Option<(DataPosition, String, FactKind)> {
+    /// Finds an internal READ in a condition that takes a value from the string at `origin`, or fails on it. Returns
+    /// the position and the text of that value, and its fault if it is invalid.
+    fn item_in_string(
+        &self,
+        condition: &DataExpression,
+        origin: ReadOrigin,
+    ) -> Option<(DataPosition, String, Option<FactKind>)> {
         let DataExpression::FromText(read) = condition else {
             let mut found = None;
-            condition.each_part(&mut |part| found = found.take().or_else(|| self.unreadable(part, origin)));
+            condition.each_part(&mut |part| found = found.take().or_else(|| self.item_in_string(part, origin)));
             return found;
         };
         let evaluator = self.evaluator(false);
         let Value::Character(text) = evaluator.scalar(&read.text)? else { return None };
-        let (index, Scanned::Bad(fault)) = scan_text(read, &text)? else { return None };
+        let (index, scanned) = scan_text(read, &text)?;
+        let (name, data_type) = read.items[index].clone();
+        let (at, found, fault) = match scanned {
+            Scanned::Value(field) if !read.is_status => (field.place, field.value?.to_string(), None),
+            Scanned::Bad(fault) if fault.kind == FaultKind::Overflow => {
+                (fault.place, fault.text, Some(FactKind::Overflows(name, Some(data_type), true)))
+            }
+            Scanned::Bad(fault) => (fault.place, fault.text, Some(FactKind::NotAValue(name, Some(data_type)))),
+            Scanned::Value(_) | Scanned::Null | Scanned::End => return None,
+        };
         let first = match &read.text {
             DataExpression::Substring(_, from, _) => u32::try_from(evaluator.integer(from)?).ok()?,
             _ => 1,
         };
-        let column = origin.place.column.saturating_add(first).saturating_add(fault.place.column).saturating_sub(2);
-        let (name, data_type) = read.items[index].clone();
-        let kind = match fault.kind {
-            FaultKind::Overflow => FactKind::Overflows(name, Some(data_type), true),
-            FaultKind::Malformed | FaultKind::Repeat | FaultKind::RepeatedType(_) => {
-                FactKind::NotAValue(name, Some(data_type))
-            }
-        };
+        let column = origin.place.column.saturating_add(first).saturating_add(at.column).saturating_sub(2);
         let place = DataPosition { column, ..origin.place };
-        (evaluator.witness(&read.text) == Some(origin)).then_some((place, fault.text, kind))
+        (evaluator.witness(&read.text) == Some(origin)).then_some((place, found, fault))
     }
 
     /// Reports the value that makes an input item exceed an upper bound of its array: a subscript, or the count of a
