@@ -26,7 +26,7 @@ pub struct ChangeSummary {
 
 /// The direct effects of a procedure.
 #[derive(Debug, Default)]
-struct OwnEffects {
+struct DirectChanges {
     summary: ChangeSummary,
     /// The positions of the dummy arguments that it may change.
     arguments: FxHashSet<usize>,
@@ -38,7 +38,7 @@ pub struct EffectTable<'p, 'f> {
     /// The slots of the program.
     pub slots: SlotTable<'f>,
     /// `None` while the procedure's effects are being computed.
-    own: FxHashMap<ProcedureNumber, Option<Rc<OwnEffects>>>,
+    own: FxHashMap<ProcedureNumber, Option<Rc<DirectChanges>>>,
     transitive: FxHashMap<ProcedureNumber, Rc<ChangeSummary>>,
     depth: usize,
 }
@@ -58,7 +58,7 @@ impl<'p, 'f> EffectTable<'p, 'f> {
         if callees.is_empty() && is_broadcast(call) {
             return changed;
         }
-        let effects: Option<Vec<Rc<OwnEffects>>> =
+        let effects: Option<Vec<Rc<DirectChanges>>> =
             callees.iter().map(|it| self.own(it.procedure).filter(|_| !it.is_entry)).collect();
         let Some(effects) = effects.filter(|effects| !effects.is_empty()) else {
             return [changed, call.changes.clone()].concat();
@@ -125,7 +125,7 @@ impl<'p, 'f> EffectTable<'p, 'f> {
     }
 
     /// Returns the direct effects of a procedure, or `None` in a recursion.
-    fn own(&mut self, procedure: ProcedureNumber) -> Option<Rc<OwnEffects>> {
+    fn own(&mut self, procedure: ProcedureNumber) -> Option<Rc<DirectChanges>> {
         if let Some(known) = self.own.get(&procedure) {
             return known.clone();
         }
@@ -134,7 +134,7 @@ impl<'p, 'f> EffectTable<'p, 'f> {
         }
         self.own.insert(procedure, None);
         self.depth += 1;
-        let (code, mut effects) = (self.program.code(procedure), OwnEffects::default());
+        let (code, mut effects) = (self.program.code(procedure), DirectChanges::default());
         let mut is_changed = vec![false; code.variables.len()];
         for node in 0..code.nodes.len() {
             self.changed(procedure, node).into_iter().for_each(|variable| is_changed[variable.index()] = true);
