@@ -20,7 +20,7 @@ const STACK_BYTES: usize = 64 << 20;
 /// The threads of a run.
 #[derive(Debug)]
 pub struct Driver {
-    threads: rayon::ThreadPool,
+    threads: rayon_core::ThreadPool,
 }
 
 /// When a project includes files other than those that were named. The function finds these files.
@@ -62,7 +62,7 @@ impl Driver {
     ///
     /// When the system cannot start them.
     pub fn new(threads: Option<u16>) -> anyhow::Result<Self> {
-        let builder = rayon::ThreadPoolBuilder::new().num_threads(threads.map_or(0, usize::from));
+        let builder = rayon_core::ThreadPoolBuilder::new().num_threads(threads.map_or(0, usize::from));
         // The error has the same text as its source, which would be printed after it.
         let not_started = |error| anyhow!("the threads could not be started: {error}");
         let threads = builder.stack_size(STACK_BYTES).build().map_err(not_started)?;

@@ -20,7 +20,7 @@ const RESULTS_AT_ONCE: usize = 16;
 ///
 /// When `work` panics, after the earlier results have been taken.
 pub fn in_order<T: Sync, R: Send, B: Send>(
-    threads: &rayon::ThreadPool,
+    threads: &rayon_core::ThreadPool,
     items: &[T],
     work: impl Fn(&T) -> R + Sync,
     mut take: impl FnMut(R) -> ControlFlow<B>,
@@ -152,8 +152,8 @@ mod tests {
 
     use super::*;
 
-    fn threads() -> rayon::ThreadPool {
-        rayon::ThreadPoolBuilder::new().num_threads(3).build().expect("three threads can be had")
+    fn threads() -> rayon_core::ThreadPool {
+        rayon_core::ThreadPoolBuilder::new().num_threads(3).build().expect("three threads can be had")
     }
 
     #[test]

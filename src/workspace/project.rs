@@ -6,11 +6,10 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
-use rayon::prelude::*;
 use rustc_hash::{FxHashMap, FxHashSet, FxHasher};
 
 use super::discovery::RealPaths;
-use super::module_search::{FileModules, ModuleSearch};
+use super::module_search::ModuleSearch;
 use super::options::SourceOptions;
 use super::reading::{self, prescan_like};
 use crate::names::{BuildTargets, ModuleIndex, ModuleSummary};
@@ -46,14 +45,14 @@ pub struct Project {
 }
 
 impl Project {
-    /// Indexes the modules of all files. Unreadable files are skipped here, and are reported when they are read for
-    /// analysis.
+    /// Indexes the modules of all files on the calling thread. Unreadable files are skipped here, and are reported when
+    /// they are read for analysis.
     pub fn load(paths: &[PathBuf], options: SourceOptions) -> Project {
         let search = ModuleSearch::new(&options);
-        let by_file: Vec<FileModules> = paths.par_iter().with_max_len(1).map(|path| search.look(path)).collect();
         let mut modules = Vec::new();
         let mut inclusions = Vec::new();
-        for (path, found) in paths.iter().zip(by_file) {
+        for path in paths {
+            let found = search.look(path);
             modules.extend(found.modules);
             inclusions.push((path.clone(), found.included));
         }
