@@ -27,6 +27,7 @@ mod infer;
 mod inputs;
 mod lint;
 mod man;
+mod merge;
 mod narrowing;
 mod process;
 mod requires;

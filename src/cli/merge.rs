@@ -1,0 +1,456 @@
+//! Merges the command line, the configuration file and the defaults key by key, and records where each value came from.
+
+use std::collections::BTreeMap;
+use std::num::NonZeroUsize;
+use std::path::{Path, PathBuf};
+
+use anyhow::ensure;
+use clap::ValueEnum;
+use globset::Glob;
+
+use super::arguments::{AnalysedBranches, Stops};
+use super::build::{self, NO_DATABASE};
+use super::config::{Config, ConfigFile, FilesTable, RuleTable};
+use super::config_values::{EnumValue, Located, RuleUrl, name, nearest};
+use super::flags::Flags;
+use crate::analysis::RULES;
+use crate::analysis::axes::{StatedAxes, stated_spelling};
+use crate::analysis::inputs::split;
+use crate::diagnostics::{Level, Levels, Rule, paths};
+use crate::engines::backward::{FailureOptions, FatalProcedure};
+use crate::program::data::StatedFact;
+use crate::server::DataSettings;
+use crate::workspace::{
+    BuildDescription, DEFAULT_MAX_CONFIGURATIONS, ExpansionCommand, FileForms, FixedLineLength, SourceRoots,
+    SpecialFiles,
+};
+
+/// The maximum width of a setting for which the comments after it are aligned.
+const WIDEST: usize = 60;
+
+/// A key, its value in TOML, and the value's origin.
+#[derive(Clone, Debug)]
+pub struct SettingLine {
+    key: String,
+    value: String,
+    from: String,
+}
+
+/// Formats settings as a configuration file, with the origin of each in a comment.
+pub fn setting_lines_text(lines: &[SettingLine]) -> String {
+    let settings: Vec<String> = lines
+        .iter()
+        .map(|line| if line.value.is_empty() { line.key.clone() } else { format!("{} = {}", line.key, line.value) })
+        .collect();
+    let width = settings.iter().map(|line| line.chars().count()).filter(|&width| width <= WIDEST).max().unwrap_or(0);
+    let pairs = settings.iter().zip(lines);
+    pairs
+        .map(|(setting, SettingLine { from, .. })| match from.is_empty() {
+            true => format!("{setting}\n"),
+            false => format!("{setting:<width$}  # {from}\n"),
+        })
+        .collect()
+}
+
+/// A merge of settings in progress.
+pub struct SettingsMerge<'f> {
+    /// The configuration file, if there is one.
+    pub file: Option<&'f ConfigFile>,
+    /// The settings that have been merged so far.
+    pub lines: Vec<SettingLine>,
+    /// Warnings about parts of the configuration that are not used.
+    pub refused: Vec<String>,
+}
+
+impl SettingsMerge<'_> {
+    fn write(&mut self, key: &str, value: String, from: String) {
+        self.lines.push(SettingLine { key: key.to_owned(), value, from });
+    }
+
+    fn place<T>(&self, placed: &Located<T>) -> String {
+        self.file.map_or_else(String::new, |file| file.place(&placed.span))
+    }
+
+    fn error<T>(&self, placed: &Located<T>, message: &str) -> anyhow::Error {
+        match self.file {
+            Some(file) => file.error(&placed.span, message),
+            None => anyhow::anyhow!("{message}"),
+        }
+    }
+
+    /// Merges a setting with a single value.
+    fn one<T>(
+        &mut self,
+        key: &str,
+        flag: Option<T>,
+        file: Option<Located<T>>,
+        default: T,
+        text: impl Fn(&T) -> String,
+    ) -> T {
+        let (value, from) = match (flag, file) {
+            (Some(value), _) => (value, "command line".to_owned()),
+            (None, Some(placed)) => {
+                let from = self.place(&placed);
+                (placed.value, from)
+            }
+            (None, None) => (default, "default".to_owned()),
+        };
+        self.write(key, text(&value), from);
+        value
+    }
+
+    pub fn choice<T: ValueEnum>(
+        &mut self,
+        key: &str,
+        flag: Option<T>,
+        file: &Option<Located<EnumValue<T>>>,
+        default: T,
+    ) -> T {
+        let file = file.as_ref().map(|placed| placed.as_ref().map(|choice| choice.0.clone()));
+        self.one(key, flag, file, default, |value| string(&name(value)))
+    }
+
+    pub fn switch(&mut self, key: &str, flag: bool, file: &Option<Located<bool>>) -> bool {
+        self.one(key, flag.then_some(true), file.clone(), false, bool::to_string)
+    }
+
+    /// Merges the definition of failures. It is shown only if the file sets it.
+    pub fn failures(&mut self, config: &Config) -> anyhow::Result<FailureOptions> {
+        let mut options = FailureOptions::default();
+        if let Some(fatal) = &config.requires.fatal {
+            for procedure in &fatal.value {
+                let parsed = FatalProcedure::parse(&procedure.value);
+                options.fatal.push(parsed.map_err(|message| self.error(procedure, &message))?);
+            }
+            let texts: Vec<String> = fatal.value.iter().map(|procedure| string(&procedure.value)).collect();
+            self.write("requires.fatal", format!("[{}]", texts.join(", ")), self.place(fatal));
+        }
+        if let Some(stops) = &config.requires.stops {
+            options.stop_text = stops.value.0 == Stops::Text;
+            self.write("requires.stops", string(&name(&stops.value.0)), self.place(stops));
+        }
+        Ok(options)
+    }
+
+    /// Parses the stated facts. They are shown only if the file has any.
+    pub fn facts(&mut self, config: &Config) -> anyhow::Result<Vec<StatedFact>> {
+        let Some(assume) = &config.facts.assume else { return Ok(Vec::new()) };
+        let texts: Vec<String> = assume.value.iter().map(|fact| string(&fact.value)).collect();
+        self.write("facts.assume", format!("[{}]", texts.join(", ")), self.place(assume));
+        let parse = |fact: &Located<String>| {
+            StatedFact::parse(&fact.value, self.place(fact)).map_err(|message| self.error(fact, &message))
+        };
+        assume.value.iter().map(parse).collect()
+    }
+
+    /// Merges the data files and their programs. They are shown only if the file lists them.
+    pub fn data(&mut self, config: &Config, directory: &Path) -> Vec<DataSettings> {
+        let mut found = Vec::new();
+        for (typed, sources) in &config.inputs {
+            let (name, path) = split(&typed.value);
+            let below = |path: &Path| paths::resolved(&directory.join(path));
+            let name = name.map(str::to_owned);
+            found.push(DataSettings { name, path: below(Path::new(path)), sources: below(&sources.value) });
+            let key = format!("inputs.{}", string(&typed.value));
+            self.write(&key, string(&sources.value.display().to_string()), self.place(sources));
+        }
+        found
+    }
+
+    /// Returns the stated axes. It is an error if a name is not a variable, or is on two axes.
+    pub fn axes(&mut self, config: &Config) -> anyhow::Result<StatedAxes> {
+        let (mut stated, mut known) = (StatedAxes::new(), Vec::new());
+        for (axis, names) in &config.axes {
+            for name in names {
+                let Some(spelling) = stated_spelling(&name.value) else {
+                    return Err(self.error(name, &format!("'{}' is not the name of a variable", name.value)));
+                };
+                if let Some((_, other)) = known.iter().find(|&(own, other)| *own == spelling && *other != &axis.value) {
+                    return Err(self.error(name, &format!("'{spelling}' is already on axis '{other}'")));
+                }
+                known.push((spelling, &axis.value));
+            }
+            let texts: Vec<String> = names.iter().map(|name| string(&name.value)).collect();
+            self.write(&format!("axes.{}", string(&axis.value)), format!("[{}]", texts.join(", ")), self.place(axis));
+            stated.push((axis.value.clone(), names.iter().map(|name| name.value.clone()).collect()));
+        }
+        Ok(stated)
+    }
+
+    /// Merges the line length. It is shown only if the file sets it, because no value means "unlimited".
+    pub fn line_length(&mut self, file: &Option<Located<NonZeroUsize>>) -> Option<usize> {
+        let placed = file.as_ref()?;
+        let from = self.place(placed);
+        self.write("line-length", placed.value.to_string(), from);
+        Some(placed.value.get())
+    }
+
+    /// Merges the URL of rules. It is shown only if the file sets it.
+    pub fn rule_url(&mut self, file: &Option<Located<RuleUrl>>) -> Option<String> {
+        let placed = file.as_ref()?;
+        let from = self.place(placed);
+        self.write("rule-url", string(&placed.value.0), from);
+        Some(placed.value.0.clone())
+    }
+
+    /// Merges a list. Command-line items come first, because the first match wins.
+    pub fn list<T: Clone>(
+        &mut self,
+        key: &str,
+        flags: Vec<T>,
+        file: Option<Located<Vec<T>>>,
+        text: impl Fn(&T) -> String,
+    ) -> Vec<T> {
+        let mut from = Vec::new();
+        if !flags.is_empty() {
+            from.push("command line".to_owned());
+        }
+        from.extend(file.as_ref().map(|placed| self.place(placed)));
+        if from.is_empty() {
+            from.push("default".to_owned());
+        }
+        let all: Vec<T> = flags.into_iter().chain(file.map(|placed| placed.value).unwrap_or_default()).collect();
+        let texts: Vec<String> = all.iter().map(text).collect();
+        self.write(key, format!("[{}]", texts.join(", ")), from.join(" and "));
+        all
+    }
+
+    pub fn fixed_line_length(&mut self, flag: Option<FixedLineLength>, config: &Config) -> FixedLineLength {
+        let file = config.fixed_line_length.as_ref().map(|length| length.as_ref().map(|length| length.0));
+        self.one("fixed-line-length", flag, file, FixedLineLength::Auto, line_length_text)
+    }
+
+    /// Merges the include directories. The file's are relative to its directory, and are shown relative to the working
+    /// directory.
+    pub fn include_directories(&mut self, flags: Vec<PathBuf>, config: &Config, directory: &Path) -> Vec<PathBuf> {
+        let here = std::env::current_dir().unwrap_or_default();
+        let from_here = |path: &PathBuf| paths::below(&here, &directory.join(path));
+        let file =
+            config.include_paths.as_ref().map(|list| list.as_ref().map(|list| list.iter().map(from_here).collect()));
+        self.list("include-paths", flags, file, |path| string(&paths::text(path)))
+    }
+
+    pub fn max_configurations(&mut self, is_primary_only: bool, config: &Config) -> usize {
+        let flag = is_primary_only.then_some(AnalysedBranches::Primary);
+        let branches = self.choice("branches", flag, &config.branches, AnalysedBranches::All);
+        let file = config.max_configurations.as_ref().map(|count| count.as_ref().map(|count| count.get()));
+        let count = self.one("max-configurations", None, file, DEFAULT_MAX_CONFIGURATIONS, usize::to_string);
+        if branches == AnalysedBranches::All { count } else { 0 }
+    }
+
+    /// Returns the build description, and the directories from which source may be read. The include paths of a
+    /// database are trusted like `-I` only if the user named it.
+    pub fn build(
+        &mut self,
+        named: &[PathBuf],
+        flags: &Flags,
+        config: &Config,
+        directory: &Path,
+    ) -> anyhow::Result<(BuildDescription, SourceRoots)> {
+        let roots = self.roots(named, flags, directory, Vec::new());
+        let (mut database, mut from, mut is_chosen) = (flags.compile_commands.clone(), "command line".to_owned(), true);
+        if let (None, Some(placed), Some(file)) = (&database, &config.compile_commands, self.file) {
+            let is_none = placed.value == Path::new(NO_DATABASE);
+            let path = paths::below(&std::env::current_dir().unwrap_or_default(), &directory.join(&placed.value));
+            is_chosen = file.is_choice(&placed.span);
+            if !is_none && !is_chosen && !roots.enclose(&path) {
+                return Err(
+                    self.error(placed, "this file lies outside of the project: name it with --compile-commands")
+                );
+            }
+            (database, from) = (Some(if is_none { placed.value.clone() } else { path }), self.place(placed));
+        }
+        let build = build::describe(&searched_directories(named, &roots, false), database.as_deref(), &roots)?;
+        self.refused.extend(build.warnings.iter().cloned());
+        if let Some(path) = database.as_ref().or(build.databases.first()) {
+            let from = if database.is_some() { from } else { "found".to_owned() };
+            self.write("compile-commands", string(&paths::text(path)), from);
+        }
+        let trusted = if database.is_some() && is_chosen { build.include_directories() } else { Vec::new() };
+        Ok((build, self.roots(named, flags, directory, trusted)))
+    }
+
+    /// Returns the directories from which sources may be read. The command line and a named file are trusted. A file
+    /// that was found is not, because it may have come with the sources.
+    fn roots(&self, named: &[PathBuf], flags: &Flags, directory: &Path, of_build: Vec<PathBuf>) -> SourceRoots {
+        let chosen =
+            |file: &'_ &ConfigFile| file.config.include_paths.as_ref().is_some_and(|list| file.is_choice(&list.span));
+        let of_file = self.file.filter(chosen).and_then(|file| file.config.include_paths.as_ref());
+        let of_file = of_file.into_iter().flat_map(|list| list.value.iter().map(|path| directory.join(path)));
+        SourceRoots::new(named, flags.include.iter().cloned().chain(of_file).chain(of_build))
+    }
+
+    /// Returns the exclusion globs of the file.
+    pub fn excluded(&mut self, flags: &[String], config: &Config) -> anyhow::Result<Vec<String>> {
+        let globs = config.exclude.iter().flat_map(|list| &list.value);
+        globs.clone().try_for_each(|glob| self.check_glob(glob))?;
+        let excluded: Vec<String> = globs.map(|glob| glob.value.clone()).collect();
+        let file = config.exclude.as_ref().map(|list| list.as_ref().map(|_| excluded.clone()));
+        self.list("exclude", flags.to_vec(), file, |text| string(text));
+        Ok(excluded)
+    }
+
+    /// Returns the severities that the file sets.
+    pub fn levels(&mut self, config: &Config, directory: &Path) -> anyhow::Result<Levels> {
+        let mut levels = Levels::default();
+        self.rules(&config.rules)?.into_iter().for_each(|(rule, level)| levels.set(rule, level));
+        for table in config.files.iter().filter(|table| !table.rules.is_empty()) {
+            self.check_glob(&table.glob)?;
+            let rules = self.rules(&table.rules)?;
+            levels
+                .set_in(directory, &table.glob.value, rules)
+                .map_err(|error| self.error(&table.glob, &error.to_string()))?;
+        }
+        if !config.rules.is_empty() {
+            self.write("\n[rules]", String::new(), String::new());
+        }
+        for (called, level) in &config.rules {
+            let from = self.place(called);
+            self.write(&string(&called.value), string(&name(&level.value.0)), from);
+        }
+        Ok(levels)
+    }
+
+    /// Resolves a table of rules and levels.
+    fn rules(&self, table: &RuleTable) -> anyhow::Result<BTreeMap<&'static Rule, Level>> {
+        let mut rules = BTreeMap::new();
+        for (called, level) in table.iter().filter(|(called, _)| RULES.find_retired(&called.value).is_none()) {
+            let Some(rule) = RULES.find(&called.value) else {
+                return Err(self.error(called, &no_rule(&called.value)));
+            };
+            if rules.insert(rule, level.value.0).is_some() {
+                return Err(self.error(called, &format!("rule {} ({}) is configured twice", rule.code, rule.name)));
+            }
+        }
+        Ok(rules)
+    }
+
+    /// Returns the per-file overrides.
+    pub fn forms(&mut self, directory: PathBuf, tables: &[FilesTable], allowed: bool) -> anyhow::Result<FileForms> {
+        let mut special = Vec::new();
+        for table in tables {
+            let FilesTable { glob, form, fixed_line_length, types, define, rules, preprocess } = table;
+            self.check_glob(glob)?;
+            let says_form = form.is_some() || fixed_line_length.is_some();
+            if !says_form && types.is_none() && define.is_none() && rules.is_empty() && preprocess.is_none() {
+                let message =
+                    "this table sets nothing: add form, fixed-line-length, types, define, rules or preprocess";
+                return Err(self.error(glob, message));
+            }
+            self.write("\n[[files]]", String::new(), String::new());
+            let from = self.place(glob);
+            self.write("glob", string(&glob.value), from);
+            if let Some(form) = form {
+                let from = self.place(form);
+                self.write("form", string(&name(&form.value.0)), from);
+            }
+            if let Some(length) = fixed_line_length {
+                let from = self.place(length);
+                self.write("fixed-line-length", line_length_text(&length.value.0), from);
+            }
+            for (key, list) in [("types", types), ("define", define)] {
+                if let Some(list) = list {
+                    let texts: Vec<String> = list.value.iter().map(|text| string(text)).collect();
+                    let from = self.place(list);
+                    self.write(key, format!("[{}]", texts.join(", ")), from);
+                }
+            }
+            if let Some((first, _)) = rules.first_key_value() {
+                let text = |(called, level): (&Located<String>, &Located<EnumValue<Level>>)| {
+                    format!("{} = {}", string(&called.value), string(&name(&level.value.0)))
+                };
+                let texts: Vec<String> = rules.iter().map(text).collect();
+                let from = self.place(first);
+                self.write("rules", format!("{{ {} }}", texts.join(", ")), from);
+            }
+            let expansion = preprocess.as_ref().map(|command| self.command(command, allowed)).transpose()?.flatten();
+            let owned =
+                |list: &Option<Located<Vec<String>>>| list.as_ref().map_or_else(Vec::new, |list| list.value.clone());
+            special.push(SpecialFiles {
+                types: owned(types),
+                defines: owned(define),
+                expansion,
+                glob: glob.value.clone(),
+                form: form.as_ref().map(|form| form.value.0.choice()),
+                fixed_line_length: fixed_line_length.as_ref().map(|length| length.value.0),
+            });
+        }
+        FileForms::new(directory, special)
+            .map_err(|(number, error)| self.error(&tables[number].glob, &error.to_string()))
+    }
+
+    /// Returns the command that expands files, if it may be run.
+    fn command(&mut self, text: &Located<String>, allowed: bool) -> anyhow::Result<Option<ExpansionCommand>> {
+        let may_run = allowed || self.file.is_some_and(|file| file.is_choice(&text.span));
+        let Some(command) = ExpansionCommand::new(&text.value) else {
+            return Err(self.error(text, "this is not a command"));
+        };
+        let from = self.place(text);
+        if !may_run {
+            let refused = format!(
+                "{from}: '{}' was not run, so its files are read unexpanded; to run it, use `--allow-commands` or pass the configuration file to `--config`",
+                text.value
+            );
+            self.refused.push(refused);
+        }
+        self.write("preprocess", string(&text.value), from);
+        Ok(may_run.then_some(command))
+    }
+
+    fn check_glob(&self, glob: &Located<String>) -> anyhow::Result<()> {
+        Glob::new(&glob.value).map(drop).map_err(|error| self.error(glob, &error.to_string()))
+    }
+}
+
+/// Returns the projects of the paths, unless the run is isolated, and the named directories that are in none of them.
+pub fn searched_directories(named: &[PathBuf], roots: &SourceRoots, is_isolated: bool) -> Vec<PathBuf> {
+    let mut directories = if is_isolated { Vec::new() } else { roots.projects().to_vec() };
+    for directory in named.iter().filter(|path| path.is_dir()).map(|path| paths::real(path)) {
+        if !directories.iter().any(|known| directory.starts_with(known)) {
+            directories.push(directory);
+        }
+    }
+    directories
+}
+
+/// Returns the message for a word that selects no rule.
+fn no_rule(word: &str) -> String {
+    let hint = match nearest(word, &RULES.words()) {
+        Some(near) => format!("did you mean '{near}'?"),
+        None => "`camfort-rs explain` lists the rules".to_owned(),
+    };
+    format!("unknown rule '{word}'; {hint}")
+}
+
+/// Turns off the ignored rules and, if any are selected, all unselected ones. A rule that is selected by its full code
+/// or name is on, whatever the configuration says.
+pub fn select(levels: &mut Levels, selected: &[String], ignored: &[String]) -> anyhow::Result<()> {
+    let rules = |option: &str, words: &[String]| -> anyhow::Result<Vec<&'static Rule>> {
+        let mut rules = Vec::new();
+        for word in words.iter().filter(|word| RULES.find_retired(word).is_none()) {
+            let matching = RULES.select(word);
+            ensure!(!matching.is_empty(), "--{option}: {}", no_rule(word));
+            rules.extend(matching);
+        }
+        Ok(rules)
+    };
+    let (mut on, off) = (rules("select", selected)?, rules("ignore", ignored)?);
+    on.extend(selected.iter().filter_map(|word| RULES.find_retired(word)).map(|retired| retired.successor));
+    selected.iter().filter_map(|word| RULES.find(word)).for_each(|rule| levels.turn_on(rule));
+    let is_off = |rule: &&'static Rule| off.contains(rule) || (!selected.is_empty() && !on.contains(rule));
+    RULES.rules().filter(is_off).for_each(|rule| levels.turn_off(rule));
+    Ok(())
+}
+
+/// Formats text as a TOML string.
+pub fn string(text: &str) -> String {
+    toml::Value::String(text.to_owned()).to_string()
+}
+
+fn line_length_text(length: &FixedLineLength) -> String {
+    match length {
+        FixedLineLength::Auto => string("auto"),
+        FixedLineLength::Unlimited => string("none"),
+        FixedLineLength::Columns(columns) => columns.to_string(),
+    }
+}
