@@ -109,7 +109,7 @@ pub fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow::Resul
         terminal.note(&format!("error: cannot read '{}': {reason}", path.display()));
     }
     if found.files.is_empty() && found.unreadable.is_empty() {
-        terminal.note("warning: no Fortran file found");
+        run::report_no_files(&found, terminal);
     }
     let all_read = found.unreadable.is_empty();
     let exit = match (&arguments.save, &arguments.base) {

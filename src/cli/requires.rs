@@ -95,7 +95,7 @@ impl Task for RequiresTask {
 
     /// An entry procedure is looked up after the run, in results that the task keeps.
     fn is_repeatable(&self) -> bool {
-        self.selection.entry.is_none() && self.narrowing.is_empty()
+        self.selection.entry.is_none()
     }
 
     fn options(&self) -> RequireOptions {

@@ -4,6 +4,7 @@
 //! path order and returns the exit status. The result of a file is a [`FileOutcome`], which contains only text and
 //! counts, so little memory is needed while it waits to be printed.
 
+use std::cell::LazyCell;
 use std::io::{self, IsTerminal, Read};
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
@@ -51,10 +52,10 @@ pub trait Task: Sync {
     fn narrowing(&self) -> NarrowingArguments {
         NarrowingArguments::default()
     }
-    /// Returns whether the output depends on nothing but the arguments, the settings and the source files, and the task
-    /// has no other effect. The output of an earlier run can then be repeated.
+    /// Returns whether the printed output is all that the task produces, so that the output of an earlier run with the
+    /// same inputs can stand in for it.
     fn is_repeatable(&self) -> bool {
-        !self.output_settings().writes_files && self.narrowing().is_empty()
+        !self.output_settings().writes_files
     }
     /// Returns the output settings.
     fn output_settings(&self) -> &OutputSettings;
@@ -233,8 +234,11 @@ pub fn run<T: Task>(
     }
     task.inspect(&found.files)?;
     let mut cache = if paths.no_cache || from_stdin { None } else { RunCache::open(&mut settings) };
-    if let Some(cache) = cache.as_mut().filter(|_| task.is_repeatable() && found.unreadable.is_empty()) {
-        let rest = (!paths.isolated).then(|| discovery::rest_of_projects(&found.files, &exclusions));
+    let rest = LazyCell::new(|| discovery::rest_of_projects(&found.files, &exclusions));
+    // The cache does not record baselines and old revisions.
+    let is_repeatable = task.is_repeatable() && task.narrowing().is_empty() && found.unreadable.is_empty();
+    if let Some(cache) = cache.as_mut().filter(|_| is_repeatable) {
+        let rest = (!paths.isolated).then(|| &*rest);
         let streams = (coloured(options.color), coloured_notes(options.color), io::stdout().is_terminal());
         if let Some(exit) = cache.repeat(&(&found.files, rest, streams), terminal)? {
             return Ok(exit);
@@ -247,6 +251,7 @@ pub fn run<T: Task>(
     let needs_whole_program = T::Analysis::NEEDS_WHOLE_PROGRAM;
     let sources = RunSources {
         found: &found,
+        rest: &|| rest.clone(),
         paths,
         exclusions: &exclusions,
         options: &settings.source,
@@ -267,6 +272,8 @@ pub fn run<T: Task>(
 /// The files of a run, and how to find and read the rest of their project.
 struct RunSources<'s> {
     found: &'s DiscoveredFiles,
+    /// Returns the files of the project that were not named.
+    rest: &'s dyn Fn() -> Vec<PathBuf>,
     paths: &'s PathArguments,
     exclusions: &'s Exclusions,
     options: &'s SourceOptions,
@@ -278,12 +285,12 @@ struct RunSources<'s> {
 impl RunSources<'_> {
     /// Indexes the project, as it is now or as it was in a revision. Calls `indexed` after each file.
     fn project(&self, revision: Option<&Revision>, driver: &Driver, indexed: impl FnMut()) -> Project {
-        let RunSources { found, paths, exclusions, options, needs_whole_program, .. } = *self;
+        let RunSources { found, rest, paths, exclusions, options, needs_whole_program, .. } = *self;
         let removed =
             |named: &[PathBuf]| revision.map(|old| old.removed_sources(named, exclusions)).unwrap_or_default();
         let files = [found.files.clone(), removed(&paths.named())].concat();
         let rest = || {
-            let mut others = discovery::rest_of_projects(&found.files, exclusions);
+            let mut others = rest();
             others.extend(removed(options.roots.projects()).into_iter().filter(|file| !files.contains(file)));
             others
         };
@@ -311,6 +318,13 @@ pub fn report_skipped(found: &DiscoveredFiles, lists_all: bool, terminal: &mut T
             counted(dangling, "symbolic link")
         ));
     }
+}
+
+/// Warns that there is nothing to analyse. Some projects keep their sources in a build directory, so one is named.
+pub fn report_no_files(found: &DiscoveredFiles, terminal: &mut Terminal) {
+    let skipped = found.passed_over.iter().find(|(_, reason)| *reason == PassedOver::BuildDirectory);
+    let advice = skipped.map(|(path, _)| format!("; '{}' is searched only if you name it", path.display()));
+    terminal.note(&format!("warning: no Fortran file found{}", advice.unwrap_or_default()));
 }
 
 /// Prints the files that would be read, a line each.
@@ -368,7 +382,7 @@ impl<T: Task> Run<'_, T> {
             self.print(unreadable(task, path, reason))?;
         }
         if found.files.is_empty() && found.unreadable.is_empty() {
-            self.terminal.note("warning: no Fortran file found");
+            report_no_files(found, self.terminal);
         }
         // Each file is visited for its modules, for whole-program facts if they are needed, and to be analysed.
         let visits = 2 + usize::from(sources.needs_whole_program);

@@ -241,6 +241,14 @@ fn a_file_stands_for_standard_output() {
 }
 
 #[test]
+fn a_skipped_build_directory_is_named_when_no_file_is_found() {
+    let folder = Folder::with(&[("build/source/a.f90", KERNEL)]);
+    let warning = "warning: no Fortran file found; './build' is searched only if you name it\n";
+    assert_eq!(folder.run(&["lint"]).notes, warning);
+    assert!(folder.run(&["lint", "build"]).notes.starts_with("1 file, "));
+}
+
+#[test]
 fn the_files_of_a_run_are_shown_without_reading_them() {
     let folder = Folder::with(&[
         ("src/a.f90", &wrong()),

@@ -8,7 +8,7 @@ use rustc_hash::FxHashMap;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::inputs::InputLog;
+use super::inputs::{InputLog, TextDigest, text_digest};
 use super::store::Cache;
 use crate::workspace::digest::digest;
 use crate::workspace::project::Project;
@@ -26,8 +26,8 @@ enum FileStore<'c> {
     Memory(Mutex<FxHashMap<u128, Vec<u8>>>),
 }
 
-/// The hash of each text from which a result was computed; `None` for a file that could not be read.
-type SourceDigests = (u128, Vec<(PathBuf, Option<u128>)>);
+/// The hashes of the texts from which a result was computed: the file itself, and each file that it includes.
+type SourceDigests = (u128, Vec<(PathBuf, TextDigest)>);
 
 impl<'c> FileCache<'c> {
     /// Creates the cache for a project that has just been indexed with the options of `log`.
@@ -45,7 +45,7 @@ impl<'c> FileCache<'c> {
     /// computation.
     pub fn get_or_compute<T: Serialize + DeserializeOwned>(&self, view: &FileView<'_>, compute: &dyn Fn() -> T) -> T {
         let (key, own) = (digest(&(type_name::<T>(), view.path())), digest(view.bytes()));
-        let text = |path: &PathBuf| view.project().options().files.read(path).as_ref().ok().map(digest);
+        let text = |path: &PathBuf| text_digest(&view.project().options().files, path);
         if let Some(((stored_own, included), result)) = self.get::<(SourceDigests, T)>(key)
             && stored_own == own
             && included.iter().all(|(path, stored)| text(path) == *stored)

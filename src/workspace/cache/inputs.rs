@@ -12,7 +12,12 @@ use crate::workspace::header_search::HeaderSearch;
 use crate::workspace::options::SourceOptions;
 
 /// The hash of a file's text, or `None` if the file could not be read.
-type TextDigest = Option<u128>;
+pub(super) type TextDigest = Option<u128>;
+
+/// Reads a file and returns the hash of its text.
+pub(super) fn text_digest(files: &Files, path: &Path) -> TextDigest {
+    files.read(path).as_ref().ok().map(digest)
+}
 
 /// A log of the source files and included files that are read, and of those that are looked for in vain.
 #[derive(Clone, Debug)]
@@ -68,7 +73,7 @@ impl InputRecord {
     pub fn is_current(&self, options: &SourceOptions) -> bool {
         // Start a new search, because a logged search must not reuse the results of an earlier run.
         let headers = options.headers.below(options.headers.directories());
-        self.files.iter().all(|(path, text)| options.files.read(path).as_ref().ok().map(digest) == *text)
+        self.files.iter().all(|(path, text)| text_digest(&options.files, path) == *text)
             && self.headers.iter().all(|(name, candidates)| headers.digest_of_candidates(name) == *candidates)
     }
 }
