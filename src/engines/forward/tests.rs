@@ -103,7 +103,8 @@ fn verdicts(body: &str) -> String {
     let program = ProgramFacts { derived: &model.data, effects: &model.effects, stated: &[] };
     let solver = ConditionSolver::new(DecisionProcedure::default(), Arc::default());
     let mut names = VerdictNames(Vec::new());
-    SymbolicUnit::new(&code, regions(tree, &flow).unwrap(), &PrintedConditions, program, solver).walk(&mut names);
+    SymbolicUnit::new(&code, regions(tree, &flow).expect("structured loops"), &PrintedConditions, program, solver)
+        .walk(&mut names);
     names.0.join(" ")
 }
 

@@ -20,7 +20,7 @@ fn variable(store: &mut ValueStore, name: &str) -> SymbolicVariable {
 }
 
 fn at_most(left: &Term, right: &Term) -> Condition {
-    Condition::at_most(left, right).unwrap()
+    Condition::at_most(left, right).expect("small numbers")
 }
 
 #[test]
@@ -35,13 +35,15 @@ fn a_counter_takes_the_values_of_its_loop() {
     ] {
         let (mut store, region) = store_with_loop(&[]);
         let (range, value) = store.counter(region, "i".into(), constant(lower), constant(upper), Some(step));
-        let at = |number: i64| value_of(&value, &|_| number).unwrap();
-        let values: Vec<i64> = (-20..=20).filter(|&number| range.holds(&|_| number).unwrap()).map(at).collect();
+        let at = |number: i64| value_of(&value, &|_| number).expect("no overflow");
+        let values: Vec<i64> =
+            (-20..=20).filter(|&number| range.holds(&|_| number).expect("no overflow")).map(at).collect();
         assert_eq!(values, expected, "do i = {lower}, {upper}, {step}");
         let counter = &store.regions[region].counters[0];
         assert_eq!(counter.runs == Condition::True, !expected.is_empty());
         if !expected.is_empty() {
-            let ends = [&counter.first, counter.last.as_ref().unwrap()].map(|end| at(end.as_constant().unwrap()));
+            let ends = [&counter.first, counter.last.as_ref().expect("a last value")]
+                .map(|end| at(end.as_constant().expect("a constant")));
             assert_eq!(ends, [lower, lower + (upper - lower) / step * step]);
         }
     }
@@ -52,10 +54,10 @@ fn sizes_that_pass(offset: i64, stopping_calls: &[usize], stops: CalleeStops) ->
     let (mut store, region) = store_with_loop(stopping_calls);
     let size = place_term(variable(&mut store, "n"));
     let (range, value) = store.counter(region, "i".into(), constant(2), size, Some(1));
-    let subscript = value.checked_add_constant(offset).unwrap();
+    let subscript = value.checked_add_constant(offset).expect("no overflow");
     let within = Condition::all([at_most(&constant(2), &subscript), at_most(&subscript, &constant(6))]);
     let instances = store.instances(&[region], &range, &within, stops);
-    (2..=9).filter(|&size| instances.iter().all(|it| it.condition.holds(&|_| size).unwrap())).collect()
+    (2..=9).filter(|&size| instances.iter().all(|it| it.condition.holds(&|_| size).expect("no overflow"))).collect()
 }
 
 #[test]
@@ -83,7 +85,8 @@ fn a_joined_value_is_that_of_a_path_whose_condition_holds() {
         let joined = store.joined("y", &conditions, vec![constant(7), constant(8)], LoopRegionId::new(0));
         let known = store.with_definitions(at_most(&constant(0), &joined));
         for x in -2..=2 {
-            let is_possible = |&y: &i64| known.holds(&|place| if place == tested { x } else { y }).unwrap();
+            let is_possible =
+                |&y: &i64| known.holds(&|place| if place == tested { x } else { y }).expect("no overflow");
             let expected: &[i64] = match (x <= limit, 1 <= x) {
                 (true, true) => &[7, 8],
                 (true, false) => &[7],
@@ -114,7 +117,7 @@ fn the_largest_value_is_at_the_end_that_the_slope_selects() {
         let (mut store, region) = store_with_loop(&[]);
         let (_, value) = store.counter(region, "i".into(), constant(lower), constant(upper), Some(step));
         assert_eq!(store.largest_in_loops(&[region], &value), Some(constant(9)));
-        let falling = difference(&constant(10), &value).unwrap();
+        let falling = difference(&constant(10), &value).expect("no overflow");
         assert_eq!(store.largest_in_loops(&[region], &falling), Some(constant(8)));
     }
 }
