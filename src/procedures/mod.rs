@@ -17,6 +17,7 @@ mod known;
 mod namelist;
 mod nonlocal;
 mod purity;
+mod stops;
 mod summaries;
 #[cfg(test)]
 #[allow(clippy::wildcard_enum_match_arm, reason = "a test fails on what it does not expect")]
@@ -27,4 +28,5 @@ pub use file::{FileProcedures, ProcedureLocation};
 pub use hidden::HiddenText;
 pub use known::{ArgumentEffect, ArgumentEffects, KnownProcedures, NonlocalArrays};
 pub use namelist::{namelist_read, namelist_symbols};
+pub use stops::{StopReport, is_error_message, literal_text, opening_message};
 pub use summaries::{Dependencies, Summaries};

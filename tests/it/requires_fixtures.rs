@@ -442,3 +442,13 @@ fn json_lists_every_requirement_and_marks_the_actionable_ones() {
     let marks: Vec<bool> = requirements.iter().map(|one| one["actionable"].as_bool().unwrap()).collect();
     assert_eq!(marks, [true, true, true, true, false, false, false, false]);
 }
+
+#[test]
+fn a_stop_without_a_code_is_a_failure_only_after_an_error_message() {
+    let source = "subroutine split(n, parts)\n  integer :: n, parts\n  if (parts < 1) then\n    \
+                  print *, 'invalid number of parts'\n    stop\n  end if\n  if (n == 0) then\n    \
+                  print *, 'finished'\n    stop\n  end if\nend subroutine\n";
+    let output = Folder::with(&[("split.f90", source)]).run(&["requires", "."]).output;
+    assert!(output.contains("parts >= 1") && output.contains("invalid number of parts"), "{output}");
+    assert!(!output.contains("n /= 0"), "{output}");
+}

@@ -13,6 +13,7 @@ use super::unit::{BackwardUnit, Callee};
 use crate::flow::FlowPosition;
 use crate::limits;
 use crate::names::SymbolKind;
+use crate::procedures::StopReport;
 use crate::syntax::{
     BinaryOperator, Expression, ExpressionKind, Reference, Statement, StatementId, StatementKind, UnitKind,
     construct_part, declarative, jump,
@@ -132,7 +133,12 @@ impl FailingStatement<'_> {
             _ if *error => found.add(certain),
             Some(Type::Integer(_)) => self.unless_zero(code, certain.at, found),
             Some(_) => texts.push(certain),
-            None => {}
+            None => {
+                let report = StopReport::new(self.unit.tree, self.unit.flow.statements.as_raw_slice(), self.id);
+                if report.is_failure() {
+                    found.add(Failure { message: Some(report.message), ..certain });
+                }
+            }
         }
     }
 

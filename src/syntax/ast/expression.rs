@@ -90,6 +90,14 @@ pub struct Literal {
     pub text: Name,
 }
 
+/// Returns the characters between the quotes of a character literal, with doubled quotes reduced to one. Returns `None`
+/// if the text is not quoted.
+pub fn string_contents(text: &str) -> Option<String> {
+    let start = text.find(['\'', '"'])?;
+    let quote = &text[start..=start];
+    Some(text[start + 1..].strip_suffix(quote)?.replace(&quote.repeat(2), quote))
+}
+
 /// The kinds of literal constants.
 #[derive(Clone, PartialEq, Debug)]
 pub enum LiteralKind {

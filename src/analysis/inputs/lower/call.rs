@@ -1,6 +1,5 @@
 //! Lowers a CALL: its callee, its arguments, and the variables that it may change.
 
-use super::expression::character;
 use super::references::ProcedureUse;
 use super::unit::Lower;
 use crate::analysis::inputs::code::{ActualArgument, CodeNodeId, Invocation, NodeKind, Presence, variable_of};
@@ -13,7 +12,7 @@ use crate::program::calls::{CallForm, CallSite, SiteArgument};
 use crate::source::Span;
 use crate::syntax::{
     Argument as SyntaxArgument, ArgumentValue, Expression, ExpressionKind, Identifier, Reference, StatementId,
-    StatementKind,
+    StatementKind, string_contents,
 };
 
 /// The maximum number of arguments of a call that are passed to an inlined procedure.
@@ -254,7 +253,7 @@ impl<'t> Lower<'t> {
         };
         let given = call.reference?.arguments().enumerate().find(is_meant)?.1.expression()?;
         let given = self.lowering.expression(id, given);
-        let value = match (only_if.value.parse::<i64>(), character(&only_if.value)) {
+        let value = match (only_if.value.parse::<i64>(), string_contents(&only_if.value).map(String::into_bytes)) {
             (Ok(value), _) => DataExpression::integer(value),
             (_, Some(text)) => DataExpression::Constant(Value::text(&text)),
             _ => {

@@ -13,7 +13,7 @@ use crate::names::{BaseType, Bounds, PartClass, Resolved, Shape, Symbol, SymbolI
 use crate::source::{SourceNote, Span};
 use crate::syntax::{
     ArgumentList, ArgumentValue, DimensionSpec, Expression as Syntax, ExpressionKind, Literal, LiteralKind, Name,
-    Reference, StatementId, StatementKind, Tree, UnaryOperator,
+    Reference, StatementId, StatementKind, Tree, UnaryOperator, string_contents,
 };
 
 /// The maximum number of nodes in a declared value. Each constant in a chain can double the size of the previous one.
@@ -277,9 +277,8 @@ impl<'t> Lowering<'t> {
             LiteralKind::Integer(Some(value)) => DataExpression::integer(value),
             LiteralKind::Logical(value) => DataExpression::logical(value),
             LiteralKind::Real => self.real(at, text).map_or(DataExpression::Unknown, DataExpression::Constant),
-            LiteralKind::Character => {
-                character(text).map_or(DataExpression::Unknown, |text| DataExpression::Constant(Value::text(&text)))
-            }
+            LiteralKind::Character => string_contents(text)
+                .map_or(DataExpression::Unknown, |text| DataExpression::Constant(Value::text(text.as_bytes()))),
             LiteralKind::Integer(None) | LiteralKind::Boz | LiteralKind::Hollerith => DataExpression::Unknown,
         }
     }
@@ -511,13 +510,4 @@ pub fn data_type(type_: SymbolType) -> Option<DataType> {
         BaseType::Character => DataType::Character(type_.length.and_then(|length| u32::try_from(length).ok())),
         BaseType::Derived(_) | BaseType::Class(_) | BaseType::Unlimited | BaseType::Unknown => return None,
     })
-}
-
-/// Returns the characters of a literal.
-pub fn character(text: &str) -> Option<Vec<u8>> {
-    let start = text.find(['\'', '"'])?;
-    let quote = text[start..].chars().next()?;
-    let inner = text[start + 1..].strip_suffix(quote)?;
-    let inner = inner.replace(&format!("{quote}{quote}"), &quote.to_string());
-    Some(inner.into_bytes())
 }

@@ -1,34 +1,10 @@
-//! Lowers STOP statements, decides which of them are failures, and collects the messages that a program prints.
+//! Lowers STOP statements, and decides which of them are failures.
 
-use super::expression::character;
 use super::unit::Lower;
 use crate::analysis::inputs::code::{CodeNodeId, NodeKind, successors};
 use crate::analysis::inputs::expression::{DataExpression, DataOperator, Value};
-use crate::syntax::{
-    ConstructId, ConstructKind, Expression as Syntax, ExpressionKind, IoOperation, LiteralKind, StatementId,
-    StatementKind,
-};
-
-/// The maximum number of statements before a STOP that are searched for its message.
-const MAX_REPORT: usize = 12;
-
-/// The beginnings of words that mark a message as an error. A trailing blank requires the whole word.
-const ERROR_WORDS: &str = "abort,bad ,cannot ,error ,errors ,exceed,fail,fatal,illegal,incompatible,inconsistent,\
-    incorrect,invalid,missing,must ,not ,out of ,problem in ,require,should ,too ,unable,unknown,unsupported,wrong";
-/// The beginnings of words that occur in the message of a normal end, possibly beside one of [`ERROR_WORDS`].
-const SUCCESS_WORDS: &str = "complete,converge,done ,finish,no error,normal,nothing ,success,without error";
-
-/// Returns whether a message has a word from a list.
-fn has_word(message: &str, list: &str) -> bool {
-    let words = message.split(|it: char| !it.is_ascii_alphabetic()).filter(|word| !word.is_empty());
-    let text = format!(" {} ", words.collect::<Vec<_>>().join(" ").to_ascii_lowercase());
-    list.split(',').any(|word| text.contains(&format!(" {word}")))
-}
-
-/// Returns whether a message reports an error.
-fn is_error_message(message: &str) -> bool {
-    has_word(message, ERROR_WORDS) && !has_word(message, SUCCESS_WORDS)
-}
+use crate::procedures::{StopReport, is_error_message, literal_text, opening_message};
+use crate::syntax::{Expression as Syntax, StatementId, StatementKind};
 
 impl Lower<'_> {
     /// Lowers STOP, ERROR STOP or a call of EXIT.
@@ -58,53 +34,16 @@ impl Lower<'_> {
     /// Lowers a STOP without a code. It is a failure if it ends the ERR= branch of a READ, or if it follows an error
     /// message under a condition or in a subprogram.
     fn bare_stop(&mut self, stop: StatementId) -> CodeNodeId {
-        let (tree, end) = (self.tree(), self.index(stop));
-        let start = self.start_of_report(end);
-        let message = self.printed(start, end);
-        let is_choice =
-            |it: ConstructId| matches!(tree.constructs[it].kind, ConstructKind::If | ConstructKind::SelectCase);
-        let is_logical_if = matches!(tree.statements[stop].kind, StatementKind::If { .. });
-        let is_exceptional = is_logical_if || tree.construct_of[stop].is_some_and(is_choice) || !self.is_main();
-        let is_failure = !is_logical_if && self.is_error_handler(start) || is_exceptional && is_error_message(&message);
-        if is_failure {
-            return self.add(self.site(stop), NodeKind::Fail(message));
+        let report = StopReport::new(self.tree(), self.own, stop);
+        let is_logical_if = matches!(self.tree().statements[stop].kind, StatementKind::If { .. });
+        if report.is_failure() || !is_logical_if && self.is_error_handler(report.start) {
+            return self.add(self.site(stop), NodeKind::Fail(report.message));
         }
         let node = self.add(self.site(stop), NodeKind::Stop);
-        if start < end && is_exceptional && !has_word(&message, SUCCESS_WORDS) {
+        if report.start < self.index(stop) && report.may_be_failure() {
             self.unclear_stops.push(node);
         }
         node
-    }
-
-    /// Returns the index of the first of the statements that only report and clean up before a STOP, in its block.
-    fn start_of_report(&self, stop: usize) -> usize {
-        let tree = self.tree();
-        let is_logical_if = |at: usize| matches!(tree.statements[self.own[at]].kind, StatementKind::If { .. });
-        let headers = tree.construct_of[self.own[stop]].map_or(&[][..], |it| &tree.constructs[it].headers);
-        let (mut start, mut at) = (stop, stop);
-        while at > stop.saturating_sub(MAX_REPORT) && tree.statements[self.own[at]].label.is_none() {
-            at -= 1;
-            let id = self.own[at];
-            let is_nested = tree.construct_of[id] != tree.construct_of[self.own[stop]];
-            let kind = tree.statements[id].kind.executed();
-            let is_output = matches!(kind, StatementKind::InputOutput(it) if !it.operation.is_input());
-            let is_boundary = tree.construct_of[id].is_some_and(|it| {
-                tree.constructs[it].end == Some(id) || tree.constructs[it].headers.first() == Some(&id)
-            });
-            let reports = is_output || matches!(kind, StatementKind::Call { .. } | StatementKind::Continue);
-            if headers.contains(&id) || is_logical_if(stop) && !is_logical_if(at) {
-                break;
-            }
-            if !(reports || is_nested && is_boundary) {
-                break;
-            }
-            // A nested construct counts only as a whole, because it may have a STOP of its own.
-            if !is_nested || is_boundary && tree.construct_of[id].is_some_and(|it| tree.constructs[it].end != Some(id))
-            {
-                start = at;
-            }
-        }
-        start
     }
 
     /// Returns whether the statement with this index is the target of a READ's ERR=, but not of END=, and does not
@@ -126,38 +65,10 @@ impl Lower<'_> {
         jumps && is_named("err") && !is_named("end")
     }
 
-    /// Returns the character literals that the statements from one index up to another write or pass to procedures.
-    fn printed(&self, from: usize, to: usize) -> String {
-        let mut texts = Vec::new();
-        for &id in &self.own[from..to] {
-            let kind = self.tree().statements[id].kind.executed();
-            if let StatementKind::InputOutput(output) = kind
-                && matches!(output.operation, IoOperation::Write | IoOperation::Print)
-            {
-                output.items.iter().for_each(|item| self.add_literals(item, &mut texts));
-            } else if let StatementKind::Call { procedure } = kind {
-                procedure.arguments().filter_map(|it| it.expression()).for_each(|it| self.add_literals(it, &mut texts));
-            }
-        }
-        texts.iter().flat_map(|text| text.split_whitespace()).collect::<Vec<_>>().join(" ")
-    }
-
-    fn add_literals(&self, expression: &Syntax, texts: &mut Vec<String>) {
-        if let ExpressionKind::Binary(operations) = &expression.kind {
-            texts.extend(self.literal_text(&operations.first));
-            texts.extend(operations.rest.iter().filter_map(|(_, operand)| self.literal_text(operand)));
-        }
-        texts.extend(self.literal_text(expression));
-    }
-
     /// Records the message with which a block begins, for one side of the branch that leads to the block. The block
     /// consists of the statements from one index up to another.
     pub(super) fn note_message(&mut self, branch: CodeNodeId, side: bool, from: usize, to: usize) {
-        let reports = |at: &usize| {
-            let kind = self.tree().statements[self.own[*at]].kind.executed();
-            matches!(kind, StatementKind::InputOutput(_) | StatementKind::Call { .. })
-        };
-        let message = self.printed(from, from + (from..to).take(MAX_REPORT).take_while(reports).count());
+        let message = opening_message(self.tree(), self.own.get(from..to).unwrap_or_default());
         if !message.is_empty() {
             self.messages.insert((branch, side), message);
         }
@@ -201,10 +112,6 @@ impl Lower<'_> {
 
     /// Returns the text of a character literal.
     pub fn literal_text(&self, expression: &Syntax) -> Option<String> {
-        let ExpressionKind::Literal(literal) = &expression.kind else { return None };
-        if literal.kind != LiteralKind::Character {
-            return None;
-        }
-        character(self.text(literal.text)).map(|text| String::from_utf8_lossy(&text).into_owned())
+        literal_text(self.tree(), expression)
     }
 }

@@ -3,7 +3,7 @@
 use super::variables::UnitVariables;
 use crate::engines::backward::build;
 use crate::engines::backward::formula::Formula;
-use crate::syntax::{Literal, LiteralKind, StatementId};
+use crate::syntax::{Literal, LiteralKind, StatementId, string_contents};
 
 /// Returns the value of a literal, or `None` if its form is not supported.
 pub(super) fn literal_value(
@@ -16,7 +16,7 @@ pub(super) fn literal_value(
         LiteralKind::Integer(value) => value.map(build::integer),
         LiteralKind::Real => real(variables, statement, text),
         LiteralKind::Logical(value) => Some(build::logical(value)),
-        LiteralKind::Character => characters(text).map(|text| build::text(&text)),
+        LiteralKind::Character => string_contents(text).map(|text| build::text(&text)),
         LiteralKind::Hollerith => text.split_once(['h', 'H']).map(|(_, text)| build::text(text)),
         LiteralKind::Boz => None,
     }
@@ -46,12 +46,4 @@ fn real(variables: &UnitVariables<'_>, statement: StatementId, text: &str) -> Op
         let value = if kind == 4 { digits.parse::<f32>().map_or(value, f64::from) } else { value };
         build::real(value, kind)
     })
-}
-
-/// The characters between the delimiters.
-fn characters(text: &str) -> Option<String> {
-    let start = text.find(['\'', '"'])?;
-    let delimiter = text[start..].chars().next()?;
-    let inside = text[start + 1..].strip_suffix(delimiter)?;
-    Some(inside.replace(&format!("{delimiter}{delimiter}"), &delimiter.to_string()))
 }

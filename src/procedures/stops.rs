@@ -1,0 +1,129 @@
+//! Reads the message that precedes a STOP without a code. Many programs report an error and then end with such a STOP,
+//! although its exit status means success, so only the words of the message tell a failure from a normal end.
+
+use crate::syntax::{
+    ConstructId, ConstructKind, Expression, ExpressionKind, IoOperation, LiteralKind, StatementId, StatementKind, Tree,
+    UnitKind, string_contents,
+};
+
+/// The maximum number of statements before a STOP that are searched for its message.
+const MAX_REPORT: usize = 12;
+
+/// The beginnings of words that mark a message as an error. A trailing blank requires the whole word.
+const ERROR_WORDS: &str = "abort,bad ,cannot ,error ,errors ,exceed,fail,fatal,illegal,incompatible,inconsistent,\
+    incorrect,invalid,missing,must ,not ,out of ,problem in ,require,should ,too ,unable,unknown,unsupported,wrong";
+/// The beginnings of words that occur in the message of a normal end, possibly beside one of [`ERROR_WORDS`].
+const SUCCESS_WORDS: &str = "complete,converge,done ,finish,no error,normal,nothing ,success,without error";
+
+/// Returns whether a message has a word from a list.
+fn has_word(message: &str, list: &str) -> bool {
+    let words = message.split(|it: char| !it.is_ascii_alphabetic()).filter(|word| !word.is_empty());
+    let text = format!(" {} ", words.collect::<Vec<_>>().join(" ").to_ascii_lowercase());
+    list.split(',').any(|word| text.contains(&format!(" {word}")))
+}
+
+/// Returns whether a message reports an error.
+pub fn is_error_message(message: &str) -> bool {
+    has_word(message, ERROR_WORDS) && !has_word(message, SUCCESS_WORDS)
+}
+
+/// The statements that report and clean up before a STOP.
+#[derive(Debug)]
+pub struct StopReport {
+    /// The index of the first of them among the statements of the unit. It is that of the STOP if there are none.
+    pub start: usize,
+    /// The character literals that they write or pass to procedures.
+    pub message: String,
+    /// Whether the STOP is under a condition or in a subprogram.
+    is_exceptional: bool,
+}
+
+impl StopReport {
+    /// Finds the report before a STOP. `own` holds the statements of its unit in order.
+    pub fn new(tree: &Tree, own: &[StatementId], stop: StatementId) -> Self {
+        let end = own.partition_point(|&other| other < stop);
+        let start = start_of_report(tree, own, end);
+        let is_choice =
+            |it: ConstructId| matches!(tree.constructs[it].kind, ConstructKind::If | ConstructKind::SelectCase);
+        let is_exceptional = matches!(tree.statements[stop].kind, StatementKind::If { .. })
+            || tree.construct_of[stop].is_some_and(is_choice)
+            || tree.unit_of[stop].is_none_or(|unit| tree.units[unit].kind != UnitKind::MainProgram);
+        StopReport { start, message: printed(tree, &own[start..end]), is_exceptional }
+    }
+
+    /// Returns whether the STOP follows an error message, under a condition or in a subprogram.
+    pub fn is_failure(&self) -> bool {
+        self.is_exceptional && is_error_message(&self.message)
+    }
+
+    /// Returns whether neither the position of the STOP nor its message shows that it is a normal end.
+    pub fn may_be_failure(&self) -> bool {
+        self.is_exceptional && !has_word(&self.message, SUCCESS_WORDS)
+    }
+}
+
+/// Returns the message that the output statements and calls at the beginning of a block print.
+pub fn opening_message(tree: &Tree, block: &[StatementId]) -> String {
+    let reports = |id: &&StatementId| {
+        matches!(tree.statements[**id].kind.executed(), StatementKind::InputOutput(_) | StatementKind::Call { .. })
+    };
+    printed(tree, &block[..block.iter().take(MAX_REPORT).take_while(reports).count()])
+}
+
+/// Returns the text of an expression that is a character literal.
+pub fn literal_text(tree: &Tree, expression: &Expression) -> Option<String> {
+    let ExpressionKind::Literal(literal) = &expression.kind else { return None };
+    string_contents(tree.names.text(literal.text)).filter(|_| literal.kind == LiteralKind::Character)
+}
+
+/// Returns the index of the first of the statements that only report and clean up before a STOP, in its block.
+fn start_of_report(tree: &Tree, own: &[StatementId], stop: usize) -> usize {
+    let is_logical_if = |at: usize| matches!(tree.statements[own[at]].kind, StatementKind::If { .. });
+    let headers = tree.construct_of[own[stop]].map_or(&[][..], |it| &tree.constructs[it].headers);
+    let (mut start, mut at) = (stop, stop);
+    while at > stop.saturating_sub(MAX_REPORT) && tree.statements[own[at]].label.is_none() {
+        at -= 1;
+        let id = own[at];
+        let is_nested = tree.construct_of[id] != tree.construct_of[own[stop]];
+        let kind = tree.statements[id].kind.executed();
+        let is_output = matches!(kind, StatementKind::InputOutput(it) if !it.operation.is_input());
+        let is_boundary = tree.construct_of[id]
+            .is_some_and(|it| tree.constructs[it].end == Some(id) || tree.constructs[it].headers.first() == Some(&id));
+        let reports = is_output || matches!(kind, StatementKind::Call { .. } | StatementKind::Continue);
+        if headers.contains(&id) || is_logical_if(stop) && !is_logical_if(at) {
+            break;
+        }
+        if !(reports || is_nested && is_boundary) {
+            break;
+        }
+        // A nested construct counts only as a whole, because it may have a STOP of its own.
+        if !is_nested || is_boundary && tree.construct_of[id].is_some_and(|it| tree.constructs[it].end != Some(id)) {
+            start = at;
+        }
+    }
+    start
+}
+
+/// Returns the character literals that these statements write or pass to procedures.
+fn printed(tree: &Tree, statements: &[StatementId]) -> String {
+    let mut texts = Vec::new();
+    for &id in statements {
+        let kind = tree.statements[id].kind.executed();
+        if let StatementKind::InputOutput(output) = kind
+            && matches!(output.operation, IoOperation::Write | IoOperation::Print)
+        {
+            output.items.iter().for_each(|item| add_literals(tree, item, &mut texts));
+        } else if let StatementKind::Call { procedure } = kind {
+            procedure.arguments().filter_map(|it| it.expression()).for_each(|it| add_literals(tree, it, &mut texts));
+        }
+    }
+    texts.iter().flat_map(|text| text.split_whitespace()).collect::<Vec<_>>().join(" ")
+}
+
+fn add_literals(tree: &Tree, expression: &Expression, texts: &mut Vec<String>) {
+    if let ExpressionKind::Binary(operations) = &expression.kind {
+        texts.extend(literal_text(tree, &operations.first));
+        texts.extend(operations.rest.iter().filter_map(|(_, operand)| literal_text(tree, operand)));
+    }
+    texts.extend(literal_text(tree, expression));
+}
