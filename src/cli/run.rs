@@ -57,7 +57,6 @@ pub trait Task: Sync {
     fn is_repeatable(&self) -> bool {
         !self.output_settings().writes_files
     }
-    /// Returns the output settings.
     fn output_settings(&self) -> &OutputSettings;
     /// Returns the directory to which the run writes, which discovery must skip.
     fn output_directory(&self) -> Option<&Path> {

@@ -43,12 +43,12 @@ pub struct ControlFlow {
 }
 
 impl ControlFlow {
-    /// The blocks to which control can go directly from this one.
+    /// Returns the blocks to which control can go directly from this one.
     pub fn successors(&self, block: BlockId) -> impl Iterator<Item = BlockId> + '_ {
         self.graph.neighbors(NodeIndex::new(block.index())).map(|node| BlockId::new(node.index()))
     }
 
-    /// The blocks from which control can come directly to this one.
+    /// Returns the blocks from which control can come directly to this one.
     pub fn predecessors(&self, block: BlockId) -> impl Iterator<Item = BlockId> + '_ {
         self.graph
             .neighbors_directed(NodeIndex::new(block.index()), petgraph::Direction::Incoming)
@@ -224,7 +224,7 @@ impl<'t> Successors<'t> {
         self.action(position, id, &statement.kind)
     }
 
-    /// Where control goes from the opening statement of a construct.
+    /// Returns the successors of the opening statement of a construct.
     fn opening(
         &self,
         id: StatementId,
@@ -386,7 +386,7 @@ impl<'t> Successors<'t> {
         }
     }
 
-    /// The intrinsic subroutines EXIT and ABORT (GNU, DEC) don't return.
+    /// Returns whether a call ends the program, as the intrinsic subroutines EXIT and ABORT (GNU, DEC) do.
     fn ends_program(&self, id: StatementId, procedure: &Reference) -> bool {
         let [part] = procedure.parts.as_slice() else { return false };
         intrinsics::subroutine(self.tree.names.text(part.name.name))
@@ -465,7 +465,7 @@ impl<'t> Successors<'t> {
         self.not_into_next_branch(self.position(shape.last + 1))
     }
 
-    /// The loop that CYCLE continues: the named one or the innermost.
+    /// Returns the loop that CYCLE continues: the named one or the innermost.
     fn enclosing_loop(&self, id: StatementId, name: Option<Name>) -> Option<ConstructId> {
         self.enclosing(id).find(|&construct| {
             let is_loop = self.tree.constructs[construct].kind == ConstructKind::Do;

@@ -101,12 +101,12 @@ impl UnitFlow {
         branch::choice(tree, &self.statements, &self.control, position, successors)
     }
 
-    /// Position of a statement among the unit's own ones.
+    /// Returns the position of a statement among the unit's own ones.
     pub fn position(&self, statement: StatementId) -> Option<FlowPosition> {
         self.statements.binary_search(&statement).ok()
     }
 
-    /// The uses of the statement at a position, as indices into [`Effects::uses`].
+    /// Returns the uses of the statement at a position, as indices into [`Effects::uses`].
     pub fn uses_at(&self, position: FlowPosition) -> std::ops::Range<usize> {
         let uses = &self.effects.uses;
         uses.partition_point(|used| used.position < position)..uses.partition_point(|used| used.position <= position)
@@ -126,7 +126,7 @@ impl UnitFlow {
         self.effects.changes.get(at).is_some_and(|&(other, position)| other == symbol && positions.contains(&position))
     }
 
-    /// The variables and arrays that may change inside a loop.
+    /// Returns the variables and arrays that may change inside a loop.
     pub fn changed_in(&self, id: LoopId) -> impl Iterator<Item = SymbolId> + '_ {
         let positions = self.positions_of(id);
         self.effects.changes.iter().filter(move |(_, position)| positions.contains(position)).map(|&(symbol, _)| symbol)

@@ -27,7 +27,7 @@ impl IntegerOperation {
     }
 }
 
-/// Integer power; a negative exponent gives the reciprocal, truncated.
+/// Computes an integer power. A negative exponent gives the truncated reciprocal.
 fn power(base: i64, exponent: i64) -> Option<i64> {
     match (base, exponent) {
         (1, _) => Some(1),

@@ -20,7 +20,7 @@ pub use evaluate::{Evaluation, IntegerOperation, compare_strings};
 pub use libraries::{LibraryProcedure, MPI, NETCDF, OPENMP, library_procedure};
 pub use row::{Intrinsic, IntrinsicClass, IntrinsicDummy, ResultShape, ResultType};
 
-/// The intrinsic function with this generic or specific name, lower case.
+/// Returns the intrinsic function with this generic or specific name, lower case.
 pub fn function(name: &str) -> Option<&'static Intrinsic> {
     find(functions::GENERIC, name).or_else(|| {
         let at = functions::SPECIFIC.binary_search_by(|(specific, _)| (*specific).cmp(name)).ok()?;
@@ -28,12 +28,12 @@ pub fn function(name: &str) -> Option<&'static Intrinsic> {
     })
 }
 
-/// The intrinsic subroutine with this name, lower case.
+/// Returns the intrinsic subroutine with this name, lower case.
 pub fn subroutine(name: &str) -> Option<&'static Intrinsic> {
     find(subroutines::SUBROUTINES, name)
 }
 
-/// The intrinsic procedure with this name, lower case, or the procedure of an intrinsic module.
+/// Returns the intrinsic procedure with this name, lower case, or the procedure of an intrinsic module.
 pub fn procedure(name: &str) -> Option<&'static Intrinsic> {
     function(name).or_else(|| subroutine(name)).or_else(|| find(functions::OF_MODULES, name))
 }

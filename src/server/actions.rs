@@ -85,7 +85,7 @@ fn allow(subject: &ActionContext<'_>, finding: &Finding) -> CodeAction {
     action(subject, format!("Allow {} here", finding.rule.code), vec![edit])
 }
 
-/// Returns the action that inserts the missing specifications of some computations.
+/// Returns the action that inserts the missing specifications of the given computations.
 fn insert<'c>(
     subject: &ActionContext<'_>,
     title: &str,

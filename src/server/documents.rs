@@ -58,7 +58,7 @@ impl Documents {
         self.0.read().unwrap_or_else(PoisonError::into_inner).get(path).cloned()
     }
 
-    /// The paths of all open documents.
+    /// Returns the paths of all open documents.
     pub fn paths(&self) -> Vec<PathBuf> {
         self.0.read().unwrap_or_else(PoisonError::into_inner).keys().cloned().collect()
     }

@@ -194,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn a_panic_comes_through() {
+    fn a_panic_is_propagated() {
         let items: Vec<usize> = (0..1000).collect();
         let mut taken = 0;
         let all = catch_unwind(AssertUnwindSafe(|| {

@@ -26,9 +26,9 @@ pub struct Project {
     merged_index: Option<ModuleIndex>,
     /// The files of the modules whose declarations depend on the configuration.
     varying_files: FxHashSet<PathBuf>,
-    /// The macros on which these files depend, once that was asked for.
+    /// The macros on which these files depend, computed on first use.
     module_switches: OnceLock<FxHashSet<String>>,
-    /// The macros on which each file depends, once that was asked for.
+    /// The macros on which each file depends, computed on first use.
     switches: Mutex<FxHashMap<PathBuf, Arc<FxHashSet<String>>>>,
     paths: Vec<PathBuf>,
     /// Further files of the same program. They contribute facts, but a run does not report on them.

@@ -20,7 +20,7 @@ fn called(name: &str, text: &str) -> String {
 
 /// A report on many files lists specifications only on request, or if they are selected by name.
 #[test]
-fn a_report_on_many_files_tells_their_numbers() {
+fn a_report_on_many_files_prints_counts() {
     let star = KERNEL.replace("a(i-1)", "a(2*i)");
     let both = KERNEL.to_owned() + &KERNEL.replace(" + a(i-1)", "");
     let folder = Folder::with(&[("src/both.f90", &both), ("src/none.f90", "end\n"), ("src/star.f90", &star)]);
@@ -61,7 +61,7 @@ fn codes_are_links_on_a_terminal() {
 /// `infer` asks before it inserts many lines, but only on a terminal.
 #[cfg(target_os = "linux")]
 #[test]
-fn many_insertions_are_asked_for_on_a_terminal() {
+fn many_insertions_need_confirmation_on_a_terminal() {
     let many = "b(i) = a(i)\n".repeat(1001);
     let text = format!("subroutine step(a, b, n)\nreal a(n), b(n)\ndo i = 1, n\n{many}end do\nend\n");
     let folder = Folder::with(&[("a.f90", &text)]);
@@ -79,7 +79,7 @@ fn many_insertions_are_asked_for_on_a_terminal() {
 }
 
 #[test]
-fn what_a_baseline_holds_is_not_reported_wherever_it_moves() {
+fn baseline_findings_stay_hidden_when_they_move() {
     let folder = Folder::with(&[("src/a.f90", &wrong())]);
     let written = folder.run(&["check", "--baseline", "known.txt", "--write-baseline", "src"]);
     assert_eq!((written.status, written.output.as_str()), (0, ""), "{}", written.notes);
@@ -119,7 +119,7 @@ fn a_baseline_that_can_t_be_used_fails_the_run() {
 }
 
 #[test]
-fn fixing_leaves_what_the_baseline_has() {
+fn fixing_skips_findings_in_the_baseline() {
     let folder = Folder::with(&[("a.f90", &wrong())]);
     folder.run(&["check", "--baseline", "known.txt", "--write-baseline", "a.f90"]);
     let ran = folder.run(&["check", "--fix", "--baseline", "known.txt", "a.f90"]);
@@ -146,7 +146,7 @@ fn since(folder: &Folder) -> Vec<String> {
 }
 
 #[test]
-fn only_what_was_changed_since_a_revision_is_reported() {
+fn only_changes_since_a_revision_are_reported() {
     assert!(since(&repository(|_| {})).is_empty());
     // Moving lines creates no new finding, but adding a subroutine does.
     let folder = repository(|folder| {
@@ -219,7 +219,7 @@ fn rules_are_selected_by_code_name_and_beginning() {
 }
 
 #[test]
-fn what_is_found_need_not_be_a_failure() {
+fn findings_need_not_fail_the_run() {
     let folder = Folder::with(&[("a.f90", &wrong())]);
     let ran = folder.run(&["check", "--exit-zero", "a.f90"]);
     assert!(ran.status == 0 && ran.output.contains("S010"));
@@ -227,7 +227,7 @@ fn what_is_found_need_not_be_a_failure() {
 }
 
 #[test]
-fn a_file_stands_for_standard_output() {
+fn output_can_go_to_a_file() {
     let folder = Folder::with(&[("a.f90", &wrong())]);
     let plain = folder.run(&["check", "--format", "json", "a.f90"]);
     let ran = folder.run(&["check", "--format", "json", "--output-file", "out.json", "a.f90"]);

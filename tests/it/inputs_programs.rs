@@ -24,7 +24,7 @@ fn groups_and_defaults_come_from_other_files() {
 }
 
 #[test]
-fn what_computes_leaves_room_for_what_reads() {
+fn computing_code_leaves_room_for_reading_code() {
     let work = "call work(x)\n".repeat(200);
     let source = format!(
         "{work}call configure()\n{work}end\nsubroutine work(x)\n{}end\n\
@@ -36,7 +36,7 @@ fn what_computes_leaves_room_for_what_reads() {
 }
 
 #[test]
-fn what_is_not_checked_is_said_to_be() {
+fn unchecked_input_is_reported() {
     let source = "logical, external :: is_root\nif (is_root()) then\nread *, n\nelse\nread *, x\nend if\nend\n";
     let printed = checked(source, "x\n", &["main.f90"]);
     assert!(printed.starts_with("error: 'run.nml' is not checked: it is unknown"), "{printed}");
@@ -45,14 +45,14 @@ fn what_is_not_checked_is_said_to_be() {
 }
 
 #[test]
-fn what_the_program_may_end_before_is_no_error() {
+fn a_fault_after_a_possible_end_is_not_an_error() {
     let source = "logical, external :: is_enough\nread *, n\nif (is_enough(n)) stop\nread *, m\nend\n";
     let printed = checked(source, "1\n", &["main.f90"]);
     assert!(printed.starts_with("run.nml:2:1: I003 warning"), "{printed}");
 }
 
 #[test]
-fn ways_that_cross_are_not_said_one_by_one() {
+fn crossing_paths_are_not_enumerated() {
     let tests: String =
         (0..60).map(|it| format!("if (x > {it}) then\nx = f(x)\nif (x < 0) go to 9\nend if\n")).collect();
     let printed = checked(&format!("{tests}x = 0\n9 read *, n\nend\n"), "x\n", &["main.f90"]);

@@ -1,7 +1,9 @@
-//! The procedures of tests/fixtures/requires with what they need: `cases.json` says for each of many valuations whether
-//! the procedure stops the program, and where (a compiler and a run have confirmed that). The exact requirements,
-//! evaluated over the values, are all true if and only if it does not, and one at the failing place is false if it
-//! does. The JSON Schema of a procedure is valid by the meta-schema, and accepts and rejects the valuations as is said.
+//! Tests `requires` on the procedures in tests/fixtures/requires. For many sets of values, `cases.json` says whether
+//! and where each procedure stops; real runs confirmed this.
+//!
+//! The exact requirements must all be true if and only if the procedure does not stop. If it stops, a requirement at
+//! that location must be false. The procedure's JSON Schema must be valid, and must accept and reject the values as
+//! listed.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -40,7 +42,7 @@ fn texts(list: &Value) -> Vec<&str> {
     list.as_array().into_iter().flatten().filter_map(Value::as_str).collect()
 }
 
-/// The entries of a case, each with what the program lists of it.
+/// Returns the entries of a case, each with its record in the program's output.
 fn entries<'c>(case: &'c Value, listed: &'c Value) -> Vec<(&'c Value, &'c Value)> {
     let mut found = Vec::new();
     for entry in case["entries"].as_array().unwrap() {
@@ -84,15 +86,15 @@ fn exact_requirements_hold_if_and_only_if_nothing_fails() {
     assert!(tried > 250, "{tried}");
 }
 
-/// The dead checks of the sources, and the places at which requirements are expected.
+/// Requirements appear only at the expected locations, and not at checks that can never fail.
 #[test]
-fn requirements_stand_at_the_places_that_can_fail() {
+fn requirements_appear_only_where_the_program_can_fail() {
     for case in cases() {
         let listed = run(&case, &["--format", "json"]);
         for (entry, procedure) in entries(&case, &listed) {
             let expected: Vec<&str> =
                 entry["requirements"].as_array().unwrap().iter().filter_map(|one| one["at"].as_str()).collect();
-            // Behind what always fails nothing can.
+            // Code after a certain failure is unreachable.
             let returns = entry["requirements"].as_array().unwrap().iter().all(|one| one["text"] != ".false.");
             for requirement in procedure["requirements"].as_array().unwrap().iter().filter(|_| returns) {
                 let at = place(&requirement["at"]);
@@ -144,9 +146,9 @@ fn schemas_are_valid_and_judge_the_valuations() {
     assert!(tried > 50, "{tried}");
 }
 
-/// What is given up is counted, and listed if that is asked.
+/// Undecided requirements are counted, and listed on request.
 #[test]
-fn what_is_given_up_is_said() {
+fn undecided_requirements_are_reported() {
     let mut source = "subroutine grows(a, x)\n  integer, intent(in) :: a(20)\n  integer :: x\n".to_owned();
     for at in 1..=20 {
         source += &format!("  if (a({at}) > x) x = x * x + a({at})\n");
@@ -165,8 +167,8 @@ fn what_is_given_up_is_said() {
     assert_eq!(listed["procedures"][0]["undecided"][0]["reason"], "too large");
 }
 
-/// The examples of docs/requires.md: each block of Fortran is a file that its first line names, and each console block
-/// a command with what it prints. With `UPDATE_DOCS` in the environment, they are made anew.
+/// Runs the examples in docs/requires.md. Each Fortran block is a file that its first line names, and each console
+/// block is a command with its output. Set `UPDATE_DOCS` to regenerate them.
 #[test]
 fn the_examples_of_the_manual_are_what_the_program_prints() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/requires.md");
@@ -196,9 +198,9 @@ fn the_examples_of_the_manual_are_what_the_program_prints() {
     }
 }
 
-/// A person reads a long condition that is not exact where it is the only one at its failing place, not its number.
+/// A long approximate condition is printed, and not just counted, if it is the only one at its stop.
 #[test]
-fn a_long_condition_alone_at_its_failing_place_is_told() {
+fn a_long_condition_is_printed_if_it_is_the_only_one_at_its_stop() {
     let source = "subroutine scale_band(trans, m, n, kl, ku, lda, incx, incy)\n\
                   \x20 integer :: trans, m, n, kl, ku, lda, incx, incy\n  logical, external :: is_known\n\
                   \x20 integer :: info\n  info = 0\n  if (.not. is_known(trans)) then\n    info = 1\n\
@@ -211,9 +213,9 @@ fn a_long_condition_alone_at_its_failing_place_is_told() {
     assert!(!told.contains("parts"), "{told}");
 }
 
-/// Of a check of several things those that are known whole are told for themselves.
+/// The fully known parts of a compound check are reported separately.
 #[test]
-fn what_is_known_of_a_check_is_exact() {
+fn the_known_part_of_a_check_is_exact() {
     let long = (1..30).map(|at| format!("name /= 'variant number {at}'")).collect::<Vec<_>>().join(" .and. &\n      ");
     let source = format!(
         "subroutine choose(name, n, lda)\n  character(*) :: name\n  integer :: n, lda, info\n  logical, external :: is_known\n\
@@ -227,8 +229,8 @@ fn what_is_known_of_a_check_is_exact() {
     assert!(lines.iter().any(is_told) && told.contains("approx."), "{told}");
 }
 
-/// A copy of a function in another folder is as good as the only one; of different subroutines of one name it is not
-/// known which of them is called, so that no call is certain to fail by one.
+/// An identical copy of a function changes nothing. Different subroutines with the same name are ambiguous, so no call
+/// to them is certain to fail.
 #[test]
 fn procedures_of_one_name_in_several_files() {
     let same = "logical function same(a, b)\n  character :: a, b\n  same = a == b\nend function\n";
@@ -255,9 +257,9 @@ fn procedures_of_one_name_in_several_files() {
     assert!(told.contains("R001"), "{told}");
 }
 
-/// What is known in part only is told of those who call the procedure, and no further.
+/// An approximate requirement reaches only the direct callers.
 #[test]
-fn what_is_approximate_is_told_one_call_further() {
+fn approximate_requirements_reach_only_direct_callers() {
     let source = "subroutine outer(n)\n  integer :: n\n  call middle(n)\nend subroutine\n\
                   subroutine middle(n)\n  integer :: n\n  call inner(n)\nend subroutine\n\
                   subroutine inner(n)\n  integer :: n\n  integer, external :: limit\n\
@@ -277,9 +279,9 @@ fn what_is_approximate_is_told_one_call_further() {
     assert_eq!(counts, [(1, 1), (2, 1), (2, 1)]);
 }
 
-/// What changes without being named: by a procedure that is passed, or through a pointer.
+/// A variable may change without being named, through a passed procedure or a pointer.
 #[test]
-fn what_may_change_unseen_is_not_exact() {
+fn values_that_may_change_unseen_are_not_exact() {
     let source = "subroutine passed(n)\n  integer :: n\n  call apply(raise)\n  if (n < 1) stop 'few'\ncontains\n\
                   \x20 subroutine apply(f)\n    external :: f\n    call f()\n  end subroutine\n\
                   \x20 subroutine raise()\n    n = abs(n) + 10\n  end subroutine\nend subroutine\n\
@@ -294,18 +296,18 @@ fn what_may_change_unseen_is_not_exact() {
     assert_eq!(exactness, ["approx.", "approx.", "approx.", "exact"], "{told}");
 }
 
-/// The length of a text is known on entry.
+/// The length of a string is known on entry.
 #[test]
-fn lengths_of_texts_are_exact() {
+fn lengths_of_strings_are_exact() {
     let source =
         "subroutine label(text)\n  character(*) :: text\n  if (len(text) > 5) stop 'too long'\nend subroutine\n";
     let told = Folder::with(&[("label.f90", source)]).run(&["requires", "label.f90"]).output;
     assert!(told.contains("len(text) <= 5  exact"), "{told}");
 }
 
-/// What a procedure that stops is told is the message of the failure.
+/// A string that is passed to a stopping procedure becomes the message of the failure.
 #[test]
-fn texts_given_to_what_stops_are_its_message() {
+fn strings_passed_to_a_stopping_procedure_are_its_message() {
     let source = "subroutine check(n)\n  integer :: n\n  if (n < 1) call give_up('check', 'too few')\n\
                   \x20 call report(n, 'too many')\nend subroutine\n\
                   subroutine give_up(where, what)\n  character(*) :: where, what\n  print *, where, what\n  error stop\n\
@@ -316,8 +318,7 @@ fn texts_given_to_what_stops_are_its_message() {
     assert!(told.contains("n <= 9  exact   stops.f90:14  \"too many\"  via stops.f90:4"), "{told}");
 }
 
-/// A routine of many checks that answers a query gives back a status of which all is known: where it fails, it gives
-/// back nothing.
+/// A routine with many checks that answers a query returns a known status, because it does not return if a check fails.
 #[test]
 fn the_status_of_a_query_is_known() {
     let names: Vec<String> = (1..12).map(|at| format!("n{at}")).collect();
@@ -338,9 +339,9 @@ fn the_status_of_a_query_is_known() {
     assert!(told.contains("via status.f90") && !told.contains("workspace") && !told.contains("approx."), "{told}");
 }
 
-/// Behind a check of a status what else is computed there does not matter to it.
+/// Inside a branch that tests a status, other computations do not affect the status.
 #[test]
-fn what_a_branch_says_holds_inside_of_it() {
+fn a_branch_condition_holds_inside_the_branch() {
     let steps: String =
         (2..14).map(|at| format!("    if (lda > {}) least = max({at} * n, {at} * least + lda)\n", 3 * at)).collect();
     let source = format!(
@@ -353,7 +354,7 @@ fn what_a_branch_says_holds_inside_of_it() {
     assert!(told.contains("n < 0 .or. lda >= max(1, n)  exact"), "{told}");
 }
 
-/// What a mask holds of a whole array stays within ANY, though a part of it is no array.
+/// A mask over a whole array stays inside ANY, even if one of its operands is a scalar.
 #[test]
 fn a_mask_with_a_scalar_part_is_one_of_all_elements() {
     let source = "subroutine check(a, n, m, x)\n  integer, intent(in) :: a(4), n, m\n  real, intent(in) :: x\n\
@@ -366,9 +367,9 @@ fn a_mask_with_a_scalar_part_is_one_of_all_elements() {
     assert!(told.contains("= minloc(a, 1) /= 2 .or. n /= m"), "{told}");
 }
 
-/// Where a procedure that is called ends the program without a failure, what comes behind is not reached.
+/// If a callee ends the program normally, the code after the call is not reached.
 #[test]
-fn what_a_call_ends_is_not_reached() {
+fn code_after_a_call_that_ends_the_program_is_not_reached() {
     let source = "subroutine quit_if(k)\n  integer, intent(in) :: k\n  if (k / 2 > 3) stop\nend subroutine\n\
                   subroutine outer(n, m)\n  integer, intent(in) :: n, m\n  call quit_if(m)\n\
                   \x20 if (n > 9) call exit(0)\n  if (n < 0) error stop 'n'\n  if (m == 0) call quit_if(9)\n\
@@ -377,7 +378,7 @@ fn what_a_call_ends_is_not_reached() {
     let words = told.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(words.contains("= m/2 > 3 .or. n >= 0 exact ends.f90:9"), "{told}");
     assert!(words.contains("= m/2 > 3 .or. n > 9 .or. m == 0 .or. m >= 1 exact ends.f90:11"), "{told}");
-    // A procedure that stops with a message or without one: with a message it is a failure.
+    // This procedure stops with or without a message. Only the stop with a message is a failure.
     let source = "subroutine give_up(text)\n  character(*), intent(in), optional :: text\n  if (present(text)) print *, text\n\
                   \x20 if (text /= '') error stop\n  stop\nend subroutine\n\
                   subroutine check(n, m)\n  integer, intent(in) :: n\n  integer, intent(out) :: m\n  m = n\n\
@@ -385,12 +386,12 @@ fn what_a_call_ends_is_not_reached() {
     let told = Folder::with(&[("give_up.f90", source)]).run(&["requires", "give_up.f90"]).output;
     let words = told.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(words.contains("= n >= 1 exact") && words.contains("= n /= 7 exact"), "{told}");
-    // Who calls it under a condition means it, whatever else the caller does.
+    // A conditional call of it is deliberate, whatever else the caller does.
     assert!(!told.contains("R001"), "{told}");
 }
 
 #[test]
-fn exact_is_only_what_was_followed() {
+fn only_fully_modelled_requirements_are_exact() {
     let source = std::fs::read_to_string(folder().join("followed.f90")).unwrap();
     let marks = (0..).zip(source.lines()).filter_map(|(above, line)| Some((above, line.trim().strip_prefix("!~ ")?)));
     let listed = run(&serde_json::json!({ "sources": ["followed.f90"] }), &["--format", "json"]);

@@ -8,7 +8,7 @@ use super::model::Contrast;
 use super::sites::{IndexOrigin, IndexSite, NO_VARIABLES, TupleRole, TupleSite};
 use crate::syntax::UnitId;
 
-/// A dimension that this many procedures index on another axis serves several axes by convention.
+/// The number of procedures that must index a dimension on another axis for that to count as a convention.
 const MIN_DEVIATING_PROCEDURES: usize = 3;
 /// That does not hold if there are more than this many agreeing subscripts for each deviating one.
 const MAX_AGREEING_PER_DEVIATION: u32 = 20;

@@ -167,7 +167,8 @@ impl Sources for ProjectCode<'_> {
         self.by_path.borrow_mut().entry(path.to_owned()).or_insert_with(find).clone()
     }
 
-    /// A program is linked with one procedure of each name, so the choice depends on the program and not on the caller.
+    /// Returns the files that may define an external procedure. A program is linked with one procedure of each name, so
+    /// the choice depends on the program and not on the caller.
     fn of_external(&self, name: &str) -> Vec<Arc<FileCode>> {
         let files = || self.externals.files(name, self.tree).into_iter();
         let find = || files().filter_map(|path| self.of_path(&path.to_string_lossy())).collect();

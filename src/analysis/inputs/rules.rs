@@ -18,7 +18,7 @@ pub const ALL: &[&Rule] = &[
 /// The fields that these rules share. Their findings are in data files, where no comment can suppress them.
 const OF_INPUTS: Rule = Rule { commands: &["inputs"], is_silenceable: false, ..Rule::DEFAULT };
 
-/// I001.
+/// The rule I001, `not-a-value-of-its-type`.
 pub static NOT_A_VALUE_OF_ITS_TYPE: Rule = Rule {
     code: "I001",
     name: "not-a-value-of-its-type",
@@ -34,7 +34,7 @@ an error however the program handles it, and a warning if gfortran skips it sile
     ..OF_INPUTS
 };
 
-/// I002.
+/// The rule I002, `breaks-condition`.
 pub static BREAKS_CONDITION: Rule = Rule {
     code: "I002",
     name: "breaks-condition",
@@ -52,7 +52,7 @@ partly known conditions are checked only with `--approximate`.",
     ..OF_INPUTS
 };
 
-/// I003.
+/// The rule I003, `data-ends-early`.
 pub static DATA_ENDS_EARLY: Rule = Rule {
     code: "I003",
     name: "data-ends-early",
@@ -67,7 +67,7 @@ the file, or to the next group.
     ..OF_INPUTS
 };
 
-/// I004.
+/// The rule I004, `data-left-over`.
 pub static DATA_LEFT_OVER: Rule = Rule {
     code: "I004",
     name: "data-left-over",
@@ -87,7 +87,7 @@ early, and then the program silently ignores part of its input.",
     ..OF_INPUTS
 };
 
-/// I005.
+/// The rule I005, `unknown-namelist-variable`.
 pub static UNKNOWN_NAMELIST_VARIABLE: Rule = Rule {
     code: "I005",
     name: "unknown-namelist-variable",
@@ -101,7 +101,7 @@ variable. The finding names the group to which the variable belongs, or else sug
     ..OF_INPUTS
 };
 
-/// I006.
+/// The rule I006, `namelist-subscript`.
 pub static NAMELIST_SUBSCRIPT: Rule = Rule {
     code: "I006",
     name: "namelist-subscript",
@@ -117,7 +117,7 @@ more values than the variable has elements.
     ..OF_INPUTS
 };
 
-/// I007.
+/// The rule I007, `value-overflows`.
 pub static VALUE_OVERFLOWS: Rule = Rule {
     code: "I007",
     name: "value-overflows",
@@ -134,7 +134,7 @@ number becomes infinite, so the program runs with a different value from the one
     ..OF_INPUTS
 };
 
-/// I008.
+/// The rule I008, `unknown-namelist-group`.
 pub static UNKNOWN_NAMELIST_GROUP: Rule = Rule {
     code: "I008",
     name: "unknown-namelist-group",
@@ -150,7 +150,7 @@ too.
     ..OF_INPUTS
 };
 
-/// I009.
+/// The rule I009, `namelist-variable-undefined`.
 pub static NAMELIST_VARIABLE_UNDEFINED: Rule = Rule {
     code: "I009",
     name: "namelist-variable-undefined",

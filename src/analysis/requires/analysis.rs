@@ -147,7 +147,7 @@ fn arguments(conditions: &FileConditions<'_>, unit: UnitId, outcome: &UnitRequir
 /// A namelist group: its name, and its variables with their types.
 type Group = (String, Vec<(String, SchemaType)>);
 
-/// The namelist groups that a unit reads, or a procedure of the file that it calls.
+/// Returns the namelist groups that a unit reads, or a procedure of the file that it calls.
 fn groups(conditions: &FileConditions<'_>, unit: UnitId) -> Vec<Group> {
     let (tree, resolved) = (conditions.calls.procedures.tree, conditions.calls.procedures.resolved);
     let mut found: Vec<Group> = Vec::new();

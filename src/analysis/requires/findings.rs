@@ -97,7 +97,7 @@ fn undocumented(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Vec<Fi
     findings
 }
 
-/// The comments in a unit and directly above it, in lower case.
+/// Returns the comments in a unit and directly above it, in lower case.
 fn comments_of(tree: &Tree, unit: UnitId) -> String {
     let of = &tree.units[unit];
     let (first, last) = (of.opening.unwrap_or(of.first), of.last);

@@ -48,7 +48,7 @@ impl<'p> RequirementLine<'p> {
                 Some(line) => {
                     line.requirements.push(requirement);
                     line.parts = *line.parts.start().min(&parts)..=*line.parts.end().max(&parts);
-                    // It is not alone any more.
+                    // The condition is no longer the only one at its stop.
                     line.condition = line.condition.take().filter(|_| is_printed);
                 }
                 None => lines.push(RequirementLine {

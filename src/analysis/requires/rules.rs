@@ -8,7 +8,7 @@ pub const ALL: &[&Rule] = &[&CALL_ALWAYS_FAILS, &NEVER_RETURNS, &REQUIREMENT_UND
 /// The defaults of the R rules.
 const OF_REQUIREMENTS: Rule = Rule { commands: &["requires"], ..Rule::DEFAULT };
 
-/// R001.
+/// The rule R001, `call-always-fails`.
 pub static CALL_ALWAYS_FAILS: Rule = Rule {
     code: "R001",
     name: "call-always-fails",
@@ -55,7 +55,7 @@ end subroutine
     ..OF_REQUIREMENTS
 };
 
-/// R002.
+/// The rule R002, `never-returns`.
 pub static NEVER_RETURNS: Rule = Rule {
     code: "R002",
     name: "never-returns",
@@ -93,7 +93,7 @@ end subroutine
     ..OF_REQUIREMENTS
 };
 
-/// R003.
+/// The rule R003, `requirement-undocumented`.
 pub static REQUIREMENT_UNDOCUMENTED: Rule = Rule {
     code: "R003",
     name: "requirement-undocumented",

@@ -14,37 +14,37 @@ use super::linear::Linear;
 use super::relation::{RelationalOperator, SignedRelation};
 use crate::intrinsics::{IntegerOperation, compare_strings};
 
-/// An integer.
+/// Builds an integer.
 pub fn integer(value: i64) -> Formula {
     Formula::new(Kind::Integer(value))
 }
 
-/// A real number of a kind.
+/// Builds a real number of a kind.
 pub fn real(value: f64, kind: u8) -> Formula {
     Formula::new(Kind::Real(Real::new(value, kind)))
 }
 
-/// A truth value.
+/// Builds a truth value.
 pub fn logical(value: bool) -> Formula {
     Formula::new(Kind::Logical(value))
 }
 
-/// A string. Trailing blanks are ignored.
+/// Builds a string. Trailing blanks are ignored.
 pub fn text(value: &str) -> Formula {
     Formula::new(Kind::Text(Arc::from(value.trim_end_matches(' '))))
 }
 
-/// The value of a variable.
+/// Builds the value of a variable.
 pub fn value(variable: Arc<FormulaVariable>) -> Formula {
     Formula::new(Kind::Value(variable))
 }
 
-/// A component of an object.
+/// Builds a component of an object.
 pub fn component(object: Formula, member: Arc<ComponentReference>) -> Formula {
     Formula::new(Kind::Component(object, member))
 }
 
-/// An element or section of an array.
+/// Builds an element or section of an array.
 pub fn element(array: Formula, subscripts: Vec<FormulaSubscript>) -> Formula {
     if let (Kind::Array(parts), [FormulaSubscript::Index(index)]) = (array.kind(), subscripts.as_slice())
         && let Some(part) = index
@@ -73,7 +73,7 @@ pub fn negative(operand: Formula) -> Formula {
     }
 }
 
-/// An arithmetic operation, or a concatenation.
+/// Builds an arithmetic operation, or a concatenation.
 pub fn arithmetic(operator: FormulaOperator, left: Formula, right: Formula) -> Formula {
     let folded = match (left.kind(), right.kind()) {
         (Kind::Integer(one), Kind::Integer(other)) => integers(operator, *one, *other).map(integer),
@@ -97,7 +97,7 @@ pub fn arithmetic(operator: FormulaOperator, left: Formula, right: Formula) -> F
     made
 }
 
-/// How many summands an expression is written with, numbers included.
+/// Counts the summands of an expression, including numbers.
 fn count_terms(sum: &Formula) -> usize {
     match sum.kind() {
         Kind::Arithmetic(FormulaOperator::Add | FormulaOperator::Subtract, left, right) => {
@@ -120,7 +120,7 @@ fn integers(operator: FormulaOperator, left: i64, right: i64) -> Option<i64> {
     operation.apply(left, right)
 }
 
-/// The number that a constant is.
+/// Returns the value of a numeric constant.
 pub fn number(formula: &Formula) -> Option<f64> {
     match formula.kind() {
         // Larger integers may not be exact as reals.
@@ -166,7 +166,7 @@ fn neutral(operator: FormulaOperator, left: &Formula, right: &Formula) -> Option
     }
 }
 
-/// A reference to an intrinsic function.
+/// Builds a reference to an intrinsic function.
 pub fn call(name: &str, arguments: Vec<Formula>) -> Formula {
     super::intrinsic::fold(name, &arguments).unwrap_or_else(|| Formula::new(Kind::Call(Arc::from(name), arguments)))
 }
@@ -221,12 +221,12 @@ pub fn choose(condition: &Formula, when_true: &Formula, when_false: &Formula) ->
     all([any([negated, when_true.clone()]), any([condition.clone(), when_false.clone()])])
 }
 
-/// A comparison.
+/// Builds a comparison.
 pub fn compare(relation: RelationalOperator, left: Formula, right: Formula) -> Formula {
     comparison(SignedRelation::plain(relation), left, right)
 }
 
-/// A comparison that may be negated.
+/// Builds a comparison that may be negated.
 pub fn comparison(of: SignedRelation, left: Formula, right: Formula) -> Formula {
     if let Some(order) = order(&left, &right) {
         return logical(of.holds(Some(order)));
@@ -256,7 +256,7 @@ pub fn is_constant(formula: &Formula) -> bool {
     matches!(formula.kind(), Kind::Integer(_) | Kind::Real(_) | Kind::Text(_) | Kind::Logical(_))
 }
 
-/// How two constants compare.
+/// Compares two constants.
 pub fn order(left: &Formula, right: &Formula) -> Option<std::cmp::Ordering> {
     match (left.kind(), right.kind()) {
         (Kind::Integer(one), Kind::Integer(other)) => Some(one.cmp(other)),
@@ -270,7 +270,7 @@ pub fn order(left: &Formula, right: &Formula) -> Option<std::cmp::Ordering> {
     }
 }
 
-/// A comparison with `merge(a, b, mask)`, as a choice of comparisons.
+/// Rewrites a comparison with `merge(a, b, mask)` as a choice between two comparisons.
 fn lift_choice(of: SignedRelation, left: &Formula, right: &Formula) -> Option<Formula> {
     let parts = |side: &Formula| match side.kind() {
         Kind::Call(name, arguments) if &**name == "merge" && side.rank() == 0 && side.size() < 40 => {

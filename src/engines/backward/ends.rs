@@ -10,7 +10,7 @@ use crate::flow::FlowPosition;
 use crate::names::SymbolKind;
 use crate::syntax::{Reference, StatementId, StatementKind};
 
-/// The statements of a unit that may end the program without a failure.
+/// Returns the statements of a unit that may end the program without a failure.
 pub fn normal_ends(unit: &BackwardUnit<'_>, failures: &Failures) -> Vec<NormalEnd> {
     let mut found = Vec::new();
     for position in unit.flow.statements.indices() {

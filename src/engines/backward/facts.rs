@@ -123,7 +123,7 @@ impl BackwardAnalysis<'_> {
         self.keep(of.first.index()..of.last.index() + 1, fact)
     }
 
-    /// Returns whether some statements preserve a fact.
+    /// Returns whether the given statements preserve a fact.
     fn keep(&self, mut positions: Range<usize>, fact: &Formula) -> bool {
         positions.all(|position| {
             let position = FlowPosition::new(position);

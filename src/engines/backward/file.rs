@@ -112,7 +112,7 @@ impl<'v> FileConditions<'v> {
         self.outcomes.borrow().get(&unit).cloned()
     }
 
-    /// The units that were analysed.
+    /// Returns the units that were analysed.
     pub fn units(&self) -> Vec<UnitId> {
         self.outcomes.borrow().keys().copied().collect()
     }

@@ -226,14 +226,14 @@ pub struct Real {
 }
 
 impl Real {
-    /// The number, rounded to the kind.
+    /// Returns the number, rounded to the kind.
     pub fn new(value: f64, kind: u8) -> Self {
         let value = if kind == 4 { f64::from(value as f32) } else { value };
         // Adding 0 turns negative zero into positive zero.
         Real { bits: (value + 0.0).to_bits(), kind }
     }
 
-    /// The number.
+    /// Returns the number.
     pub fn value(self) -> f64 {
         f64::from_bits(self.bits)
     }
@@ -336,7 +336,7 @@ impl Formula {
         &self.0.kind
     }
 
-    /// How many nodes it has, shared ones as often as they occur.
+    /// Returns the number of nodes, counting a shared node once for each occurrence.
     pub fn size(&self) -> u32 {
         self.0.size
     }
@@ -416,7 +416,7 @@ impl Formula {
         found
     }
 
-    /// The largest number of a quantifier in it, 0 if there is none.
+    /// Returns the largest number of a quantifier in it, 0 if there is none.
     pub fn deepest_quantifier(&self) -> u32 {
         self.0.quantifier
     }
@@ -451,7 +451,7 @@ impl Formula {
         matches!(self.kind(), Kind::Logical(known) if *known == value)
     }
 
-    /// The integer that it is.
+    /// Returns the value if the formula is an integer constant.
     pub fn as_integer(&self) -> Option<i64> {
         if let Kind::Integer(value) = self.kind() { Some(*value) } else { None }
     }
@@ -477,20 +477,19 @@ pub fn is_inquiry(name: &str) -> bool {
     matches!(name, "size" | "shape" | "lbound" | "ubound" | "len" | "present" | "allocated" | "associated" | "kind")
 }
 
-/// The bit of a root.
 pub fn root_bit(root: &VariableRoot) -> u64 {
     let mut hasher = FxHasher::default();
     root.hash(&mut hasher);
     bit(hasher.finish())
 }
 
-/// One of 64 bits for a hash.
+/// Maps a hash to one of 64 bits.
 fn bit(hash: u64) -> u64 {
     1 << (hash >> 58)
 }
 
 impl Kind {
-    /// The allocatable variable or component on whose allocation an inquiry depends.
+    /// Returns the allocatable variable or component on whose allocation an inquiry depends.
     pub fn allocation(&self) -> Option<&Formula> {
         let Kind::Call(name, arguments) = self else { return None };
         let mut object = arguments.first().filter(|_| is_inquiry(name) && !matches!(&**name, "present" | "kind"))?;

@@ -61,7 +61,7 @@ pub fn before_allocation(formula: &Formula, object: &Formula, is_allocated: bool
     })
 }
 
-/// The extent that ALLOCATE gives a dimension with these bounds.
+/// Returns the extent that ALLOCATE gives a dimension with these bounds.
 fn extent(bounds: &FormulaSubscript) -> Option<Formula> {
     match bounds {
         FormulaSubscript::Index(upper) => {

@@ -10,7 +10,7 @@ use crate::{intrinsics, limits};
 /// Arrays with more elements are not written out.
 const MAX_ELEMENTS: usize = 32;
 
-/// A simpler expression for a reference.
+/// Simplifies a reference to an intrinsic function.
 pub fn fold(name: &str, arguments: &[Formula]) -> Option<Formula> {
     match (name, arguments) {
         ("merge", [one, other, mask]) if matches!(mask.kind(), Kind::Logical(_)) => Some(merge(mask, one, other)),
@@ -84,7 +84,7 @@ fn reduce(is_all: bool, mask: &Formula) -> Option<Formula> {
     Some(if is_all { all(parts) } else { any(parts) })
 }
 
-/// How many elements an expression has whose arrays are all written out.
+/// Returns the number of elements of an expression whose arrays are all constructors.
 fn elements(formula: &Formula) -> Option<usize> {
     if formula.rank() == 0 {
         return None;
@@ -113,7 +113,7 @@ fn elements(formula: &Formula) -> Option<usize> {
     count.filter(|count| is_known && !limits::exceeds!(*count, MAX_ELEMENTS))
 }
 
-/// An element of an elementwise expression.
+/// Returns an element of an elementwise expression.
 fn element_of(formula: &Formula, at: usize) -> Option<Formula> {
     let mut is_there = true;
     let made = substitute(formula, &mut |node| match node.kind() {
@@ -158,7 +158,7 @@ fn extent(array: &Formula, dimension: i64) -> Option<Formula> {
     }
 }
 
-/// How many indices a subscript has.
+/// Returns the number of indices that a subscript selects.
 pub fn extent_of_subscript(subscript: &FormulaSubscript) -> Option<Formula> {
     match subscript {
         FormulaSubscript::Index(index) if index.rank() == 0 => Some(integer(1)),

@@ -38,7 +38,7 @@ pub struct ProcedureContract {
 /// The condition under which a procedure ends the program normally, for example by a STOP without a code.
 #[derive(Clone, Debug, Default)]
 pub enum Ends {
-    /// It never does.
+    /// The procedure never ends the program normally.
     #[default]
     Never,
     /// Unless this is true on entry.
@@ -77,7 +77,7 @@ impl ProcedureContract {
 /// A dummy argument.
 #[derive(Clone, Debug)]
 pub struct CalleeDummy {
-    /// Its name, lower case; `*` of an alternate return.
+    /// Its name in lower case, or `*` for an alternate return.
     pub name: String,
     /// Its type.
     pub type_: Type,

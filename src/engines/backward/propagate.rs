@@ -121,7 +121,7 @@ pub(super) struct Propagation<'b> {
 }
 
 impl<'u> BackwardAnalysis<'u> {
-    /// A unit that fails at these statements.
+    /// Prepares the propagation for a unit that fails at the given statements.
     pub fn new(unit: &'u BackwardUnit<'u>, failures: &'u Failures) -> Self {
         let loops = LoopForest::new(&unit.flow.control);
         let mut made = BackwardAnalysis {
@@ -244,7 +244,7 @@ impl<'u> BackwardAnalysis<'u> {
 }
 
 impl BackwardAnalysis<'_> {
-    /// The blocks from which a block can be reached.
+    /// Returns the blocks from which a block can be reached.
     fn leading_to(&self, block: BlockId) -> Rc<FixedBitSet> {
         let find = || Rc::new(self.unit.flow.control.leading_to(block));
         Rc::clone(self.leading_to.borrow_mut().entry(block).or_insert_with(find))

@@ -23,7 +23,6 @@ use crate::syntax::{
 /// n² requirements with up to n calls each.
 const MAX_CALL_DEPTH: usize = 32;
 
-/// The failures of a unit.
 pub fn failures(unit: &BackwardUnit<'_>, options: &FailureOptions) -> Failures {
     let mut found = Failures::default();
     let mut texts: Vec<Failure> = Vec::new();
@@ -142,7 +141,7 @@ impl FailingStatement<'_> {
         }
     }
 
-    /// A failure unless a code is 0.
+    /// Records a failure that occurs unless `code` is 0.
     fn unless_zero(&self, code: Option<Formula>, place: SourceLocation, found: &mut Failures) {
         let Some(code) = code else { return };
         let condition = build::compare(RelationalOperator::Equal, code, build::integer(0));
@@ -201,7 +200,7 @@ impl FailingStatement<'_> {
         Some(texts.collect::<Vec<_>>().join(": ")).filter(|text| !text.is_empty())
     }
 
-    /// The condition under which a call of a procedure that the configuration names does not fail.
+    /// Returns the condition under which a call of a procedure that the configuration names does not fail.
     fn of_fatal(&self, fatal: &FatalProcedure, procedure: &Reference) -> Option<Formula> {
         let Some(only) = &fatal.only_if else { return Some(build::logical(false)) };
         let unit = self.unit;

@@ -181,7 +181,7 @@ fn shown(condition: &Formula) -> Option<Formula> {
 }
 
 impl Requirement {
-    /// The condition as it is shown.
+    /// Returns the condition in the form that is printed.
     pub fn shown(&self) -> Formula {
         shown(&self.condition).unwrap_or_else(|| self.condition.clone())
     }
@@ -301,7 +301,7 @@ fn result_of(unit: &BackwardUnit<'_>) -> Option<Formula> {
     (result.rank() == 0 && result.type_() != Type::Other).then_some(result)
 }
 
-/// The scalars that a procedure may change and that outlive it, components of objects included.
+/// Returns the scalars that a procedure may change and that outlive it, components of objects included.
 fn given_back(unit: &BackwardUnit<'_>, procedure: &ProcedureContract) -> Vec<Formula> {
     let mut found: BTreeSet<Formula> = BTreeSet::new();
     let is_given = |root: &VariableRoot| match root {

@@ -98,7 +98,7 @@ impl Propagation<'_> {
         Some(need)
     }
 
-    /// The value of a scalar at the beginning of the iteration in which the counter has its value.
+    /// Returns the value of a scalar at the start of an iteration, in terms of the loop counter.
     fn at_iteration(
         &self,
         header: BlockId,

@@ -47,7 +47,8 @@ pub enum CallResolution<'t> {
 pub struct SiteArgument<'t> {
     /// The name of its dummy argument, if a keyword or a PASS attribute states it.
     pub(in crate::program) keyword: Option<&'t str>,
-    /// `None` for an alternate return, and for an operand that is the result of the preceding operation.
+    /// The argument's expression. It is `None` for an alternate return, and for an operand that is the result of the
+    /// preceding operation.
     pub(super) value: Option<Cow<'t, Expression>>,
     /// Whether it is the passed object.
     pub is_object: bool,
@@ -139,7 +140,7 @@ impl<'t> CallSite<'t> {
 /// See [`CallSite::associate`].
 pub(super) fn associate(arguments: &[SiteArgument<'_>], dummies: &[&str]) -> Vec<Option<usize>> {
     let named = |keyword: &str| dummies.iter().position(|dummy| *dummy == keyword);
-    // The passed object takes its dummy argument out of the list that the others are counted in.
+    // The passed object uses up one dummy argument, so the positions of the other arguments skip it.
     let taken = match arguments.last().filter(|argument| argument.is_object) {
         Some(object) => object.keyword.map_or(Some(0), named),
         None => Some(usize::MAX),

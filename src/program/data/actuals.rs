@@ -172,7 +172,7 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
             return None;
         }
         if !self.extents.contains_key(&symbol) {
-            // The entry ends a cycle of allocations with MOLD=.
+            // This entry breaks a cycle of allocations with MOLD=.
             self.extents.insert(symbol, None);
             let extents = self.local_extents(symbol);
             self.extents.insert(symbol, extents);

@@ -49,7 +49,7 @@ impl<'f> DataProcedures<'f> {
         self.graph.targets(caller, call.callee).procedures.iter().any(|&callee| is_wanted(callee))
     }
 
-    /// Returns some procedures and all procedures that lead to them by calls that `is_followed` accepts.
+    /// Returns the given procedures and all procedures that lead to them by calls that `is_followed` accepts.
     pub fn callers_of(&self, procedures: Vec<usize>, is_followed: &dyn Fn(&DataCall) -> bool) -> FixedBitSet {
         self.graph.closure(procedures, &|node, pending| {
             let calls = self.nodes[node].callers.iter().filter(|(_, call)| is_followed(call));

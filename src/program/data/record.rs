@@ -76,7 +76,6 @@ pub struct ActualSizes {
     pub scalars: Vec<(String, SizeSum)>,
     /// The names in the caller of integer vectors with the lower bound 1.
     pub vectors: Vec<(String, String)>,
-    /// The extents of arrays.
     pub arrays: Vec<(String, KnownExtents)>,
 }
 

@@ -123,7 +123,7 @@ impl<'g, 'f> DataProgram<'g, 'f> {
         DataProgram { procedures, data }
     }
 
-    /// Returns the formulas of some definitions and the origin of the first. Returns `None` if a definition has an
+    /// Returns the formulas of the given definitions and the origin of the first. Returns `None` if a definition has an
     /// unknown effect, or if there is no formula.
     fn formulas(&self, definitions: &[PlacedDefinition<'f>]) -> Option<(Vec<&'f DataFormula>, FactOrigin)> {
         let (mut formulas, mut origin) = (Vec::new(), None);
@@ -250,7 +250,7 @@ impl<'g, 'f> DataProgram<'g, 'f> {
     }
 }
 
-/// Returns whether the facts show that an array has some extents.
+/// Returns whether the facts show that an array has the given extents.
 fn has_extents(facts: &DataFacts, array: &str, extents: &[Option<SizeSum>]) -> bool {
     let is_extent = |dimension: usize, extent: &SizeSum| {
         if let Some((SizeOperand::Extent(other, at), 1)) = extent.single_term()

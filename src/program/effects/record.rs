@@ -40,7 +40,7 @@ pub(super) enum VariableExposure {
 /// The effects of a procedure without those of its callees.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(super) struct OwnEffects {
-    /// `None` for a separate module procedure, which does not repeat its interface.
+    /// The dummy arguments, or `None` for a separate module procedure, which does not repeat its interface.
     pub(super) dummies: Option<Vec<DummyEffect>>,
     pub(super) changes: Vec<VariableChange>,
 }

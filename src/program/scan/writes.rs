@@ -49,7 +49,7 @@ pub struct ProcedureMention<'t> {
 /// The writes and the procedure references of a tree, in the order of its statements.
 pub(super) struct FileWrites<'s, 't> {
     tree: &'t Tree,
-    /// `None` for the text of inactive branches, whose names cannot be resolved.
+    /// The resolved names, or `None` for the text of inactive branches, whose names cannot be resolved.
     calls: Option<&'s DesignatedCalls<'t>>,
     callees: &'s mut CalleeTable,
     pub(super) writes: Vec<VariableWrite<'t>>,

@@ -213,7 +213,7 @@ pub enum StatementKind {
     Map,
     /// Cray `pointer (p, x)`.
     CrayPointer(Vec<CrayPointer>),
-    /// R1301: the text between the outer brackets is kept as an interned string.
+    /// R1301: the text between the outer parentheses is kept as an interned string.
     Format(Name),
 
     // Actions (clauses 9 to 12)
@@ -323,7 +323,7 @@ enum StatementContent<'t> {
 }
 
 impl StatementKind {
-    /// The statement that a one-line IF, WHERE or FORALL governs.
+    /// Returns the statement that a one-line IF, WHERE or FORALL governs.
     pub fn action(&self) -> Option<&Statement> {
         if let StatementContent::Action(action) = self.content() { Some(action) } else { None }
     }

@@ -1,4 +1,4 @@
-//! Records the files that a run reads, so that a later run can tell whether any of them has changed.
+//! Records the files that a run reads, so that a later run can detect whether any of them has changed.
 
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -26,10 +26,10 @@ pub struct InputLog {
     headers: HeaderSearch,
 }
 
-/// The state of some inputs at the time when they were read.
+/// The state of a run's inputs at the time when they were read.
 #[derive(Debug, Hash, Serialize, Deserialize)]
 pub struct InputRecord {
-    /// Sorted by path.
+    /// The files that were read, with their digests, sorted by path.
     files: Vec<(PathBuf, TextDigest)>,
     /// The names of the included files that were searched for in the project, each with a hash of its candidates.
     headers: Vec<(String, u128)>,

@@ -1,4 +1,4 @@
-//! The language server, as an editor speaks with it over standard input and output.
+//! Tests of the language server through standard input and output.
 
 use std::collections::VecDeque;
 use std::fs;
@@ -15,15 +15,15 @@ use crate::common::{Folder, KERNEL, git};
 
 mod namelists;
 
-/// Longer than any answer takes.
+/// A timeout that is longer than any answer takes.
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// An editor without a screen.
+/// A simulated editor.
 struct Editor {
     server: Child,
     input: Option<ChildStdin>,
     messages: Receiver<Message>,
-    /// What came while something else was waited for.
+    /// Messages that arrived while the test waited for another one.
     early: VecDeque<Message>,
     next_id: i32,
 }
@@ -68,7 +68,7 @@ impl Editor {
         id
     }
 
-    /// The first message that is wanted.
+    /// Waits for the first message that matches.
     fn wait<T>(&mut self, wanted: impl Fn(&Message) -> Option<T>) -> T {
         if let Some(at) = self.early.iter().position(|message| wanted(message).is_some()) {
             return wanted(&self.early.remove(at).unwrap()).unwrap();
@@ -82,7 +82,7 @@ impl Editor {
         }
     }
 
-    /// The answer to a request.
+    /// Waits for the response to a request.
     fn answer(&mut self, id: &RequestId) -> Response {
         self.wait(|message| match message {
             Message::Response(response) if response.id == *id => Some(response.clone()),
@@ -90,7 +90,7 @@ impl Editor {
         })
     }
 
-    /// Asks something: the result, or the code and text of the error.
+    /// Sends a request. Returns the result, or the code and message of the error.
     fn ask(&mut self, method: &str, parameters: Value) -> Result<Value, (i32, String)> {
         let id = self.request(method, parameters);
         self.answer(&id).response_result.map_err(|error| (error.code, error.message))
@@ -118,7 +118,7 @@ impl Editor {
         self.tell("textDocument/didChange", json!({"textDocument": document, "contentChanges": [change]}));
     }
 
-    /// The diagnostics of a version of a document.
+    /// Waits for the diagnostics of a version of a document.
     fn diagnostics(&mut self, path: &Path, version: i32) -> Vec<Value> {
         let uri = uri(path);
         self.wait(|message| match message {
@@ -133,7 +133,7 @@ impl Editor {
         })
     }
 
-    /// What can be done about a line.
+    /// Returns the code actions for a line.
     fn actions(&mut self, path: &Path, line: u32) -> Vec<Value> {
         let at = json!({"line": line, "character": 0});
         let parameters = json!({
@@ -142,7 +142,7 @@ impl Editor {
         self.ask("textDocument/codeAction", parameters).unwrap().as_array().unwrap().clone()
     }
 
-    /// Asks about a position.
+    /// Sends a request about a position.
     fn at(&mut self, method: &str, path: &Path, (line, character): (u32, u32)) -> Value {
         let position = json!({"line": line, "character": character});
         self.ask(method, json!({"textDocument": {"uri": uri(path)}, "position": position})).unwrap()
@@ -160,14 +160,14 @@ fn uri(path: &Path) -> String {
     format!("file://{}", path.canonicalize().unwrap_or_else(|_| path.to_path_buf()).display())
 }
 
-/// Places of a text: its lines end with LF and hold no character beyond the first plane here.
+/// Converts a position to a byte offset. The text must have LF line endings and no characters outside the BMP.
 fn offset(text: &str, position: &Value) -> usize {
     let line = position["line"].as_u64().unwrap() as usize;
     let start: usize = text.split_inclusive('\n').take(line).map(str::len).sum();
     start + position["character"].as_u64().unwrap() as usize
 }
 
-/// The text after the edits of one file in an edit of the workspace.
+/// Applies the part of a workspace edit that concerns one file.
 fn edited(text: &str, edit: &Value, path: &Path) -> String {
     let mut edits = edit["changes"][uri(path)].as_array().unwrap().clone();
     edits.sort_by_key(|edit| std::cmp::Reverse(offset(text, &edit["range"]["start"])));
@@ -182,7 +182,7 @@ fn titled<'a>(actions: &'a [Value], title: &str) -> &'a Value {
     found.unwrap_or_else(|| panic!("no '{title}' among {actions:?}"))
 }
 
-/// The kernel below a comment.
+/// Returns the test kernel with the given specification.
 fn specified(comment: &str) -> String {
     KERNEL.replace("    b(i)", &format!("    {comment}\n    b(i)"))
 }
@@ -191,7 +191,7 @@ const RIGHT: &str = "!= stencil readOnce, backward(depth=1, dim=1) :: a";
 const WRONG: &str = "!= stencil readOnce, forward(depth=1, dim=1) :: a";
 
 #[test]
-fn diagnostics_follow_what_is_typed_and_not_saved() {
+fn diagnostics_follow_unsaved_edits() {
     let folder = Folder::with(&[("a.f90", &specified(RIGHT))]);
     let path = folder.path("a.f90");
     let mut editor = Editor::start(&folder, Value::Null);
@@ -203,7 +203,7 @@ fn diagnostics_follow_what_is_typed_and_not_saved() {
     // The subscript that is wrong is underlined.
     assert_eq!(found[0]["range"]["start"], json!({"line": 5, "character": 18}));
     assert!(found[0]["message"].as_str().unwrap().contains("Inferred: stencil readOnce, backward"));
-    // One character is typed, in UTF-16 units behind a character of two.
+    // Type one character after a character that takes two UTF-16 units.
     editor.change(&path, 3, &specified(WRONG).replace("subroutine step", "! 𝔸\nsubroutine step"));
     editor.diagnostics(&path, 3);
     let range = json!({"start": {"line": 0, "character": 4}, "end": {"line": 0, "character": 4}});
@@ -216,9 +216,9 @@ fn diagnostics_follow_what_is_typed_and_not_saved() {
     assert_eq!(fs::read_to_string(&path).unwrap(), specified(RIGHT));
 }
 
-/// What takes longer is told when nobody types, with what was told before.
+/// Slow rules are reported after a pause in typing, together with the earlier findings.
 #[test]
-fn what_does_not_fit_is_told_on_unsaved_text() {
+fn shape_errors_are_reported_in_unsaved_text() {
     let folder = Folder::with(&[("a.f90", "end\n")]);
     let path = folder.path("a.f90");
     let text = specified("!= stencil readOnce, forward(depth=1, dim=1) :: a").replace("real ::", "real :: c(3),");
@@ -265,9 +265,9 @@ fn inactive_branches_have_diagnostics() {
     editor.stop();
 }
 
-/// With the option `guard`, uses of arrays that did not follow a change are told of saved files.
+/// With the option `guard`, stale array uses are reported in saved files.
 #[test]
-fn uses_that_did_not_follow_are_told_when_asked() {
+fn stale_uses_are_reported_on_request() {
     let module = "module fields\n  real :: temp(20,10)\nend module\n";
     let user = "subroutine heat\n  use fields\n  temp(1,2) = 0\nend subroutine\n";
     let folder = Folder::with(&[("fields.f90", module), ("heat.f90", user)]);
@@ -308,7 +308,7 @@ end subroutine
     assert!(value.contains("**a** is read at offsets (-1, 0), (0, -1), (0, 1), (1, 0), each once"), "{value}");
     assert!(value.contains("  · ● ·\n  ● ○ ●\n  · ● ·\n"), "{value}");
     assert!(value.contains("`stencil readOnce, "), "{value}");
-    // The reference that flows to the statement by way of a scalar is one of its reads.
+    // A reference that reaches the statement through a scalar counts as one of its reads.
     let of_scalar = editor.at("textDocument/hover", &path, (5, 14));
     // The axes follow after a rule, once the background thread has inferred them.
     assert_eq!(of_scalar["contents"]["value"].as_str().unwrap().split("\n---\n").next(), value.split("\n---\n").next());
@@ -318,7 +318,7 @@ end subroutine
 }
 
 #[test]
-fn what_is_wrong_can_be_repaired_rewritten_or_allowed() {
+fn a_finding_can_be_repaired_rewritten_or_allowed() {
     let text = specified(WRONG);
     let folder = Folder::with(&[("a.f90", &text)]);
     let path = folder.path("a.f90");
@@ -398,12 +398,12 @@ fn a_module_that_is_open_and_not_saved_is_seen_by_others() {
     editor.open(&module, REGIONS);
     editor.open(&path, &user_of_regions());
     assert_eq!(editor.diagnostics(&path, 1), Vec::<Value>::new());
-    // Nobody touches the other document, and yet it is looked at.
+    // The other document is analysed again, although it was not edited.
     editor.change(&module, 2, &REGIONS.replace("near", "far"));
     assert_eq!(editor.diagnostics(&path, 1)[0]["code"], "S002");
     editor.change(&path, 2, &user_of_regions());
     assert_eq!(editor.diagnostics(&path, 2)[0]["code"], "S002");
-    // The file on the disk counts again when it is closed.
+    // After a document is closed, the file on disk applies again.
     editor.tell("textDocument/didClose", json!({"textDocument": {"uri": uri(&module)}}));
     editor.change(&path, 3, &user_of_regions());
     assert_eq!(editor.diagnostics(&path, 3), Vec::<Value>::new());
@@ -492,7 +492,7 @@ fn a_document_of_20_000_lines_answers_an_edit_within_100_ms() {
     assert!(times[20] < Duration::from_millis(100), "{times:?}");
 }
 
-/// Another one.
+/// A second measurement for release builds.
 #[cfg(target_os = "linux")]
 #[test]
 #[ignore = "it measures, and takes its time"]
@@ -508,7 +508,7 @@ fn memory_is_flat_over_10_000_edits() {
     editor.open(&path, &long_document(10));
     let mut after = Vec::new();
     for version in 2..10_002 {
-        // A line comes and goes.
+        // Insert and delete a line alternately.
         match version % 2 {
             0 => editor.insert(&path, version, 8, "b(i,j) = a(i-1,j)\n"),
             _ => editor.change(&path, version, &long_document(10)),

@@ -187,10 +187,9 @@ impl<'p> Checker<'p, '_> {
         }
     }
 
-    /// Reads one value.
     fn value(&mut self, read: &'p ReadStep, target: ReadTarget, place: &DataExpression) -> Ended {
         let (variable, number, of) = target;
-        // The parts of a complex number are items of their own for a format.
+        // A format treats the two parts of a complex number as separate items.
         let (part, count) = match (&read.form, of) {
             (PlannedForm::Format(_), DataType::Complex(kind)) => (DataType::Real(kind), 2),
             _ => (of, 1),
@@ -221,7 +220,7 @@ impl<'p> Checker<'p, '_> {
         Ended::Read
     }
 
-    /// Stores what was read.
+    /// Stores the values that a READ has read.
     fn store(
         &mut self,
         read: &ReadStep,
@@ -314,7 +313,6 @@ impl<'p> Checker<'p, '_> {
         is_caught
     }
 
-    /// Reads a namelist group.
     fn namelist(&mut self, read: &'p ReadStep, group: &str, variables: &'p [PlanGroupVariable]) -> Ended {
         let described: Option<Vec<NamelistVariable>> = variables.iter().map(|it| self.described(it)).collect();
         let Some(described) = described else { return Ended::Unknown };

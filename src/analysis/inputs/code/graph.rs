@@ -14,7 +14,6 @@ use crate::analysis::inputs::expression::{DataExpression, DataType, DataVariable
 pub struct CodeLine {
     /// The file, by its index among those of the procedure, or of the program.
     pub file: u32,
-    /// The line.
     pub line: u32,
 }
 
@@ -39,7 +38,6 @@ pub enum Owner {
 pub struct CodeVariable {
     /// Its name, type and bounds.
     pub variable: DataVariable,
-    /// Its owner.
     pub owner: Owner,
     /// Its name in its owner. For a dummy argument, this holds only the components.
     pub path: String,
@@ -92,7 +90,6 @@ pub struct Module {
 pub struct UsedGroup {
     /// The file of the module that declares it.
     pub file: String,
-    /// The module.
     pub module: String,
     /// Its name there.
     pub name: String,
@@ -115,7 +112,6 @@ pub struct ProcedureCode {
     pub path: String,
     /// The file and its included files, once per inclusion.
     pub paths: Arc<[String]>,
-    /// Its variables.
     pub variables: Vec<CodeVariable>,
     /// Its COMMON blocks: the name of each, and how it is laid out.
     pub blocks: Vec<(String, String)>,
@@ -133,7 +129,6 @@ pub struct ProcedureCode {
     pub has_doubtful_bounds: bool,
     /// The graph.
     pub nodes: Vec<CodeNode>,
-    /// The entry node.
     pub entry: CodeNodeId,
 }
 
@@ -163,7 +158,7 @@ pub enum NodeKind {
     Do(DoLoop),
     /// Ends an iteration of the loop that begins at this node.
     Again(CodeNodeId),
-    /// Reads.
+    /// Executes a READ statement.
     Read(Box<ReadStatement>),
     /// Connects a unit to a file.
     Open(Box<Open>),
@@ -184,7 +179,6 @@ pub enum NodeKind {
 /// A DO loop with a variable.
 #[derive(Clone, PartialEq, Debug)]
 pub struct DoLoop {
-    /// The variable.
     pub variable: DataVariableId,
     /// Its first value.
     pub lower: DataExpression,
@@ -220,11 +214,9 @@ pub struct ReadStatement {
     pub is_internal: bool,
     /// The form of the input.
     pub form: ReadForm,
-    /// The input items.
     pub items: Vec<InputItem>,
     /// Whether `,` is the decimal symbol, if the statement specifies that.
     pub decimal_comma: Option<bool>,
-    /// The next node.
     pub next: CodeNodeId,
     /// The next node at the end of the file, if the program handles that.
     pub end: Option<CodeNodeId>,
@@ -255,7 +247,6 @@ pub const UNKNOWN_GROUP: ReadForm = ReadForm::Other("a namelist group");
 pub struct GroupVariable {
     /// Its name and components.
     pub name: String,
-    /// The variable.
     pub variable: DataVariableId,
     /// How many of its first dimensions belong to each part of the name: for `s(2)%v(3)` 1 and 1.
     pub dimensions: Vec<usize>,
@@ -268,13 +259,11 @@ pub enum InputItem {
     Reference(DataExpression, DataType),
     /// An implied DO.
     Loop {
-        /// The variable.
         variable: DataVariableId,
         /// Its first value.
         lower: DataExpression,
         /// Its limit.
         upper: DataExpression,
-        /// Its step.
         step: DataExpression,
         /// The items of each iteration.
         items: Vec<InputItem>,
@@ -297,7 +286,6 @@ impl InputItem {
 /// An OPEN statement.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Open {
-    /// The unit.
     pub unit: Option<DataExpression>,
     /// The variable of NEWUNIT=.
     pub new_unit: Option<DataVariableId>,
@@ -305,15 +293,14 @@ pub struct Open {
     pub file: Option<DataExpression>,
     /// The source text of the file name.
     pub file_text: Option<String>,
-    /// STATUS='SCRATCH'.
+    /// Whether it has STATUS='SCRATCH'.
     pub is_scratch: bool,
-    /// DECIMAL='COMMA'.
+    /// Whether it has DECIMAL='COMMA'.
     pub decimal_comma: bool,
-    /// BLANK='ZERO'.
+    /// Whether it has BLANK='ZERO'.
     pub blank_zero: bool,
     /// Whether it opens a text file at its start.
     pub is_text: bool,
-    /// The next node.
     pub next: CodeNodeId,
 }
 
@@ -342,7 +329,6 @@ impl CallKind {
 pub struct Invocation {
     /// The file of the procedure; empty for an external one whose file is not known yet.
     pub file: String,
-    /// Its module.
     pub module: Option<String>,
     /// Its name, or its key if it is in this file. Empty if the callee is unknown.
     pub name: String,
@@ -364,7 +350,6 @@ pub struct Invocation {
     pub may_be_library: bool,
     /// The kind of reference.
     pub kind: CallKind,
-    /// The next node.
     pub next: CodeNodeId,
 }
 
@@ -381,7 +366,6 @@ pub enum Presence {
     Unknown,
 }
 
-/// An actual argument.
 #[derive(Clone, PartialEq, Debug)]
 pub enum ActualArgument {
     /// A variable, with all its components: the owner and the path of its name.

@@ -273,7 +273,7 @@ impl<'c> DataEvaluator<'c> {
     /// Returns the most recently read of the values that make a condition false.
     pub fn witness(&self, condition: &DataExpression) -> Option<ReadOrigin> {
         match condition {
-            // One part that is false is enough.
+            // One false part makes the conjunction false.
             DataExpression::And(parts) => {
                 let broken = parts.iter().filter(|part| self.truth(part) == Some(false));
                 broken.filter_map(|part| self.witness(part)).min()

@@ -446,7 +446,7 @@ impl DataExpression {
         })
     }
 
-    /// Replaces some variables by unknown values.
+    /// Replaces the given variables by unknown values.
     pub fn without(&self, is_one: &impl Fn(DataVariableId) -> bool) -> DataExpression {
         self.replaced(&|part| match part {
             DataExpression::Variable(it) | DataExpression::Element(it, _) | DataExpression::Section(it, _)

@@ -414,7 +414,7 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         body.and(after)
     }
 
-    /// Returns the condition at the end of an iteration of a loop that reads.
+    /// Returns the condition that must hold at the end of an iteration of a loop that reads input.
     fn next_round(&self, head: CodeNodeId) -> DataExpression {
         let NodeKind::Do(of) = &self.flow.program.nodes[head].kind else { return DataExpression::logical(true) };
         let rounds = self.flow.loops.get(&head).filter(|rounds| rounds.reads);

@@ -18,7 +18,7 @@ use crate::analysis::inputs::plan::{PlanFile, Step};
 #[derive(Default)]
 pub struct DataFiles {
     pub files: Vec<PlanFile>,
-    /// Which of them are text files that are read from the start.
+    /// For each file, whether it is a text file that is read from the start.
     is_text: Vec<bool>,
     of_read: FxHashMap<CodeNodeId, usize>,
     steps: FxHashMap<CodeNodeId, Vec<Step>>,

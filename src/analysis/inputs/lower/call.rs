@@ -96,9 +96,9 @@ impl<'t> Lower<'t> {
         }
         let expression = |position: usize| items.get(position).and_then(SyntaxArgument::expression);
         Some(match call.name {
-            // The process that has read what it broadcasts keeps that.
+            // The broadcasting process keeps the value that it has read.
             "mpi_bcast" => self.broadcast(id, items, next),
-            // The process that is followed is the first one: there always is one.
+            // The analysis models the process of rank 0, which always exists.
             "mpi_comm_rank" if items.get(1).is_some_and(|rank| rank.keyword.is_none()) => {
                 let next = self.set_status(id, expression(1), 0, next);
                 self.set_status(id, expression(2), 0, next)
@@ -273,7 +273,7 @@ impl<'t> Lower<'t> {
         {
             let path: String =
                 reference.parts[1..].iter().map(|part| format!("%{}", self.text(part.name.name))).collect();
-            // This creates its variable, if it has one.
+            // Lowering the reference creates its variable, if it has one.
             self.lowering.reference(id, reference);
             let (owner, own) = self.lowering.owner(symbol);
             return ActualArgument::Variable(owner, format!("{own}{path}"));

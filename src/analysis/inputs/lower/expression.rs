@@ -21,7 +21,6 @@ const MAX_DECLARED_VALUE: usize = 20_000;
 
 /// Lowers the expressions of one unit, and collects its variables.
 pub struct Lowering<'t> {
-    /// The tree.
     pub tree: &'t Tree,
     /// Its names.
     pub resolved: &'t Resolved,
@@ -33,7 +32,6 @@ pub struct Lowering<'t> {
     pub initial: &'t InitialValues<'t>,
     /// The COMMON blocks of the unit.
     pub blocks: &'t [CommonBlock],
-    /// The variables.
     pub variables: Vec<CodeVariable>,
     by_name: FxHashMap<(SymbolId, String), DataVariableId>,
     /// The symbols that variables belong to.
@@ -283,7 +281,7 @@ impl<'t> Lowering<'t> {
         }
     }
 
-    /// Converts a real constant of kind 4 or 8.
+    /// Lowers a real literal of kind 4 or 8.
     fn real(&self, at: StatementId, text: &str) -> Option<Value> {
         let (digits, kind) = match text.split_once('_') {
             None if text.contains(['d', 'D']) => (text, 8),
@@ -493,7 +491,7 @@ fn negated(of: DataExpression) -> DataExpression {
     }
 }
 
-/// Converts an intrinsic type with its kind.
+/// Converts an intrinsic type and its kind to a [`DataType`].
 pub fn data_type(type_: SymbolType) -> Option<DataType> {
     let kind = |default: u8| match type_.kind {
         None => Some(default),

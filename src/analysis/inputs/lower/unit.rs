@@ -180,7 +180,6 @@ impl<'t> Lower<'t> {
         self.own
     }
 
-    /// Adds a node.
     pub fn add(&mut self, site: CodeLine, kind: NodeKind) -> CodeNodeId {
         self.nodes.push(CodeNode { site, kind });
         self.nodes.len() - 1
@@ -346,7 +345,7 @@ impl<'t> Lower<'t> {
         changes.map(|&(symbol, _)| symbol).collect()
     }
 
-    /// Forgets symbols.
+    /// Adds a node that makes the given variables unknown.
     pub fn forget_symbols(&mut self, site: CodeLine, symbols: Vec<SymbolId>, next: CodeNodeId) -> CodeNodeId {
         if symbols.is_empty() {
             return next;

@@ -59,12 +59,12 @@ impl<'c> ArgumentAssociation<'c> {
         }
     }
 
-    /// The actual argument of a dummy argument.
+    /// Returns the actual argument of a dummy argument.
     pub fn actual(&self, dummy: usize) -> Option<&Formula> {
         self.actual.get(dummy)?.as_ref()
     }
 
-    /// The dummy arguments that are present, with their actual arguments.
+    /// Returns the dummy arguments that are present, with their actual arguments.
     fn associations(&self) -> impl Iterator<Item = (&CalleeDummy, &Formula)> {
         self.procedure.dummies.iter().zip(&self.actual).filter_map(|(dummy, actual)| Some((dummy, actual.as_ref()?)))
     }
@@ -79,7 +79,7 @@ impl<'c> ArgumentAssociation<'c> {
         self.associations().any(|(dummy, actual)| dummy.is_changed && matches!(actual.kind(), Kind::Unknown(_)))
     }
 
-    /// The dummy arguments of which a variable is the actual argument, in whole or in part.
+    /// Returns the dummy arguments to which a variable, or a part of it, is passed.
     pub fn dummies_of<'b>(&'b self, root: &'b VariableRoot) -> impl Iterator<Item = usize> + 'b {
         let is_of = move |actual: &Formula| base(actual).is_some_and(|of| of == *root);
         self.actual.iter().enumerate().filter(move |(_, actual)| actual.as_ref().is_some_and(is_of)).map(|(at, _)| at)
@@ -144,7 +144,7 @@ impl<'c> ArgumentAssociation<'c> {
         }
     }
 
-    /// The value of a dummy argument.
+    /// Returns the value of a dummy argument.
     fn value(&self, at: usize, node: &Formula) -> Formula {
         let Some(dummy) = self.procedure.dummies.get(at) else { return self.lost(node) };
         match self.actual(at) {
@@ -173,7 +173,7 @@ impl<'c> ArgumentAssociation<'c> {
         }
     }
 
-    /// An element or section of a dummy array.
+    /// Returns an element or section of a dummy array.
     fn element(&self, at: usize, array: &Formula, subscripts: &[FormulaSubscript]) -> Formula {
         let subscripts: Vec<FormulaSubscript> =
             subscripts.iter().map(|one| one.map(&mut |part| self.formula(part))).collect();
@@ -202,7 +202,7 @@ impl<'c> ArgumentAssociation<'c> {
         self.unknowns.instead_of(node, self.statement)
     }
 
-    /// A variable of the unit that hosts the procedure.
+    /// Returns a variable of the unit that hosts the procedure.
     fn of_host(&self, unit: &str, name: &str) -> Option<Formula> {
         let UnitVariables { tree, resolved, flow, .. } = *self.variables;
         if tree.unit_path(flow.unit) != unit {

@@ -49,7 +49,7 @@ impl Counting {
         steps(distance, step)
     }
 
-    /// How many iterations there are.
+    /// Returns the number of iterations.
     pub fn iterations(&self) -> Option<Formula> {
         let [first, last, step] = &self.range;
         let distance = build::arithmetic(FormulaOperator::Subtract, last.clone(), first.clone());
@@ -69,7 +69,7 @@ impl Counting {
     }
 }
 
-/// A distance in steps.
+/// Converts a distance to a number of steps.
 fn steps(distance: Formula, step: &Formula) -> Option<Formula> {
     match step.as_integer()? {
         1 => Some(distance),

@@ -231,7 +231,7 @@ impl<'u> ExpressionLowering<'u> {
         })
     }
 
-    /// The value of a named constant; where it is not known here, its name.
+    /// Returns the value of a named constant, or its name if the value is unknown.
     fn named_constant(&self, symbol: SymbolId, depth: u8) -> Option<Formula> {
         let symbol = canonical(self.resolved, symbol);
         if let Some(value) = self.variables.parameter(symbol) {
@@ -298,7 +298,7 @@ impl<'u> ExpressionLowering<'u> {
         list.items.iter().map(subscript).collect()
     }
 
-    /// A reference to an intrinsic function.
+    /// Returns a reference to an intrinsic function.
     fn intrinsic(&self, statement: StatementId, reference: &Reference, depth: u8) -> Option<Formula> {
         let [part] = reference.parts.as_slice() else { return None };
         let [list] = part.lists.as_slice() else { return None };
@@ -368,7 +368,8 @@ impl<'u> ExpressionLowering<'u> {
         }
     }
 
-    /// The type of an expression with its kind, if a declaration or a literal says it; `lowered` is its formula.
+    /// Returns the type and kind of an expression, if a declaration or a literal determines them. `lowered` is its
+    /// formula.
     fn declared_type(&self, statement: StatementId, expression: &Expression, lowered: &Formula) -> Option<Type> {
         if let ExpressionKind::Literal(literal) = &expression.kind {
             let has_lost_kind = lowered.as_integer().is_some() && self.tree.names.text(literal.text).contains('_');
@@ -446,7 +447,7 @@ impl<'u> ExpressionLowering<'u> {
     }
 }
 
-/// An operation on two operands.
+/// Returns an operation on two operands.
 fn binary(operator: BinaryOperator, left: Formula, right: Formula) -> Option<Formula> {
     let compare =
         |relation: RelationalOperator, left: Formula, right: Formula| Some(build::compare(relation, left, right));

@@ -84,7 +84,7 @@ impl<'t> UnknownValues<'t> {
         change_variable(&formula, root, &mut |node| Some(replace(node)))
     }
 
-    /// Makes some variables unknown in a formula.
+    /// Makes the given variables unknown in a formula.
     pub fn forget_all(&self, formula: &Formula, roots: &[VariableRoot], statement: StatementId) -> Formula {
         roots.iter().fold(formula.clone(), |formula, root| self.forget(&formula, root, statement))
     }
