@@ -90,15 +90,15 @@ pub struct SourceArguments {
     /// Add a directory to the search path for included files
     #[arg(short = 'I', value_name = "DIR")]
     pub include: Vec<PathBuf>,
-    /// Take macros, include paths and source forms from this `compile_commands.json`, or from `none` [default: the one
-    /// in the project or in its `build*` directories]
+    /// Take macros, include paths and source forms from this `compile_commands.json`; pass `none` to use no such file
+    /// [default: the file in the project or in its `build*` directories]
     #[arg(long, value_name = "FILE|none")]
     pub compile_commands: Option<PathBuf>,
     /// Analyse only the preprocessor branches that the defined macros select
     #[arg(long)]
     pub primary_only: bool,
-    /// Infer specifications as the paper and CamFort do, for comparison (`:` is offset 0, `mod(e, n)` is `e`, and
-    /// values from earlier iterations are not shifted)
+    /// Turn off this tool's extensions to stencil inference, so that results can be compared with the original CamFort
+    /// tool and its paper; for example, the subscript `:` then counts as offset 0, and `mod(e, n)` as `e`
     #[arg(long)]
     pub paper: bool,
     /// Choose the solver that compares code with specifications; with `both`, a disagreement is an error [default: z3]
@@ -108,7 +108,7 @@ pub struct SourceArguments {
     /// as `rules.S011 = "off"`; repeatable
     #[arg(long, value_name = "FILE|KEY=VALUE")]
     pub config: Vec<String>,
-    /// Run the `preprocess` commands of a configuration file that was found automatically
+    /// Allow the `preprocess` commands in a configuration file to run even if the file was not passed to --config
     #[arg(long)]
     pub allow_commands: bool,
 }
@@ -125,7 +125,7 @@ pub struct OutputArguments {
     #[arg(long, value_enum, hide_possible_values = true, value_name = FORMATS)]
     pub format: Option<Format>,
     /// End with the number of findings per rule; `infer` adds the share of fully specified computations and the reasons
-    /// for missing specifications, and `shapes` adds the number of checks per verdict
+    /// for missing specifications, and `shapes` adds the number of array checks, grouped by their result
     #[arg(long)]
     pub statistics: bool,
     /// Choose when to use colours
@@ -155,7 +155,7 @@ pub struct OutputArguments {
     /// Use N threads [default: enough to keep all cores busy]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub jobs: Option<u16>,
-    /// Print the effective settings and their origins as a configuration file, and exit
+    /// Print the settings in effect in the format of a configuration file, with the origin of each, and exit
     #[arg(long)]
     pub show_settings: bool,
 }
@@ -290,7 +290,7 @@ pub struct ExplainArguments {
     /// The code or name of a rule, such as S010; omit it to list all rules
     #[arg(value_name = "CODE")]
     pub code: Option<String>,
-    /// Explain every rule (this is docs/rules.md)
+    /// Explain every rule (the output is the same as docs/rules.md)
     #[arg(long, conflicts_with = "code")]
     pub all: bool,
 }

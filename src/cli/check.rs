@@ -50,8 +50,8 @@ pub struct CheckArguments {
     /// With --fix or --diff, also change the code where a finding suggests exactly one replacement; review the result
     #[arg(long, requires = "mode", conflicts_with = "unsafe_fixes")]
     pub fix_code: bool,
-    /// Also report computations that have no specification: `all` of them, or only the `nontrivial` ones, whose
-    /// specification would say more than `pointed` [default: nothing]
+    /// Also report array computations that have no specification: `all` of them, or only the `nontrivial` ones, which
+    /// excludes those like `b(i) = a(i)` that need only `pointed` [default: nothing]
     #[arg(long, value_enum, value_name = "nontrivial|all", hide_possible_values = true)]
     pub require: Option<Require>,
 

@@ -32,8 +32,9 @@ pub struct Arguments {
 pub enum Command {
     /// Find array bugs, with no annotations or configuration
     ///
-    /// Runs all rule families in one pass, and verifies the specifications that are present. An error is wrong whenever
-    /// the statement is reached. A warning contradicts strong evidence in the code. A note is worth a look in a review.
+    /// Runs all rule families in one pass, and verifies the specifications that are present. An error marks a statement
+    /// that is wrong whenever it is reached. A warning marks code that is very likely wrong. A note is less certain,
+    /// but worth a look in a review.
     #[command(after_help = LINT_EXAMPLES)]
     Lint(LintArguments),
     /// Infer stencil specifications and insert them as comments above their statements
@@ -57,9 +58,9 @@ pub enum Command {
     Guard(GuardArguments),
     /// Classify every array computation and print the tables of an empirical study
     ///
-    /// Each PATH is a package. The tables count array computations by the classes of the paper's study: which elements
-    /// are read, how often, and how they relate to the element that is written. They also show how many computations
-    /// can have a specification.
+    /// Each PATH is a package. The tables count array computations by the classes that the CamFort paper on stencil
+    /// specifications uses: which elements are read, how often, and how they relate to the element that is written.
+    /// They also show how many computations can have a specification.
     #[command(
         after_help = SURVEY_EXAMPLES,
         args_conflicts_with_subcommands = true,

@@ -67,10 +67,11 @@ pub struct InferArguments {
     /// Infer only for this array
     #[arg(long, value_name = "NAME")]
     pub array: Option<String>,
-    /// Omit specifications that say no more than `pointed`
+    /// Omit specifications that use only `pointed`, such as the one for `b(i) = a(i)`
     #[arg(long)]
     pub nontrivial: bool,
-    /// Also specify fixed indices in a dimension where every read has a fixed index
+    /// Also write `fixed` for a dimension in which all reads have a fixed subscript, such as the second dimension of
+    /// `a(i,1) + a(i,2)`; by default, the specification omits that dimension
     #[arg(long)]
     pub fixed: bool,
     /// Infer an `atMost` specification when the index of one dimension is unknown, as in `g(i,j,elem(e))`
@@ -82,7 +83,8 @@ pub struct InferArguments {
     /// Insert more than 1,000 lines without asking (the question appears only on a terminal)
     #[arg(long, conflicts_with_all = ["diff", "report"])]
     pub yes: bool,
-    /// Set the character after the comment sign: `=`, `!`, `>` or `<` [default: =]
+    /// Set the character that marks a comment as a specification, like the `=` in `!= stencil`; one of `=`, `!`, `>`
+    /// or `<` [default: =]
     #[arg(long, value_enum, value_name = "CHAR", hide_possible_values = true)]
     pub marker: Option<MarkerArgument>,
 

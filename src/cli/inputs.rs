@@ -50,10 +50,12 @@ pub struct InputsArguments {
     /// only one file at all
     #[arg(long, value_name = "[NAME=]FILE")]
     pub check: Vec<String>,
-    /// Load the reading plan from a file written by `--format json`, instead of analysing sources
+    /// Load the description of the program's input from a file that `inputs --format json` wrote earlier, so that the
+    /// Fortran sources are not needed
     #[arg(long, value_name = "FILE", requires = "check")]
     pub plan: Option<PathBuf>,
-    /// Also show partly known conditions, and warn about data for READ statements that may not be reached
+    /// Also show conditions on the input that could be derived only in part, and warn about invalid data even if the
+    /// program may never reach the READ statement
     #[arg(long, conflicts_with = "plan")]
     pub approximate: bool,
     /// Print the namelist groups with the type, default and comment of each variable; `schema` is JSON Schema
@@ -224,7 +226,7 @@ impl DataCoverage {
                 Some(format!("none of the programs reads '{path}', so nothing was checked in it"))
             }
             (None, _) if !result.is_checked() => {
-                let hint = if is_approximate { "" } else { " (--approximate assumes that it does)" };
+                let hint = if is_approximate { "" } else { " (--approximate assumes that the file is read)" };
                 Some(format!("'{path}' is not checked: it is unknown whether or how the program reads it{hint}"))
             }
             (None, Some(line)) => {

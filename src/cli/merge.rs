@@ -254,9 +254,7 @@ impl SettingsMerge<'_> {
             let path = paths::below(&std::env::current_dir().unwrap_or_default(), &directory.join(&placed.value));
             is_chosen = file.is_choice(&placed.span);
             if !is_none && !is_chosen && !roots.enclose(&path) {
-                return Err(
-                    self.error(placed, "this file lies outside of the project: name it with --compile-commands")
-                );
+                return Err(self.error(placed, "this file lies outside of the project: pass it to --compile-commands"));
             }
             (database, from) = (Some(if is_none { placed.value.clone() } else { path }), self.place(placed));
         }
@@ -383,7 +381,7 @@ impl SettingsMerge<'_> {
     fn command(&mut self, text: &Located<String>, allowed: bool) -> anyhow::Result<Option<ExpansionCommand>> {
         let may_run = allowed || self.file.is_some_and(|file| file.is_choice(&text.span));
         let Some(command) = ExpansionCommand::new(&text.value) else {
-            return Err(self.error(text, "this is not a command"));
+            return Err(self.error(text, "the command is empty"));
         };
         let from = self.place(text);
         if !may_run {

@@ -33,7 +33,7 @@ pub struct NarrowingArguments {
     /// Write the findings to the file that --baseline names, and report nothing
     #[arg(long, requires = "baseline", conflicts_with = "since")]
     pub write_baseline: bool,
-    /// Ignore the findings that this git revision (a tag, a branch, `HEAD`) also has; the repository is the one that
+    /// Report only findings that are new since this git revision (a tag, a branch, `HEAD`) of the repository that
     /// contains the first path
     #[arg(long, value_name = "REV")]
     pub since: Option<String>,

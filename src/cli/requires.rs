@@ -43,8 +43,8 @@ pub struct RequiresArguments {
     #[arg(long, value_name = "NAME")]
     pub entry: Option<String>,
 
-    /// Also show the conditions that a caller cannot act on: those on status codes or internal state, approximate
-    /// ones and undecided ones
+    /// Also show the conditions that are hidden by default: conditions on status codes or internal state, which a
+    /// caller cannot control, and conditions that are approximate or undecided
     #[arg(long, conflicts_with = "schema")]
     pub all: bool,
 

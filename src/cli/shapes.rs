@@ -32,10 +32,12 @@ pub struct ShapesArguments {
     #[command(flatten)]
     pub paths: PathArguments,
 
-    /// Also report statements that fail for some values, in main programs and in procedures without callers
+    /// Also report statements that fail only for some input values; this applies to main programs and to procedures
+    /// that have no caller in their file
     #[arg(long)]
     pub possible: bool,
-    /// List the preconditions of each procedure on its arguments and shared variables
+    /// List the conditions that each procedure's arguments and non-local variables must satisfy for its array
+    /// operations to be valid
     #[arg(long)]
     pub assumptions: bool,
     /// List the checks that could not be decided, with the reason for each

@@ -43,7 +43,7 @@ skipped, and the code around it is still analysed. If your compiler accepts the 
 specification (the reason is `unparsed-statement-in-flow`).
 
 **Options.** `lint` and `shapes` only count these statements, unless you select this rule. The finding is a note if
-the statement is probably not a mistake of its own, for example in a file that another file includes.",
+the statement probably fails to parse only because of its context, for example in a file that another file includes.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)
@@ -80,11 +80,11 @@ pub static INCLUDE_NOT_FOUND: Rule = Rule {
     name: "include-not-found",
     level: Level::Warning,
     explanation: "\
-**What it does.** Reports an INCLUDE line or `#include` directive whose file is not read. The file may be missing
-from the include path and from the project, or it may include itself. A file is also refused if, after resolving
-symbolic links, it is outside the input paths, the `-I` directories and the project. (The project is the nearest
-enclosing directory with a `camfort.toml`, `fpm.toml` or `.git`.) Unless this rule is selected or configured, the
-coverage line counts these files, and `-v` lists them as notes.
+**What it does.** Reports an INCLUDE line or `#include` directive whose file is not read. The file may be missing from
+the include path and from the project, or it may include itself. A file is also refused if, after resolving symbolic
+links, it is outside the input paths, the `-I` directories and the project. (The project is the nearest enclosing
+directory with a `camfort.toml`, `fpm.toml` or `.git`.) Unless this rule is selected or configured, the summary at the
+end of the run counts these files, and `-v` lists them as notes.
 
 **Why it matters.** The declarations in the file are unknown, so its arrays may be mistaken for functions.
 
@@ -115,8 +115,8 @@ pub static MODULE_NOT_FOUND: Rule = Rule {
     explanation: "\
 **What it does.** Reports a USE statement whose module is neither in the input files nor in their project. (The
 project is the nearest enclosing directory with a `camfort.toml`, `fpm.toml` or `.git`.) It does not report the
-modules of compilers and of well-known libraries. Unless this rule is selected or configured, the coverage line
-counts the missing modules, and `-v` lists them as notes.
+modules of compilers and of well-known libraries. Unless this rule is selected or configured, the summary at the end
+of the run counts the missing modules, and `-v` lists them as notes.
 
 **Why it matters.** The module's declarations are unknown, so code and specifications that depend on them are not
 checked.
@@ -151,7 +151,7 @@ pub static SOURCE_FORM_GUESSED: Rule = Rule {
     level: Level::Note,
     explanation: "\
 **What it does.** Reports a file whose source form differs from the one that its extension suggests: fixed form for
-`.f` or `.for`, free form for `.f90`. The file is read in the form of its contents. The rule also reports a
+`.f` or `.for`, free form for `.f90`. The file is read in the form that its contents suggest. The rule also reports a
 fixed-form file that parses with lines of 132 columns, but not with the standard 72. The finding is a warning if
 `infer` would insert comments in the guessed form.
 
@@ -259,13 +259,14 @@ pub static AMBIGUOUS_INCLUDE: Rule = Rule {
     level: Level::Warning,
     explanation: "\
 **What it does.** Reports an included file that is not on the include path, if the project has several files of that
-name with different texts. The one that is nearest to the source file in the directory tree is used.
+name with different contents. The file that is nearest to the source file in the directory tree is used.
 
-**Why it matters.** If your build uses another one, the analysis may see the wrong macros and declarations. The values
-of the named constants in the file are treated as unknown, so faults that depend on them are not found.
+**Why it matters.** If your build uses a different file, the analysis may see the wrong macros and declarations. The
+values of the named constants in the file are treated as unknown, so faults that depend on them are not found.
 
 **Options.** Name the right directory with `-I DIR`, or in `include-paths` in the configuration. If more than ten
-include files have several versions, the findings are notes. The coverage line counts them in either case.",
+include files have several versions, the findings are notes. The summary at the end of the run counts these files in
+either case.",
     bad_example: Example::Sketch("$ ls config/*\nconfig/large/size.h  config/small/size.h\n$ camfort-rs lint\n"),
     good_example: Example::Sketch("$ camfort-rs lint -I config/small\n"),
     ..Rule::DEFAULT

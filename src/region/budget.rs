@@ -5,7 +5,7 @@ use crate::limits;
 
 /// The error of a computation that ran out of budget.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
-#[error("the work exceeds its budget")]
+#[error("the computation exceeds its limit on steps")]
 pub struct Exhausted;
 
 /// The number of elementary steps that remain. One step is roughly one comparison of two schemes.

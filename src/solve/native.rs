@@ -37,7 +37,7 @@ impl Solver for Native {
                 };
                 Answer::Witness(towards_zero(part.components.iter().map(nearest).collect(), left, right))
             }
-            Err(Exhausted) => Answer::Unknown("the sets are too irregular to be compared box by box".to_owned()),
+            Err(Exhausted) => Answer::Unknown("the sets of offsets are too irregular for the native solver".to_owned()),
         }
     }
 }

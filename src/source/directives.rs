@@ -169,6 +169,6 @@ fn cook(cooker: &mut Cooker, form: SourceForm, lines: &[&DirectiveLine<'_>]) -> 
     cooker.finish();
     match &cooker.statements[count..] {
         [text] if text.label.is_none() => Ok(text.clone()),
-        _ => Err("The text after the sentinel is not one directive"),
+        _ => Err("Expected exactly one directive after the sentinel (such as '!$omp')"),
     }
 }

@@ -115,7 +115,7 @@ impl IncludeObstacle {
                 "not read, because it is outside the input paths, the -I directories and the project"
             }
             IncludeObstacle::IncludesItself => "includes itself",
-            IncludeObstacle::TooManyIncluded => "files include each other too often",
+            IncludeObstacle::TooManyIncluded => "not read, because includes are too many or nested too deeply",
             IncludeObstacle::TooMuchText => "the limit of 8 MB of included text was reached, and the rest is not read",
         }
     }

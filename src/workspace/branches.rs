@@ -96,7 +96,7 @@ fn merge(
             if depends_on_combination(finding, &views, &lists) {
                 for finding in accepted.iter_mut().filter(|finding| finding.severity > Severity::Note) {
                     finding.severity = Severity::Note;
-                    finding.remark("the line is valid with other macros, so this combination may never be built");
+                    finding.remark("the line is valid with other macro settings, so these settings may never be used");
                 }
             }
             // A comment is only rewritten if the new text is right in every configuration.

@@ -101,11 +101,13 @@ fn ambiguous_include(name: &str, used: &Path, rivals: &[PathBuf], span: Span) ->
     let more = rivals.len() - listed.len();
     let more = if more > 0 { format!(" and {more} more") } else { String::new() };
     let message =
-        format!("This is the nearest '{name}', but the project has different ones: {}{more}", listed.join(", "));
+        format!("The nearest '{name}' is used, but the project has other versions: {}{more}", listed.join(", "));
     let depth = Path::new(name).iter().filter(|part| *part != ".").count();
     let directory = used.ancestors().nth(depth).map(paths::text).filter(|text| !text.is_empty());
-    let help =
-        format!("confirm it with '-I {}', or name the directory of another one", directory.as_deref().unwrap_or("."));
+    let help = format!(
+        "confirm this choice with '-I {}', or pass the directory of another version to -I",
+        directory.as_deref().unwrap_or(".")
+    );
     UnplacedFinding { help: Some(help), ..UnplacedFinding::new(&rules::AMBIGUOUS_INCLUDE, span, message) }
 }
 
@@ -131,7 +133,7 @@ fn summarised(tree: &Tree, found: Vec<UnplacedFinding>) -> Vec<Finding> {
         if of_rule.len() > MAX_OF_A_RULE
             && let Some(last) = findings.last_mut()
         {
-            last.remark(format!("{} more of this kind follow in this file", of_rule.len() - MAX_OF_A_RULE));
+            last.remark(format!("{} more findings of this rule follow in this file", of_rule.len() - MAX_OF_A_RULE));
         }
     }
     findings

@@ -47,7 +47,7 @@ impl SyntaxExcuse {
                 "this text is probably meant to stop the compiler until the user configures the code"
             }
             SyntaxExcuse::KernelLaunch => "the kernel launches of CUDA Fortran are not supported",
-            SyntaxExcuse::MissingInclude => "a missing include file may complete this code",
+            SyntaxExcuse::MissingInclude => "the rest of this code may be in an include file that was not found",
             SyntaxExcuse::Included => "another file includes this one, so it need not be valid by itself",
             SyntaxExcuse::OpenModule => "the file may be a template that a generator completes",
             SyntaxExcuse::NotFortran => "so many statements do not parse that the file may not be Fortran",

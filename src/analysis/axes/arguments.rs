@@ -185,7 +185,7 @@ fn finding(
             format!("The dimensions of '{actual}' are in a different order from those of '{dummy}' in '{callee}'")
         }
         (None, Some(other)) if other.dimension.is_none() => {
-            format!("Arguments '{actual}' and '{}' of '{callee}' are on each other's axes", text(other))
+            format!("Arguments '{actual}' and '{}' of '{callee}' seem swapped, judging by their axes", text(other))
         }
         (Some(dimension), _) => {
             format!(

@@ -68,7 +68,7 @@ pub fn repeated_bounds(file: &AxisFile<'_>) -> Vec<Finding> {
         let mut finding = file.finding(&MIXED_AXIS_RANGE, tuple.statement, tuple.indices.len() > 2, message);
         finding.blame(file.location(tuple.indices[suspect].span), "no subscript confirms these bounds");
         finding.cite(file.location(tuple.indices[other].span), "the same axis");
-        finding.remark("The other arrays of the program rarely or never have this axis twice");
+        finding.remark("Few or no other arrays in the program have two dimensions on this axis");
         findings.push(finding);
     }
     findings
@@ -113,8 +113,8 @@ pub fn repeated_subscripts(file: &AxisFile<'_>) -> Vec<Finding> {
         let mut finding = file.finding(&WRONG_AXIS_SUBSCRIPT, tuple.statement, true, message);
         let (start, end) = (tuple.indices[first].span.start, tuple.indices[second].span.end);
         finding.blame(file.location(Span::new(start, end.max(start))), "on the diagonal");
-        finding.cite(file.location(omitted.span), "this index is missing");
-        finding.remark(format!("Elsewhere these dimensions of '{array}' are on different axes"));
+        finding.cite(file.location(omitted.span), "this loop variable is missing from the reference");
+        finding.remark(format!("Other references to '{array}' index these two dimensions along different axes"));
         findings.push(finding);
     }
     findings

@@ -82,8 +82,9 @@ pub static MIXED_AXIS_RANGE: Rule = Rule {
     code: "X001",
     name: "mixed-axis-range",
     explanation: "\
-**What it does.** Reports a loop, section, declaration or allocation with a bound of the wrong axis. Either its two
-bounds belong to different axes, as in `do j = js, ie`, or the range is only used for dimensions of another axis. Axes
+**What it does.** Reports a loop, section, declaration or allocation with a bound of the wrong axis. (An axis is a
+direction of the data, such as x, y or the vertical.) Either the two bounds belong to different axes, as in
+`do j = js, ie`, or both belong to one axis while the array dimensions that they are used for belong to another. Axes
 are inferred from the whole program; `camfort-rs debug axes FILE` lists them. The finding is a note where the evidence
 is weak.
 
@@ -100,10 +101,11 @@ pub static WRONG_AXIS_SUBSCRIPT: Rule = Rule {
     code: "X002",
     name: "wrong-axis-subscript",
     explanation: "\
-**What it does.** Reports a subscript that belongs to another axis than its dimension: a repeated index, two exchanged
-indices, or the index of a cell in an array of columns. A loop variable takes its axis from the bounds of its loop. A
-dimension takes its axis from its bounds and its other subscripts. Square matrices, arrays that are declared in
-transposed order, and flattened indices are not reported.
+**What it does.** Reports a subscript that runs along one axis (such as x) in an array dimension that belongs to a
+different axis (such as y). Examples are `a(i,i)` or `a(j,i)` for `a(i,j)`, and a cell number used to index an array
+that has one element per column. A loop variable takes its axis from the bounds of its loop. A dimension takes its
+axis from its bounds and its other subscripts. Square matrices, arrays that are declared in transposed order, and
+flattened indices are not reported.
 
 **Why it matters.** The statement reads or writes the wrong element. That element is usually inside the array, so
 bounds checking does not detect the mistake.",
@@ -119,8 +121,8 @@ pub static WRONG_AXIS_ARGUMENT: Rule = Rule {
     name: "wrong-axis-argument",
     explanation: "\
 **What it does.** Reports a call whose arguments disagree about an axis: sizes in the wrong order, or an array whose
-dimensions are in another order than those of its dummy argument. A procedure may be called for different axes, as
-long as each call is consistent in itself.
+dimensions are in another order than those of its dummy argument. Different calls may apply a procedure to different
+axes, as long as the arguments within each call agree.
 
 **Why it matters.** An explicit-shape dummy argument takes its shape from its declaration, not from the actual
 argument. The procedure then finds each element at the wrong position, and the compiler does not object.",

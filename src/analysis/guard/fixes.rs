@@ -212,7 +212,7 @@ fn vanishing(renewal: &Renewal) -> Vec<Finding> {
     let stale = |(place, name): &(CommentPlace, String)| {
         let message = format!("Region variable '{name}' describes only the dimension that was removed");
         let mut stale = Finding::new(&SPECIFICATION_OUT_OF_DATE, place.location.clone(), message);
-        stale.remark("The fix leaves it unchanged, and writes the inferred region into the specifications that use it");
+        stale.remark("The fix keeps this declaration, but replaces each use of the variable with the inferred region");
         stale
     };
     renewal.vanishing.iter().map(stale).collect()

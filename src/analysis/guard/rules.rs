@@ -78,8 +78,8 @@ pub static LAYOUT_CHANGED: Rule = Rule {
     level: Level::Note,
     explanation: "\
 **What it does.** Reports an array whose layout has changed: its rank, the order of its dimensions, a bound, or the
-kind of its declaration. The findings about the array's uses follow this note. Old and new dimensions are matched by
-their extents. If the extents are equal, they are matched by the majority of the uses.
+kind of its declaration. The findings about the array's uses follow this note. Old dimensions are paired with new ones
+by their extents. If several extents are equal, the pairing that fits most uses of the array is chosen.
 
 **Why it matters.** Every use of the array must be updated to the new layout. The note itself is not a fault.",
     bad_example: FOLLOWED,
@@ -195,9 +195,10 @@ although the code was updated.
 
 **Why it matters.** The comment no longer describes the code, so `camfort-rs check` will reject it.
 
-**Options.** `--fix` writes the new specification. It renumbers a region variable if every specification that uses
-it, in any file, needs the same change and then holds. Otherwise it writes the affected specifications out in full.
-Comments in included files, or above code from a macro, are reported but not edited.",
+**Options.** `--fix` writes the new specification. The fix renumbers the dimensions in a region variable if that one
+change corrects every specification that uses the variable, in any file. Otherwise it rewrites the affected
+specifications without the variable. Comments in included files, or above code from a macro, are reported but not
+edited.",
     bad_example: Example::Versions {
         before: step!(
             "temp(nx,ny)",

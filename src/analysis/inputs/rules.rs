@@ -23,10 +23,11 @@ pub static NOT_A_VALUE_OF_ITS_TYPE: Rule = Rule {
     code: "I001",
     name: "not-a-value-of-its-type",
     explanation: "\
-**What it does.** Reports data that the Fortran runtime cannot convert to the type of the variable being read. If
-the program handles the error (with IOSTAT or ERR) and stops, the finding shows the STOP statement. If the program
-continues, the finding is a note. In a namelist group, an invalid value or a string without its closing quote is
-an error however the program handles it, and a warning if gfortran skips it silently.
+**What it does.** Reports data that the Fortran runtime cannot convert to the type of the variable being read. If the
+program handles the error (with IOSTAT or ERR) and stops, the finding shows the STOP statement. If the program
+continues, the finding is a note. In a namelist group, an invalid value or a string without its closing quote is an
+error even if the program handles the failure. The exception is a value that gfortran skips silently, which is a
+warning.
 
 **Why it matters.** The READ statement fails, often long after the job has started.",
     bad_example: Example::Sketch("$ camfort-rs inputs --check '*=speed.txt' cars.f90   # speed.txt: 6..5\n"),
@@ -40,13 +41,13 @@ pub static BREAKS_CONDITION: Rule = Rule {
     name: "breaks-condition",
     explanation: "\
 **What it does.** Reports a value that fails one of the program's own checks, or that takes a subscript out of its
-bounds. The check leads to ERROR STOP, to a STOP with a code or after an error message, or to a procedure that always
-ends in one. A condition on several values is reported at one of them.
+bounds. A check is a test that leads to ERROR STOP, to a STOP with a code or after an error message, or to a procedure
+that always stops in one of these ways. A condition on several values is reported at one of them.
 
 **Why it matters.** The run would stop with an error, or overwrite memory.
 
-**Options.** A violation in a namelist file is a warning if the program may not reach the check. In other files, such
-partly known conditions are checked only with `--approximate`.",
+**Options.** A violation in a namelist file is a warning if the program may not reach the check. In other data files,
+a check that the program may not reach is applied only with `--approximate`.",
     bad_example: Example::Sketch("$ camfort-rs inputs --check 10=grades.txt grades.f90   # a grade of -9\n"),
     good_example: Example::Sketch("$ camfort-rs inputs --check 10=grades.txt grades.f90   # a grade of 9\n"),
     ..OF_INPUTS
@@ -141,8 +142,8 @@ pub static UNKNOWN_NAMELIST_GROUP: Rule = Rule {
     level: Level::Warning,
     explanation: "\
 **What it does.** Reports a group in a namelist file that no READ statement of the project uses, in any preprocessor
-branch. The finding suggests the most similar name. If a library outside the project reads the group, name its sources
-too.
+branch. The finding suggests the most similar name. If a library outside the project reads the group, add the
+library's source files to the command line.
 
 **Why it matters.** The runtime skips the group. If its name is misspelt, the program runs with its defaults.",
     bad_example: Example::Sketch("$ camfort-rs inputs --check run.nml model.f90   # &phyiscs damped = T /\n"),

@@ -148,7 +148,7 @@ fn single_point(unit: &LoopUnit<'_, '_>, counted: &CountedLoop<'_>) -> Option<Fi
     let slip = SlipSite { statement: id, span: range_span(counted), label: "only one iteration" };
     let mut finding = file.finding(&SUSPICIOUS_LOOP_RANGE, tier(is_strong), slip, message);
     if is_strong {
-        finding.remark("No other statement of this unit assigns the rest of the array that the loop fills");
+        finding.remark("The loop fills only part of an array, and nothing else in this program unit assigns the rest");
     }
     Some(finding)
 }

@@ -21,8 +21,9 @@ pub static STALE_LOOP_VARIABLE: Rule = Rule {
     name: "stale-loop-variable",
     explanation: "\
 **What it does.** Reports a subscript that is the variable of a loop that has already ended, or a local integer that
-nothing has set. It does not report the variable of a search loop that can exit early, or of a loop with a step
-other than 1 or -1. The finding is a note where the final value is plausibly meant, or is only printed.
+nothing has set. It does not report the variable of a search loop that can exit early, or of a loop with a step other
+than 1 or -1. The finding is a note if the author may have intended the variable's final value, or if the element is
+only printed.
 
 **Why it matters.** After `do k = 1, nz`, the variable `k` is `nz + 1`. The program reads or writes the wrong
 element, often outside the array. This typically happens when a statement is copied out of a loop.",
@@ -64,8 +65,8 @@ pub static LOOP_REPEATS_ASSIGNMENT: Rule = Rule {
     name: "loop-repeats-assignment",
     explanation: "\
 **What it does.** Reports a loop over one dimension of an array in which every iteration assigns the same element,
-because the loop variable is missing from the subscript. It does not report sums, or work elements that the loop
-reads.
+because the loop variable is missing from the subscript. It does not report sums, or an element that the loop also
+reads, as a temporary.
 
 **Why it matters.** The other elements keep their old values, or stay undefined.",
     bad_example: Example::File(
@@ -143,10 +144,10 @@ pub static SUSPICIOUS_LOOP_RANGE: Rule = Rule {
     code: "L004",
     name: "suspicious-loop-range",
     explanation: "\
-**What it does.** Reports a DO loop whose bounds are in the wrong order for its step (`do k = nz, 1`), whose step
-stands in the place of its last value (`do k = nz, -1, 1`), or whose bounds are equal (`do j = je, je`). The other
-loops and declarations of the file show which bound is the lower one. Equal bounds give a note, unless the loop is
-the only place that fills a longer array.
+**What it does.** Reports a DO loop whose bounds are in the wrong order for its step (`do k = nz, 1`), whose step and
+last value are swapped (`do k = nz, -1, 1`), or whose bounds are equal (`do j = je, je`). The other loops and
+declarations of the file show which bound is the lower one. Equal bounds give only a note, unless the loop fills part
+of an array and nothing else assigns the rest.
 
 **Why it matters.** The loop silently runs once or not at all.",
     bad_example: Example::File(
@@ -225,8 +226,8 @@ pub static OVERWRITTEN_VALUE: Rule = Rule {
     name: "overwritten-value",
     explanation: "\
 **What it does.** Reports an array or an element that is assigned twice within a few statements, with no read in
-between. It does not report a constant that is replaced. The finding is a note where the first assignment may be an
-alternative formula that the author has kept.
+between. It does not report the case where the first value is a constant. The finding is a note where the first
+assignment may be an alternative formula that the author has kept.
 
 **Why it matters.** The first value is lost. Usually one of the two assignments was meant for another element, which
 now stays undefined.",
@@ -258,10 +259,10 @@ pub static SWAPPED_ARGUMENTS: Rule = Rule {
     code: "L007",
     name: "swapped-arguments",
     explanation: "\
-**What it does.** Reports two actual arguments of one type that are each named like the other's dummy argument. It
-does not report recursive calls, symmetric procedures, or calls that the same unit also makes in the declared order.
-The finding is a note where the names suggest a deliberate transposition, such as `nx` and `ny`. The procedure must
-be in a module, have an interface, or be in the same file.
+**What it does.** Reports two actual arguments of the same type whose names suggest that they are swapped, as when
+`f(width, height)` is called as `f(height, width)`. It does not report recursive calls, symmetric procedures, or calls
+that the same unit also makes in the declared order. The finding is a note where the names suggest a deliberate
+transposition, such as `nx` and `ny`. The procedure must be in a module, have an interface, or be in the same file.
 
 **Why it matters.** The compiler cannot notice the exchange, because the types agree.",
     bad_example: Example::File(

@@ -191,7 +191,11 @@ fn stale_finding(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[M
     let message = format!("Loop variable '{name}' is used after its loop has ended");
     let slip = SlipSite { statement, span, label: &label };
     let mut finding = file.finding(&STALE_LOOP_VARIABLE, tier(is_strong), slip, message);
-    file.add_evidence(&mut finding, file.tree.statements[finished.header].span, "this loop sets it last");
+    file.add_evidence(
+        &mut finding,
+        file.tree.statements[finished.header].span,
+        "this is the last loop that sets the variable",
+    );
     if let Some((read, site)) = outside.and_then(|read| Some((read, subscript_site(read)?))) {
         let element = file.quote(unit.flow.statements[read.position], span_of(site.array));
         finding.remark(format!("'{element}' is outside the bounds of the array"));

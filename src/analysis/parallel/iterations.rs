@@ -33,7 +33,7 @@ impl DeviceTemporaries {
         let mut findings: Vec<Finding> = self.0.into_iter().flatten().collect();
         for finding in findings.iter_mut().filter(|_| is_convention) {
             finding.severity = Severity::Note;
-            finding.remark("Many device loops of this file rely on a compiler that makes scalars private");
+            finding.remark("Many offloaded loops in this file rely on the compiler to make scalars private");
         }
         findings
     }
@@ -285,7 +285,7 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
         let file = self.effects.nest.file;
         let (name, verb) = (file.name(&write.data), if other.is_write() { "writes" } else { "reads" });
         let part = if write.data.subscripts.is_empty() { "" } else { "an element of " };
-        let message = format!("One parallel iteration writes {part}'{name}' that another one {verb}");
+        let message = format!("One parallel iteration writes {part}'{name}' that another iteration {verb}");
         let mut finding = file.finding(&LOOP_CARRIED_DEPENDENCE, severity, write.data.statement, message);
         let [writer, accessor] =
             conflict.iterations.each_ref().map(|text| format!("iteration {text}").trim_end().to_owned());

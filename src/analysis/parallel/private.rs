@@ -225,9 +225,9 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
         let mut finding = file.finding(&PRIVATE_NOT_INITIALISED, severity, read.statement, message);
         finding
             .blame(file.location(read.span), if write.is_some() { "may be undefined here" } else { "undefined here" });
-        finding.cite(file.location(self.clause.span), "the copies start undefined");
+        finding.cite(file.location(self.clause.span), "each private copy starts undefined");
         if let Some(definition) = definition {
-            finding.cite(file.location(definition.span), "this value does not reach the copies");
+            finding.cite(file.location(definition.span), "the private copies do not get this value");
         }
         if let Some(write) = write {
             finding.cite(file.location(write.span), "the region sets it only under a condition");
@@ -264,7 +264,7 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
         let message = format!("'{name}' is read after a region that sets only private copies of it");
         let mut finding = file.finding(&PRIVATE_VALUE_LOST, Severity::Warning, read.statement, message);
         finding.blame(file.location(read.span), "has the value from before the region");
-        finding.cite(file.location(self.clause.span), "the copies are discarded");
+        finding.cite(file.location(self.clause.span), "the private copies are discarded when the region ends");
         finding.cite(file.location(write.span), "this sets a copy");
         if nest.api == Some(DirectiveApi::OpenMp) && !construct.loops.is_empty() && read.variable.components.is_empty()
         {

@@ -186,8 +186,9 @@ pub static MISSING_BARRIER: Rule = Rule {
     level: Level::Warning,
     explanation: "\
 **What it does.** Reports shared data that one part of a parallel region writes while another part may access it:
-after NOWAIT, MASTER or DISTRIBUTE, in two sections, or in a task that nothing waits for. Two loops with the same static
-schedule may access the same elements, because each element then stays with one thread.
+after NOWAIT, MASTER or DISTRIBUTE, in two sections, or in a task that nothing waits for. Two loops with the same
+static schedule are allowed to access the same elements, because the same thread then handles an element in both
+loops.
 
 **Why it matters.** Without a barrier, a fast thread uses data that a slow thread has not written yet.",
     bad_example: Example::File(

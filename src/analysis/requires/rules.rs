@@ -14,9 +14,9 @@ pub static CALL_ALWAYS_FAILS: Rule = Rule {
     name: "call-always-fails",
     commands: &["requires", "lint"],
     explanation: "\
-**What it does.** Reports a call that stops the program whenever it is reached. Earlier assignments and conditions
-contradict the procedure's requirements on its arguments, module variables or COMMON variables. The rule does not
-report calls that are meant to stop:
+**What it does.** Reports a call that stops the program whenever it is reached. In such a call, the assignments and
+conditions before it contradict the procedure's requirements on its arguments, module variables or COMMON variables.
+The rule does not report calls that are meant to stop:
 
 - a conditional call to a subroutine that only checks and reports;
 - a call that passes a message, and constants that make the callee stop, if the call is conditional or in an abort

@@ -49,7 +49,7 @@ impl Mitigation {
         finding.severity = Severity::Note;
         finding.remark(match self {
             Mitigation::Walk => {
-                "the subscript runs on through whole columns of the array, which looks deliberate".into()
+                "the subscript treats whole columns of the array as one long vector, which looks deliberate".into()
             }
             Mitigation::UnusedSurplus => "the called procedure is not known to access the missing elements".into(),
             Mitigation::LargerActual => {
@@ -69,7 +69,7 @@ impl Mitigation {
                 format!("'{name}' may be 0 because it belongs to an option that is never selected")
             }
             Mitigation::ZeroCapacity(name) => {
-                format!("a capacity of 0 for '{name}' may mean that this build does not run the code")
+                format!("'{name}' has a capacity of 0 in this build, so the statement may never run")
             }
             Mitigation::Switch(name) => format!("the named constant '{name}' may switch this statement off"),
             Mitigation::UntrackedTest(name) => {

@@ -90,11 +90,11 @@ classes! {
 classes! {
     /// The relation between the induction variables on the left and on the right.
     Relation {
-        Direct = "direct": "same variables in the same dimensions: b(i,j) = a(i,j)",
-        Permutation = "permutation": "same variables in different dimensions: b(i,j) = a(j,i)",
-        LeftSubset = "left-subset": "fewer variables on the left: b(i) = a(i,j)",
-        LeftSuperset = "left-superset": "more variables on the left: b(i,j) = a(i)",
-        Inconsistent = "inconsistent": "unrelated variables: b(i) = a(j)",
+        Direct = "direct": "same loop variables in the same dimensions: b(i,j) = a(i,j)",
+        Permutation = "permutation": "same loop variables in different dimensions: b(i,j) = a(j,i)",
+        LeftSubset = "left-subset": "the left side has fewer loop variables: b(i) = a(i,j)",
+        LeftSuperset = "left-superset": "the left side has more loop variables: b(i,j) = a(i)",
+        Inconsistent = "inconsistent": "unrelated loop variables: b(i) = a(j)",
     }
 }
 
@@ -102,10 +102,10 @@ classes! {
     /// The class of a specification, by its constants other than `pointed` (paper, section 7).
     Action {
         AllPointed = "all-pointed": "pointed only",
-        Single = "single-action": "one constant other than pointed",
-        MultiProduct = "multi-action, only *": "several constants, joined by * only",
-        MultiSum = "multi-action, only +": "several constants, joined by + only",
-        MultiBoth = "multi-action, * and +": "several constants, joined by * and +",
+        Single = "single-action": "one region other than pointed, such as forward",
+        MultiProduct = "multi-action, only *": "several regions, joined by * only",
+        MultiSum = "multi-action, only +": "several regions, joined by + only",
+        MultiBoth = "multi-action, * and +": "several regions, joined by * and +",
     }
 }
 

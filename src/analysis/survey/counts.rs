@@ -188,7 +188,7 @@ mod pairs {
         let mut found = Histogram::new();
         for (key, count) in Vec::<(K, u64)>::deserialize(deserializer)? {
             if found.insert(key, count).is_some() {
-                return Err(D::Error::custom("something is counted twice"));
+                return Err(D::Error::custom("a table of counts has a duplicate key"));
             }
         }
         Ok(found)

@@ -51,9 +51,9 @@ impl SpecificationOutcome {
     pub fn phrase(self) -> &'static str {
         match self {
             SpecificationOutcome::Exact => "a specification describes the reads exactly",
-            SpecificationOutcome::AtMost => "an upper bound can be stated",
-            SpecificationOutcome::AtLeast => "a lower bound can be stated",
-            SpecificationOutcome::Both => "a lower and an upper bound can be stated",
+            SpecificationOutcome::AtMost => "only an atMost specification is possible",
+            SpecificationOutcome::AtLeast => "only an atLeast specification is possible",
+            SpecificationOutcome::Both => "an atLeast and an atMost specification are possible",
             SpecificationOutcome::Nothing(reason) => reason.explanation(),
         }
     }

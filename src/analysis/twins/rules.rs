@@ -12,9 +12,10 @@ pub static TWIN_OFFSET_DIFFERS: Rule = Rule {
     code: "T001",
     name: "twin-offset-differs",
     explanation: "\
-**What it does.** Compares a statement with its twin for another direction, level or component. It reports an array
-reference whose subscripts are not transposed or shifted like the others. If no other reference has an offset, a
-renaming such as `u` to `v` shows the direction.
+**What it does.** Compares a statement with its twin: a near copy for another direction, level or component. It
+reports an array reference whose subscripts are not transposed or shifted between the twins as the other references
+are. If no other reference has an offset, the direction is deduced from the names, such as `u` in one twin and `v` in
+the other.
 
 **Why it matters.** The statement for y is usually copied from the one for x. An offset that is not changed reads a
 valid neighbour, so the program runs, but the scheme is no longer symmetric or consistent.",
@@ -55,10 +56,10 @@ pub static TWIN_NAME_NOT_RENAMED: Rule = Rule {
     code: "T002",
     name: "twin-name-not-renamed",
     explanation: "\
-**What it does.** Learns the renaming that turns a statement or term into its twin, such as `x` to `y` or `heat` to
-`salt`. It reports a name that the renaming missed, if the renamed form is declared with the same type and rank. The
-renaming may also come from the surrounding statements, or from other twins in the file. A name that several twins
-share is taken to be shared on purpose.
+**What it does.** Learns the renaming that turns a statement or term into its twin (a near copy), such as `x` to `y`
+or `heat` to `salt`. It reports a name that the renaming missed, if the renamed form is declared with the same type
+and rank. The renaming may also come from the surrounding statements, or from other twins in the file. A name that
+several twins share is taken to be shared on purpose.
 
 **Why it matters.** The copy computes one field partly from another. The two fields usually have the same units and
 similar values, so the result looks plausible.",
@@ -91,8 +92,9 @@ pub static TWIN_RANGE_DIFFERS: Rule = Rule {
     code: "T003",
     name: "twin-range-differs",
     explanation: "\
-**What it does.** Compares the bounds of twin loops, sections, declarations and allocations. It reports a bound that
-does not follow the renaming between the twins, or that other such pairs in the file change in another way.
+**What it does.** Compares the bounds of twins: pairs of loops, sections, declarations or allocations that are near
+copies of each other. It reports a bound that was not renamed like the rest of the copy, or that breaks the pattern of
+the other pairs in the file.
 
 **Why it matters.** On a staggered grid, the arrays for each direction have one more point along their own axis. With
 the bounds of the other direction, one row of faces is missing and one column is outside the domain.",
@@ -120,7 +122,7 @@ subroutine create(m, n, u, v, u_old, v_old, u_new, v_new, u_mean, v_mean)
 end subroutine
 ",
     ),
-    fix: Some("Use the bounds of the other pairs"),
+    fix: Some("Use the bounds that the other pairs of twins have"),
     ..TWIN_RULE
 };
 
@@ -129,8 +131,8 @@ pub static ODD_ONE_OUT: Rule = Rule {
     code: "T004",
     name: "odd-one-out",
     explanation: "\
-**What it does.** Looks at lists of similar statements, and at the like terms of a sum. It reports a name, subscript or
-number that breaks the pattern of its siblings.
+**What it does.** Compares the statements in a list of similar statements, and the similar terms of a sum. It reports
+a name, subscript or number that breaks the pattern of the other statements or terms.
 
 **Why it matters.** Such lists are written by copying a line and editing it. A missed edit adds to the wrong sum or
 reads the wrong slot, and is easy to overlook among the correct lines.",
@@ -156,6 +158,6 @@ subroutine add_sample(total, sample, rate)
 end subroutine
 ",
     ),
-    fix: Some("Follow the pattern of the siblings"),
+    fix: Some("Follow the pattern of the similar statements or terms"),
     ..TWIN_RULE
 };

@@ -105,7 +105,8 @@ fn report(variable: &TrackedVariable<'_>, test: &Condition, write: &DataAccess, 
         format!("'{}'", names.map(|name| variable.tree.names.text(name)).collect::<Vec<_>>().join("%"))
     };
     let tested: Vec<String> = operands_of(unit, test).into_iter().take(2).map(quoted).collect();
-    let message = format!("'{name}' is defined only under a test of {}, but read without it", tested.join(" and "));
+    let message =
+        format!("'{name}' is defined only under a test of {}, but is read without that test", tested.join(" and "));
     let verdict = UndefinedUse { severity: Severity::Note, message, label: "may have no value here" };
     let mut finding = variable.finding(&CONDITIONALLY_DEFINED, read, verdict);
     finding.cite(variable.location(write.span), "defined here");

@@ -99,7 +99,7 @@ fn report(variable: &TrackedVariable<'_>, read: &DataAccess) -> Finding {
     } else if let Some(write) = first_write.filter(|write| write.statement > read.statement) {
         finding.cite(variable.location(write.span), "the first definition comes later");
     } else if let Some(write) = first_write.filter(|write| write.statement < read.statement) {
-        finding.cite(variable.location(write.span), "this does not define it on any path to the read");
+        finding.cite(variable.location(write.span), "this definition never reaches the read");
     } else {
         variable.cite_declaration(&mut finding, "declared without a value");
     }

@@ -16,7 +16,7 @@ pub static NEVER_DEFINED: Rule = Rule {
 defines any part of it first. A sum that was never set to zero is an example. The finding is a warning if a called
 procedure performs the read, if a mask may make the value irrelevant, or if the variable is private module data that
 its module never defines. It is a note if the variable is only passed to a procedure that may read it, or if an
-undeclared name may be a macro or a variable of an unseen host.
+undeclared name may be a macro or a variable of a host unit whose source is not available.
 
 **Why it matters.** The value is whatever the memory held before. It is often zero in a small test, and changes with
 the compiler, its options and the number of threads.",
@@ -56,9 +56,10 @@ pub static ELEMENTS_NOT_DEFINED: Rule = Rule {
     name: "elements-not-defined",
     level: Level::Warning,
     explanation: "\
-**What it does.** Reports a read of a local or INTENT(OUT) array that reaches a constant distance beyond the elements
-that are defined. The finding names the missing elements and the loop or statement that falls short. It is a note if a
-mask may exclude those elements, or if the read covers a whole dimension.
+**What it does.** Reports a read of a local or INTENT(OUT) array that goes past the defined elements by a constant
+distance, such as a read of `flux(0:n)` when only `flux(1:n)` was assigned. The finding names the missing elements and
+the loop or statement that falls short. It is a note if a mask may exclude those elements, or if the read covers a
+whole dimension.
 
 **Why it matters.** The result is wrong at one edge of the domain, and changes from run to run. This typically happens
 when a stencil is widened and the loop that fills its work array is not.",
@@ -103,8 +104,8 @@ pub static CONDITIONALLY_DEFINED: Rule = Rule {
     name: "conditionally-defined",
     level: Level::Note,
     explanation: "\
-**What it does.** Reports a read of a variable whose definitions all depend on one test, if the read does not depend on
-that test. It does not report a chain of tests without a final ELSE, a search loop, a read under a condition that the
+**What it does.** Reports a variable that is assigned only when a certain condition holds, but is read whether or not
+it holds. It does not report a chain of tests without a final ELSE, a search loop, a read under a condition that the
 procedure computes itself, or a test whose other branch may stop the program.
 
 **Why it matters.** The code works for the usual options and data. For others it silently uses an arbitrary value, or

@@ -23,7 +23,8 @@ pub struct SurveyArguments {
     /// What to do instead.
     #[command(subcommand)]
     pub command: Option<SurveyCommand>,
-    /// The packages, one directory each; a single file belongs to the package of its directory
+    /// The software packages to survey, one directory each; a path to a file counts towards the package in that file's
+    /// directory
     #[arg(default_value = ".", value_name = "PATH")]
     pub paths: Vec<PathBuf>,
     /// Treat each subdirectory of a PATH as a package
@@ -34,7 +35,8 @@ pub struct SurveyArguments {
     /// Classify only every N-th file of each package, starting with the K-th; the shares 1/N to N/N cover all files
     #[arg(long, value_name = "K/N", help_heading = "Files", value_parser = share)]
     pub share: Option<Share>,
-    /// Save the result of each file to FILE, skip the files that it already contains, and print its totals at the end
+    /// Save the result for each source file to FILE, so that an interrupted run can resume: source files already
+    /// recorded there are skipped, and the printed totals cover all of FILE
     #[arg(long, value_name = "FILE")]
     pub partial: Option<PathBuf>,
     #[command(flatten)]
@@ -89,8 +91,8 @@ pub struct SurveyOutput {
     /// With the format `full`, print the tables of each package as well as the totals
     #[arg(long)]
     pub each: bool,
-    /// With the format `full`, print a short summary of each package and of the totals: the share that can be
-    /// specified, the hypotheses and the most frequent shapes
+    /// With the format `full`, print a short summary of each package and of the totals: the share of array computations
+    /// that can have a specification, the results for the paper's hypotheses, and the most frequent stencil shapes
     #[arg(long, conflicts_with = "each")]
     pub summary: bool,
 }

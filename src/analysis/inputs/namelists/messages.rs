@@ -91,7 +91,7 @@ impl FileMessages<'_> {
         let message = format!("The string for '{}' has no closing quote", entry.path().join("%"));
         let mut finding = Finding::new(&rules::NOT_A_VALUE_OF_ITS_TYPE, self.location(string), message);
         if !fails {
-            finding.remark("It extends to the next quote, so the entries before that quote are not read");
+            finding.remark("The string extends to the next quote, so the entries before that quote are not read");
             finding.severity = Severity::Warning;
         }
         finding.help("close the string, and double any quote inside it");
@@ -136,7 +136,7 @@ impl FileMessages<'_> {
         let message =
             format!("'{}' has no default, and the group '{}' does not set it", member.spelling, group.name.text);
         let mut finding = Finding::new(&rules::NAMELIST_VARIABLE_UNDEFINED, self.location(&group.name.range), message);
-        finding.remark(format!("The program uses its value at {used}"));
+        finding.remark(format!("The program uses the variable at {used}"));
         finding
     }
 }

@@ -103,9 +103,9 @@ pub static COUNT_EXCEEDS_BUFFER: Rule = Rule {
     code: "A009",
     name: "count-exceeds-buffer",
     explanation: "\
-**What it does.** Reports a call of MPI or of a BLAS vector procedure whose count needs more elements than the buffer
-has. An MPI call is checked if its datatype is a predefined one that matches the type of the buffer. Point-to-point
-receives are not checked, because their count is only an upper limit.
+**What it does.** Reports a call of MPI or of a BLAS vector procedure whose count argument requires more elements than
+the buffer has. An MPI call is checked if its datatype is a predefined one that matches the type of the buffer.
+Point-to-point receives are not checked, because their count is only an upper limit.
 
 **Why it matters.** The library reads or overwrites memory beyond the array. Run-time bounds checks do not cover
 libraries.",
@@ -183,9 +183,10 @@ pub static CALL_BREAKS_ASSUMPTION: Rule = Rule {
     code: "A021",
     name: "call-breaks-assumption",
     explanation: "\
-**What it does.** Reports a call whose arguments make a statement of the called procedure fail. The call must take
-the branches that lead to that statement, and the message gives its location. The finding is a warning if the
-statement still works when two extents are equal, or when an extent is 1.
+**What it does.** Reports a call whose arguments make a statement of the called procedure fail. The call is reported
+only if the procedure reaches that statement with these arguments. The message gives the location of the failing
+statement. The finding is a warning if the statement works only in a special case: when two extents are equal, or when
+an extent is 1.
 
 **Why it matters.** The procedure is correct for other arguments, so the bug is not visible in the caller or in the
 callee alone.",

@@ -10,11 +10,11 @@ pub static OUT_OF_BOUNDS: Rule = Rule {
     name: "out-of-bounds",
     explanation: "\
 **What it does.** Reports a subscript that is outside the bounds of its dimension in some loop iteration, for all
-values of the variables. The message gives the iteration, the value and the bounds. No upper bound is checked for
-the last dimension of an assumed-size array, or of an array declared `a(1)` in the FORTRAN 66 style (a dummy
-argument, an array in EQUIVALENCE or a Cray pointee). The finding is a note if the subscript runs through whole
-columns, if the branch is probably dead, or if the array is a dummy argument and every call in the file passes
-enough elements.
+values of the variables. The message gives the iteration, the value and the bounds. No upper bound is checked for the
+last dimension of an assumed-size array, or of an array declared `a(1)` in the FORTRAN 66 style (a dummy argument, an
+array in EQUIVALENCE or a Cray pointee). The finding is a note if the subscript treats whole columns as one long
+vector (`g(i,1)` for `i = 1, nx*ny`), if the branch is probably dead, or if the array is a dummy argument and every
+call in the file passes enough elements.
 
 **Why it matters.** The program reads or overwrites another element or another variable, usually without any error
 message.
@@ -124,8 +124,8 @@ pub static RELIES_ON_SHORT_CIRCUIT: Rule = Rule {
     name: "relies-on-short-circuit",
     level: Level::Warning,
     explanation: "\
-**What it does.** Reports a subscript that an earlier operand of .AND. or .OR. guards, if the subscript is out of
-bounds whenever the guard fails.
+**What it does.** Reports a subscript that is protected only by an earlier operand of .AND. or .OR., as in
+`j > 1 .and. key(j-1) == 0`. The subscript is out of bounds whenever that guard fails.
 
 **Why it matters.** Fortran does not promise to skip the later operand. The program may read outside the array, and it
 stops if it is compiled with bounds checks. Test the guard in an IF statement of its own.",

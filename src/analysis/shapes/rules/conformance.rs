@@ -10,9 +10,9 @@ pub static SHAPES_DIFFER: Rule = Rule {
     name: "shapes-differ",
     explanation: "\
 **What it does.** Reports arrays with different extents in an element-wise operation, on the two sides of an
-assignment, or between a mask and the masked array. The extents differ for all values of the variables, unless the
-arrays are empty. It does not report an assignment to a whole allocatable array, which takes the shape of the right
-side.
+assignment, or between a mask and the masked array. A mismatch is reported only if the extents differ for all values
+of the variables, ignoring empty arrays. The rule does not report an assignment to a whole allocatable array, which
+takes the shape of the right side.
 
 **Why it matters.** Compilers catch the mismatch only if the extents are constants. Otherwise the program reads or
 overwrites memory beyond the shorter array.",

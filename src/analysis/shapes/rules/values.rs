@@ -56,8 +56,8 @@ pub static ONLY_WHEN_ONE: Rule = Rule {
     level: Level::Warning,
     explanation: "\
 **What it does.** Reports a statement that is correct only if an extent is 1, when nothing in the code guarantees
-this. The finding is a note if the extent may be 1 by design: it does not come from an argument, or the 1 is a named
-constant.
+this. The finding is a note if the extent may be 1 by design, that is, if the extent does not come from an argument or
+if the 1 is a named constant.
 
 **Why it matters.** Unlike NumPy or MATLAB, Fortran does not broadcast an extent of 1, so the program accesses
 memory beyond the shorter array. Use SPREAD or a scalar instead.",
@@ -137,8 +137,8 @@ pub static CONTRADICTED_FACT: Rule = Rule {
     options: &["--config", "facts.assume=['halo>=2']"],
     explanation: "\
 **What it does.** Reports code that contradicts a fact under `[facts] assume` in the configuration. Either a procedure
-leaves the variables of the fact with values for which it is false, or the fact cannot hold together with the named
-constants, the facts derived from the code, or an earlier stated fact.
+sets the variables to values that make the fact false, or the fact contradicts the named constants, the facts derived
+from the code, or an earlier fact in the configuration.
 
 **Why it matters.** Findings that rest on a wrong fact are wrong too. Correct the fact or the code.",
     bad_example: Example::File(

@@ -254,7 +254,7 @@ fn mark_not_allowed(input: CheckInput<'_>, finding: &mut Finding, claim: &Denote
         mark(input, finding, read.span, &label, true);
     }
     if guilty.len() > MAX_MARKED {
-        finding.remark(format!("{} more reads are not allowed", guilty.len() - MAX_MARKED));
+        finding.remark(format!("{} more reads also violate the specification", guilty.len() - MAX_MARKED));
     }
     // A dimension without an induction variable allows every offset, which is more than a constant in it does.
     let constrains = |offsets: &Offsets| {
@@ -264,7 +264,7 @@ fn mark_not_allowed(input: CheckInput<'_>, finding: &mut Finding, claim: &Denote
         })
     };
     if guilty.iter().any(|(_, offsets)| constrains(offsets)) {
-        finding.remark("An index without an induction variable counts as any offset".to_owned());
+        finding.remark("A subscript without a loop variable is treated as if it could have any offset".to_owned());
     }
 }
 

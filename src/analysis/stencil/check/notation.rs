@@ -48,7 +48,7 @@ pub fn set(union: &Unf<IntegerSet>) -> String {
     match (boxes.len(), more) {
         (0, _) => "none".to_owned(),
         (_, 0) => boxes.join(" and "),
-        _ => format!("{} and {more} more such boxes", boxes.join(", ")),
+        _ => format!("{} and {more} more ranges of offsets", boxes.join(", ")),
     }
 }
 

@@ -100,7 +100,7 @@ impl Reason {
             Reason::LoopVaryingIndex => "an index without an induction variable changes inside the loop",
             Reason::UndeclaredArray => "it is not known whether this is an array or a function",
             Reason::UnparsedStatementInFlow => "a statement that may affect this one could not be parsed",
-            Reason::ProcedureInFlow => "a called procedure may read other elements than the one passed to it",
+            Reason::ProcedureInFlow => "a called procedure may read more of the array than the element passed to it",
             Reason::StridedSection => "an array section has a stride",
             Reason::SeveralStatementsOnLine => "the statement shares its line with another one",
             Reason::InsideMacro => "the statement begins in a macro",
@@ -108,7 +108,7 @@ impl Reason {
                 "the statement is in an included file that is not an input, or whose includers read it differently"
             }
             Reason::ConfigurationsDiffer => "the reads depend on which preprocessor branches are compiled",
-            Reason::SearchLimit => "too many assignments flow into this one",
+            Reason::SearchLimit => "the statement depends on too many other assignments",
         }
     }
 }

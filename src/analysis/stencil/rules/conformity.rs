@@ -53,8 +53,8 @@ pub static MISSING_READ_ONCE: Rule = Rule {
 **What it does.** Reports a specification that has the right region but lacks `readOnce`, although every element is
 read only once. A specification without `readOnce` states that some element is read twice.
 
-**Why it matters.** The code may be at fault: a wrong subscript can separate two reads that were meant to be the
-same. For this reason the fix is unsafe.",
+**Why it matters.** The code may be at fault: two reads that were meant to access the same element may differ because
+of a wrong subscript. For this reason, adding `readOnce` is an unsafe fix.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)
@@ -79,8 +79,9 @@ pub static REPEATED_READ: Rule = Rule {
     name: "repeated-read",
     level: Level::Error,
     explanation: "\
-**What it does.** Reports an element that is read twice although the specification says `readOnce`. Reads are
-counted as they are written, in this statement and in all statements whose values flow into it.
+**What it does.** Reports an element that is read twice although the specification says `readOnce`. Each array
+reference in the source counts as one read, both in this statement and in the statements that compute the values it
+uses.
 
 **Why it matters.** A term was probably copied without adapting its subscript.",
     bad_example: Example::File(
@@ -145,7 +146,7 @@ pub static ARRAY_NOT_READ: Rule = Rule {
     level: Level::Error,
     explanation: "\
 **What it does.** Reports a specification for an array that the next statement does not read, either directly or
-through the scalars that flow into it.
+through scalar variables that the statement uses.
 
 **Why it matters.** The name may be misspelt, or the statement may now read the wrong array.",
     bad_example: Example::File(
@@ -339,8 +340,8 @@ pub static OVERLONG_SPECIFICATION: Rule = Rule {
     name: "overlong-specification",
     level: Level::Warning,
     explanation: "\
-**What it does.** Reports a specification that, written as a sum of products, has more products than the shortest
-equivalent specification.
+**What it does.** Reports a specification that has a shorter equivalent. Length is the number of terms joined by `+`
+after all products are multiplied out.
 
 **Why it matters.** The shorter form is easier to read and to compare with the code.",
     bad_example: Example::File(

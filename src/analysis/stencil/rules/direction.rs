@@ -9,9 +9,10 @@ pub static OTHER_LOOP_VARIABLE: Rule = Rule {
     name: "other-loop-variable",
     level: Level::Error,
     explanation: "\
-**What it does.** Reports a subscript that follows a different dimension of the left side than the specification
-states with `along`. Without `along`, subscripts must follow the order of the left side. The rule also reports a
-missing or superfluous `free`, which marks a loop variable that is not on the left side.
+**What it does.** Reports a subscript that uses a different loop variable than the specification states. For example,
+`along=2` requires the loop variable of dimension 2 of the assignment's left side. Without `along`, the loop variables
+must appear in the same order as on the left side. The rule also reports a missing or superfluous `free`, which marks
+a loop variable that is not on the left side.
 
 **Why it matters.** Mistakes such as `x(i)` for `x(j)`, or `a(j,i)` for `a(i,j)`, cause this finding.
 

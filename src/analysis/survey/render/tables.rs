@@ -66,8 +66,8 @@ const HYPOTHESES: [Conjecture; 5] = [
         "arrays are read in a static pattern: constant offsets from induction variables or multiples of them",
         Category::is_static,
     ),
-    ("such a pattern is contiguous", Category::is_contiguous),
-    ("such a pattern includes the origin or its immediate neighbours", Category::is_near),
+    ("the static pattern is contiguous", Category::is_contiguous),
+    ("the static pattern includes the origin or its immediate neighbours", Category::is_near),
     (
         "it is a stencil: neighbourhood indices on both sides, which agree in their induction variables",
         Category::is_stencil,
@@ -334,7 +334,7 @@ fn of_categories(categories: &Histogram<Category>) -> Vec<Table> {
         ),
         computations(
             "consistent",
-            "Contiguity where both sides agree",
+            "Contiguity of the reads where both sides agree in their induction variables",
             &["sides", "contiguity"],
             rows(categories, agreeing, agreeing_contiguity),
         ),
@@ -347,7 +347,7 @@ fn of_numbers(counts: &Counts) -> [Table; 4] {
     let one = |id, title, whole, column, histogram: &Histogram<u32>, most| {
         table(id, title, whole, &[column], numbers(histogram, most, |&number| number))
     };
-    let (flow_title, flow_column) = ("Further assignments that flow to an assignment", "assignments before it");
+    let (flow_title, flow_column) = ("Other assignments whose values an assignment uses", "assignments before it");
     [
         one(
             "dimensionality",
@@ -358,7 +358,7 @@ fn of_numbers(counts: &Counts) -> [Table; 4] {
             MAX_DIMENSIONS,
         ),
         one("subscripts", "References to the array", Computations, "references", &counts.subscripts, MAX_SUBSCRIPTS),
-        one("arrays", "Arrays that flow to an assignment", Assignments, "arrays", &counts.arrays, MAX_ARRAYS),
+        one("arrays", "Arrays whose values an assignment uses", Assignments, "arrays", &counts.arrays, MAX_ARRAYS),
         one("flow-lengths", flow_title, Assignments, flow_column, &counts.flow_lengths, MAX_FLOW_LENGTH),
     ]
 }
