@@ -9,8 +9,8 @@ use crate::syntax::visit::{Access, walk_argument, walk_indices, walk_list};
 use crate::syntax::{Argument, ExpressionKind, Intent, Part, Reference};
 
 impl<'t> EffectCollector<'t> {
-    /// Records a call, or an undefined macro that may be one. It may change its arguments, except for known INTENT(IN)
-    /// arguments.
+    /// Records a call, or an undefined macro that may expand to a call. Every argument may change, unless it is known
+    /// to be INTENT(IN).
     pub(super) fn call(&mut self, procedure: &'t Reference) {
         // Intrinsic subroutines change nothing but their arguments.
         if self.intrinsic(procedure).is_none() {
@@ -42,14 +42,14 @@ impl<'t> EffectCollector<'t> {
         self.in_call = false;
     }
 
-    /// Returns the variable of an argument that is a plain scalar name, as most are.
+    /// Returns the variable if an argument is a plain scalar name, as most arguments are.
     fn plain_variable(&self, argument: &Argument) -> Option<SymbolId> {
         let ExpressionKind::Reference(reference) = &argument.expression()?.kind else { return None };
         let symbol = self.resolved.symbol_at(self.id, reference.as_name()?.name)?;
         self.resolved.symbol(symbol).is_scalar_variable().then(|| canonical(self.resolved, symbol))
     }
 
-    /// Records the effect of a call on such a variable.
+    /// Records the effect of a call on an argument that is a plain scalar name.
     fn scalar_argument(&mut self, symbol: SymbolId, effect: ArgumentEffect) {
         if effect.changes {
             self.define_symbol(symbol, DefinitionKind::Called, effect.kills && self.is_certain);

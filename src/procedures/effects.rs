@@ -105,7 +105,7 @@ pub(super) struct EffectCollector<'t> {
     called: Vec<&'t Part>,
     /// Whether the statement is executed whenever it is reached. The action of a logical IF is not.
     pub(super) is_certain: bool,
-    /// Whether the defined variable is an argument of a CALL.
+    /// Whether the variable that is being defined is an argument of a CALL.
     pub(super) in_call: bool,
     pub(super) effects: Effects,
 }
@@ -115,7 +115,7 @@ impl<'t> StatementVisitor<'t> for EffectCollector<'t> {
         &self.tree.names
     }
 
-    /// Visits an action, whose execution depends on its condition.
+    /// Visits the action of a one-line IF, WHERE or FORALL, which is executed only conditionally.
     fn action(&mut self, action: &'t Statement) {
         let before = std::mem::replace(&mut self.is_certain, false);
         self.kind(&action.kind);
@@ -295,7 +295,8 @@ impl<'t> EffectCollector<'t> {
         self.results = results;
     }
 
-    /// Records an input/output statement. If it may end before reading all items, it defines none of them for certain.
+    /// Records an input/output statement. If the statement may end before reading all items, no item is certainly
+    /// defined.
     fn transfer(&mut self, transfer: &'t InputOutput, kind: &'t StatementKind) {
         let keywords = transfer.control.iter().filter_map(|control| control.keyword);
         let may_end_early =
@@ -311,7 +312,7 @@ impl<'t> EffectCollector<'t> {
         }
     }
 
-    /// Records the io-unit of WRITE (R1201). A unit that is not a number may be an internal file.
+    /// Records the io-unit of WRITE (R1201). A variable that is not an integer may be an internal file.
     fn output_unit(&mut self, unit: &Reference) {
         let symbol = unit.as_name().and_then(|name| self.resolved.symbol_at(self.id, name.name));
         let is_number = symbol
@@ -322,8 +323,8 @@ impl<'t> EffectCollector<'t> {
         }
     }
 
-    /// Records that reading a namelist group may define all its variables. For a use-associated group, it may define
-    /// every variable that a call may.
+    /// Records that reading a namelist group may define all its variables. For a use-associated group, the READ may
+    /// define every variable that a call could change.
     fn namelist(&mut self, group: Name) {
         let members = namelist_symbols(self.tree, self.resolved, self.id, group);
         if members.is_empty() {
@@ -391,7 +392,7 @@ impl<'t> EffectCollector<'t> {
         }
     }
 
-    /// Records that the statement uses a scalar, and whether its value flows on.
+    /// Records that the statement uses a scalar, and whether the scalar's value flows into the statement's results.
     pub(super) fn uses(&mut self, (symbol, components): (SymbolId, Vec<Name>), flows: bool) {
         let variable = self.effects.variables.intern(symbol, components);
         self.effects.uses.push(Use { position: self.position, variable, flows });
@@ -404,8 +405,8 @@ impl<'t> EffectCollector<'t> {
         }
     }
 
-    /// Records the definition of a referenced scalar. An array element does not count as one, but the containing
-    /// variable or array is recorded as changed in any case.
+    /// Records the definition of the scalar that `target` denotes. An array element does not count as a scalar
+    /// definition, but the containing variable or array is always recorded as changed.
     pub(super) fn define(&mut self, target: &Reference, kind: DefinitionKind, kills: bool) {
         let first = target.parts.first().map(|part| part.name.name);
         let Some(symbol) = first.and_then(|name| self.resolved.symbol_at(self.id, name)) else { return };
@@ -421,8 +422,8 @@ impl<'t> EffectCollector<'t> {
         self.change(symbol);
     }
 
-    /// Records that a variable may change. For an associate name, so may the variable that contains its selector
-    /// (19.6.7).
+    /// Records that a variable may change. For an associate name, the variable that contains its selector may change
+    /// too (19.6.7).
     fn change(&mut self, symbol: SymbolId) {
         let mut changed = canonical(self.resolved, symbol);
         self.effects.changes.push((changed, self.position));
@@ -496,8 +497,7 @@ impl<'t> EffectCollector<'t> {
         }
     }
 
-    /// Records that functions of the program may change their arguments and non-local variables. Intrinsic functions do
-    /// not.
+    /// Records that the referenced non-intrinsic functions may change their arguments and non-local variables.
     fn function_calls(&mut self) {
         if self.called.is_empty() {
             return;
@@ -519,7 +519,8 @@ impl<'t> EffectCollector<'t> {
     }
 }
 
-/// Returns whether an expression is a dummy argument of the statement function with this left side.
+/// Returns whether an expression is a dummy argument of the statement function whose left side is `target`, such as `x`
+/// in `f(x) = ...`.
 fn is_dummy_of(target: &Reference, expression: &Expression) -> bool {
     let single = |expression: &Expression| {
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };

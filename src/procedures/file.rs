@@ -21,17 +21,17 @@ pub enum ProcedureLocation<'a> {
     Here(UnitId),
     /// In another file of the project.
     OtherFile {
-        /// The file.
+        /// The file that defines the procedure.
         file: &'a Path,
         /// The module, lower case; `None` for an external procedure.
         module: Option<&'a str>,
-        /// Its name, lower case.
+        /// The procedure's name, lower case.
         name: &'a str,
     },
 }
 
 impl ProcedureLocation<'_> {
-    /// Returns its unit, if it is in this file.
+    /// Returns the procedure's unit, if it is in this file.
     pub fn own_unit(self) -> Option<UnitId> {
         match self {
             ProcedureLocation::Here(unit) => Some(unit),
@@ -42,9 +42,9 @@ impl ProcedureLocation<'_> {
 
 /// The procedures of a file, with cached information about them.
 pub struct FileProcedures<'t> {
-    /// The tree.
+    /// The syntax tree of the file.
     pub tree: &'t Tree,
-    /// Its names.
+    /// The resolved names of the file.
     pub resolved: &'t Resolved,
     own: IndexVec<UnitId, Vec<StatementId>>,
     /// The module procedures and internal procedures, keyed by their symbols in the host.
@@ -110,12 +110,12 @@ impl<'t> FileProcedures<'t> {
         found
     }
 
-    /// Returns the opening statement of a unit that is a function.
+    /// Returns a unit's FUNCTION statement, if the unit is a function.
     pub fn function(&self, unit: UnitId) -> Option<&'t Subprogram> {
         self.subprogram(unit).filter(|_| self.tree.units[unit].kind == UnitKind::Function)
     }
 
-    /// Returns the opening statement of a unit that is a function or subroutine.
+    /// Returns a unit's FUNCTION or SUBROUTINE statement, if it has one.
     pub fn subprogram(&self, unit: UnitId) -> Option<&'t Subprogram> {
         self.tree.subprogram(unit).filter(|_| self.tree.units[unit].kind != UnitKind::InterfaceBody)
     }
@@ -178,7 +178,7 @@ impl<'t> FileProcedures<'t> {
         }
     }
 
-    /// Returns the external procedure of a name in this file; `Some(None)` if the file has several.
+    /// Returns this file's external procedure with the given name, or `Some(None)` if the file has several.
     pub fn own_external(&self, name: &str) -> Option<Option<UnitId>> {
         self.by_name.get(&(None, self.tree.names.get(name)?)).copied()
     }
@@ -193,7 +193,8 @@ impl<'t> FileProcedures<'t> {
         Some(ProcedureLocation::OtherFile { file, module: None, name })
     }
 
-    /// Returns the location of a module procedure. All names are in lower case, and the file is that of the module.
+    /// Returns the location of a module procedure. All names are in lower case, and `file` is the file that defines the
+    /// module.
     pub fn location_in(&self, module: &'t str, file: Option<&'t Path>, name: &'t str) -> Option<ProcedureLocation<'t>> {
         if let (Some(of), Some(name)) = (self.tree.names.get(module), self.tree.names.get(name))
             && let Some(&unit) = self.by_name.get(&(Some(of), name))

@@ -10,9 +10,9 @@ use crate::syntax::{Intent, Name};
 pub struct ArgumentEffect {
     /// Whether the argument may change.
     pub changes: bool,
-    /// Whether its old value is certainly overwritten or becomes undefined.
+    /// Whether the argument's old value is certainly overwritten or becomes undefined.
     pub kills: bool,
-    /// Whether its value may be read.
+    /// Whether the argument's value may be read.
     pub reads: bool,
 }
 
@@ -41,9 +41,9 @@ pub struct KnownProcedures<'k> {
 /// The effects of a procedure on scalars of hosts, modules and COMMON blocks.
 #[derive(Debug, Default)]
 pub(super) struct NonlocalScalars {
-    /// The scalars that it may define, wholly or in part.
+    /// The scalars that the procedure may define, wholly or in part.
     pub defined: BTreeSet<SymbolId>,
-    /// The scalars whose values it uses.
+    /// The scalars whose values the procedure uses.
     pub used: BTreeSet<SymbolId>,
 }
 

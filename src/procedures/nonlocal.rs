@@ -13,8 +13,8 @@ use crate::syntax::visit::{Access, walk_references};
 use crate::syntax::{StatementId, UnitId};
 
 impl FileProcedures<'_> {
-    /// Returns the non-local arrays that the given procedures and their callees in this file read, as far as a
-    /// statement sees them under the same names.
+    /// Returns the non-local arrays that the given procedures and their callees in this file read. Only arrays that are
+    /// visible under the same names at `statement` are included.
     pub fn nonlocal_arrays(&self, statement: StatementId, procedures: Vec<UnitId>) -> NonlocalArrays {
         let arrays = self.with_callees(procedures).into_iter().flat_map(|unit| self.own_nonlocal_arrays(unit));
         arrays.filter_map(|(symbol, path)| Some((self.seen_as(statement, *symbol)?, path.clone()))).collect()
@@ -40,8 +40,8 @@ impl FileProcedures<'_> {
         met
     }
 
-    /// Returns the variable that a statement sees under the name of a procedure's non-local variable, if it may be the
-    /// same.
+    /// Given a callee's non-local variable, returns the variable with the same name at `statement`, if both may be the
+    /// same variable.
     fn seen_as(&self, statement: StatementId, symbol: SymbolId) -> Option<SymbolId> {
         let seen = self.resolved.symbol_at(statement, self.resolved.symbol(symbol).name)?;
         let variable = self.resolved.symbol(seen);

@@ -25,7 +25,8 @@ impl FileProcedures<'_> {
             .get(unit, &false, references, |_, referenced| referenced.iter().all(|&unit| self.is_pure_unit(unit)))
     }
 
-    /// Returns the file's functions that a function references, if it is pure provided that they are.
+    /// Returns the functions of this file on which a function's purity depends, or `None` if the function is not pure
+    /// regardless of them.
     fn purity_references(&self, unit: UnitId) -> Option<Vec<UnitId>> {
         let subprogram = self.function(unit)?;
         let found = RefCell::new(Vec::new());
@@ -63,7 +64,7 @@ impl FileProcedures<'_> {
             && (subprogram.is_pure() || statements.iter().all(|id| changes_named_variables_only(kind(id))))
     }
 
-    /// Returns the effects of the internal procedures, whose hosts are not modules.
+    /// Returns the effects of each internal procedure. Module procedures are not included.
     pub fn internal_effects(&self) -> BTreeMap<UnitId, Effects> {
         let is_internal = |unit: &UnitId| {
             let of = &self.tree.units[*unit];

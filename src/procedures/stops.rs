@@ -12,7 +12,7 @@ const MAX_REPORT: usize = 12;
 /// The beginnings of words that mark a message as an error. A trailing blank requires the whole word.
 const ERROR_WORDS: &str = "abort,bad ,cannot ,error ,errors ,exceed,fail,fatal,illegal,incompatible,inconsistent,\
     incorrect,invalid,missing,must ,not ,out of ,problem in ,require,should ,too ,unable,unknown,unsupported,wrong";
-/// The beginnings of words that occur in the message of a normal end, possibly beside one of [`ERROR_WORDS`].
+/// The beginnings of words that occur in the message of a normal end, possibly together with one of [`ERROR_WORDS`].
 const SUCCESS_WORDS: &str = "complete,converge,done ,finish,no error,normal,nothing ,success,without error";
 
 /// Returns whether a message has a word from a list.
@@ -30,9 +30,10 @@ pub fn is_error_message(message: &str) -> bool {
 /// The statements that report and clean up before a STOP.
 #[derive(Debug)]
 pub struct StopReport {
-    /// The index of the first of them among the statements of the unit. It is that of the STOP if there are none.
+    /// The index of the report's first statement among the statements of the unit, or of the STOP if the report is
+    /// empty.
     pub start: usize,
-    /// The character literals that they write or pass to procedures.
+    /// The character literals that the statements write or pass to procedures.
     pub message: String,
     /// Whether the STOP is under a condition or in a subprogram.
     is_exceptional: bool,
@@ -56,7 +57,7 @@ impl StopReport {
         self.is_exceptional && is_error_message(&self.message)
     }
 
-    /// Returns whether neither the position of the STOP nor its message shows that it is a normal end.
+    /// Returns whether the STOP may be a failure, because neither its position nor its message indicates a normal end.
     pub fn may_be_failure(&self) -> bool {
         self.is_exceptional && !has_word(&self.message, SUCCESS_WORDS)
     }
@@ -76,7 +77,8 @@ pub fn literal_text(tree: &Tree, expression: &Expression) -> Option<String> {
     string_contents(tree.names.text(literal.text)).filter(|_| literal.kind == LiteralKind::Character)
 }
 
-/// Returns the index of the first of the statements that only report and clean up before a STOP, in its block.
+/// Returns the index at which the report before a STOP starts. The report is the run of statements in the STOP's block
+/// that only print and clean up.
 fn start_of_report(tree: &Tree, own: &[StatementId], stop: usize) -> usize {
     let is_logical_if = |at: usize| matches!(tree.statements[own[at]].kind, StatementKind::If { .. });
     let headers = tree.construct_of[own[stop]].map_or(&[][..], |it| &tree.constructs[it].headers);

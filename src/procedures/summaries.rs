@@ -7,9 +7,9 @@ use rustc_hash::FxHashMap;
 
 /// The dependencies of a summary.
 pub enum Dependencies<K, V> {
-    /// It depends on the summaries of these keys and on the procedure's own statements.
+    /// The summary depends on the summaries of these keys and on the procedure's own statements.
     To(Vec<K>),
-    /// It has no dependencies, and this is its value.
+    /// The summary has no dependencies and has this value.
     None(V),
 }
 
@@ -36,17 +36,18 @@ struct PendingKey<K> {
     references: Vec<K>,
     /// The number of references visited so far.
     seen: usize,
-    /// Its index among the open keys.
+    /// The key's index in the stack of unfinished keys.
     place: usize,
-    /// The lowest index that is reachable from it (Tarjan's lowlink).
+    /// The lowest index that is reachable from the key (Tarjan's lowlink).
     first: usize,
-    /// Whether it is in a cycle.
+    /// Whether the key is in a cycle.
     is_in_ring: bool,
 }
 
 impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
     /// Returns the summary of a key. `references` returns all keys on which a summary may depend. `summarise` computes
-    /// the summary from the key and these, and may request their summaries, which are known by then.
+    /// the summary from the key and those dependencies. It may request their summaries, which are already known by
+    /// then.
     pub fn get(
         &self,
         key: K,

@@ -7,7 +7,7 @@ use crate::names::{ModuleIndex, Resolved, SymbolId, resolve};
 use crate::source::{PrescanOptions, prescan};
 use crate::syntax::{Tree, UnitId, nesting};
 
-/// A subroutine with one of its statements.
+/// A test subroutine and the statement under test.
 struct Case {
     tree: Tree,
     resolved: Resolved,

@@ -13,22 +13,22 @@ use crate::workspace::{Driver, FileCache, FileView, Project, digest};
 /// Visits all files of a project, including those that the run does not report on.
 pub struct Collector<'p, 'c> {
     project: &'p Project,
-    /// A text that takes the place of the file with its path, or is added if the project has no such file.
+    /// A source file that replaces the project's file with the same path, or is added if the project has no such file.
     replacement: Option<&'c FileView<'p>>,
     /// The threads to use; `None` for the calling thread.
     driver: Option<&'c Driver>,
     cache: Option<&'c FileCache<'c>>,
-    /// Called after each file.
+    /// A callback that is invoked after each file.
     progress: Option<&'c mut dyn FnMut()>,
 }
 
 /// The data of each file that could be read, in the order of the project's files. A file has one entry for each of its
-/// configurations, the primary one first.
+/// preprocessor configurations, starting with the primary configuration.
 #[derive(Debug)]
 pub struct Collected<T>(Vec<(PathBuf, T)>);
 
 impl<T> Collected<T> {
-    /// Returns one part of the data of each file, with the file's path.
+    /// Applies `part` to the data of each file, and returns the results with the files' paths.
     pub fn parts<'s, P>(&'s self, part: impl Fn(&'s T) -> &'s P) -> Vec<(&'s Path, &'s P)> {
         self.0.iter().map(|(path, data)| (path.as_path(), part(data))).collect()
     }
@@ -40,7 +40,7 @@ impl<'p, 'c> Collector<'p, 'c> {
         Collector { project, replacement: None, driver: None, cache: None, progress: None }
     }
 
-    /// Creates a collector for the project of a view, in which the view's text takes the place of its file.
+    /// Creates a collector for the project of `view`. The view's text replaces the project's version of that file.
     pub fn with_view(view: &'c FileView<'p>) -> Self {
         Collector { replacement: Some(view), ..Collector::new(view.project()) }
     }
@@ -50,8 +50,8 @@ impl<'p, 'c> Collector<'p, 'c> {
         Collector { driver: Some(driver), progress: Some(progress), ..Collector::new(project) }
     }
 
-    /// Makes the collector reuse and store the data of files. A function that is passed to [`Collector::collect`] must
-    /// then depend on nothing but its view, and must be the only one with its result type.
+    /// Makes the collector cache the data of each file. A function that is passed to [`Collector::collect`] must then
+    /// depend only on its file view, and no other such function may have the same result type.
     #[must_use]
     pub fn with_cache(self, cache: Option<&'c FileCache<'c>>) -> Self {
         Collector { cache, ..self }
@@ -109,8 +109,8 @@ impl<'p, 'c> Collector<'p, 'c> {
         results.into_iter().flatten().flatten().chain(self.replacement.map(visit)).collect()
     }
 
-    /// Returns a result that depends on `options` and on all files, from the cache if none of them has changed.
-    /// `compute` returns the result and the included files that it has read.
+    /// Returns a result that depends on `options` and on all files, from the cache if neither the options nor the files
+    /// have changed. `compute` returns the result and the included files that it has read.
     pub fn combine<T: Serialize + DeserializeOwned>(
         &mut self,
         options: &impl Hash,

@@ -1,8 +1,8 @@
 //! The call graph of the whole program, and its strongly connected components.
 //!
-//! Its edges come from the resolution of [calls](super::calls). A call that is not resolved, such as one in hidden
-//! text, may reach every procedure that has its name, or a name for which that name stands. Procedures with the same
-//! qualified name are not distinguished. The graph is therefore too large rather than too small.
+//! The edges come from the resolution of [calls](super::calls). An unresolved call, such as one in an inactive `#if`
+//! branch, may reach every procedure with the called name or with a name that it is an alias for. Procedures with the
+//! same qualified name are not distinguished. The graph therefore over-approximates the calls.
 
 use fixedbitset::FixedBitSet;
 use petgraph::Direction;
@@ -18,9 +18,10 @@ use crate::intrinsics::{self, library_procedure};
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub struct FileGraph {
     callees: Vec<CalleeName>,
-    /// The procedures and main programs, followed by the untimed procedure.
+    /// The procedures and main programs, followed by the untimed procedure (a placeholder for code that may run at any
+    /// time).
     procedures: Vec<ProcedureCallees>,
-    /// Pairs of a name and a name that it may stand for: generic names, bindings and renames.
+    /// Pairs of an alias and a procedure name that it may stand for. Aliases are generic names, bindings and renames.
     aliases: Vec<(String, String)>,
 }
 
@@ -54,12 +55,12 @@ impl FileGraph {
 /// The procedures that a call may invoke.
 #[derive(Debug)]
 pub struct CallTargets {
-    /// The name as it is written.
+    /// The called name, as it is written.
     pub name: String,
     pub form: CalleeForm,
-    /// The procedures of the project.
+    /// The possible callees that the project defines.
     pub procedures: Vec<usize>,
-    /// The specific names that no procedure of the project has.
+    /// The specific names of the possible callees that the project does not define.
     pub missing: Vec<String>,
 }
 
@@ -81,9 +82,9 @@ impl CallTargets {
 struct ProcedureNode {
     /// The name without its module and hosts; it is empty for an untimed procedure.
     name: String,
-    /// The index of its file.
+    /// The index of the procedure's file.
     file: usize,
-    /// Whether one of its own calls may reach code outside the project.
+    /// Whether the procedure may directly call code outside the project.
     leaves_project: bool,
 }
 
@@ -148,8 +149,8 @@ impl CallGraph {
         }
     }
 
-    /// Returns the procedures that a callee may mean. Those of an indirect call are not listed: they have been passed
-    /// or assigned, so an untimed procedure calls them.
+    /// Returns the procedures that a called name may denote. The targets of an indirect call are not listed: they have
+    /// been passed or assigned somewhere, so the graph already treats them as callable at any time.
     pub fn find_targets(&self, callee: &CalleeName) -> CallTargets {
         let (name, form) = (callee.name.clone(), callee.form);
         let mut targets = CallTargets { name, form, procedures: Vec::new(), missing: Vec::new() };
@@ -190,12 +191,12 @@ impl CallGraph {
         &self.nodes[procedure].name
     }
 
-    /// Returns the procedures that have a name.
+    /// Returns the procedures with the given name.
     pub fn named(&self, name: &str) -> &[usize] {
         self.by_name.get(name).map_or(&[], Vec::as_slice)
     }
 
-    /// Returns the untimed procedure of each file.
+    /// Returns each file's untimed procedure: the placeholder for code that may run at any time.
     pub fn untimed_procedures(&self) -> &[usize] {
         self.named("")
     }
@@ -205,7 +206,7 @@ impl CallGraph {
         self.name(procedure).is_empty()
     }
 
-    /// Returns the targets of a callee in the file of a procedure.
+    /// Returns the possible targets of `callee`, which is an id in the file that contains `procedure`.
     pub fn targets(&self, procedure: usize, callee: CalleeId) -> &CallTargets {
         &self.targets[self.callees[self.nodes[procedure].file][callee.index()]]
     }
@@ -215,17 +216,17 @@ impl CallGraph {
         self.targets.iter().filter(|it| it.form != CalleeForm::Indirect).map(|it| it.name.as_str()).collect()
     }
 
-    /// Returns whether a call in a procedure itself may reach code outside the project.
+    /// Returns whether a procedure may directly call code outside the project.
     pub fn leaves_project(&self, procedure: usize) -> bool {
         self.nodes[procedure].leaves_project
     }
 
-    /// Returns the procedures that a procedure may call directly. One may occur several times.
+    /// Returns the procedures that a procedure may call directly. The result may contain duplicates.
     pub fn callees(&self, procedure: usize) -> impl Iterator<Item = usize> {
         self.edges.neighbors(NodeIndex::new(procedure)).map(NodeIndex::index)
     }
 
-    /// Returns the procedures that may call a procedure directly. One may occur several times.
+    /// Returns the procedures that may call a procedure directly. The result may contain duplicates.
     pub fn callers(&self, procedure: usize) -> impl Iterator<Item = usize> {
         self.edges.neighbors_directed(NodeIndex::new(procedure), Direction::Incoming).map(NodeIndex::index)
     }

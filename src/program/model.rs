@@ -1,4 +1,4 @@
-//! The facts of one file, and the model that is solved from those of all files.
+//! The facts that are collected from each file, and the whole-program model that combines them.
 
 use std::path::Path;
 
@@ -36,7 +36,7 @@ impl FileModel {
     }
 }
 
-/// The facts that hold in the whole program. The default value knows nothing.
+/// The facts that hold in the whole program. The default value has no facts.
 #[derive(Debug, Default)]
 pub struct ProgramModel {
     /// External procedures, and the targets of procedure pointers and dummy procedures.

@@ -14,37 +14,37 @@ use super::linear::Linear;
 use super::relation::{RelationalOperator, SignedRelation};
 use crate::intrinsics::{IntegerOperation, compare_strings};
 
-/// Builds an integer.
+/// Builds an integer constant.
 pub fn integer(value: i64) -> Formula {
     Formula::new(Kind::Integer(value))
 }
 
-/// Builds a real number of a kind.
+/// Builds a real constant of the given kind.
 pub fn real(value: f64, kind: u8) -> Formula {
     Formula::new(Kind::Real(Real::new(value, kind)))
 }
 
-/// Builds a truth value.
+/// Builds `.true.` or `.false.`.
 pub fn logical(value: bool) -> Formula {
     Formula::new(Kind::Logical(value))
 }
 
-/// Builds a string. Trailing blanks are ignored.
+/// Builds a character constant. Trailing blanks are ignored.
 pub fn text(value: &str) -> Formula {
     Formula::new(Kind::Text(Arc::from(value.trim_end_matches(' '))))
 }
 
-/// Builds the value of a variable.
+/// Builds a reference to the value of a variable.
 pub fn value(variable: Arc<FormulaVariable>) -> Formula {
     Formula::new(Kind::Value(variable))
 }
 
-/// Builds a component of an object.
+/// Builds the component reference `object%member`.
 pub fn component(object: Formula, member: Arc<ComponentReference>) -> Formula {
     Formula::new(Kind::Component(object, member))
 }
 
-/// Builds an element or section of an array.
+/// Builds the array element or section `array(subscripts)`.
 pub fn element(array: Formula, subscripts: Vec<FormulaSubscript>) -> Formula {
     if let (Kind::Array(parts), [FormulaSubscript::Index(index)]) = (array.kind(), subscripts.as_slice())
         && let Some(part) = index
@@ -61,7 +61,7 @@ pub fn element(array: Formula, subscripts: Vec<FormulaSubscript>) -> Formula {
     Formula::new(Kind::Element(array, subscripts))
 }
 
-/// `-operand`
+/// Builds `-operand`.
 pub fn negative(operand: Formula) -> Formula {
     match operand.kind() {
         Kind::Integer(value) => {
@@ -73,7 +73,7 @@ pub fn negative(operand: Formula) -> Formula {
     }
 }
 
-/// Builds an arithmetic operation, or a concatenation.
+/// Builds an arithmetic operation or a concatenation.
 pub fn arithmetic(operator: FormulaOperator, left: Formula, right: Formula) -> Formula {
     let folded = match (left.kind(), right.kind()) {
         (Kind::Integer(one), Kind::Integer(other)) => integers(operator, *one, *other).map(integer),
@@ -97,7 +97,7 @@ pub fn arithmetic(operator: FormulaOperator, left: Formula, right: Formula) -> F
     made
 }
 
-/// Counts the summands of an expression, including numbers.
+/// Counts the terms of a sum as it is written, including constants.
 fn count_terms(sum: &Formula) -> usize {
     match sum.kind() {
         Kind::Arithmetic(FormulaOperator::Add | FormulaOperator::Subtract, left, right) => {
@@ -120,7 +120,7 @@ fn integers(operator: FormulaOperator, left: i64, right: i64) -> Option<i64> {
     operation.apply(left, right)
 }
 
-/// Returns the value of a numeric constant.
+/// Returns the value of an integer or real constant.
 pub fn number(formula: &Formula) -> Option<f64> {
     match formula.kind() {
         // Larger integers may not be exact as reals.
@@ -152,7 +152,7 @@ fn reals(operator: FormulaOperator, left: &Formula, right: &Formula) -> Option<F
     result.is_finite().then(|| real(result, kind))
 }
 
-/// Simplifies integer operations with a neutral operand.
+/// Simplifies an integer operation with an identity operand, such as `x + 0` or `x * 1`.
 fn neutral(operator: FormulaOperator, left: &Formula, right: &Formula) -> Option<Formula> {
     let is_integer = matches!((left.type_(), right.type_()), (Type::Integer(_), Type::Integer(_)));
     match (operator, left.as_integer(), right.as_integer()) {
@@ -171,7 +171,7 @@ pub fn call(name: &str, arguments: Vec<Formula>) -> Formula {
     super::intrinsic::fold(name, &arguments).unwrap_or_else(|| Formula::new(Kind::Call(Arc::from(name), arguments)))
 }
 
-/// Builds the value that a condition selects.
+/// Builds `merge(when_true, when_false, condition)`.
 pub fn merge(condition: &Formula, when_true: &Formula, when_false: &Formula) -> Formula {
     if when_true == when_false || condition.is_logical(true) {
         return when_true.clone();
@@ -185,7 +185,7 @@ pub fn merge(condition: &Formula, when_true: &Formula, when_false: &Formula) -> 
     Formula::new(Kind::Call(Arc::from("merge"), vec![when_true.clone(), when_false.clone(), condition.clone()]))
 }
 
-/// `(condition and when_true) or (not condition and when_false)`, of logical values.
+/// Builds the logical expression `(condition and when_true) or (not condition and when_false)`.
 pub fn choose(condition: &Formula, when_true: &Formula, when_false: &Formula) -> Formula {
     if when_true == when_false || condition.is_logical(true) {
         return when_true.clone();
@@ -221,12 +221,12 @@ pub fn choose(condition: &Formula, when_true: &Formula, when_false: &Formula) ->
     all([any([negated, when_true.clone()]), any([condition.clone(), when_false.clone()])])
 }
 
-/// Builds a comparison.
+/// Builds the comparison of `left` with `right`.
 pub fn compare(relation: RelationalOperator, left: Formula, right: Formula) -> Formula {
     comparison(SignedRelation::plain(relation), left, right)
 }
 
-/// Builds a comparison that may be negated.
+/// Builds a comparison whose operator may be negated.
 pub fn comparison(of: SignedRelation, left: Formula, right: Formula) -> Formula {
     if let Some(order) = order(&left, &right) {
         return logical(of.holds(Some(order)));
@@ -256,7 +256,7 @@ pub fn is_constant(formula: &Formula) -> bool {
     matches!(formula.kind(), Kind::Integer(_) | Kind::Real(_) | Kind::Text(_) | Kind::Logical(_))
 }
 
-/// Compares two constants.
+/// Returns the ordering of two constants.
 pub fn order(left: &Formula, right: &Formula) -> Option<std::cmp::Ordering> {
     match (left.kind(), right.kind()) {
         (Kind::Integer(one), Kind::Integer(other)) => Some(one.cmp(other)),
@@ -270,7 +270,7 @@ pub fn order(left: &Formula, right: &Formula) -> Option<std::cmp::Ordering> {
     }
 }
 
-/// Rewrites a comparison with `merge(a, b, mask)` as a choice between two comparisons.
+/// Moves a comparison inside a MERGE: `merge(a, b, mask) < c` becomes a choice between `a < c` and `b < c`.
 fn lift_choice(of: SignedRelation, left: &Formula, right: &Formula) -> Option<Formula> {
     let parts = |side: &Formula| match side.kind() {
         Kind::Call(name, arguments) if &**name == "merge" && side.rank() == 0 && side.size() < 40 => {
@@ -300,7 +300,7 @@ fn compare_integers(relation: RelationalOperator, left: Formula, right: Formula)
     }
 }
 
-/// `factor * atom + constant relation 0`, solved for the atom.
+/// Solves the comparison of `factor * atom + constant` with 0 for `atom`.
 fn single(relation: RelationalOperator, atom: &Formula, factor: i64, constant: i64) -> Option<Formula> {
     let relation = if factor < 0 { relation.reversed() } else { relation };
     let bound = constant.checked_neg()?;
@@ -319,7 +319,7 @@ fn single(relation: RelationalOperator, atom: &Formula, factor: i64, constant: i
     })
 }
 
-/// Comparisons that the range of a kind decides.
+/// Evaluates a comparison that the range of `atom` decides. For example, `size(a) >= 0` is always true.
 fn within_kind(relation: RelationalOperator, atom: &Formula, bound: i64) -> Option<Formula> {
     let is_variable = matches!(atom.kind(), Kind::Value(_) | Kind::Component(..) | Kind::Element(..) | Kind::Input(_));
     let is_extent = matches!(atom.kind(), Kind::Call(name, _) if matches!(&**name, "size" | "len" | "len_trim"));
@@ -340,8 +340,9 @@ fn within_kind(relation: RelationalOperator, atom: &Formula, bound: i64) -> Opti
     }
 }
 
-/// Builds a comparison of reals. A sum with a constant is rearranged only if it is compared with 0, because rounding
-/// preserves that: a difference is 0 only for equal numbers. A sign moves to the other side.
+/// Builds a comparison of reals. A constant term moves to the other side only if that side is 0, as in `x - c > 0`.
+/// This is safe despite rounding, because a difference is 0 only for equal numbers. A unary minus also moves to the
+/// other side.
 fn compare_reals(of: SignedRelation, left: Formula, right: Formula) -> Formula {
     let reversed = |of: SignedRelation| SignedRelation { relation: of.relation.reversed(), ..of };
     if is_constant(&left) && !is_constant(&right) {

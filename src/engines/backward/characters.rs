@@ -7,14 +7,14 @@ use super::relation::RelationalOperator;
 use super::substitute::substitute;
 use crate::limits;
 
-/// The maximum number of characters that are listed.
+/// The maximum number of characters that a rewritten condition lists.
 const MAX_LISTED: usize = 8;
 
-/// Larger conditions are left as they are.
+/// The maximum size of a condition that is rewritten.
 const MAX_SIZE: u32 = 200;
 
-/// Rewrites the parts of a condition that depend only on the code of one character as short lists of the characters for
-/// which they hold or fail. This makes a case-insensitive comparison of letters readable.
+/// Rewrites each test of a character's code as a short list of the characters that pass or fail the test. This makes a
+/// case-insensitive comparison of letters readable.
 pub fn with_characters(condition: &Formula) -> Formula {
     if !condition.has_code() {
         return condition.clone();
@@ -74,7 +74,7 @@ fn listed(condition: &Formula, character: &Formula) -> Option<Formula> {
     list(&holding, RelationalOperator::Equal).map(any).or_else(|| list(&failing, RelationalOperator::NotEqual).map(all))
 }
 
-/// Evaluates an integer or logical expression (1 for true) for one code of a character. It runs 256 times per
+/// Evaluates an integer or logical expression (1 for true) when `character` has the given code. It runs 256 times per
 /// condition, so it computes directly and builds no formulas.
 fn value(formula: &Formula, character: &Formula, code: u8) -> Option<i64> {
     let of = |part: &Formula| value(part, character, code);

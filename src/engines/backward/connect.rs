@@ -9,13 +9,13 @@ use super::relation::{RelationalOperator, SignedRelation};
 use super::substitute::replace;
 use crate::limits;
 
-/// Pairs of larger conditions are not compared.
+/// The limit on the product of two conditions' sizes. Larger pairs are only tested for being negations of each other.
 const MAX_PAIR: u64 = 1_000;
 
-/// The maximum number of parts that are compared pairwise.
+/// The maximum number of operands of an `and` or `or` that are compared pairwise.
 const MAX_COMPARED: usize = 40;
 
-/// Returns the negation.
+/// Returns the negation of a condition.
 pub fn not(of: &Formula) -> Formula {
     match of.kind() {
         Kind::Logical(value) => logical(!value),
@@ -47,12 +47,12 @@ fn complement(of: SignedRelation, left: &Formula, right: &Formula) -> SignedRela
     }
 }
 
-/// Whether it is a logical variable or something like one.
+/// Returns whether a condition is atomic, like a logical variable: neither a comparison nor a logical operation.
 fn is_plain(formula: &Formula) -> bool {
     !matches!(formula.kind(), Kind::Compare(..) | Kind::Not(_) | Kind::All(_) | Kind::Any(_) | Kind::Equivalent(..))
 }
 
-/// Whether two conditions have the same truth value.
+/// Builds `left .eqv. right`.
 pub fn equivalent(left: &Formula, right: &Formula) -> Formula {
     match (left.kind(), right.kind()) {
         (Kind::Logical(true), _) => right.clone(),
@@ -71,7 +71,7 @@ pub fn implies(left: &Formula, right: &Formula) -> bool {
     entails((left, true), (right, true))
 }
 
-/// A condition and a truth value, which represents a negation without building it.
+/// A condition with a sign: `(c, false)` represents `.not. c` without building that formula.
 pub type SignedCondition<'f> = (&'f Formula, bool);
 
 /// Returns whether the first signed condition syntactically implies the second.
@@ -94,7 +94,7 @@ pub fn entails(known @ (left, is): SignedCondition<'_>, wanted @ (right, should)
     }
 }
 
-/// Returns whether a signed condition is a conjunction or a disjunction, and its parts.
+/// Splits a signed conjunction or disjunction into its operands. The flag is `true` for a conjunction.
 fn junction((formula, truth): SignedCondition<'_>) -> Option<(bool, &[Formula])> {
     match formula.kind() {
         Kind::All(parts) => Some((truth, parts)),
@@ -119,7 +119,8 @@ fn is_negation(one: &Formula, other: &Formula) -> bool {
     }
 }
 
-/// Whether two claims compare one value with constants, the first more narrowly.
+/// Returns whether two conditions compare the same value with constants and the first implies the second, as `x > 5`
+/// implies `x > 3`.
 fn is_narrower((known, is): SignedCondition<'_>, (wanted, should): SignedCondition<'_>) -> bool {
     let (Kind::Compare(one, left, bound), Kind::Compare(other, right, limit)) = (known.kind(), wanted.kind()) else {
         return false;
@@ -138,7 +139,7 @@ fn is_narrower((known, is): SignedCondition<'_>, (wanted, should): SignedConditi
     order(bound, limit).is_some_and(|order| narrows(one, other, order, is_total))
 }
 
-/// Rewrites a comparison of an integer with a number to have an inclusive bound.
+/// Makes the bound of an integer comparison inclusive: `i < 5` becomes `i <= 4`.
 fn closed(relation: RelationalOperator, bound: i64) -> (RelationalOperator, i64) {
     match relation {
         RelationalOperator::Less => (RelationalOperator::LessEqual, bound.saturating_sub(1)),
@@ -173,8 +174,8 @@ fn fused(is_all: bool, one: &Formula, other: &Formula) -> Option<Formula> {
     Some(Formula::new(Kind::Compare(SignedRelation::plain(relation), left.clone(), bound.clone())))
 }
 
-/// Returns whether `x one a` implies `x other b`, given the order of `a` and `b`. `is_total` means that NaN cannot
-/// occur.
+/// Returns whether comparing `x` with `a` by operator `one` implies comparing `x` with `b` by operator `other`. `order`
+/// is the ordering of `a` and `b`. `is_total` means that NaN cannot occur.
 fn narrows(one: SignedRelation, other: SignedRelation, order: std::cmp::Ordering, is_total: bool) -> bool {
     use std::cmp::Ordering::{Equal, Greater, Less};
     // For NaN, the first comparison must not hold unless the second does.
@@ -208,12 +209,12 @@ fn narrows(one: SignedRelation, other: SignedRelation, order: std::cmp::Ordering
     }
 }
 
-/// Whether all of these hold.
+/// Builds the conjunction of `parts`.
 pub fn all(parts: impl IntoIterator<Item = Formula>) -> Formula {
     connect(true, parts)
 }
 
-/// Whether one of these holds.
+/// Builds the disjunction of `parts`.
 pub fn any(parts: impl IntoIterator<Item = Formula>) -> Formula {
     connect(false, parts)
 }
@@ -245,7 +246,8 @@ fn connect(is_all: bool, parts: impl IntoIterator<Item = Formula>) -> Formula {
     }
 }
 
-/// Drops the redundant parts. Returns `None` if two parts decide the whole.
+/// Drops the redundant operands of a conjunction (`is_all`) or disjunction. Returns `None` if two operands determine
+/// the result, as in `a and not a`.
 fn reduced(is_all: bool, parts: Vec<Formula>) -> Option<Vec<Formula>> {
     if Formula::are_unrelated(&parts) {
         return Some(parts);
@@ -308,8 +310,8 @@ fn mutual(is_all: bool, formula: &Formula, part: &Formula) -> bool {
     if is_all { implies(part, formula) } else { implies(formula, part) }
 }
 
-/// Whether a condition holds for all values that a counter takes: `first`, `first + step`, … up to `last`. The body
-/// has the counter as the value of `variable`.
+/// Builds the condition that `body` holds for every value of the loop counter `variable`. `range` holds the counter's
+/// first value, last value and step.
 pub fn for_all(variable: &Formula, name: &str, range: [Formula; 3], body: &Formula) -> Formula {
     let [first, last, step] = &range;
     let is_empty = || not(&runs(first, last, step));
@@ -341,7 +343,7 @@ pub fn for_all(variable: &Formula, name: &str, range: [Formula; 3], body: &Formu
     Formula::new(Kind::ForAll(Arc::new(QuantifiedRange { number, name: Arc::from(name), first, last, step }), body))
 }
 
-/// Whether a counter takes any value.
+/// Builds the condition that a DO loop with these bounds runs at least once.
 pub fn runs(first: &Formula, last: &Formula, step: &Formula) -> Formula {
     match step.as_integer() {
         Some(1..) => compare(RelationalOperator::LessEqual, first.clone(), last.clone()),
@@ -362,7 +364,7 @@ pub fn runs(first: &Formula, last: &Formula, step: &Formula) -> Formula {
     }
 }
 
-/// Returns the last value of a counter that takes at least one, or `None` if it is unknown.
+/// Returns the counter's value in the last iteration of a non-empty loop, or `None` if that value is unknown.
 pub fn last_value(first: &Formula, last: &Formula, step: &Formula) -> Option<Formula> {
     let step = step.as_integer()?;
     if step.abs() == 1 {
@@ -376,7 +378,8 @@ pub fn last_value(first: &Formula, last: &Formula, step: &Formula) -> Option<For
     Some(arithmetic(if step > 0 { FormulaOperator::Add } else { FormulaOperator::Subtract }, first.clone(), way))
 }
 
-/// Returns the worst-case value of the counter for an integer inequality that is linear in it.
+/// Returns the counter value at which an integer inequality is hardest to satisfy. The inequality must be linear in the
+/// counter.
 fn worst(
     variable: &Formula,
     relation: RelationalOperator,

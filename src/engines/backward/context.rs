@@ -6,10 +6,10 @@ use super::connect::{all, any, entails, implies, not};
 use super::formula::{Formula, Kind};
 use crate::limits;
 
-/// Larger conditions are left as they are.
+/// The maximum size of a condition that is simplified.
 const MAX_SIZE: u32 = 500;
 
-/// Removes the unknown parts of a condition that its context decides.
+/// Removes the unknown parts of a condition whose values follow from the surrounding parts.
 pub fn without_undecisive(condition: &Formula) -> Formula {
     if limits::exceeds!(condition.size(), MAX_SIZE) {
         condition.clone()
@@ -23,7 +23,7 @@ pub fn without_undecisive(condition: &Formula) -> Formula {
 struct Hypotheses(Vec<Formula>);
 
 impl Hypotheses {
-    /// Returns these facts with one more.
+    /// Returns a copy of these facts with `fact` added.
     fn and(&self, fact: &Formula) -> Hypotheses {
         let mut made = self.clone();
         for one in fact.conjuncts() {
@@ -36,7 +36,7 @@ impl Hypotheses {
         made
     }
 
-    /// Removes the alternatives that other facts rule out.
+    /// Removes from each disjunctive fact the alternatives that the other facts rule out.
     fn reduce(&mut self) {
         for at in 0..self.0.len() {
             let Kind::Any(alternatives) = self.0[at].kind() else { continue };
@@ -77,7 +77,7 @@ fn within(condition: &Formula, facts: &Hypotheses) -> Formula {
     }
 }
 
-/// Simplifies each part, assuming `holds` of the other parts.
+/// Simplifies each part, assuming that `holds(other)` is true for every other part.
 fn each(parts: &[Formula], facts: &Hypotheses, holds: impl Fn(&Formula) -> Formula) -> Vec<Formula> {
     let mut made = parts.to_vec();
     for at in 0..made.len() {

@@ -21,7 +21,7 @@ use crate::symbolic::{self, Condition, SymbolicVariable, Term, constant, place_t
 /// The maximum size of a condition that is sent to the solver.
 const MAX_SIZE: u32 = 400;
 
-/// A solver of formulas.
+/// A satisfiability solver for formulas.
 #[derive(Debug)]
 pub struct Decider {
     solver: RefCell<ConditionSolver>,
@@ -36,12 +36,12 @@ impl Decider {
         Decider { solver: RefCell::new(solver), known: RefCell::default() }
     }
 
-    /// Whether a condition certainly never holds.
+    /// Returns whether a condition is proved to be unsatisfiable.
     pub fn is_impossible(&self, formula: &Formula) -> bool {
         self.answer(formula) == Some(false)
     }
 
-    /// Whether a condition certainly holds for some values.
+    /// Returns whether a condition is proved to be satisfiable.
     pub fn is_possible(&self, formula: &Formula) -> bool {
         self.answer(formula) == Some(true)
     }
@@ -68,7 +68,7 @@ impl Decider {
 #[derive(Default)]
 struct Encoding {
     places: FxHashMap<Formula, SymbolicVariable>,
-    /// The strings with which any expression is compared.
+    /// The index of each string literal that occurs in a comparison.
     texts: FxHashMap<Formula, i64>,
     /// The numbers that each real expression is compared with, in order.
     numbers: FxHashMap<Formula, Vec<f64>>,

@@ -5,7 +5,7 @@ use super::formula::{Formula, FormulaSubscript, Kind, VariableRoot};
 use super::inquiries::substitute_values;
 use super::relation::RelationalOperator;
 
-/// Returns the variable that a designator is a part of.
+/// Returns the variable at the root of a designator: `a` for `a(i)%b`.
 pub fn base(designator: &Formula) -> Option<VariableRoot> {
     match designator.kind() {
         Kind::Value(variable) => Some(variable.root.clone()),
@@ -23,7 +23,8 @@ pub fn variable_of(node: &Formula) -> Option<VariableRoot> {
 pub enum Overlap {
     /// The parts are disjoint.
     None,
-    /// The part is the other one, or is these steps inside it.
+    /// The part lies within the changed part. The list holds the selectors that lead to it, and is empty if both are
+    /// the same.
     Inside(Vec<Formula>),
     /// The parts are the same if this condition holds, and otherwise disjoint.
     If(Formula),
@@ -31,7 +32,8 @@ pub enum Overlap {
     Partial,
 }
 
-/// Applies `change` to all values that belong to a variable. Inquiries about it are unchanged.
+/// Applies `change` to each reference to the variable `root` or to a part of it. Inquiries such as `size(a)` are
+/// unchanged.
 pub fn change_variable(
     formula: &Formula,
     root: &VariableRoot,
@@ -48,7 +50,7 @@ pub fn change_variable(
     })
 }
 
-/// Returns the steps from a variable to a part of it.
+/// Returns the selection steps of a designator: `a(i)` and `a(i)%b` for `a(i)%b`.
 pub fn path(designator: &Formula) -> Vec<Formula> {
     let mut steps = Vec::new();
     let mut at = designator.clone();
@@ -61,7 +63,7 @@ pub fn path(designator: &Formula) -> Vec<Formula> {
     steps
 }
 
-/// Relates a part of a variable to the part that changes.
+/// Returns how the designator `part` overlaps the designator `changed`.
 pub fn overlap(changed: &Formula, part: &Formula) -> Overlap {
     if base(changed) != base(part) {
         return Overlap::None;
@@ -123,7 +125,8 @@ fn same_subscripts(left: &[FormulaSubscript], right: &[FormulaSubscript]) -> Opt
     is_known.then(|| super::connect::all(conditions))
 }
 
-/// Returns the part of a value that some steps select. `rank` is that of the variable that the value is assigned to.
+/// Applies the subscripts and component selectors in `steps` to an assigned value. `rank` is the rank of the
+/// assignment's target.
 pub fn part_of(value: &Formula, steps: &[Formula], rank: u8) -> Option<Formula> {
     let mut made = value.clone();
     for step in steps {

@@ -47,7 +47,7 @@ pub fn normal_ends(unit: &BackwardUnit<'_>, failures: &Failures) -> Vec<NormalEn
     found
 }
 
-/// Whether a call is one of the intrinsic EXIT.
+/// Returns whether a call invokes the intrinsic subroutine EXIT.
 fn is_exit(unit: &BackwardUnit<'_>, id: StatementId, procedure: &Reference) -> bool {
     let [part] = procedure.parts.as_slice() else { return false };
     let symbol = unit.resolved.symbol_at(id, part.name.name);
@@ -55,7 +55,7 @@ fn is_exit(unit: &BackwardUnit<'_>, id: StatementId, procedure: &Reference) -> b
         && symbol.is_some_and(|symbol| matches!(unit.resolved.symbol(symbol).kind, SymbolKind::Intrinsic))
 }
 
-/// Returns the condition under which a callee does not end the program, or `None` if it never ends it.
+/// Returns the condition under which a callee does not end the program, or `None` if the callee never ends the program.
 fn of_callee(unit: &BackwardUnit<'_>, callee: &Callee<'_>) -> Option<Formula> {
     let id = callee.site.statement;
     match &callee.procedure.as_ref()?.ends {

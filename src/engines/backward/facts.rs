@@ -18,10 +18,10 @@ use crate::flow::{BlockId, ControlFlow, FlowPosition};
 const MAX_SIZE: u32 = 5;
 const MAX_FACTS: usize = 12;
 
-/// The size up to which a formula is not simplified with the facts of branches.
+/// The size up to which a formula is not simplified with facts from branch conditions.
 const SMALL: u32 = 12;
 
-/// The facts on each outgoing edge of a block, by its target.
+/// The facts on each outgoing edge of a block, paired with the edge's target block.
 type FactsOfWays = Vec<(BlockId, Vec<Formula>)>;
 
 /// Returns the reachable blocks in topological order, ignoring back edges.
@@ -41,8 +41,8 @@ fn in_order(control: &ControlFlow) -> Vec<BlockId> {
     order
 }
 
-/// Simplifies a formula by the alternatives that a fact decides. A plain conjunct stays, because other paths may need
-/// it too, and common conditions are recognised by their form.
+/// Simplifies the disjunctions and MERGE calls in `formula` that `fact` decides. A plain conjunct stays even if `fact`
+/// implies it, because other paths may need it too, and conditions that paths share are recognised by their form.
 fn given(fact: &Formula, formula: &Formula) -> Formula {
     if !fact.may_concern(formula) {
         return formula.clone();
@@ -95,7 +95,7 @@ impl BackwardAnalysis<'_> {
         found
     }
 
-    /// Returns the facts on each outgoing edge of a block, if `known` holds on entry to it.
+    /// Returns the facts on each outgoing edge of a block, given the facts `known` on entry to the block.
     fn facts_behind(&self, block: BlockId, known: &[Formula]) -> FactsOfWays {
         let kept: Vec<Formula> = known.iter().filter(|fact| self.keeps(block, fact)).cloned().collect();
         let control = &self.unit.flow.control;
@@ -140,8 +140,8 @@ impl BackwardAnalysis<'_> {
 }
 
 impl Propagation<'_> {
-    /// Simplifies the precondition of a statement with the facts on entry to its block. For a value, it also drops the
-    /// parts that cannot affect the result.
+    /// Simplifies the precondition of a statement with the facts on entry to its block. If the goal is a value, also
+    /// drops the parts that cannot affect that value.
     pub(super) fn reduced(&self, position: FlowPosition, mut need: Formula) -> Formula {
         if need.size() <= SMALL {
             return need;
@@ -162,7 +162,7 @@ impl Propagation<'_> {
     }
 }
 
-/// Whether a condition is worth remembering: of few parts, all of them variables or numbers.
+/// Returns whether a condition is simple enough to record as a fact: small, and built from variables and numbers.
 fn is_simple(fact: &Formula) -> bool {
     let is_other = &mut |node: &Formula| matches!(node.kind(), Kind::Call(..) | Kind::Input(_) | Kind::ForAll(..));
     let is_condition = matches!(fact.kind(), Kind::Compare(..) | Kind::Value(_) | Kind::Not(_));

@@ -6,27 +6,28 @@ use super::formula::{Formula, SourceLocation};
 use super::procedure::{GivenUp, Requirement, Undecided};
 use crate::flow::FlowPosition;
 
-/// A condition that must hold where a statement is executed, else the program fails there.
+/// A point where the program may fail, with the condition that must hold there to avoid the failure.
 #[derive(Clone, Debug)]
 pub struct Failure {
-    /// The statement.
+    /// The position of the statement that may fail.
     pub position: FlowPosition,
-    /// Whether it belongs to the action of a one-line IF, and not to its condition.
+    /// Whether the failure is in the action of a one-line IF rather than in the IF's condition.
     pub is_in_action: bool,
-    /// The condition, over the values at the statement.
+    /// The condition that avoids the failure, in terms of the values at the statement.
     pub condition: Formula,
     /// The location of the failure.
     pub at: SourceLocation,
-    /// The message that the program prints there.
+    /// The message that the program prints when it fails.
     pub message: Option<String>,
-    /// The calls that lead there, the outermost first.
+    /// The calls that lead to the failure, outermost first.
     pub via: Vec<SourceLocation>,
-    /// Whether it depends on one of several procedures with the same name, so that another may be called instead.
+    /// Whether the failure comes from one of several procedures with the same name, so that the program may call a
+    /// different procedure.
     pub is_one_of_several: bool,
 }
 
 impl Failure {
-    /// Returns the requirement that this failure imposes through a condition.
+    /// Builds the requirement that `condition` holds, with this failure's location and message.
     pub fn requirement(&self, condition: Formula) -> Requirement {
         let Failure { at, message, via, is_one_of_several, .. } = self.clone();
         Requirement { condition, at, message, via, is_one_of_several }
@@ -43,20 +44,20 @@ impl Failure {
 pub struct NormalEnd {
     /// The position of the statement.
     pub position: FlowPosition,
-    /// Whether it belongs to the action of a one-line IF, and not to its condition.
+    /// Whether the program ends in the action of a one-line IF rather than in the IF's condition.
     pub is_in_action: bool,
     /// The condition under which the statement does not end the program.
     pub passes: Formula,
-    /// For a call, the condition under which it does not return, ignoring failures.
+    /// For a call, the condition under which the callee does not return, ignoring failures.
     pub stays: Option<Formula>,
 }
 
 /// The failures of a unit, by statement.
 #[derive(Clone, Debug, Default)]
 pub struct Failures {
-    /// All of them, in the order of the statements.
+    /// All failures, in statement order.
     pub all: Vec<Failure>,
-    /// For each statement that certainly fails, whether only its action does.
+    /// The statements that certainly fail. The flag is `true` if only the action of a one-line IF fails.
     pub certain: FxHashMap<FlowPosition, bool>,
     /// The calls whose requirements are incomplete, because some failing statements are too many calls away.
     pub too_deep: Vec<SourceLocation>,

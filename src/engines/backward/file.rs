@@ -27,7 +27,7 @@ use crate::workspace::{FileView, SummaryLookup};
 /// The summary of a file for other files.
 #[derive(Clone, Debug, Default)]
 pub struct PreconditionSummary {
-    /// The procedures.
+    /// The contracts of the procedures that other files can call.
     pub procedures: PublicProcedures<Arc<ProcedureContract>>,
     /// The results for the units of the file.
     outcomes: BTreeMap<UnitId, Arc<UnitRequirements>>,
@@ -58,7 +58,7 @@ pub struct FileConditions<'v> {
 }
 
 impl<'v> FileConditions<'v> {
-    /// Analyses the procedures of a file, unless they are known.
+    /// Analyses the procedures of a file, unless `known` already has the results.
     pub fn new(
         view: &'v FileView<'_>,
         program: &'v ProgramModel,
@@ -86,7 +86,7 @@ impl<'v> FileConditions<'v> {
         made
     }
 
-    /// Analyses units, each after those that it calls.
+    /// Analyses all units, callees before their callers.
     fn analyse_all(&self) {
         for CallComponent { units, is_recursive } in self.calls.components() {
             let outcomes: Vec<(UnitId, Option<UnitRequirements>)> =
@@ -127,7 +127,7 @@ impl<'v> FileConditions<'v> {
         }
     }
 
-    /// Analyses a unit. `cycle` is the set of mutually recursive units that contains it.
+    /// Analyses a unit. `cycle` is the group of mutually recursive units to which the unit belongs.
     fn analyse(&self, id: UnitId, cycle: &[UnitId]) -> Option<UnitRequirements> {
         self.with_unit(id, |unit| {
             let failures = failures(unit, &self.options.failures);
@@ -140,7 +140,7 @@ impl<'v> FileConditions<'v> {
         })
     }
 
-    /// Builds the parts of a unit and passes them to `act`. Returns `None` if the unit has no statements.
+    /// Builds the `BackwardUnit` for a unit and passes it to `act`. Returns `None` if the unit has no statements.
     pub(super) fn with_unit<R>(&self, unit: UnitId, act: impl FnOnce(&BackwardUnit<'_>) -> R) -> Option<R> {
         let procedures = &self.calls.procedures;
         let (tree, resolved) = (procedures.tree, procedures.resolved);
@@ -178,7 +178,8 @@ impl FileConditions<'_> {
         Callee { site, procedure: self.contract(site), changes }
     }
 
-    /// Returns the contract of the procedure of a call, or one that covers all procedures that it may invoke.
+    /// Returns the callee's contract. If the call has several possible callees, returns a contract that covers them
+    /// all.
     fn contract(&self, site: &CallSite<'_>) -> Option<Arc<ProcedureContract>> {
         let contracts = self.calls.summarised(site).into_iter().map(|location| self.procedure(location));
         let contracts: Vec<Arc<ProcedureContract>> = contracts.collect::<Option<_>>()?;

@@ -17,13 +17,13 @@ struct FormulaNode {
     kind: Kind,
     hash: u64,
     size: u32,
-    /// One bit for each root and each variable of a quantifier that occurs, by its hash.
+    /// A 64-bit hash set of the variables that occur in the expression, including quantified variables.
     roots: u64,
-    /// One bit for each expression that a condition in it compares, or that is a condition by itself, by its hash.
+    /// A 64-bit hash set of the expression's *subjects*: the operands of its comparisons, and its atomic conditions.
     subjects: u64,
-    /// The kinds of nodes that occur in it.
+    /// The kinds of nodes that occur in the expression.
     holds: Holds,
-    /// The largest number of a quantifier in it.
+    /// The highest id of any quantifier in the expression.
     quantifier: u32,
     type_: Type,
     rank: u8,
@@ -32,13 +32,13 @@ struct FormulaNode {
 /// The kinds of nodes that occur in an expression.
 #[derive(Clone, Copy, Default)]
 struct Holds {
-    /// An unknown value.
+    /// Whether an unknown value occurs.
     unknown: bool,
-    /// The code of a character.
+    /// Whether the code of a character occurs.
     code: bool,
-    /// A variable that other units can see.
+    /// Whether a variable occurs that other units can access.
     shared: bool,
-    /// An inquiry about something allocatable.
+    /// Whether an inquiry about an allocatable object occurs.
     allocation: bool,
 }
 
@@ -49,7 +49,7 @@ pub enum Kind {
     Integer(i64),
     /// A real number.
     Real(Real),
-    /// A truth value.
+    /// A logical constant.
     Logical(bool),
     /// A string, without trailing blanks.
     Text(Arc<str>),
@@ -59,7 +59,7 @@ pub enum Kind {
     Input(Arc<NamelistInput>),
     /// An unknown value.
     Unknown(Arc<Unknown>),
-    /// The variable of the enclosing quantifier with this number.
+    /// The bound variable of the enclosing quantifier that has this id.
     Bound(u32),
     /// A component of an object.
     Component(Formula, Arc<ComponentReference>),
@@ -73,53 +73,53 @@ pub enum Kind {
     Arithmetic(FormulaOperator, Formula, Formula),
     /// `-x`
     Negative(Formula),
-    /// A reference to an intrinsic function, its arguments in the order of the standard.
+    /// A reference to an intrinsic function, with the arguments in the order that the standard lists.
     Call(Arc<str>, Vec<Formula>),
     /// A comparison.
     Compare(SignedRelation, Formula, Formula),
     /// The negation of a logical value that has no simpler form.
     Not(Formula),
-    /// All of these hold; at least two.
+    /// A conjunction of at least two conditions.
     All(Vec<Formula>),
-    /// At least one of these holds; at least two.
+    /// A disjunction of at least two conditions.
     Any(Vec<Formula>),
-    /// Both have the same truth value.
+    /// `a .eqv. b`
     Equivalent(Formula, Formula),
-    /// Something holds for all values of a counter.
+    /// A condition that holds for every value of a loop counter.
     ForAll(Arc<QuantifiedRange>, Formula),
 }
 
 /// The range of a quantifier.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct QuantifiedRange {
-    /// The number by which the body names it: larger than those of the quantifiers in the body.
+    /// The id by which the body refers to the counter. It is higher than the ids of all quantifiers in the body.
     pub number: u32,
-    /// The name of the variable that counts.
+    /// The name of the loop variable.
     pub name: Arc<str>,
-    /// The first value.
+    /// The counter's first value.
     pub first: Formula,
-    /// The last value.
+    /// The counter's last value.
     pub last: Formula,
-    /// The step.
+    /// The counter's step.
     pub step: Formula,
 }
 
-/// A variable.
+/// A variable that occurs in a formula.
 #[derive(Clone, Debug)]
 pub struct FormulaVariable {
-    /// Its identity.
+    /// The variable's identity.
     pub root: VariableRoot,
-    /// Its name, lower case.
+    /// The variable's name, lower case.
     pub name: Arc<str>,
-    /// Its type.
+    /// The variable's type.
     pub type_: Type,
-    /// Its rank.
+    /// The variable's rank.
     pub rank: u8,
-    /// Whether it is an optional dummy argument.
+    /// Whether the variable is an optional dummy argument.
     pub is_optional: bool,
-    /// Whether it is ALLOCATABLE.
+    /// Whether the variable is ALLOCATABLE.
     pub is_allocatable: bool,
-    /// Whether it is a named constant whose value is not known.
+    /// Whether the variable is a named constant whose value is not known.
     pub is_constant: bool,
 }
 
@@ -128,9 +128,9 @@ pub struct FormulaVariable {
 pub enum VariableRoot {
     /// The dummy argument at this position, from 0.
     Dummy(u32),
-    /// A variable of a module or COMMON block, by a name for the whole program.
+    /// A variable of a module or COMMON block, identified by its program-wide name.
     Global(Arc<str>),
-    /// A variable of the unit that hosts an internal procedure: the unit, and the name.
+    /// A variable that an internal procedure accesses by host association: the host's name and the variable's name.
     Host(Arc<str>, Arc<str>),
     /// A variable of the unit itself, by its symbol.
     Local(u32),
@@ -143,16 +143,16 @@ impl VariableRoot {
     }
 }
 
-/// A component.
+/// A component of a derived type, as selected by `%name`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct ComponentReference {
-    /// Its name, lower case.
+    /// The component's name, lower case.
     pub name: Arc<str>,
-    /// Its type.
+    /// The component's type.
     pub type_: Type,
-    /// Its own rank.
+    /// The component's own rank.
     pub rank: u8,
-    /// Whether it is ALLOCATABLE.
+    /// Whether the component is ALLOCATABLE.
     pub is_allocatable: bool,
 }
 
@@ -174,12 +174,12 @@ impl Hash for SourceLocation {
     }
 }
 
-/// The value that a namelist assigned to a variable. Each execution of the statement has its own symbol.
+/// The value that a namelist READ assigned to a variable. Each execution of the READ yields a distinct value.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct NamelistInput {
-    /// The statement.
+    /// The location of the READ statement.
     pub place: SourceLocation,
-    /// The variable.
+    /// The variable that is read.
     pub variable: Formula,
     /// The namelist group.
     pub group: Arc<str>,
@@ -192,32 +192,32 @@ pub struct NamelistInput {
 pub struct Unknown {
     /// An id that differs between values that may differ.
     pub number: u32,
-    /// Its name in messages.
+    /// The value's name in messages.
     pub shown: Arc<str>,
-    /// The statement that made it unknown.
+    /// The location of the statement that made the value unknown.
     pub place: SourceLocation,
-    /// Its type.
+    /// The value's type.
     pub type_: Type,
-    /// Its rank.
+    /// The value's rank.
     pub rank: u8,
 }
 
-/// Types, as far as expressions depend on them.
+/// A Fortran type, with only the detail that formulas need.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Type {
-    /// INTEGER of a kind.
+    /// INTEGER, with its kind.
     Integer(u8),
-    /// REAL of a kind.
+    /// REAL, with its kind.
     Real(u8),
     /// LOGICAL.
     Logical,
-    /// CHARACTER, of a length if that is constant.
+    /// CHARACTER, with its length if the length is constant.
     Character(Option<u32>),
-    /// Any other, or not known.
+    /// Any other type, or an unknown type.
     Other,
 }
 
-/// A real number of a kind, by its bits as a number of 64 bits.
+/// A real constant with its kind. The value is stored as the bits of an `f64`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Real {
     bits: u64,
@@ -226,14 +226,14 @@ pub struct Real {
 }
 
 impl Real {
-    /// Returns the number, rounded to the kind.
+    /// Creates a real constant, rounding `value` to the precision of `kind`.
     pub fn new(value: f64, kind: u8) -> Self {
         let value = if kind == 4 { f64::from(value as f32) } else { value };
         // Adding 0 turns negative zero into positive zero.
         Real { bits: (value + 0.0).to_bits(), kind }
     }
 
-    /// Returns the number.
+    /// Returns the constant's value.
     pub fn value(self) -> f64 {
         f64::from_bits(self.bits)
     }
@@ -242,7 +242,7 @@ impl Real {
 /// A subscript.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum FormulaSubscript {
-    /// An index, or a vector of them.
+    /// A scalar subscript or a vector subscript.
     Index(Formula),
     /// A triplet, with `None` for each omitted part.
     Section(Option<Formula>, Option<Formula>, Option<Formula>),
@@ -331,42 +331,42 @@ impl Formula {
         Formula(Arc::new(FormulaNode { hash, size, roots, subjects, holds, quantifier, type_, rank, kind }))
     }
 
-    /// Its form.
+    /// The expression's form.
     pub fn kind(&self) -> &Kind {
         &self.0.kind
     }
 
-    /// Returns the number of nodes, counting a shared node once for each occurrence.
+    /// Returns the number of nodes in the expression. A shared node counts once for each occurrence.
     pub fn size(&self) -> u32 {
         self.0.size
     }
 
-    /// Its type.
+    /// The expression's type.
     pub fn type_(&self) -> Type {
         self.0.type_
     }
 
-    /// Its rank.
+    /// The expression's rank.
     pub fn rank(&self) -> u8 {
         self.0.rank
     }
 
-    /// Returns whether a variable may occur in it. `false` is certain.
+    /// Returns whether a variable may occur in the expression. If the result is `false`, it certainly does not occur.
     pub fn may_mention(&self, root: &VariableRoot) -> bool {
         self.0.roots & root_bit(root) != 0
     }
 
-    /// Returns whether any of the roots, given as a bit mask, may occur in it. `false` is certain.
+    /// Like `may_mention`, for any of several variables. `roots` is the union of their `root_bit` masks.
     pub fn may_mention_any(&self, roots: u64) -> bool {
         self.0.roots & roots != 0
     }
 
-    /// Returns whether one condition may decide another. `false` means that they have nothing in common.
+    /// Returns whether one condition may imply or contradict the other. `false` means that they test unrelated values.
     pub fn may_concern(&self, other: &Formula) -> bool {
         self.0.subjects & other.0.subjects != 0
     }
 
-    /// Returns whether no two parts have a subject in common.
+    /// Returns whether no two of the conditions test the same expression.
     pub fn are_unrelated(parts: &[Formula]) -> bool {
         let mut met = 0;
         parts.iter().all(|part| {
@@ -376,38 +376,38 @@ impl Formula {
         })
     }
 
-    /// Whether a value in it is not known.
+    /// Whether a value in the expression is not known.
     pub fn has_unknown(&self) -> bool {
         self.0.holds.unknown
     }
 
-    /// Whether it inquires about something allocatable.
+    /// Returns whether the expression contains an inquiry about an allocatable object.
     pub fn has_allocation(&self) -> bool {
         self.0.holds.allocation
     }
 
-    /// Returns whether it uses the code of a character.
+    /// Returns whether the expression uses the code of a character.
     pub fn has_code(&self) -> bool {
         self.0.holds.code
     }
 
-    /// Whether a variable occurs in it that other units can see.
+    /// Returns whether the expression mentions a variable that other units can access.
     pub fn has_shared(&self) -> bool {
         self.0.holds.shared
     }
 
-    /// Whether a variable occurs in it.
+    /// Whether a variable occurs in the expression.
     pub fn mentions(&self, root: &VariableRoot) -> bool {
         self.may_mention(root)
             && self.any_node(&mut |node| matches!(node.kind(), Kind::Value(variable) if variable.root == *root))
     }
 
-    /// Returns whether another expression may be a part of it. `false` is certain.
+    /// Returns whether `part` may occur in this expression. If the result is `false`, it certainly does not occur.
     pub fn may_contain(&self, part: &Formula) -> bool {
         part.0.roots & !self.0.roots == 0
     }
 
-    /// Whether another expression is a part of it, or itself.
+    /// Returns whether `part` is this expression or one of its subexpressions.
     pub fn contains(&self, part: &Formula) -> bool {
         let mut found = self == part;
         if self.may_contain(part) {
@@ -416,12 +416,12 @@ impl Formula {
         found
     }
 
-    /// Returns the largest number of a quantifier in it, 0 if there is none.
+    /// Returns the highest id of any quantifier in the expression, or 0 if there is no quantifier.
     pub fn deepest_quantifier(&self) -> u32 {
         self.0.quantifier
     }
 
-    /// Whether something holds of a node of it.
+    /// Returns whether `test` holds for any node of the expression.
     pub fn any_node(&self, test: &mut dyn FnMut(&Formula) -> bool) -> bool {
         if test(self) {
             return true;
@@ -431,7 +431,7 @@ impl Formula {
         found
     }
 
-    /// Returns the first unknown value in it.
+    /// Returns the first unknown value in the expression.
     pub fn unknown(&self) -> Option<Arc<Unknown>> {
         if !self.0.holds.unknown {
             return None;
@@ -446,17 +446,17 @@ impl Formula {
         found
     }
 
-    /// Whether it is this truth value.
+    /// Returns whether the expression is the logical constant `value`.
     pub fn is_logical(&self, value: bool) -> bool {
         matches!(self.kind(), Kind::Logical(known) if *known == value)
     }
 
-    /// Returns the value if the formula is an integer constant.
+    /// Returns the expression's value if it is an integer constant.
     pub fn as_integer(&self) -> Option<i64> {
         if let Kind::Integer(value) = self.kind() { Some(*value) } else { None }
     }
 
-    /// Whether both are one node.
+    /// Returns whether both formulas point to the same node.
     pub fn is_same(&self, other: &Formula) -> bool {
         Arc::ptr_eq(&self.0, &other.0)
     }
@@ -477,13 +477,14 @@ pub fn is_inquiry(name: &str) -> bool {
     matches!(name, "size" | "shape" | "lbound" | "ubound" | "len" | "present" | "allocated" | "associated" | "kind")
 }
 
+/// Returns the bit that represents a variable in a 64-bit hash set.
 pub fn root_bit(root: &VariableRoot) -> u64 {
     let mut hasher = FxHasher::default();
     root.hash(&mut hasher);
     bit(hasher.finish())
 }
 
-/// Maps a hash to one of 64 bits.
+/// Maps a hash to a mask with one of 64 bits set.
 fn bit(hash: u64) -> u64 {
     1 << (hash >> 58)
 }
@@ -503,7 +504,7 @@ impl Kind {
         }
     }
 
-    /// Visits its direct children.
+    /// Visits the node's direct children.
     pub fn each_part(&self, visit: &mut impl FnMut(&Formula)) {
         match self {
             Kind::Integer(_)
@@ -542,7 +543,7 @@ impl Kind {
 }
 
 impl FormulaSubscript {
-    /// Visits its direct children.
+    /// Visits the node's direct children.
     pub fn each_part(&self, visit: &mut impl FnMut(&Formula)) {
         match self {
             FormulaSubscript::Index(index) => visit(index),

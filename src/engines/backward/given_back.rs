@@ -6,7 +6,7 @@ use super::formula::{Formula, Kind, Type};
 use super::propagate::{Precondition, Propagation, chosen};
 use crate::flow::FlowPosition;
 
-/// Larger conditions under which a unit fails are not remembered.
+/// The maximum size of a failure condition that is recorded.
 const MAX_SIZE: u32 = 8;
 
 impl Propagation<'_> {
@@ -31,7 +31,7 @@ impl Propagation<'_> {
         Some(known.fold(made.clone(), |made, condition| merge(condition, self.arbitrary(&made), &made)))
     }
 
-    /// Returns whether the goal is a non-logical value, which is built from other values only by choices.
+    /// Returns whether the goal is to compute a non-logical value, such as a number, rather than a condition.
     pub(super) fn asks_number(&self) -> bool {
         self.question.at.is_none() && self.question.at_return.type_() != Type::Logical
     }
@@ -70,7 +70,7 @@ impl Propagation<'_> {
         }
     }
 
-    /// Returns the unknown that replaces the goal value. All paths share it, because only one is taken.
+    /// Returns the unknown that replaces the goal value. All paths share it, because only one path is taken.
     pub(super) fn unknown_value(&self, position: FlowPosition) -> Formula {
         let (value, unit) = (&self.question.at_return, self.of.unit);
         let new = || {
@@ -85,7 +85,8 @@ impl Propagation<'_> {
     }
 }
 
-/// Reduces a value to choices under known conditions. `unknown` replaces each alternative that is not fully known.
+/// Simplifies a value to nested MERGE calls whose conditions are known. `unknown` supplies a replacement for each
+/// alternative that is not fully known.
 pub(super) fn known_choices(value: &Formula, unknown: &dyn Fn(&Formula) -> Formula) -> Formula {
     if !value.has_unknown() {
         return value.clone();
@@ -101,7 +102,7 @@ pub(super) fn known_choices(value: &Formula, unknown: &dyn Fn(&Formula) -> Formu
     }
 }
 
-/// Returns whether a value is a choice with a known part.
+/// Returns whether a result of `known_choices` is a MERGE, and so is at least partly known.
 pub(super) fn is_known_in_part(value: &Formula) -> bool {
     matches!(value.kind(), Kind::Call(name, _) if &**name == "merge")
 }

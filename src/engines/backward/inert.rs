@@ -25,7 +25,8 @@ impl BackwardAnalysis<'_> {
             && self.unit.statements.changes_nothing(position)
     }
 
-    /// Returns for each position the last one up to it that is not inert, or else the first of the unit.
+    /// Maps each position to the nearest statement at or before it that is not inert, or else to the unit's first
+    /// statement.
     fn last_active_positions(&self) -> IndexVec<FlowPosition, FlowPosition> {
         let mut last = FlowPosition::new(0);
         let advance = |position| {
@@ -39,7 +40,7 @@ impl BackwardAnalysis<'_> {
 }
 
 impl Propagation<'_> {
-    /// Returns the statement to visit after `position` on the way back to `first`, the first one of its block.
+    /// Returns the next statement to visit when walking backward from `position` to `first`, the start of the block.
     pub(super) fn previous_statement(&self, position: FlowPosition, first: FlowPosition) -> Option<FlowPosition> {
         let previous = (position > first).then(|| position - 1)?;
         let Some((goal, ..)) = self.question.at.as_ref().filter(|_| !self.question.counts_all_ways) else {

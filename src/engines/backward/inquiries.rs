@@ -6,7 +6,7 @@ use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, is_inquir
 use super::intrinsic::extent_of_subscript;
 use super::substitute::substitute;
 
-/// Like [`substitute`], but the object of an inquiry is not passed to `change`. Its subscripts are.
+/// Like [`substitute`], but in an inquiry such as `size(a(i)%b)` only the subscripts are passed to `change`.
 pub fn substitute_values(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<Formula>) -> Formula {
     substitute(formula, &mut |node| match node.kind() {
         Kind::Call(name, arguments)
@@ -38,8 +38,8 @@ pub fn with_subscripts(designator: &Formula, change: &mut dyn FnMut(&Formula) ->
     }
 }
 
-/// Substitutes the effect of allocating or deallocating an object into the inquiries about it. An object that is
-/// allocated has its bounds as subscripts.
+/// Rewrites the inquiries about `object` with the results that they have after an ALLOCATE or DEALLOCATE. For ALLOCATE,
+/// the subscripts of `object` are the new bounds.
 pub fn before_allocation(formula: &Formula, object: &Formula, is_allocated: bool) -> Formula {
     let (object, bounds) = match object.kind() {
         Kind::Element(array, bounds) => (array, bounds.as_slice()),

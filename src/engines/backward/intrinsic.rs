@@ -7,10 +7,10 @@ use super::relation::RelationalOperator;
 use super::substitute::substitute;
 use crate::{intrinsics, limits};
 
-/// Arrays with more elements are not written out.
+/// The maximum number of elements of an array that is expanded element by element.
 const MAX_ELEMENTS: usize = 32;
 
-/// Simplifies a reference to an intrinsic function.
+/// Simplifies a reference to an intrinsic function, or returns `None` if no simplification applies.
 pub fn fold(name: &str, arguments: &[Formula]) -> Option<Formula> {
     match (name, arguments) {
         ("merge", [one, other, mask]) if matches!(mask.kind(), Kind::Logical(_)) => Some(merge(mask, one, other)),
@@ -84,7 +84,7 @@ fn reduce(is_all: bool, mask: &Formula) -> Option<Formula> {
     Some(if is_all { all(parts) } else { any(parts) })
 }
 
-/// Returns the number of elements of an expression whose arrays are all constructors.
+/// Returns the number of elements of an expression in which every array is an explicit list of elements.
 fn elements(formula: &Formula) -> Option<usize> {
     if formula.rank() == 0 {
         return None;
@@ -113,7 +113,7 @@ fn elements(formula: &Formula) -> Option<usize> {
     count.filter(|count| is_known && !limits::exceeds!(*count, MAX_ELEMENTS))
 }
 
-/// Returns an element of an elementwise expression.
+/// Returns the element at index `at` of an elementwise array expression.
 fn element_of(formula: &Formula, at: usize) -> Option<Formula> {
     let mut is_there = true;
     let made = substitute(formula, &mut |node| match node.kind() {

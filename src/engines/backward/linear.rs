@@ -4,12 +4,12 @@ use super::build::{arithmetic, integer, negative};
 use super::formula::{Formula, FormulaOperator, Kind, Type};
 use crate::limits;
 
-/// A sum of expressions with factors, none of them 0, and a number. The order is that of the text.
+/// A linear sum `c1*x1 + c2*x2 + ... + constant` with non-zero coefficients. The terms are in source order.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Linear {
-    /// The summands.
+    /// The terms, each with its coefficient.
     pub terms: Vec<(Formula, i64)>,
-    /// The number.
+    /// The constant term.
     pub constant: i64,
 }
 
@@ -68,7 +68,7 @@ impl Linear {
         (!limits::reached!(MAX_TERMS, self.terms.len() >= MAX_TERMS)).then(|| self.terms.push((atom.clone(), factor)))
     }
 
-    /// Returns the factor of an expression.
+    /// Returns the coefficient of `atom` in the sum.
     pub fn factor(&self, atom: &Formula) -> i64 {
         self.terms.iter().find(|(other, _)| other == atom).map_or(0, |(_, factor)| *factor)
     }

@@ -1,6 +1,6 @@
 //! The options that define which statements are failures.
 
-/// The failures in addition to those that the language defines.
+/// The options that make additional statements count as failures.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct FailureOptions {
     /// Procedures that end the program.
@@ -12,13 +12,13 @@ pub struct FailureOptions {
 /// A procedure that ends the program.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct FatalProcedure {
-    /// Its name, lower case.
+    /// The procedure's name, lower case.
     pub name: String,
     /// The argument value that makes the call fatal, if not every call is.
     pub only_if: Option<FatalArgument>,
 }
 
-/// An argument for which a procedure ends the program.
+/// An argument value that makes a call end the program.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct FatalArgument {
     /// The keyword or the position of the argument, lower case.
@@ -28,7 +28,7 @@ pub struct FatalArgument {
 }
 
 impl FatalProcedure {
-    /// Reads `name` or `name(argument = value)`; an error says what is wrong.
+    /// Parses `name` or `name(argument = value)`. Returns an error message if the syntax is invalid.
     pub fn parse(text: &str) -> Result<Self, String> {
         let is_name =
             |name: &str| !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_');

@@ -6,32 +6,32 @@ use std::sync::Arc;
 use super::formula::{Formula, SourceLocation, Type, VariableRoot};
 use crate::syntax::Intent;
 
-/// A procedure, described without spans into trees.
+/// The requirements and effects of a procedure, as its callers see them. It does not refer to any syntax tree.
 #[derive(Clone, Debug, Default)]
 pub struct ProcedureContract {
-    /// Its name, lower case.
+    /// The procedure's name, lower case.
     pub name: String,
-    /// Its dummy arguments.
+    /// The procedure's dummy arguments.
     pub dummies: Vec<CalleeDummy>,
-    /// Its requirements, in the order of the failing statements.
+    /// The procedure's requirements, in the order of the failing statements.
     pub requirements: Vec<Requirement>,
     /// The failure points whose condition could not be computed.
     pub undecided: Vec<Undecided>,
-    /// Whether it never returns, whatever the values.
+    /// Whether the procedure fails to return for every input.
     pub always_fails: bool,
-    /// The condition under which it ends the program normally.
+    /// The condition under which the procedure ends the program normally.
     pub ends: Ends,
-    /// The variables that it may change other than its arguments.
+    /// The variables, other than arguments, that the procedure may change.
     pub changes: BTreeSet<VariableRoot>,
-    /// Whether it may change anything that is not local.
+    /// Whether the procedure may change anything that is not local.
     pub changes_anything: bool,
-    /// The values that it returns in arguments and non-local variables.
+    /// The values that the procedure returns in arguments and non-local variables.
     pub values: BTreeMap<Formula, Formula>,
     /// The result of a function.
     pub result: Option<Formula>,
-    /// Whether it only checks and reports, as an assertion or an abort routine does.
+    /// Whether the procedure only checks and reports, as an assertion or an abort routine does.
     pub only_reports: bool,
-    /// Whether it represents several candidates. Only the variables that all of them leave unchanged are then known.
+    /// Whether this contract merges several possible callees. It then only shows which variables none of them changes.
     pub is_one_of_several: bool,
 }
 
@@ -41,14 +41,14 @@ pub enum Ends {
     /// The procedure never ends the program normally.
     #[default]
     Never,
-    /// Unless this is true on entry.
+    /// The procedure may end the program unless this condition is true on entry.
     Unless(Formula),
     /// The condition is unknown.
     Perhaps,
 }
 
 impl ProcedureContract {
-    /// Combines the contracts of several candidates. The result may change whatever any of them changes.
+    /// Combines the contracts of several possible callees. A variable may change if any callee may change it.
     pub fn one_of(several: &[Arc<ProcedureContract>]) -> Option<ProcedureContract> {
         let (first, others) = several.split_first()?;
         let mut made = ProcedureContract {
@@ -77,21 +77,21 @@ impl ProcedureContract {
 /// A dummy argument.
 #[derive(Clone, Debug)]
 pub struct CalleeDummy {
-    /// Its name in lower case, or `*` for an alternate return.
+    /// The dummy argument's name in lower case, or `*` for an alternate return.
     pub name: String,
-    /// Its type.
+    /// The dummy argument's type.
     pub type_: Type,
-    /// Its rank.
+    /// The dummy argument's rank.
     pub rank: u8,
-    /// INTENT.
+    /// The declared INTENT, if any.
     pub intent: Option<Intent>,
-    /// OPTIONAL.
+    /// Whether the dummy argument is OPTIONAL.
     pub is_optional: bool,
-    /// Whether the procedure may change it.
+    /// Whether the procedure may change the dummy argument.
     pub is_changed: bool,
-    /// Whether its subscripts begin at 1.
+    /// Whether the dummy argument's subscripts begin at 1.
     pub begins_at_one: bool,
-    /// Whether it is an array whose shape is declared, and need not be the actual argument's.
+    /// Whether the dummy argument is an array with a declared shape, which may differ from the actual argument's shape.
     pub has_own_shape: bool,
 }
 
@@ -100,9 +100,9 @@ pub struct CalleeDummy {
 pub struct Undecided {
     /// The location of the failure.
     pub at: SourceLocation,
-    /// The message that the program prints there.
+    /// The message that the program prints when it fails.
     pub message: Option<String>,
-    /// The calls that lead there, the outermost first.
+    /// The calls that lead to the failure, outermost first.
     pub via: Vec<SourceLocation>,
     /// The reason why there is no condition.
     pub reason: GivenUp,
@@ -111,13 +111,13 @@ pub struct Undecided {
 /// The reason why a condition could not be computed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum GivenUp {
-    /// It exceeded the limit on size or on work.
+    /// The condition exceeded the limit on size or on work.
     TooLarge,
     /// Control jumps into a loop of the procedure.
     JumpIntoLoop,
-    /// All its parts became unknown.
+    /// Every part of the condition became unknown.
     NothingKnown,
-    /// It depends on a recursive call.
+    /// The condition depends on a recursive call.
     CallsItself,
     /// The failing statement is too many calls away.
     TooDeep,
@@ -139,14 +139,15 @@ impl GivenUp {
 /// A condition that must hold on entry to a procedure.
 #[derive(Clone, Debug)]
 pub struct Requirement {
-    /// The condition, over the values on entry.
+    /// The condition, in terms of the values on entry.
     pub condition: Formula,
     /// The location of the failure.
     pub at: SourceLocation,
-    /// The message that the program prints there.
+    /// The message that the program prints when it fails.
     pub message: Option<String>,
-    /// The calls that lead there, the outermost first.
+    /// The calls that lead to the failure, outermost first.
     pub via: Vec<SourceLocation>,
-    /// Whether it depends on one of several procedures with the same name, so that another may be called instead.
+    /// Whether the requirement comes from one of several procedures with the same name, so that the program may call a
+    /// different procedure.
     pub is_one_of_several: bool,
 }

@@ -31,13 +31,14 @@ pub type Precondition = Option<Formula>;
 /// The condition or value to propagate.
 #[derive(Clone, Debug)]
 pub struct Goal {
-    /// The condition where a statement is executed: its position, whether its action counts, and the condition.
+    /// The target statement's position, whether the target is the action of a one-line IF, and the condition that must
+    /// hold there.
     pub at: Option<(FlowPosition, bool, Formula)>,
     /// The postcondition where the unit returns.
     pub at_return: Formula,
     /// Whether failures elsewhere are ignored, so that every path counts.
     pub counts_all_ways: bool,
-    /// Whether to give up as soon as a part of the condition would be dropped for its size.
+    /// Whether to give up, instead of dropping parts of a condition that has grown too large.
     pub is_all_or_nothing: bool,
 }
 
@@ -53,12 +54,12 @@ impl Goal {
         Goal::condition(failure.position, failure.is_in_action, failure.condition.clone())
     }
 
-    /// Creates the goal of finding a value where the unit returns.
+    /// Creates the goal of computing the value that an expression has when the unit returns.
     pub fn value(value: Formula) -> Self {
         Goal { at: None, at_return: value, counts_all_ways: false, is_all_or_nothing: false }
     }
 
-    /// Makes every path count for this goal.
+    /// Makes the goal consider all paths, including paths that fail elsewhere.
     #[must_use]
     pub fn counting_all_ways(mut self) -> Self {
         self.counts_all_ways = true;
@@ -69,7 +70,7 @@ impl Goal {
 /// The size beyond which the large parts of a formula are dropped.
 const MAX_SIZE: u32 = 800;
 
-/// The smaller size limit that applies after much work.
+/// The lower size limit that applies once a goal has used much of its work budget.
 const MAX_LATE: u32 = 100;
 
 /// The limit on the formula nodes that are propagated through blocks, for one goal and for a whole unit.
@@ -88,13 +89,13 @@ pub struct BackwardAnalysis<'u> {
     pub(super) fails: FixedBitSet,
     /// The remaining work budget.
     work_left: Cell<u64>,
-    /// The cached changes of each loop, by its header.
+    /// The cached side effects of each loop, keyed by the loop's header block.
     changed: RefCell<FxHashMap<BlockId, Rc<LoopChanges>>>,
-    /// The blocks from which others can be reached.
+    /// A cache that maps a block to all blocks from which it is reachable.
     leading_to: RefCell<FxHashMap<BlockId, Rc<FixedBitSet>>>,
     /// The facts on entry to each block. They are computed on first use.
     pub(super) facts: OnceCell<IndexVec<BlockId, Vec<Formula>>>,
-    /// For each position, the last statement up to it that can change a condition.
+    /// For each position, the nearest statement at or before it that can change a condition.
     pub(super) last_active: OnceCell<IndexVec<FlowPosition, FlowPosition>>,
 }
 
@@ -102,7 +103,7 @@ pub struct BackwardAnalysis<'u> {
 pub(super) struct Propagation<'b> {
     pub(super) of: &'b BackwardAnalysis<'b>,
     pub(super) question: &'b Goal,
-    /// The blocks from which the goal's statement is reachable, or all blocks if it has none.
+    /// The blocks from which the goal's statement is reachable, or all blocks if the goal has no statement.
     pub(super) leads_there: Rc<FixedBitSet>,
     pub(super) known: IndexVec<BlockId, Option<Precondition>>,
     /// The precondition that is assumed on the back edge of each loop.
@@ -110,18 +111,18 @@ pub(super) struct Propagation<'b> {
     pub(super) depth: usize,
     pub(super) work: u64,
     pub(super) is_given_up: bool,
-    /// The reason why part of the condition became unknown, if it was the size or the control flow.
+    /// The reason why part of the condition became unknown, if a size limit or the control flow caused that.
     pub(super) lost: Option<GivenUp>,
     /// The placeholder for an unknown goal value.
     pub(super) unknown: OnceCell<Formula>,
     /// The placeholder for values on paths where the unit fails.
     pub(super) arbitrary: OnceCell<Formula>,
-    /// The placeholder for all preconditions of irreducible loops. It is never negated, so one is enough.
+    /// The placeholder for all preconditions of irreducible loops. It is never negated, so all such loops can share it.
     pub(super) tangled: Precondition,
 }
 
 impl<'u> BackwardAnalysis<'u> {
-    /// Prepares the propagation for a unit that fails at the given statements.
+    /// Prepares the analysis of a unit with the given failure points.
     pub fn new(unit: &'u BackwardUnit<'u>, failures: &'u Failures) -> Self {
         let loops = LoopForest::new(&unit.flow.control);
         let mut made = BackwardAnalysis {
@@ -139,12 +140,12 @@ impl<'u> BackwardAnalysis<'u> {
         made
     }
 
-    /// Whether the unit never returns, whatever the values.
+    /// Returns whether the unit fails to return for every input.
     pub fn always_fails(&self) -> bool {
         self.fails.contains(0)
     }
 
-    /// Returns the positions that are reachable from these statements, including their own.
+    /// Returns the given positions and all positions that are reachable from them.
     pub fn at_or_after(&self, positions: &[FlowPosition]) -> FixedBitSet {
         let control = &self.unit.flow.control;
         let mut found = FixedBitSet::with_capacity(self.unit.flow.statements.len());
@@ -188,7 +189,8 @@ impl<'u> BackwardAnalysis<'u> {
         fails
     }
 
-    /// Whether a one-line IF returns, or stops without a failure, in a block before a position.
+    /// Returns whether a block has, before position `end`, a one-line IF whose action is a RETURN or a STOP that is not
+    /// a certain failure.
     pub fn may_leave_in_action(&self, block: BlockId, end: FlowPosition) -> bool {
         let of = self.unit.flow.control.blocks[block];
         (of.first.index()..=of.last.index()).map(FlowPosition::new).take_while(|&at| at < end).any(|position| {
@@ -207,7 +209,8 @@ impl<'u> BackwardAnalysis<'u> {
         self.on_entry_in_part(question).ok().map(|(need, _)| need)
     }
 
-    /// Returns the precondition on entry to the unit, and the reason why a part of it was lost. Fails if all of it was.
+    /// Returns the precondition on entry to the unit and, if part of it became unknown, the reason. Returns an error if
+    /// the whole precondition became unknown.
     pub fn on_entry_in_part(&self, question: &Goal) -> Result<(Precondition, Option<GivenUp>), GivenUp> {
         let control = &self.unit.flow.control;
         if control.blocks.is_empty() || limits::reached!(MAX_WORK_OF_UNIT, self.work_left.get() == 0) {
@@ -244,7 +247,7 @@ impl<'u> BackwardAnalysis<'u> {
 }
 
 impl BackwardAnalysis<'_> {
-    /// Returns the blocks from which a block can be reached.
+    /// Returns the blocks from which `block` is reachable.
     fn leading_to(&self, block: BlockId) -> Rc<FixedBitSet> {
         let find = || Rc::new(self.unit.flow.control.leading_to(block));
         Rc::clone(self.leading_to.borrow_mut().entry(block).or_insert_with(find))
@@ -258,7 +261,8 @@ impl BackwardAnalysis<'_> {
 }
 
 impl Propagation<'_> {
-    /// Returns the precondition for entering a block from outside the loops that it heads.
+    /// Returns the precondition for entering a block. If the block is a loop header, control comes from outside the
+    /// loop.
     fn entering(&mut self, block: BlockId) -> Precondition {
         if self.of.loops.is_irreducible(block) && self.leads_there.contains(block.index()) {
             if self.tangled.is_none() {
@@ -350,7 +354,8 @@ impl Propagation<'_> {
         Some(self.of.unit.unknowns.truth(self.of.unit.flow.statements[position]))
     }
 
-    /// Drops the largest parts of a condition until it fits. The small checks next to a large one thus stay exact.
+    /// Drops the largest parts of a condition until its size is at most `most`. Small checks next to a large check thus
+    /// stay exact.
     fn without_large_parts(&mut self, large: &Formula, most: u32, position: FlowPosition) -> Precondition {
         let lost = self.lose(GivenUp::TooLarge, position)?;
         let mut sizes: Vec<u32> = large.conjuncts().iter().map(Formula::size).collect();

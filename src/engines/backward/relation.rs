@@ -5,13 +5,13 @@ use std::cmp::Ordering;
 /// A relation that may be negated. Because of NaN, the negation of a real comparison is not always another relation.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct SignedRelation {
-    /// The relation.
+    /// The comparison operator.
     pub relation: RelationalOperator,
-    /// Whether it does not hold.
+    /// Whether the comparison is negated.
     pub is_negated: bool,
 }
 
-/// The relations.
+/// The relational operators of Fortran.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[allow(missing_docs, reason = "each is named after its operator")]
 pub enum RelationalOperator {
@@ -24,7 +24,7 @@ pub enum RelationalOperator {
 }
 
 impl RelationalOperator {
-    /// Returns the operator in its modern spelling.
+    /// Returns the operator's symbolic spelling, such as `<=`.
     pub fn sign(self) -> &'static str {
         match self {
             RelationalOperator::Equal => "==",
@@ -73,7 +73,7 @@ impl RelationalOperator {
         }
     }
 
-    /// Returns whether the relation requires an ordering, which NaN lacks.
+    /// Returns whether the operator is `<`, `<=`, `>` or `>=`. These are false if an operand is NaN.
     pub fn is_order(self) -> bool {
         !matches!(self, RelationalOperator::Equal | RelationalOperator::NotEqual)
     }

@@ -1,4 +1,4 @@
-//! Recognises procedures whose purpose is to check, report and stop. It is not a fault that such a procedure stops.
+//! Recognises procedures whose purpose is to check, report and stop. A STOP in such a procedure is intended.
 
 use super::build;
 use super::designator::base;
@@ -11,9 +11,9 @@ use crate::syntax::{Intent, StatementId, StatementKind, UnitKind};
 
 /// Returns whether a unit is a procedure that only checks and reports.
 ///
-/// There are three kinds: a procedure that only stops, a subroutine that changes nothing that outlives it, and an error
-/// handler. An error handler flushes logs and shuts down MPI, so the side effects of the procedures that it calls do
-/// not count. It is recognised by having no result, taking a message and assigning only its own variables.
+/// There are three kinds: a procedure that only stops, a subroutine without lasting side effects, and an error handler.
+/// An error handler flushes logs and shuts down MPI, so the side effects of the procedures that it calls do not count.
+/// It is recognised by having no result, taking a message and assigning only its own variables.
 pub fn only_reports(unit: &BackwardUnit<'_>, procedure: &ProcedureContract, failures: &Failures) -> bool {
     if only_stops(unit, failures) {
         return true;
@@ -66,8 +66,8 @@ fn only_stops(unit: &BackwardUnit<'_>, failures: &Failures) -> bool {
     true
 }
 
-/// Returns whether a statement assigns a computed value to a dummy argument or to the result of a function. Stubs
-/// assign constants to them only to silence the compiler.
+/// Returns whether a statement assigns a computed value to a dummy argument or to the result of a function. Constants
+/// do not count, because stubs assign them only to silence compiler warnings.
 fn computes_result(unit: &BackwardUnit<'_>, id: StatementId) -> bool {
     let StatementKind::Assignment { target, value } = unit.tree.statements[id].kind.executed() else { return false };
     let Some(subprogram) = unit.tree.subprogram(unit.flow.unit) else { return false };

@@ -70,7 +70,7 @@ fn section(counter: &QuantifiedRange, formula: &Formula) -> Option<Formula> {
     }
 }
 
-/// Returns a mask with one array, all of whose rows the counter runs through.
+/// Replaces the counter in an array comparison with a section: `a(i,:) > 0` for all `i` becomes `a(1:n,:) > 0`.
 fn section_of_mask(counter: &QuantifiedRange, mask: &Formula) -> Option<Formula> {
     let bound = Formula::new(Kind::Bound(counter.number));
     let Kind::Compare(of, left, right) = mask.kind() else { return None };
@@ -87,7 +87,7 @@ fn section_of_mask(counter: &QuantifiedRange, mask: &Formula) -> Option<Formula>
     (!is_left).then(|| Formula::new(Kind::Compare(*of, left, right.clone())))
 }
 
-/// Returns the triplet that an index runs through, if the counter moves it by one.
+/// Returns the triplet that covers all values of a subscript, if the subscript changes by 1 in each iteration.
 fn triplet(
     counter: &QuantifiedRange,
     bound: &Formula,

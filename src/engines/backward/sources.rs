@@ -19,10 +19,11 @@ use crate::syntax::{
     construct_part, declarative, jump,
 };
 
-/// The maximum number of calls through which a requirement is passed on. Without a limit, a chain of n procedures has
-/// n² requirements with up to n calls each.
+/// The maximum length of a call chain along which a requirement is propagated. Without a limit, a chain of n procedures
+/// has n² requirements with up to n calls each.
 const MAX_CALL_DEPTH: usize = 32;
 
+/// Returns the failure points of a unit.
 pub fn failures(unit: &BackwardUnit<'_>, options: &FailureOptions) -> Failures {
     let mut found = Failures::default();
     let mut texts: Vec<Failure> = Vec::new();
@@ -75,7 +76,7 @@ fn is_governed(unit: &BackwardUnit<'_>, failures: &Failures, position: FlowPosit
     false
 }
 
-/// Whether a subprogram has no statements but output and STOP.
+/// Returns whether a subprogram contains only output and STOP statements.
 fn reports_only(unit: &BackwardUnit<'_>) -> bool {
     let is_subprogram = matches!(unit.tree.units[unit.flow.unit].kind, UnitKind::Subroutine | UnitKind::Function);
     let is_plain = |id: &StatementId| {
@@ -141,7 +142,7 @@ impl FailingStatement<'_> {
         }
     }
 
-    /// Records a failure that occurs unless `code` is 0.
+    /// Records a failure that happens unless the exit code is 0.
     fn unless_zero(&self, code: Option<Formula>, place: SourceLocation, found: &mut Failures) {
         let Some(code) = code else { return };
         let condition = build::compare(RelationalOperator::Equal, code, build::integer(0));
@@ -200,7 +201,7 @@ impl FailingStatement<'_> {
         Some(texts.collect::<Vec<_>>().join(": ")).filter(|text| !text.is_empty())
     }
 
-    /// Returns the condition under which a call of a procedure that the configuration names does not fail.
+    /// Returns the condition under which a call to a procedure that is configured as fatal does not fail.
     fn of_fatal(&self, fatal: &FatalProcedure, procedure: &Reference) -> Option<Formula> {
         let Some(only) = &fatal.only_if else { return Some(build::logical(false)) };
         let unit = self.unit;
@@ -226,7 +227,8 @@ impl FailingStatement<'_> {
         Some(build::compare(RelationalOperator::NotEqual, actual, value))
     }
 
-    /// Returns the failures that a call inherits from its callee. Adds the call to `too_deep` if some are omitted.
+    /// Returns the failures that a call inherits from its callee. Adds the call to `too_deep` if any failures are
+    /// omitted.
     fn needed(&self, callee: &Callee<'_>, place: &SourceLocation, too_deep: &mut Vec<SourceLocation>) -> Vec<Failure> {
         let Some(procedure) = &callee.procedure else { return Vec::new() };
         let is_near = |requirement: &&Requirement| requirement.via.len() < MAX_CALL_DEPTH;
@@ -291,8 +293,8 @@ fn text_of(formula: &Formula) -> Option<String> {
     if let Kind::Text(text) = formula.kind() { Some(text.trim().to_owned()) } else { None }
 }
 
-/// Returns whether the expression at a span is evaluated whenever its statement is executed. It is not if it is a later
-/// operand of `.and.` or `.or.`, or is under a mask or in a loop of the statement.
+/// Returns whether the expression at a span is evaluated whenever its statement is executed. Evaluation may be skipped
+/// for a later operand of `.and.` or `.or.`, under a mask, and in a loop within the statement.
 fn is_evaluated(kind: &StatementKind, span: crate::source::Span) -> bool {
     if matches!(
         kind,

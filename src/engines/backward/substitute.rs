@@ -96,7 +96,7 @@ fn again(counter: &Arc<QuantifiedRange>, range: [Formula; 3], body: Formula) -> 
 }
 
 impl FormulaSubscript {
-    /// Returns the subscript with its parts changed.
+    /// Returns the subscript with `change` applied to each of its expressions.
     pub fn map(&self, change: &mut dyn FnMut(&Formula) -> Formula) -> FormulaSubscript {
         match self {
             FormulaSubscript::Index(index) => FormulaSubscript::Index(change(index)),
@@ -108,7 +108,7 @@ impl FormulaSubscript {
     }
 }
 
-/// Returns the expression with one part of it replaced everywhere.
+/// Replaces every occurrence of `part` in `formula` with `by`.
 pub fn replace(formula: &Formula, part: &Formula, by: &Formula) -> Formula {
     if part == by {
         return formula.clone();

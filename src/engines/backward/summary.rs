@@ -24,14 +24,14 @@ use crate::limits;
 use crate::names::{SymbolId, SymbolKind};
 use crate::syntax::{StatementId, StatementKind, UnitKind};
 
-/// The result for one unit.
+/// The result of analysing one unit.
 #[derive(Clone, Debug)]
 pub struct UnitRequirements {
-    /// The contract for its callers.
+    /// The contract that the unit's callers use.
     pub procedure: Arc<ProcedureContract>,
     /// Calls that fail whenever they are reached.
     pub failing_calls: Vec<FailingCall>,
-    /// Whether no input lets it return, although not every path through it fails.
+    /// Whether the unit cannot return for any input, although some paths through it have no certain failure.
     pub never_returns: bool,
 }
 
@@ -40,35 +40,36 @@ pub struct UnitRequirements {
 pub struct FailingCall {
     /// The statement of the call.
     pub statement: StatementId,
-    /// Whether it is reached under a condition.
+    /// Whether the call is reached only under a condition.
     pub is_conditional: bool,
-    /// Whether the procedure only checks and reports.
+    /// Whether the callee only checks and reports, as an assertion routine does.
     pub is_report: bool,
-    /// Whether the procedure takes a message: a string that it does not check.
+    /// Whether the callee takes a message, that is, a character argument that it does not check.
     pub has_message: bool,
     /// Whether the procedure fails for every input, so that the caller is not at fault.
     pub is_unavoidable: bool,
-    /// The requirements of the call, over the values there.
+    /// The requirements of the call, in terms of the values at the call site.
     pub requirements: Vec<Requirement>,
 }
 
-/// The limits on the blocks of a unit whose results are computed, and on the number of results.
+/// The limits on computing a unit's returned values: the number of blocks in the unit, and the number of values.
 const MAX_BLOCKS: usize = 250;
 const MAX_VALUES: usize = 24;
 
 /// The maximum size of a returned value.
 const MAX_VALUE: u32 = 120;
 
-/// The maximum size of a condition that is passed on to callers. Larger ones would make theirs unreadable.
+/// The maximum size of a condition that is passed on to callers. A larger condition would make the callers' conditions
+/// unreadable.
 const MAX_END: u32 = 60;
 
-/// The maximum number of failures for which impossible ones are filtered out.
+/// The maximum number of failures in a unit for which the solver filters out impossible failures.
 const MAX_FAILURES: usize = 400;
 
 /// Computes the result for a unit with these failures.
 ///
 /// `recursive` lists the statements that may lead to a call of the unit itself, whose requirements are not modelled.
-/// They do not affect failures that occur before them.
+/// Failures that occur before these statements are not affected.
 pub fn summarise(
     unit: &BackwardUnit<'_>,
     failures: &Failures,
@@ -164,7 +165,8 @@ fn needs(
     found
 }
 
-/// Removes the unknown path conditions, which are not shown. Returns `None` if nothing remains.
+/// Removes the unknown path conditions from a condition before it is shown to the user. Returns `None` if nothing
+/// remains.
 fn shown(condition: &Formula) -> Option<Formula> {
     if !condition.has_unknown() {
         return Some(condition.clone());
@@ -181,7 +183,7 @@ fn shown(condition: &Formula) -> Option<Formula> {
 }
 
 impl Requirement {
-    /// Returns the condition in the form that is printed.
+    /// Returns the condition as it is shown to the user.
     pub fn shown(&self) -> Formula {
         shown(&self.condition).unwrap_or_else(|| self.condition.clone())
     }
@@ -301,7 +303,7 @@ fn result_of(unit: &BackwardUnit<'_>) -> Option<Formula> {
     (result.rank() == 0 && result.type_() != Type::Other).then_some(result)
 }
 
-/// Returns the scalars that a procedure may change and that outlive it, components of objects included.
+/// Returns the scalar variables and components that a procedure may change and whose values its callers can see.
 fn given_back(unit: &BackwardUnit<'_>, procedure: &ProcedureContract) -> Vec<Formula> {
     let mut found: BTreeSet<Formula> = BTreeSet::new();
     let is_given = |root: &VariableRoot| match root {

@@ -12,7 +12,7 @@ use crate::solve::DecisionProcedure;
 use crate::syntax::{StatementKind, UnitId};
 use crate::workspace::{FileSummaries, FileView, Project, SourceOptions, SummaryLookup};
 
-/// Analyses a file, and passes it to `inspect` with its procedure `p`.
+/// Analyses a source file, and passes the result and the id of procedure `p` to `inspect`.
 fn analyse<R>(source: &str, inspect: impl FnOnce(&FileConditions<'_>, UnitId) -> R) -> R {
     let project = Project::load(&[], SourceOptions::default());
     let view = project.view(Path::new("test.f90"), source);
@@ -29,7 +29,7 @@ fn analyse<R>(source: &str, inspect: impl FnOnce(&FileConditions<'_>, UnitId) ->
     inspect(&file, tree.units.indices().find(is_p).expect("the source has a procedure p"))
 }
 
-/// Returns a subroutine `p` with some statements and the usual dummy arguments.
+/// Returns the source of a subroutine `p` with the given body and the dummy arguments that all tests share.
 fn subroutine(body: &str) -> String {
     let declarations = "integer :: n, m, a(10), i, k\nreal, allocatable :: v(:)\nlogical :: flag";
     format!("subroutine p(n, m, a, v, flag)\n{declarations}\n{body}\nend subroutine\n")

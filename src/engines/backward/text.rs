@@ -138,7 +138,7 @@ fn real(of: Real) -> String {
     }
 }
 
-/// Prints `all(…)` of sections if that is equivalent, or else of an array constructor.
+/// Prints a quantified condition as `all(…)` over array sections if possible, or else over an array constructor.
 fn for_all(counter: &QuantifiedRange, body: &Formula) -> String {
     if let Some(section) = as_section(counter, body) {
         return format!("all({})", text(&section));

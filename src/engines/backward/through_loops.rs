@@ -11,7 +11,7 @@ use super::propagate::{Precondition, Propagation, chosen};
 use super::unit::{Counting, increment};
 use crate::flow::{BlockId, FlowPosition};
 
-/// The maximum number of passes over a loop that is not counted.
+/// The maximum number of fixed-point iterations for a loop that is not a counted DO loop.
 const MAX_ROUNDS: usize = 3;
 
 impl Propagation<'_> {
@@ -187,7 +187,7 @@ impl Propagation<'_> {
         self.header_statements(header, need)
     }
 
-    /// Returns the precondition of the statements in a header's block.
+    /// Returns the precondition of the statements in a loop's header block.
     fn header_statements(&mut self, header: BlockId, need: Formula) -> Precondition {
         let of = self.of.unit.flow.control.blocks[header];
         let mut need = Some(need);

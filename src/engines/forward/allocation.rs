@@ -12,8 +12,8 @@ use super::summary::CalleeAllocation;
 use super::unit::SymbolicUnit;
 
 impl SymbolicUnit<'_> {
-    /// Returns the arrays of its callers to which the unit gives the same bounds at every exit, in terms of entry
-    /// values. Call it after the walk.
+    /// Returns the caller-visible arrays that have the same bounds at every exit of the unit. The bounds are in terms
+    /// of entry values. Call this after symbolic execution of the unit.
     pub(super) fn allocations(&mut self) -> Vec<CalleeAllocation> {
         let exits = self.exits.paths.clone();
         let Some(((_, first), others)) = exits.split_first() else { return Vec::new() };
@@ -37,7 +37,7 @@ impl SymbolicUnit<'_> {
         found
     }
 
-    /// Gives arrays the bounds with which the subroutine of a CALL statement leaves them.
+    /// Sets the bounds of the arrays that the subroutine of a CALL statement leaves allocated.
     pub(super) fn allocate_by_callee(
         &mut self,
         before: &SymbolicState,

@@ -59,8 +59,8 @@ impl<'c> CallSubstitution<'c> {
         condition.substitute(&|place| self.terms.get(&place).cloned())
     }
 
-    /// Returns the accesses of a footprint of the procedure in the caller's terms, without those that the arguments of
-    /// this call rule out.
+    /// Translates the accesses in a callee's footprint into the caller's terms. Omits the accesses that the arguments
+    /// of this call rule out.
     fn accesses(&mut self, point: &mut Point<'_, '_>, footprint: &Footprint) -> Vec<LastAccess> {
         let bound = footprint.ends.iter().filter_map(|access| {
             let guard = self.condition(point, &access.guard).filter(|guard| *guard != Condition::False)?;
@@ -181,7 +181,7 @@ impl<'c> CallSubstitution<'c> {
     }
 }
 
-/// Returns the integer or truth value of an actual argument.
+/// Returns the integer or logical value of an actual argument.
 fn value(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
     if point.is_integer(actual) {
         return Some(point.integer(actual));
@@ -243,7 +243,8 @@ pub fn callee_demands(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, rule:
     found
 }
 
-/// Records which provisos of the callees hold at the calls of a statement.
+/// Records which of the callees' provisos hold at the calls of a statement. A proviso is a condition on the arguments
+/// that makes a finding in the callee harmless.
 pub fn note_provisos(point: &mut Point<'_, '_>) {
     let calls = point.unit.code.calls(point.statement);
     for call in calls.all.iter().chain(&calls.operations) {
@@ -302,7 +303,7 @@ pub struct ExplicitArgument<'a> {
     pub dummy: String,
     /// The actual argument.
     pub actual: &'a Expression,
-    /// The extents of the dummy argument; negative where an upper bound is that far below the lower bound.
+    /// The extents of the dummy argument, as `upper - lower + 1`. They may be negative.
     pub extents: Vec<Term>,
     /// The lower bounds of the dummy argument.
     pub lower_bounds: Vec<Term>,
@@ -310,9 +311,9 @@ pub struct ExplicitArgument<'a> {
     pub accessed: Vec<Term>,
 }
 
-/// Returns the ends of the [`Footprint`] of the argument at a position of a call, in the caller's
-/// terms. There are none if the procedure is unknown. Returns `None` if the argument is not passed by sequence
-/// association, so that the procedure sees all of it and no more.
+/// Returns the furthest accesses in the callee's [`Footprint`] for the argument at `position`, in the caller's terms.
+/// The list is empty if the callee is unknown. Returns `None` if the argument is not passed by sequence association;
+/// the callee then sees exactly the actual argument.
 pub fn passed_footprint(
     point: &mut Point<'_, '_>,
     call: &ProcedureCall<'_>,

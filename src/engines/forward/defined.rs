@@ -25,7 +25,7 @@ impl Point<'_, '_> {
         }
     }
 
-    /// Returns whether any operation at one precedence level is certainly a defined operation.
+    /// Returns whether any operation in a chain such as `a + b - c` is certainly a defined operation.
     pub fn has_defined_operation(&self, operations: &Operations) -> bool {
         let mut left = self.family(&operations.first);
         for (operator, operand) in &operations.rest {
@@ -94,7 +94,8 @@ impl Point<'_, '_> {
     }
 }
 
-/// Returns the operand family of an intrinsic operator, if it has only one, and its result family.
+/// Returns the type families of an intrinsic operator's operands and result. The first is `None` if the operator
+/// accepts several families.
 fn intrinsic_families(operator: &BinaryOperator) -> Option<(Option<TypeFamily>, TypeFamily)> {
     match operator {
         BinaryOperator::Defined(_) => None,

@@ -14,7 +14,7 @@ use super::store::Places;
 pub struct UnitExits {
     /// The path condition and the state at each exit of the unit.
     pub paths: Vec<(Condition, SymbolicState)>,
-    /// The guard of each conditional call, keyed by the truth variable for "the call returns".
+    /// The guard of each conditional call, keyed by the Boolean variable for "the call returns".
     pub leading_to_calls: FxHashMap<SymbolicVariable, Condition>,
     /// The first statement with a call that may end the program under unknown conditions.
     unmodelled_end: Option<StatementId>,
@@ -38,7 +38,7 @@ impl UnitExits {
         self.unmodelled_end.is_some_and(|first| first < id)
     }
 
-    /// Removes from a condition the constraints that calls in these loops placed on the iterations.
+    /// Removes from a condition the constraints on iterations that arise from calls in `loops` having returned.
     pub fn in_each_iteration(&self, places: &Places, condition: &Condition, loops: &[LoopRegionId]) -> Condition {
         let is_of_loop = |part: &Condition| part.any_place(&mut |place| loops.contains(&places.info(place).region));
         let is_kept = |part: &&Condition| !is_of_loop(part) || !self.came_back.contains(*part);

@@ -10,12 +10,12 @@ use crate::symbolic::{Condition, Term, difference};
 /// The maximum number of accesses in a footprint.
 const MAX_ACCESSES: usize = 8;
 
-/// The last element that a reference accesses, in terms of values on entry.
+/// The last array element that a reference accesses, in terms of values on entry.
 #[derive(Clone, Debug)]
 pub struct LastAccess {
-    /// Its position in array element order, from 1.
+    /// The element's position in array element order, from 1.
     pub position: Term,
-    /// A condition without which the access does not happen, such as a test of a mode argument.
+    /// A necessary condition for the access, such as a test of a mode argument.
     pub guard: Condition,
 }
 
@@ -30,23 +30,24 @@ impl LastAccess {
 /// A reference to a dummy array.
 #[derive(Clone, Debug)]
 pub struct DummyAccess {
-    /// The array.
+    /// The dummy array.
     pub dummy: SymbolId,
-    /// The reference.
+    /// The location of the reference.
     pub span: Span,
-    /// The furthest elements that it accesses: one, or several if the array is passed to a procedure.
+    /// The furthest elements that the reference accesses. There may be several if the array is passed to a procedure.
     pub ends: Vec<LastAccess>,
 }
 
-/// A lower estimate of the part of a dummy array that a procedure accesses.
+/// An under-approximation of the part of a dummy array that a procedure accesses.
 #[derive(Clone, Debug, Default)]
 pub struct Footprint {
-    /// The accesses that go furthest.
+    /// The accesses that reach furthest into the array.
     pub ends: Vec<LastAccess>,
 }
 
 impl Footprint {
-    /// Adds an access. `size` is the declared size of the array: no access goes further than one that reaches it.
+    /// Adds an access. `size` is the declared size of the array: an access at that position counts as the furthest
+    /// possible.
     pub fn add(&mut self, access: LastAccess, size: Option<&Term>) {
         let is_whole = |access: &LastAccess| size.is_some_and(|size| is_at_least(&access.position, size));
         let covers = |left: &LastAccess, right: &LastAccess| {
@@ -63,7 +64,7 @@ impl Footprint {
     }
 }
 
-/// Returns whether a term exceeds another by a constant that is not negative.
+/// Returns whether `left - right` is a non-negative constant.
 pub fn is_at_least(left: &Term, right: &Term) -> bool {
     difference(left, right).and_then(|excess| excess.as_constant()).is_some_and(|excess| excess >= 0)
 }

@@ -1,4 +1,4 @@
-//! Counters that a loop advances by hand, as in `n = n + 1`.
+//! Counters that a loop increments explicitly, as in `n = n + 1`.
 //!
 //! In a counted loop such a variable is a linear function of the iteration. In `do while (n < limit)` it takes the
 //! place of the loop variable, so that the last iteration is known.

@@ -14,7 +14,7 @@ use super::step::Execution;
 use super::store::{Aspect, PlaceInfo, PlaceOrigin};
 use super::unit::SymbolicUnit;
 
-/// The two ways to continue from the header of a counted loop.
+/// The two paths from the header of a counted loop: into the body, and past the loop.
 pub(super) struct LoopEntry {
     /// The path condition and the state at the start of an iteration.
     pub(super) inside: (Condition, SymbolicState),
@@ -118,8 +118,9 @@ impl SymbolicUnit<'_> {
     }
 }
 
-/// Returns the statements of a region after which another iteration may begin. The others lead out of it, as those in
-/// `if (found) then; top = k; exit; end if` do. No iteration sees their effects, and neither does the normal end.
+/// Returns the statements of a loop after which another iteration may begin. The other statements leave the loop, like
+/// `top = k` in `if (found) then; top = k; exit; end if`. Their effects are not visible in any iteration, or after the
+/// loop completes normally.
 fn repeated_positions(flow: &UnitFlow, region: &LoopRegion) -> Vec<FlowPosition> {
     let all = (region.first.raw()..=region.end.raw()).map(FlowPosition::from_raw);
     if !region.is_left_early {
@@ -170,7 +171,7 @@ fn count(
     range
 }
 
-/// Returns a step that is a non-zero constant.
+/// Returns the value of a loop's step, if it is a non-zero constant.
 pub fn step_of(point: &mut Point<'_, '_>, step: &Expression) -> Option<i64> {
     point.integer(step).as_constant().filter(|&step| step != 0)
 }

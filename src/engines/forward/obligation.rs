@@ -11,15 +11,15 @@ use super::region::LoopRegionId;
 /// A condition that must hold whenever a statement is executed.
 #[derive(Clone, Debug)]
 pub struct Obligation {
-    /// The rule that is violated otherwise.
+    /// The rule that is violated if the condition does not hold.
     pub rule: &'static Rule,
-    /// The part of the statement that requires it.
+    /// The part of the statement that imposes the obligation.
     pub span: Span,
-    /// The condition under which that part is executed, given that the statement is.
+    /// The condition under which the code at `span` is executed, given that the statement is executed.
     pub guard: Condition,
     /// The condition that must hold.
     pub condition: Condition,
-    /// The loops inside the statement (FORALL, implied DO) around the part, outermost first.
+    /// The loops inside the statement (FORALL, implied DO) that enclose the code at `span`, outermost first.
     pub regions: Vec<LoopRegionId>,
     /// The details for the message.
     pub subject: Subject,
@@ -31,10 +31,10 @@ pub struct Obligation {
 /// A reason why the violation of an obligation may be harmless.
 #[derive(Clone, Debug)]
 pub enum Tolerance {
-    /// The subscript runs on into the following columns of a contiguous array.
+    /// The subscript exceeds its dimension, but addresses a later column of the same contiguous array.
     Walk,
-    /// The called procedure is not known to access all of its dummy array. The condition says that the actual argument
-    /// has the elements that it is known to access.
+    /// The called procedure is not known to access all of its dummy array. The condition states that the actual
+    /// argument has all elements that the procedure is known to access.
     UnusedSurplus(Condition),
 }
 
@@ -52,7 +52,7 @@ pub enum Subject {
         /// The dimension, from 1.
         dimension: usize,
     },
-    /// Two other sizes, of which one must be at least the other.
+    /// Two sizes, where the available size must be at least the required size.
     Sizes {
         /// The available size.
         there: Amount,
@@ -63,9 +63,9 @@ pub enum Subject {
     Callee {
         /// The name of the callee.
         procedure: String,
-        /// The file of the statement that requires it, unless that is the current file.
+        /// The file of the callee's statement that imposes the precondition, or `None` for the current file.
         file: Option<std::path::PathBuf>,
-        /// The line of that statement.
+        /// The line of the callee's statement that imposes the precondition.
         line: u32,
         /// The text of the precondition.
         text: String,
@@ -77,19 +77,19 @@ pub enum Subject {
 pub struct Amount {
     /// The text before the number: `'x' has`.
     pub clause: String,
-    /// The number.
+    /// The value of the size.
     pub number: Term,
     /// Whether the word "elements" follows the number.
     pub of_elements: bool,
 }
 
 impl Amount {
-    /// Creates a number of elements.
+    /// Creates an amount that is followed by the word "elements".
     pub fn of_elements(clause: impl Into<String>, number: Term) -> Self {
         Amount { clause: clause.into(), number, of_elements: true }
     }
 
-    /// Creates a plain number.
+    /// Creates an amount that is printed as a bare number.
     pub fn new(clause: impl Into<String>, number: Term) -> Self {
         Amount { clause: clause.into(), number, of_elements: false }
     }
@@ -114,7 +114,7 @@ pub struct BoundedSubscript {
     pub array: String,
     /// The dimension, from 1, and the rank.
     pub dimension: (usize, usize),
-    /// The value.
+    /// The value of the subscript.
     pub value: Term,
     /// The lower bound.
     pub lower: Term,
@@ -125,15 +125,16 @@ pub struct BoundedSubscript {
 /// An array that a statement names. An equality between its extents may be reported.
 #[derive(Clone, Debug)]
 pub struct NamedArray {
-    /// Its name.
+    /// The array's name.
     pub name: String,
-    /// Its extents, where they are known.
+    /// The array's extents, where they are known.
     pub extents: Vec<Option<Term>>,
-    /// Whether the unit does not declare its shape, so that an obligation on it applies to every caller's array.
+    /// Whether the array's shape is not declared in the unit, so that an obligation on the array applies to every
+    /// caller.
     pub is_contract: bool,
-    /// Whether its bounds are named constants, which may differ in another build.
+    /// Whether the array's bounds are named constants, which may differ in another build.
     pub has_named_bounds: bool,
-    /// Whether one of these constants is 0.
+    /// Whether a named constant in the array's bounds is 0.
     pub has_zero_capacity: bool,
 }
 
@@ -148,18 +149,18 @@ pub struct StatementObligations {
     pub arrays: Vec<NamedArray>,
     /// Behaviour that does not make the program fail but is probably unintended.
     pub oddities: Vec<Anomaly>,
-    /// Its references to dummy arrays of explicit shape or assumed size.
+    /// The statement's references to dummy arrays of explicit shape or assumed size.
     pub accesses: Vec<DummyAccess>,
 }
 
 /// Valid but probably unintended behaviour of a statement. It is reported only if it is certain.
 #[derive(Clone, Debug)]
 pub struct Anomaly {
-    /// The rule.
+    /// The rule under which the anomaly is reported.
     pub rule: &'static Rule,
-    /// The part of the statement.
+    /// The part of the statement that has the anomaly.
     pub span: Span,
-    /// The condition under which that part is executed, given that the statement is.
+    /// The condition under which the code at `span` is executed, given that the statement is executed.
     pub guard: Condition,
     /// The condition under which the behaviour would be normal.
     pub meant: Condition,

@@ -38,7 +38,7 @@ pub struct Point<'p, 't> {
 }
 
 impl<'t> Point<'_, 't> {
-    /// Returns the context in which its expressions are resolved.
+    /// Returns the context in which the statement's expressions are resolved.
     pub fn context(&self) -> ExpressionContext<'t> {
         ExpressionContext {
             tree: self.unit.code.tree,
@@ -288,7 +288,7 @@ impl<'t> Point<'_, 't> {
         }
     }
 
-    /// Returns the variables that an expression reads: scalars, and the extents of whole arrays.
+    /// Returns the symbolic variables that an expression reads: scalars, and the extents of whole arrays.
     pub fn reads(&mut self, expression: &Expression) -> Vec<SymbolicVariable> {
         let mut references = Vec::new();
         walk_subexpressions(expression, &mut |inner| {
@@ -330,7 +330,8 @@ impl<'t> Point<'_, 't> {
         self.unit.code.resolved.symbol_at(self.statement, reference.parts.first()?.name.name)
     }
 
-    /// Returns the dimensions of the array that the last part of a reference names, ignoring its subscripts.
+    /// Returns the dimensions of the array that a reference names, ignoring the final subscripts: those of `a(i)%b` for
+    /// `a(i)%b(j)`.
     pub fn dimensions(&mut self, reference: &Reference) -> Option<std::rc::Rc<[DimensionBounds]>> {
         let last = *self.classes(reference).last()?;
         let PartClass::Array { rank: 1.. } = last else { return None };

@@ -27,19 +27,19 @@ define_index_type! {
 pub struct LoopRegion {
     /// The enclosing region.
     pub parent: Option<LoopRegionId>,
-    /// Its first statement.
+    /// The region's first statement.
     pub first: FlowPosition,
-    /// Its last statement.
+    /// The region's last statement.
     pub end: FlowPosition,
     /// The DO construct, if the region is one.
     pub of_loop: Option<LoopId>,
-    /// Whether control may leave it before its iterations are complete.
+    /// Whether control may leave the loop before all iterations are complete.
     pub is_left_early: bool,
     /// The targets of early exits. `None` is the end of the unit.
     pub exits: Vec<Option<BlockId>>,
-    /// The targets of backward jumps, other than its first block.
+    /// The targets of backward jumps, other than the region's first block.
     pub reentries: Vec<BlockId>,
-    /// Its counters. They are set when execution reaches the loop.
+    /// The region's counters. They are set when execution reaches the loop.
     pub counters: Vec<Counter>,
     /// The counter names whose scope is this region (DO CONCURRENT, FORALL, implied DO).
     pub names: Vec<(Name, Term)>,
@@ -47,7 +47,7 @@ pub struct LoopRegion {
     pub first_values: Vec<(SymbolicVariable, Term)>,
     /// The condition under which the loop is reached.
     pub entered: Option<Condition>,
-    /// The truth variable for "all iterations complete", if the loop may be left early.
+    /// The Boolean variable for "all iterations complete", if the loop may be left early.
     pub ends_normally: Option<SymbolicVariable>,
 }
 
@@ -81,7 +81,8 @@ pub struct Iteration {
     pub region: LoopRegionId,
     /// One bit for each counter, set if the counter has its last value.
     pub lasts: usize,
-    /// An offset that makes the inner loops run, such as -1 for the last `i` around `do j = i + 1, n`.
+    /// The offset from the counter's first or last value to an iteration in which the inner loops run. It is -1 for the
+    /// last `i` in `do i = 1, n` around `do j = i + 1, n`.
     pub shift: i64,
 }
 
@@ -115,12 +116,12 @@ pub struct Replacement {
     pub reached: FxHashMap<Condition, Rc<ReachedThere>>,
 }
 
-/// The path condition of a statement in some iterations.
+/// The path condition of a statement in selected loop iterations.
 #[derive(Debug)]
 pub struct ReachedThere {
-    /// The condition that holds there if the statement is reached in any iteration.
+    /// The condition that holds in the selected iterations if the statement is reached in any iteration.
     pub around: Condition,
-    /// The condition that the statement is nevertheless not reached there.
+    /// The condition that the statement is nevertheless not reached in the selected iterations.
     pub unreached: Condition,
     /// Unknown variables, each of which may make `unreached` true by itself.
     pub unknown: Vec<SymbolicVariable>,

@@ -18,7 +18,7 @@ use super::unit::SymbolicUnit;
 
 impl<'t> SymbolicUnit<'t> {
     /// Forgets the shapes of arrays that are assigned as a whole at the given positions. An array keeps its shape if
-    /// the value is a scalar, or has the same shape provided that the other arrays keep theirs.
+    /// the assigned value is a scalar or has that same shape, assuming that the other arrays keep their shapes too.
     pub(super) fn havoc_assigned(
         &mut self,
         before: &SymbolicState,
@@ -67,8 +67,9 @@ impl<'t> SymbolicUnit<'t> {
         shape.is_empty() || point.dimensions(target).is_some_and(same)
     }
 
-    /// Returns the dimensions of an allocatable array after an array assignment. The lower bounds stay if the shape
-    /// does. Otherwise they are those of the value, if it is a whole array, or 1.
+    /// Returns the dimensions of an allocatable array after an array assignment. If the shape is unchanged, so are the
+    /// lower bounds. Otherwise the lower bounds come from the assigned value if it is a whole array, and are 1 if it is
+    /// not.
     pub(super) fn reallocated(
         &mut self,
         old: Option<Dimensions>,

@@ -77,7 +77,7 @@ impl SymbolicUnit<'_> {
     }
 
     /// Returns an opaque condition that a call returns. It depends on the values that the call reads and on the call's
-    /// guard, because programs stop when these are wrong.
+    /// guard, because a callee typically stops when it finds such values invalid.
     fn unmodelled_return(
         &mut self,
         reads: Vec<SymbolicVariable>,
@@ -188,7 +188,7 @@ impl SymbolicUnit<'_> {
         Returns { condition, is_exact }
     }
 
-    /// Returns a consequence of a condition that mentions only entry values.
+    /// Weakens a condition so that it mentions only entry values.
     fn follows_for_entry(&mut self, condition: &Condition) -> Condition {
         match condition {
             Condition::All(parts) => Condition::all(parts.iter().map(|part| self.follows_for_entry(part))),

@@ -18,7 +18,7 @@ pub struct DimensionBounds {
 }
 
 impl DimensionBounds {
-    /// Returns the distance between the bounds, which equals the extent unless it is negative.
+    /// Returns `upper - lower + 1`, which equals the extent unless it is negative.
     pub fn distance(&self) -> Option<Term> {
         difference(self.upper.as_ref()?, &self.lower)?.checked_add_constant(1)
     }
@@ -36,8 +36,8 @@ pub struct ArrayElement {
     pub subscripts: Vec<Term>,
 }
 
-/// The values of scalars and the shapes of arrays at one point. A variable without an entry has its value on entry to
-/// the unit. The maps are copied on write.
+/// The values of scalars and the shapes of arrays at one point. A variable that is not in the maps still has its value
+/// on entry to the unit. The maps are copied on write.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub struct SymbolicState {
     /// The values of scalar variables, with the same keys as arrays.

@@ -1,7 +1,7 @@
 //! Applies the facts of the configuration to one unit, and finds the code that contradicts them.
 //!
 //! A stated fact holds on entry to every unit in which its names are dummy arguments, shared variables or named
-//! constants. A plain name that the unit does not have stands for one unknown integer in all facts.
+//! constants. A plain name that is not declared in the unit stands for one unknown integer in all facts.
 
 use crate::flow::canonical;
 use crate::names::{SymbolKind, SymbolType};
@@ -35,7 +35,8 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// Returns the stated facts that are false on entry or at an exit of the unit. Call it after the walk.
+    /// Returns the stated facts that are false on entry or at an exit of the unit. Call this after symbolic execution
+    /// of the unit.
     pub fn contradicted_facts(&mut self) -> Vec<FactContradiction<'t>> {
         let mut found = self.stated.contradictions.clone();
         for fact in self.stated.assumed.clone() {

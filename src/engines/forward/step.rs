@@ -295,7 +295,7 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// Records that a truth value defined by a call may depend on every number that the call can read.
+    /// Records that a logical variable that a call defines may depend on the call's arguments.
     fn note_what_calls_read(
         &mut self,
         before: &SymbolicState,

@@ -23,13 +23,13 @@ const MAX_ASSUMPTIONS: usize = 40;
 /// The maximum number of comparisons in a precondition that is exported as a condition.
 const MAX_ASSUMPTION: usize = 80;
 
-/// How the open obligations of a procedure become preconditions.
+/// The options for turning the unproved obligations of a procedure into preconditions.
 pub struct AssumptionOptions<'o> {
     /// The file of the procedure.
     pub file: &'o Path,
     /// Formats an obligation.
     pub text: &'o dyn Fn(&SymbolicUnit<'_>, &Obligation) -> String,
-    /// Whether to export the conditions of statements that only some data reach.
+    /// Whether to export the conditions of statements that are reached only for some input data.
     pub includes_possible: bool,
 }
 
@@ -106,7 +106,7 @@ impl Numbering {
         Some(allocation)
     }
 
-    /// Returns the preconditions of a unit: one for each statement whose obligations are open and not reported.
+    /// Returns the preconditions of a unit: one for each statement whose obligations are neither proved nor reported.
     fn assumptions(
         &mut self,
         unit: &mut SymbolicUnit<'_>,

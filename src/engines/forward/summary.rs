@@ -18,27 +18,27 @@ use super::store::{EntryVariable, PlaceInfo, PlaceOrigin};
 /// The summary of a procedure, as its callers use it.
 #[derive(Clone, Debug)]
 pub struct ProcedureSummary {
-    /// Its name.
+    /// The procedure's name.
     pub name: String,
-    /// The file that defines it.
+    /// The file that defines the procedure.
     pub file: PathBuf,
-    /// Its dummy arguments in order.
+    /// The procedure's dummy arguments in order.
     pub dummies: Vec<DummySummary>,
-    /// The non-local variables that it may change other than through its arguments.
+    /// The non-local variables that the procedure may change other than through its arguments.
     pub shared_changes: SharedChanges,
-    /// Whether it may end the program.
+    /// Whether the procedure may end the program.
     pub may_stop: bool,
-    /// Whether it has a STOP, or calls a procedure that has one.
+    /// Whether the procedure has a STOP, or calls a procedure that has one.
     pub has_stop: bool,
-    /// The condition under which it returns.
+    /// The condition under which the procedure returns.
     pub returns: Returns,
-    /// The extents of its result, if they are known; empty for a scalar.
+    /// The extents of the function result, if they are known; empty for a scalar.
     pub result: Option<Vec<Term>>,
-    /// The arrays of its callers that it leaves allocated.
+    /// The caller-visible arrays that the procedure leaves allocated.
     pub allocations: Vec<CalleeAllocation>,
-    /// Its preconditions.
+    /// The procedure's preconditions.
     pub assumptions: Vec<Assumption>,
-    /// The [provisos](super::CheckedStatement::proviso) of its findings, in statement order.
+    /// The [provisos](super::CheckedStatement::proviso) of the procedure's findings, in statement order.
     pub provisos: Vec<Condition>,
     /// The symbolic variables in the terms of this summary, by number.
     pub places: Vec<PlaceInfo>,
@@ -49,7 +49,7 @@ pub struct ProcedureSummary {
 pub struct CalleeAllocation {
     /// The dummy argument or module variable.
     pub root: EntryVariable,
-    /// The components that lead from it to the array.
+    /// The components that lead from `root` to the array.
     pub components: Vec<String>,
     /// The lower and the upper bound of each dimension, in terms of entry values.
     pub bounds: Vec<(Term, Term)>,
@@ -70,7 +70,7 @@ impl ProcedureSummary {
         site.associate(self.dummies.iter().map(|dummy| dummy.name.as_str()))
     }
 
-    /// Returns whether the dummy argument at a position is part of an upper bound of a dummy array.
+    /// Returns whether the dummy argument at a position occurs in an upper bound of a dummy array.
     pub fn has_size(&self, position: usize) -> bool {
         let mut is_dummy = |place: SymbolicVariable| {
             let origin = self.places.get(place.0 as usize).map(|info| &info.origin);
@@ -80,7 +80,7 @@ impl ProcedureSummary {
         dimensions.filter_map(|dimension| dimension.upper.as_ref()).any(|upper| any_place(upper, &mut is_dummy))
     }
 
-    /// Creates a summary from the interface alone. The procedure has no preconditions and returns.
+    /// Creates a summary from the interface alone. The procedure is assumed to have no preconditions and to return.
     pub fn expected(parts: SummaryParts) -> Self {
         let SummaryParts { name, file, dummies, result, shared_changes, may_stop, has_stop } = parts;
         ProcedureSummary {
@@ -103,26 +103,26 @@ impl ProcedureSummary {
 /// The parts of a summary that are known without executing the procedure.
 #[derive(Clone, Debug)]
 pub struct SummaryParts {
-    /// Its name.
+    /// The procedure's name.
     pub name: String,
-    /// Its file.
+    /// The procedure's file.
     pub file: PathBuf,
-    /// Its dummy arguments, in terms of its symbolic variables.
+    /// The procedure's dummy arguments, in terms of its symbolic variables.
     pub dummies: Vec<DummySummary>,
-    /// The extents of its result.
+    /// The extents of the procedure's result.
     pub result: Option<Vec<Term>>,
-    /// The non-local variables that it may change.
+    /// The non-local variables that the procedure may change.
     pub shared_changes: SharedChanges,
-    /// Whether it may end the program.
+    /// Whether the procedure may end the program.
     pub may_stop: bool,
-    /// Whether it has a STOP, or calls a procedure that has one.
+    /// Whether the procedure has a STOP, or calls a procedure that has one.
     pub has_stop: bool,
 }
 
 /// The variables of modules, COMMON blocks and hosts that a procedure may change.
 #[derive(Clone, Default, Debug)]
 pub struct SharedChanges {
-    /// Whether any of them may change.
+    /// Whether every non-local variable may change.
     any: bool,
     /// Whether variables in COMMON blocks may change, under any name.
     in_common: bool,
@@ -192,42 +192,45 @@ impl SharedChanges {
 /// The summary of a dummy argument.
 #[derive(Clone, Debug)]
 pub struct DummySummary {
-    /// Its name, lower case.
+    /// The dummy argument's name, lower case.
     pub name: String,
-    /// Whether the procedure may change its value.
+    /// Whether the procedure may change the dummy argument's value.
     pub is_changed: bool,
-    /// Whether it is ALLOCATABLE or a POINTER, so that the procedure may change the bounds of its actual argument.
+    /// Whether the dummy argument is ALLOCATABLE or a POINTER, so that the procedure may change the bounds of its
+    /// actual argument.
     pub is_deferred: bool,
-    /// Its type, if it is known. Types that are numbered per file are not exported.
+    /// The dummy argument's type, if it is known. Types whose ids are local to one file are omitted.
     pub type_: Option<SymbolType>,
-    /// Whether it is an array with an explicit shape (or assumed size).
+    /// Whether the dummy argument is an array with an explicit shape (or assumed size).
     pub is_explicit: bool,
-    /// Its dimensions, if it is an array whose shape is known.
+    /// The dummy argument's dimensions, if it is an array whose shape is known.
     pub dimensions: Option<Vec<DimensionBounds>>,
-    /// The part that the procedure is known to access, if it is an array of explicit shape or assumed size.
+    /// The part of the array that the procedure is known to access, for a dummy array of explicit shape or assumed
+    /// size.
     pub footprint: Footprint,
 }
 
-/// A precondition: the procedure fails unless it holds on entry.
+/// A precondition of a procedure: a condition that must hold on entry, or else the procedure fails.
 #[derive(Clone, Debug)]
 pub struct Assumption {
     /// The rule that would be violated.
     pub rule: &'static Rule,
-    /// The line of the statement that requires it.
+    /// The line of the statement that imposes the precondition.
     pub line: u32,
-    /// The file of that line.
+    /// The file that contains the statement.
     pub file: PathBuf,
     /// The text of the precondition, in the procedure's own names.
     pub text: String,
     /// The statement's other obligations that do not always hold, with their rules.
     pub others: Vec<(&'static Rule, String)>,
-    /// The path condition of the statement. It carries no information unless one of the flags is set.
+    /// The path condition of the statement. It is meaningful only if `is_exact` or `depends_on_data` is set.
     pub guard: Condition,
     /// The condition that must hold under the guard.
     pub condition: Condition,
     /// Whether the guard is exactly the condition for reaching the statement. Otherwise a violation is not certain.
     pub is_exact: bool,
-    /// Whether the guard is inexact only because it tests data. A call that violates the condition fails for some data.
+    /// Whether the guard is inexact only because it tests data such as reals or characters. A call that violates the
+    /// condition fails for some data.
     pub depends_on_data: bool,
 }
 
@@ -255,7 +258,7 @@ pub trait Callees {
     /// Returns the summaries of the procedures that a call may invoke; `None` stands for a procedure without one.
     fn summaries(&self, site: &CallSite<'_>) -> Vec<Option<Arc<ProcedureSummary>>>;
 
-    /// Returns the side effects of a call according to the whole program.
+    /// Returns the side effects of a call that whole-program analysis found.
     fn changes(&self, site: &CallSite<'_>) -> CallChanges<'_>;
 
     /// Records which provisos of the called procedure hold at a call.

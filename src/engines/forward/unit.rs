@@ -15,7 +15,7 @@ use super::region::LoopRegions;
 use super::state::{Dimensions, SymbolicState};
 use super::store::{Aspect, Facts, ValueStore};
 
-/// A unit under symbolic execution. Its methods give statements their meaning, and its parts hold the results.
+/// A unit under symbolic execution. Its methods execute statements, and its fields hold the results.
 pub struct SymbolicUnit<'t> {
     /// The statements, variables and calls.
     pub code: &'t UnitCode<'t>,
@@ -28,7 +28,7 @@ pub struct SymbolicUnit<'t> {
     /// The obligations of earlier statements.
     pub(super) facts: Facts,
     pub(super) entry: EntryValues<'t>,
-    /// The dimensions of arrays on entry, as far as they were evaluated.
+    /// The dimensions on entry of the arrays that have been evaluated so far.
     pub(super) entry_arrays: FxHashMap<ArrayKey, Option<Dimensions>>,
     pub(super) exits: UnitExits,
     pub(super) stated: StatedInUnit<'t>,
@@ -76,7 +76,7 @@ impl<'t> SymbolicUnit<'t> {
         self.entry.is_named_constant(place)
     }
 
-    /// Returns a sentence about each fact of the program that some conditions and arrays depend on.
+    /// Describes each whole-program fact on which the given conditions and arrays depend, in one sentence each.
     pub fn fact_sources(&mut self, conditions: &[Condition], arrays: &[&str]) -> Vec<String> {
         self.entry.applied.sources(&mut self.store, conditions, arrays)
     }

@@ -33,8 +33,8 @@ pub trait PointVisitor {
     fn statement(&mut self, point: &mut Point<'_, '_>);
 }
 
-/// The size beyond which the path condition gets a name within a block. Every call or check that may stop the program
-/// adds to it, and every statement takes time in proportion to its size.
+/// The size beyond which the path condition within a block is replaced by a Boolean variable. Every call or check that
+/// may stop the program lengthens the path condition, and each statement takes time proportional to that length.
 const MAX_PARTS_IN_BLOCK: usize = 100;
 
 impl<'t> SymbolicUnit<'t> {
@@ -189,8 +189,8 @@ impl BlockWalk<'_, '_> {
         (reached, state)
     }
 
-    /// Returns the disjunction of the conditions of a block's incoming edges. All exits of a loop together are replaced
-    /// by the condition for entering it.
+    /// Returns the disjunction of the conditions of a block's incoming edges. If these edges include all exits of a
+    /// loop, the loop's entry condition replaces their conditions.
     fn reached(&self, block: BlockId, ways: &[IncomingEdge]) -> Condition {
         let blocks = &self.unit.code.flow.control.blocks;
         let mut conditions: Vec<Option<Condition>> = ways.iter().map(|way| Some(way.condition.clone())).collect();
@@ -231,8 +231,8 @@ impl BlockWalk<'_, '_> {
         self.unit.code.flow.control.successors(header).filter(|&target| leaves(target)).all(|target| target == block)
     }
 
-    /// Models a backward jump into the middle of a region. Its condition and the values that the region changes are
-    /// unknown.
+    /// Models a backward jump into the middle of a region. The jump's condition and the values that the region changes
+    /// are unknown.
     fn way_back(
         &mut self,
         before: &SymbolicState,
@@ -301,8 +301,8 @@ impl BlockWalk<'_, '_> {
 
 /// Returns the conditions for entering the body of a DO WHILE loop and for leaving the loop.
 ///
-/// A loop without other exits is assumed to end. That an unmodelled test of its condition has failed then says nothing
-/// about the later statements, and would only make them look conditional.
+/// A loop without other exits is assumed to end. An unmodelled loop condition is then omitted from the exit edge,
+/// because it would only make the later statements look conditional.
 fn while_edges(point: &mut Point<'_, '_>, test: &Expression) -> Vec<Condition> {
     let first_new = point.unit.store.places.next_variable();
     let continues = point.condition(test);

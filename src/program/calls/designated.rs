@@ -9,7 +9,7 @@ use crate::workspace::FileView;
 pub struct DesignatedCalls<'t> {
     /// The procedures that the file defines.
     pub procedures: FileProcedures<'t>,
-    /// In the order of their statements.
+    /// The call sites, in statement order.
     pub(super) sites: Vec<DesignatedSite<'t>>,
 }
 

@@ -20,7 +20,7 @@ use crate::syntax::{
     BinaryOperator, Expression, ExpressionKind, Name, Part, Reference, StatementId, StatementKind, UnaryOperator,
 };
 
-/// A procedure as the declarations in scope name it.
+/// The procedure that a call names, as far as the declarations in scope determine it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Designation<'t> {
     /// A module procedure or an internal procedure.
@@ -35,7 +35,7 @@ pub(super) enum Designation<'t> {
 /// A call site that is not linked yet, with the procedures that it may invoke.
 pub(super) type DesignatedSite<'t> = (CallSite<'t>, Vec<Designation<'t>>);
 
-/// A specific procedure of a generic interface, or a specific binding with its overriders.
+/// A specific procedure of a generic interface, or a specific binding with the bindings that override it.
 struct Overload<'t> {
     /// The dummy argument that receives the object of the call.
     passed: &'t PassedObject<String>,
@@ -52,7 +52,8 @@ impl<'t> Overload<'t> {
         Overload { passed, procedures }
     }
 
-    /// Overriders differ only in the type of the passed object, so the interface of any of them serves.
+    /// Returns the overload's interface. Overriding bindings differ only in the type of the passed object, so the
+    /// interface of any of them will do.
     fn interface(&self) -> Option<&'t ProcedureInterface> {
         self.procedures.iter().flatten().find_map(|procedure| procedure.interface)
     }
@@ -69,8 +70,8 @@ impl<'f, 't> SiteFinder<'f, 't> {
         SiteFinder { procedures, generics: FxHashMap::default() }
     }
 
-    /// Returns the call sites of a statement: its references in the order of the text, then its operations and its
-    /// assignment.
+    /// Returns the call sites of a statement: its procedure references in source order, then its defined operations and
+    /// its defined assignment.
     pub(super) fn sites(&mut self, statement: StatementId) -> Vec<DesignatedSite<'t>> {
         let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
         let (types, kind) = (StatementTypes { tree, resolved, statement }, &tree.statements[statement].kind);
@@ -118,7 +119,7 @@ impl<'f, 't> SiteFinder<'f, 't> {
         })
     }
 
-    /// Designates a call of a plain name.
+    /// Finds the procedures that a call of a plain name, such as `call f(x)`, may invoke.
     fn named(&mut self, types: StatementTypes<'t>, site: CallSite<'t>, id: SymbolId) -> DesignatedSite<'t> {
         let symbol = types.resolved.symbol(id);
         if matches!(symbol.kind, SymbolKind::Intrinsic) {
@@ -136,7 +137,7 @@ impl<'f, 't> SiteFinder<'f, 't> {
         (CallSite { form, interface: symbol.kind.interface().map(|it| &**it), ..site }, vec![designation])
     }
 
-    /// Designates a call through an object.
+    /// Finds the procedures that a call through an object, such as `call a%f(x)`, may invoke.
     fn bound(&self, types: StatementTypes<'t>, site: CallSite<'t>, object: &[Part]) -> DesignatedSite<'t> {
         let mut site = CallSite { form: CallForm::Bound, ..site };
         let object = Reference { parts: object.iter().cloned().collect() };
@@ -178,7 +179,8 @@ impl<'f, 't> SiteFinder<'f, 't> {
         }
     }
 
-    /// Designates one operation. An operand is `None` if it is the result of the preceding operation.
+    /// Finds the procedures that one defined operation may invoke. An operand is `None` if it is the result of the
+    /// preceding operation.
     fn operation(
         &mut self,
         types: StatementTypes<'t>,
@@ -220,8 +222,8 @@ impl<'f, 't> SiteFinder<'f, 't> {
         self.operator(types, new_site(types.statement, CallForm::Assignment, "=", span, arguments), &["="], &structures)
     }
 
-    /// Designates an operation or an assignment; `None` if no procedure of the project can define it. `structures` has
-    /// the derived type of each operand.
+    /// Finds the procedures that may define an operation or an assignment. Returns `None` if no procedure of the
+    /// project can. `structures` has the derived type of each operand.
     fn operator(
         &mut self,
         types: StatementTypes<'t>,
@@ -246,7 +248,8 @@ impl<'f, 't> SiteFinder<'f, 't> {
         (!overloads.is_empty()).then(|| self.select(types, site, overloads, None, is_closed))
     }
 
-    /// Keeps the overloads that the arguments fit. `is_closed` means that the call must invoke one of the overloads.
+    /// Selects the overloads that match the call's arguments. `is_closed` means that the call must invoke one of the
+    /// overloads.
     fn select(
         &self,
         types: StatementTypes<'t>,

@@ -1,4 +1,4 @@
-//! The external procedures of a project, and the choice among several of one name.
+//! The external procedures of a project, and the choice among procedures with the same name.
 
 use std::path::{Path, PathBuf};
 
@@ -14,9 +14,9 @@ pub(super) struct ExternalDefinition {
     name: String,
     pub(super) is_function: bool,
     pub(super) is_entry: bool,
-    /// Whether its file has a main program, which no other program can be linked with.
+    /// Whether the procedure's file also has a main program, so that the file cannot be linked into another program.
     is_beside_program: bool,
-    /// Copies of a procedure have the same fingerprint.
+    /// A hash that is equal for copies of the same procedure.
     fingerprint: u64,
 }
 
@@ -70,22 +70,23 @@ impl ExternalProcedures {
         self.all(name).windows(2).any(|pair| pair[0].1.fingerprint != pair[1].1.fingerprint)
     }
 
-    /// Returns the same for the procedures that are not beside a main program.
+    /// Like `has_namesakes`, but ignores procedures in files that have a main program.
     pub(super) fn has_shared_namesakes(&self, name: &str) -> bool {
         let mut shared = self.all(name).iter().filter(|(_, it)| !it.is_beside_program).map(|(_, it)| it.fingerprint);
         shared.next().is_some_and(|first| shared.any(|other| other != first))
     }
 
-    /// Returns the files of the procedures that a name may mean in the file `user`: one, unless different procedures
-    /// are equally near.
+    /// Returns the files that define the procedure to which `name` may refer in the file `user`. There is only one
+    /// file, unless different procedures are equally near in the directory tree.
     pub fn files(&self, name: &str, user: &Tree) -> Vec<&Path> {
         self.nearest(name, user, &|_| true).into_iter().map(|(file, _)| file.as_path()).collect()
     }
 
     /// Chooses among the definitions of a name that are `suitable`.
     ///
-    /// A procedure beside a main program belongs to that program, so it is chosen last, and never for another program.
-    /// Among the others, the nearest in the directory tree is chosen, as for modules. Copies count as one.
+    /// A procedure in the same file as a main program belongs to that program, so it is chosen last, and never for
+    /// another program. Among the others, the nearest in the directory tree is chosen, as for modules. Copies count as
+    /// one.
     pub(super) fn nearest(
         &self,
         name: &str,

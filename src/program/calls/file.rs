@@ -18,10 +18,11 @@ use crate::procedures::{FileProcedures, ProcedureLocation};
 use crate::syntax::{Reference, StatementId, UnitId};
 use crate::workspace::FileView;
 
-/// The maximum number of equally near external procedures of one name. A call of a name with more is unknown.
+/// The maximum number of candidates for a call of an external name. With more candidates, the callee is unknown.
 const MAX_NAMESAKES: usize = 4;
 
-/// The error handler of LAPACK. Programs replace it when they are linked, so the nearest one need not be meant.
+/// The name of LAPACK's error handler. Programs replace it at link time, so the nearest definition may not be the one
+/// that is called.
 const REPLACEABLE: &str = "xerbla";
 
 /// The calls of a file.
@@ -29,16 +30,16 @@ pub struct FileCalls<'t> {
     /// The procedures that the file defines.
     pub procedures: FileProcedures<'t>,
     program: &'t ProgramCalls,
-    /// In the order of their statements.
+    /// The call sites, in statement order.
     sites: Vec<CallSite<'t>>,
 }
 
 /// A strongly connected component of the calls within a file.
 #[derive(Debug)]
 pub struct CallComponent {
-    /// Its units, in source order.
+    /// The component's units, in source order.
     pub units: Vec<UnitId>,
-    /// Whether they call each other; for one unit, whether it calls itself.
+    /// Whether the units call each other or, for a single unit, whether it calls itself.
     pub is_recursive: bool,
 }
 
@@ -56,7 +57,7 @@ impl<'t> FileCalls<'t> {
         &self.program.externals
     }
 
-    /// Returns the calls of a statement: its references in the order of the text, then its defined operations and its
+    /// Returns the calls of a statement: its procedure references in source order, then its defined operations and its
     /// defined assignment.
     pub fn sites(&self, statement: StatementId) -> &[CallSite<'t>] {
         let rest = &self.sites[self.sites.partition_point(|site| site.statement < statement)..];
@@ -68,7 +69,8 @@ impl<'t> FileCalls<'t> {
         self.sites(statement).iter().find(|site| site.is_made_by(reference))
     }
 
-    /// Returns the procedure that a name means where it is assigned or passed, if that is one procedure of the project.
+    /// Returns the procedure that a name denotes as a pointer target or an actual argument, if it denotes exactly one
+    /// procedure of the project.
     pub fn named(&self, symbol: SymbolId) -> Option<ProcedureLocation<'t>> {
         if !is_procedure(&self.procedures, symbol) {
             return None;
@@ -80,10 +82,12 @@ impl<'t> FileCalls<'t> {
         }
     }
 
-    /// Returns the procedures whose summaries describe a call. It is empty if the call may invoke another procedure.
+    /// Returns the procedures whose summaries describe a call. The list is empty if the call may also invoke some other
+    /// procedure.
     ///
-    /// It is also empty if the choice among procedures of other files is made at run time. Such files usually use this
-    /// one, so their summaries would join many files into one cycle, and would yield only the union of their effects.
+    /// The list is also empty if the callee is chosen at run time among procedures of other files. Such files usually
+    /// use this file, so their summaries would join many files into one dependency cycle, and would yield only the
+    /// union of their effects.
     pub fn summarised(&self, site: &CallSite<'t>) -> Vec<ProcedureLocation<'t>> {
         let is_dispatched = matches!(site.form, CallForm::Bound | CallForm::Indirect) && site.known().is_none();
         let has_summary = |location: &ProcedureLocation<'_>| match location {
@@ -210,7 +214,7 @@ impl<'t> FileCalls<'t> {
         found.into_iter().map(|(file, definition)| (!definition.is_entry).then(|| location(file))).collect()
     }
 
-    /// Returns the external procedure of a name, unless different procedures have that name.
+    /// Returns the external procedure with this name, unless several different procedures have the name.
     fn only_external(&self, name: &'t str) -> Option<ProcedureLocation<'t>> {
         if let Some(own) = self.procedures.own_external(name) {
             return own.map(ProcedureLocation::Here);
@@ -220,7 +224,7 @@ impl<'t> FileCalls<'t> {
         Some(ProcedureLocation::OtherFile { file, module: None, name })
     }
 
-    /// Returns the targets of a procedure variable, and the interface of a single target.
+    /// Returns the targets of a procedure variable, and the target's interface if there is only one target.
     fn indirect(&self, symbol: SymbolId) -> (Vec<Option<ProcedureLocation<'t>>>, Option<&'t ProcedureInterface>) {
         let targets = variable(&self.procedures, symbol).and_then(|variable| self.program.indirect.get(&variable));
         let Some(targets) = targets else { return (vec![None], None) };

@@ -33,7 +33,7 @@ pub(super) enum ProcedureId {
         module: String,
         name: String,
     },
-    /// An internal procedure, by its file and the names of its hosts and itself.
+    /// An internal procedure, identified by its file and by its name qualified with its hosts' names.
     Internal(PathBuf, String),
 }
 
@@ -54,7 +54,7 @@ enum ProcedureValue {
     Unknown,
 }
 
-/// The flows of one file.
+/// The flows of procedures into procedure variables (by pointer assignment or argument passing) in one file.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(super) struct ProcedureFlows {
     flows: Vec<(ProcedureValue, ProcedureVariable)>,
@@ -62,7 +62,7 @@ pub(super) struct ProcedureFlows {
     untracked: Vec<(ProcedureId, u64)>,
 }
 
-/// Returns the bit of a position; positions beyond the last bit share it.
+/// Returns the bit for an argument position. All positions beyond the last bit share that bit.
 fn bit(position: usize) -> u64 {
     1 << position.min(u64::BITS as usize - 1)
 }
@@ -170,8 +170,8 @@ impl FlowCollector<'_, '_> {
         self.procedures.resolved.symbol_at(id, reference.as_name()?.name)
     }
 
-    /// Returns the value of a name that is assigned or passed. A procedure that is used so has callers whose arguments
-    /// are not tracked.
+    /// Returns the value of a name that is a pointer target or an actual argument. A procedure that is used in this way
+    /// may be called with arguments that are not tracked.
     fn value_of_symbol(&mut self, symbol: SymbolId) -> ProcedureValue {
         if !is_procedure(self.procedures, symbol) {
             return ProcedureValue::Unknown;

@@ -1,4 +1,4 @@
-//! The facts about calls that need the whole program.
+//! The information about calls that can be computed only from the whole program.
 
 use std::path::{Path, PathBuf};
 
@@ -24,7 +24,7 @@ impl FileLinkage {
     }
 }
 
-/// The external procedures of a program and the targets of its procedure variables. The default value knows none.
+/// The external procedures of a program and the targets of its procedure variables. The default value is empty.
 #[derive(Debug, Default)]
 pub struct ProgramCalls {
     /// The external procedures.
@@ -33,7 +33,8 @@ pub struct ProgramCalls {
 }
 
 impl ProgramCalls {
-    /// Runs both whole-program phases, for an analysis that needs no other part of the program model.
+    /// Collects and combines the call information of all files, for an analysis that needs no other part of the program
+    /// model.
     pub fn new(collector: &mut Collector<'_, '_>) -> Self {
         let files = collector.collect(&|view| FileLinkage::collect(&DesignatedCalls::new(view)));
         ProgramCalls::solve(&files.parts(|file| file), collector.project().paths())

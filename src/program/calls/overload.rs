@@ -6,7 +6,7 @@ use crate::syntax::{
     BinaryOperator, Expression, ExpressionKind, LiteralKind, Operations, Reference, StatementId, Tree, UnaryOperator,
 };
 
-/// Whether arguments fit an interface. The fit of a call is the least fit of its arguments.
+/// How well actual arguments match an interface. A call matches only as well as its worst-matching argument.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum ArgumentFit {
     No,
@@ -71,7 +71,8 @@ impl StatementTypes<'_> {
         ArgumentFit::from_knowledge(has_type).min(ArgumentFit::from_knowledge(has_rank))
     }
 
-    /// Returns whether a dummy argument of one type accepts an actual argument of another; `None` if that is not known.
+    /// Returns whether a dummy argument of type `dummy` accepts an actual argument of type `actual`, or `None` if that
+    /// is not known.
     fn accepts(self, dummy: SymbolType, actual: SymbolType) -> Option<bool> {
         if dummy.base == BaseType::Unlimited {
             return Some(true);
@@ -145,7 +146,7 @@ impl StatementTypes<'_> {
         type_.filter(|type_| !is_untyped && category(*type_).is_some())
     }
 
-    /// Returns the type of intrinsic operations, without its kind.
+    /// Returns the result type of a chain of intrinsic operations, without the kind.
     fn result_type(self, operations: &Operations) -> Option<SymbolType> {
         let mut widest = BaseType::Integer;
         for operand in operations.operands() {
@@ -161,8 +162,7 @@ impl StatementTypes<'_> {
     }
 }
 
-/// Returns a representative of all types that differ from a type only in kind. All derived types have one
-/// representative.
+/// Returns a type's category, which ignores the kind. All derived types are in one category.
 fn category(type_: SymbolType) -> Option<BaseType> {
     match type_.base {
         BaseType::Integer | BaseType::Logical | BaseType::Character => Some(type_.base),

@@ -8,7 +8,7 @@ use crate::syntax::{Tree, UnitId};
 /// A summary for each procedure of a file that other files can call.
 #[derive(Clone, Debug)]
 pub struct PublicProcedures<P> {
-    /// By module (`None` for external ones) and name.
+    /// The summaries, keyed by module (`None` for external procedures) and procedure name.
     by_name: BTreeMap<(Option<String>, String), P>,
     has_program: bool,
 }
@@ -29,8 +29,8 @@ impl<P> PublicProcedures<P> {
         PublicProcedures { by_name: named.collect(), has_program: tree.has_main_program() }
     }
 
-    /// Returns the module procedure or external procedure that a file refers to. An external procedure in the file of a
-    /// main program is not linked with any other main program.
+    /// Returns the module procedure or external procedure that a name denotes in the file `from`. An external procedure
+    /// in the file of a main program is not linked with any other main program.
     pub fn get(&self, module: Option<&str>, name: &str, from: &Tree) -> Option<&P> {
         if module.is_none() && self.has_program && from.has_main_program() {
             return None;

@@ -32,7 +32,7 @@ pub enum CallForm {
 pub enum CallResolution<'t> {
     /// Exactly this procedure of the project.
     Known(ProcedureLocation<'t>),
-    /// One of at least two procedures. `None` stands for those that are not in the project.
+    /// One of at least two procedures. `None` stands for any procedure that is not in the project.
     OneOf(Vec<Option<ProcedureLocation<'t>>>),
     /// A procedure of a well-known library or with BIND(C). It changes nothing but its arguments.
     Library(LibraryProcedure),
@@ -45,12 +45,12 @@ pub enum CallResolution<'t> {
 /// An actual argument, an operand, or the object of a type-bound call.
 #[derive(Clone, Debug)]
 pub struct SiteArgument<'t> {
-    /// The name of its dummy argument, if a keyword or a PASS attribute states it.
+    /// The name of the corresponding dummy argument, if a keyword or a PASS attribute states it.
     pub(in crate::program) keyword: Option<&'t str>,
-    /// The argument's expression. It is `None` for an alternate return, and for an operand that is the result of the
-    /// preceding operation.
+    /// The expression that is passed. It is `None` for an alternate return, and for an operand that is the result of
+    /// the preceding operation.
     pub(super) value: Option<Cow<'t, Expression>>,
-    /// Whether it is the passed object.
+    /// Whether the argument is the passed object of a type-bound call.
     pub is_object: bool,
 }
 
@@ -83,7 +83,7 @@ pub struct CallSite<'t> {
     pub name: &'t str,
     /// The span of the name, or of the operands.
     pub span: Span,
-    /// The arguments in the order of the text, followed by the passed object.
+    /// The arguments in source order, followed by the passed object.
     pub arguments: Vec<SiteArgument<'t>>,
     /// The explicit interface, if all possible procedures share it.
     pub interface: Option<&'t ProcedureInterface>,
@@ -94,13 +94,13 @@ pub struct CallSite<'t> {
 }
 
 impl<'t> CallSite<'t> {
-    /// Returns, for each of [`Self::arguments`], the position of its dummy argument among the given names (15.5.2.1).
-    /// A position may exceed the list. It is `None` if a keyword is not in the list.
+    /// Returns, for each of [`Self::arguments`], the position of the corresponding dummy argument in `dummies`
+    /// (15.5.2.1). A position may be beyond the end of `dummies`. It is `None` for a keyword that is not in `dummies`.
     pub fn associate<'n>(&self, dummies: impl Iterator<Item = &'n str>) -> Vec<Option<usize>> {
         associate(&self.arguments, &dummies.collect::<Vec<_>>())
     }
 
-    /// Returns the same positions according to [`Self::interface`].
+    /// Like `associate`, with the dummy arguments of [`Self::interface`].
     pub fn positions(&self) -> Vec<Option<usize>> {
         self.associate(self.interface.iter().flat_map(|it| &it.dummies).map(|dummy| dummy.name.as_str()))
     }
@@ -115,7 +115,7 @@ impl<'t> CallSite<'t> {
         self.arguments.iter().any(|argument| argument.keyword.is_some())
     }
 
-    /// Returns whether this is the call that a reference makes. The reference may be a copy of the one in the tree.
+    /// Returns whether this call site belongs to `reference`, which may be a copy of the reference in the syntax tree.
     pub fn is_made_by(&self, reference: &Reference) -> bool {
         self.reference.is_some_and(|own| {
             std::ptr::eq(own, reference) || own.parts[0].name == reference.parts[0].name && own == reference
@@ -127,7 +127,7 @@ impl<'t> CallSite<'t> {
         if let CallResolution::Known(location) = self.resolution { Some(location) } else { None }
     }
 
-    /// Returns the procedures that the call may invoke. `None` stands for those that are not in the project.
+    /// Returns the procedures that the call may invoke. `None` stands for any procedure that is not in the project.
     pub fn candidates(&self) -> Vec<Option<ProcedureLocation<'t>>> {
         match &self.resolution {
             CallResolution::Known(location) => vec![Some(*location)],

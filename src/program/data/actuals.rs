@@ -18,7 +18,7 @@ use crate::syntax::{
 pub struct ActualEvaluator<'e, 't> {
     pub sums: &'e SumEvaluator<'t>,
     specs: FxHashMap<SymbolId, (StatementId, &'t ArraySpec)>,
-    /// The extents of local arrays that have been asked for.
+    /// The cached extents of local arrays.
     extents: FxHashMap<SymbolId, Option<KnownExtents>>,
 }
 
@@ -81,8 +81,8 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
         Some(found)
     }
 
-    /// Returns the extents with which a local array is allocated, if an assignment can only give it the shape of
-    /// `target` instead. This covers saving an array and restoring it.
+    /// Returns the extents with which the local array `copy` is allocated, provided that its only other possible shape
+    /// is the shape of `target`. This covers code that saves an array and restores it later.
     fn copy_extents(&mut self, id: StatementId, target: &Reference, copy: &Reference) -> Option<KnownExtents> {
         let original = self.sums.scan.symbol(id, target).filter(|_| target.as_name().is_some())?;
         let symbol = self.sums.scan.symbol(id, copy).filter(|_| copy.as_name().is_some())?;
@@ -123,7 +123,8 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
         Some((0..usize::from(rank)).map(|dimension| extent_of(SizeOperand::Sibling(name.clone()), dimension)).collect())
     }
 
-    /// Returns the name of a local vector with the lower bound 1 that keeps its values from a statement on.
+    /// Returns the name of an actual argument that is a local rank-1 array with lower bound 1, if the array does not
+    /// change from this statement on.
     fn vector(&self, id: StatementId, actual: &Expression) -> Option<String> {
         let ExpressionKind::Reference(reference) = &actual.kind else { return None };
         let (name, symbol) = (reference.as_name()?, self.sums.scan.symbol(id, reference)?);
@@ -195,8 +196,8 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
         Some(spec.dimensions.iter().enumerate().map(extent).collect())
     }
 
-    /// Returns the extents of a local array that has one ALLOCATE statement and cannot get other bounds, except
-    /// those of `original`.
+    /// Returns the extents of a local array that has one ALLOCATE statement and can otherwise get only the bounds of
+    /// `original`.
     fn allocated_extents(&mut self, symbol: SymbolId, original: Option<SymbolId>) -> Option<KnownExtents> {
         let sums = self.sums;
         let variable = sums.resolved.symbol(symbol);

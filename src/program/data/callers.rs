@@ -8,7 +8,8 @@ use super::record::ActualSizes;
 use super::size::{SizeOperand, SizeSum, replace_operands, solve_for};
 use crate::program::effects::ProgramEffects;
 
-/// Adds the facts from callers. `has_main` says whether the project contains all callers of its public procedures.
+/// Adds the facts that follow from all calls of each procedure. `has_main` indicates whether the project contains all
+/// callers of its public procedures.
 pub fn add_caller_facts(program: &DataProcedures<'_>, effects: &ProgramEffects, has_main: bool, facts: &mut DataFacts) {
     let graph = program.graph;
     let has_known_calls = |&node: &usize| {
@@ -68,7 +69,7 @@ impl CallerSolver<'_, '_> {
         found
     }
 
-    /// Replaces the extents in a sum of a caller by their facts, and checks that all operands keep their values.
+    /// Replaces the array extents in a caller's sum with their known values, and checks that no operand can change.
     fn resolved(&self, caller: usize, sum: &SizeSum) -> Option<SizeSum> {
         let name = self.program.graph.name(caller);
         let sum = replace_operands(sum, &mut |operand| match operand {
@@ -98,7 +99,7 @@ impl CallerSolver<'_, '_> {
         }
     }
 
-    /// Expresses a sum of a caller by the dummy arguments of the callee and by module variables.
+    /// Rewrites a caller's sum in terms of the callee's dummy arguments and module variables.
     fn in_callee(&self, caller: usize, call: &ActualSizes, sum: &SizeSum) -> Option<SizeSum> {
         replace_operands(&self.resolved(caller, sum)?, &mut |operand| {
             let scalar = call
@@ -116,7 +117,7 @@ impl CallerSolver<'_, '_> {
         })
     }
 
-    /// Expresses a sum of the callee by the actual arguments of a call.
+    /// Rewrites a callee's sum in terms of the actual arguments of a call.
     fn in_caller(&self, caller: usize, call: &ActualSizes, sum: &SizeSum) -> Option<SizeSum> {
         let sum = replace_operands(sum, &mut |operand| match operand {
             SizeOperand::Local(dummy, None) => Some(call.scalars.iter().find(|(name, _)| name == dummy)?.1.clone()),

@@ -12,8 +12,8 @@ use crate::names::TypeId;
 use crate::program::scan::{CalleeForm, FileScan, UnresolvedChange, UnresolvedWrite, VariableWrite, WriteKind};
 use crate::syntax::{StatementId, UnitId, UnitKind};
 
-/// Lists the declarations, definitions and calls of a file. `is_primary` says whether this is its primary
-/// configuration.
+/// Lists the declarations, definitions and calls of a file. `is_primary` indicates whether the scan is of the file's
+/// primary preprocessor configuration.
 pub fn collect(scan: &FileScan<'_>, is_primary: bool) -> FileData {
     let sums = SumEvaluator::new(scan);
     let mut collector = DefinitionCollector {
@@ -64,7 +64,7 @@ impl UntimedDefinitions {
         }
     }
 
-    /// Adds a write to a designator of which only the names are known.
+    /// Adds a write to a designator whose declaration is unknown, so that only its names identify it.
     fn add_by_name(&mut self, write: UnresolvedWrite) {
         let change = match write.change {
             UnresolvedChange::Any => DataChange::Unknown,
@@ -82,7 +82,7 @@ struct DefinitionCollector<'c, 't> {
     arrays: ActualEvaluator<'c, 't>,
     procedures: Vec<ProcedureData>,
     untimed: UntimedDefinitions,
-    /// The types that have been recorded with a change.
+    /// The pairs of a derived type and a change that have already been recorded.
     structures: FxHashSet<(TypeId, DataChange)>,
 }
 
@@ -122,8 +122,8 @@ impl DefinitionCollector<'_, '_> {
         }
     }
 
-    /// Records a change of a whole structure by input or by a procedure outside the project. An assignment needs no
-    /// record: it copies a structure for which the facts hold.
+    /// Records a change of a whole structure by input or by a procedure outside the project. An assignment is not
+    /// recorded, because it copies a structure that already satisfies the facts.
     fn write_structure(&mut self, write: &VariableWrite<'_>) {
         let text = self.sums.scan.text;
         let change = match &write.kind {
@@ -157,7 +157,8 @@ impl DefinitionCollector<'_, '_> {
     }
 }
 
-/// Returns the effect of a write on a size. `is_direct` is false if the write is to an associate name.
+/// Returns the effect of a write on a size (an integer scalar). `is_direct` is false if the write is to an associate
+/// name.
 fn size_change(sums: &SumEvaluator<'_>, write: &VariableWrite<'_>, is_direct: bool) -> Option<DataChange> {
     Some(match &write.kind {
         WriteKind::Assigned(value) if is_direct => DataChange::Formula(Box::new(sums.formula(write, &[Some(value)]))),

@@ -1,4 +1,4 @@
-//! The declarations of sizes and deferred arrays.
+//! The declarations of sizes (integer scalars) and deferred arrays (ALLOCATABLE or POINTER arrays).
 
 use super::naming::{DataClass, component_name, data_class};
 use super::record::{DataDeclaration, DataLine, InitialData};
@@ -57,7 +57,7 @@ pub fn declarations(scan: &FileScan<'_>) -> Vec<DataDeclaration> {
     found
 }
 
-/// Returns the data name of a module variable that cannot change under another name.
+/// Returns the data name (such as `grid::nx`) of a module variable, unless the variable can change through an alias.
 fn tracked_variable(tree: &Tree, resolved: &Resolved, id: StatementId, name: Name) -> Option<String> {
     let symbol = resolved.symbol_at(id, name)?;
     let variable = resolved.symbol(symbol);

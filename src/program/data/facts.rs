@@ -1,4 +1,4 @@
-//! The facts about data that hold in the whole program.
+//! The facts about module variables, components and dummy arrays that hold throughout the program.
 
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -27,29 +27,30 @@ impl fmt::Display for FactOrigin {
     }
 }
 
-/// A fact about one size or deferred array.
+/// A fact about one size (integer scalar) or deferred array (ALLOCATABLE or POINTER array).
 #[derive(Clone, Debug)]
 pub struct DataFact {
     /// The content of the fact.
     pub kind: DataFactKind,
-    /// The first definition, or the declaration if there is no definition.
+    /// The first statement that defines the data, or the declaration if no statement does.
     pub origin: FactOrigin,
 }
 
-/// The content of a [`DataFact`]. The operands of the sums are module variables and sibling components.
+/// The content of a [`DataFact`]. The operands of the sums are module variables and other components of the same
+/// object.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum DataFactKind {
-    /// A size keeps its initial value.
+    /// The size always has this initial value.
     Initial(i64),
-    /// A size only gets constant values. These are the smallest and the largest.
+    /// The size is assigned only constants, between this minimum and this maximum.
     Range(i64, i64),
-    /// A size equals a sum of other sizes whenever it is defined.
+    /// Whenever the size is defined, it equals this sum of other sizes.
     Relation(SizeSum),
-    /// The lower and the upper bound of each dimension, where they are known, whenever an array is allocated.
+    /// Whenever the array is allocated, it has these lower and upper bounds. `None` is an unknown bound.
     Bounds(Vec<Option<SizeSum>>),
 }
 
-/// The extent of an assumed-shape dummy argument in all calls of its procedure.
+/// The extent that an assumed-shape dummy argument has in every call of its procedure.
 #[derive(Clone, Debug)]
 pub struct CallerFact {
     /// The name of the dummy argument.
@@ -58,20 +59,20 @@ pub struct CallerFact {
     pub dimension: usize,
     /// The extent in terms of module variables and dummy arguments on entry. A negative sum means the extent 0.
     pub extent: SizeSum,
-    /// The first call.
+    /// The location of the first call.
     pub origin: FactOrigin,
 }
 
-/// The facts about the data of a program. The default value knows nothing.
+/// The facts about the data of a program. The default value has no facts.
 #[derive(Debug, Default)]
 pub struct DataFacts {
     pub(super) facts: FxHashMap<String, DataFact>,
-    /// The facts from callers, by the name of the procedure, which is unique.
+    /// The facts that follow from callers, keyed by the procedure's name, which is unique.
     pub(super) from_callers: FxHashMap<String, Vec<CallerFact>>,
 }
 
 impl DataFacts {
-    /// Returns the fact about a data name.
+    /// Returns the fact about the variable or component with a data name such as `grid::nx`.
     pub fn fact(&self, name: &str) -> Option<&DataFact> {
         self.facts.get(name)
     }

@@ -13,18 +13,19 @@ pub enum DataClass {
     Allocatable(String),
     /// A POINTER array of a module or of a module's type, with its data name.
     Pointer(String),
-    /// The declaration was not found, so the designator may refer to any data with its last name.
+    /// The declaration was not found, so the designator may refer to any data whose name ends in the same variable or
+    /// component name.
     Unresolved,
-    /// No facts are derived about it.
+    /// No facts are derived about the designator.
     Untracked,
 }
 
-/// Returns the data name of a component.
+/// Returns the data name of a component, such as `grid::field%h`.
 pub fn component_name(module: &str, type_: &str, component: &str) -> String {
     format!("{module}::{type_}%{component}")
 }
 
-/// Returns the last name of a data name: `nx` for a variable and `%nx` for a component.
+/// Returns the last part of a data name: `nx` for the variable `grid::nx`, and `%h` for the component `grid::field%h`.
 pub fn last_name(name: &str) -> &str {
     let start = name.rfind('%').or_else(|| Some(name.rfind(':')? + 1));
     &name[start.unwrap_or(0)..]
@@ -63,7 +64,7 @@ pub fn data_class(tree: &Tree, resolved: &Resolved, symbol: SymbolId, components
     }
 }
 
-/// Returns the constructor of the class for a declaration, if such data is tracked.
+/// Returns the `DataClass` constructor for a declaration, or `None` if such data is not tracked.
 fn class(
     type_: Option<SymbolType>,
     shape: Option<&Shape>,

@@ -21,17 +21,17 @@ use super::record::{DataChange, DataDefinition, DataFormula};
 /// A definition with the index of its procedure.
 pub type PlacedDefinition<'f> = (usize, &'f DataDefinition);
 
-/// The definitions of one size or array, against which the definitions of its support are checked.
+/// All definitions of one size or array. Changes to its support (the sizes in its formula) are checked against them.
 pub struct FormulaSites<'g, 'f> {
     program: &'g DataProcedures<'f>,
     definitions: &'g [PlacedDefinition<'f>],
     formulas: Vec<(PlacedDefinition<'f>, &'f DataFormula)>,
-    /// The procedures that evaluate a formula in every call.
+    /// The procedures that evaluate one of the formulas every time they are called.
     always_evaluating: OnceCell<FixedBitSet>,
 }
 
 impl<'g, 'f> FormulaSites<'g, 'f> {
-    /// Takes all definitions of one size or array.
+    /// Creates the set from all definitions of one size or array.
     pub fn new(program: &'g DataProcedures<'f>, definitions: &'g [PlacedDefinition<'f>]) -> Self {
         let formula = |&(node, definition): &PlacedDefinition<'f>| match &definition.change {
             DataChange::Formula(formula) => Some(((node, definition), &**formula)),
@@ -41,7 +41,7 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
         FormulaSites { program, definitions, formulas, always_evaluating: OnceCell::new() }
     }
 
-    /// Returns whether the formulas stay true in spite of a definition of their support.
+    /// Returns whether the formulas still hold after a definition changes a size that they use.
     pub fn survive(&self, (node, definition): PlacedDefinition<'_>) -> bool {
         if self.is_repaired(node, definition) {
             return true;
@@ -57,7 +57,8 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
                 && self.is_evaluated_after(node, &definition.position, &mut FxHashSet::default())
     }
 
-    /// Tests case 1.
+    /// Returns whether the same procedure evaluates the formula again or releases the array (case 1 in the module
+    /// comment).
     fn is_repaired(&self, node: usize, definition: &DataDefinition) -> bool {
         let position = &definition.position;
         let mut own = self.definitions.iter().filter(|(other, _)| *other == node).map(|&(_, other)| other);

@@ -10,13 +10,13 @@ use crate::syntax::{ConstructKind, StatementId, StatementKind, Tree, UnitId};
 /// The position of a statement in the control structure of its procedure. All numbers are statement indices.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub struct ControlPosition {
-    /// The statement.
+    /// The index of the statement.
     pub index: u32,
-    /// The outermost loop around it.
+    /// The outermost loop around the statement.
     repeated: Option<Range<u32>>,
-    /// The innermost branch or loop around it.
+    /// The innermost branch or loop around the statement.
     block: Option<Range<u32>>,
-    /// The earlier branches of the IF and SELECT constructs around it.
+    /// The earlier branches of the IF and SELECT constructs around the statement.
     alternatives: Vec<Range<u32>>,
 }
 
@@ -38,7 +38,7 @@ impl ControlPosition {
         second.alternatives.iter().any(|branch| branch.contains(&first.index))
     }
 
-    /// Returns whether this statement is executed whenever another one is, unless the procedure is left early.
+    /// Returns whether this statement is executed whenever `other` is, unless the procedure returns early.
     pub fn accompanies(&self, other: &ControlPosition) -> bool {
         self.block.as_ref().is_none_or(|block| block.contains(&other.index))
     }

@@ -12,7 +12,8 @@ use crate::program::graph::CallGraph;
 pub struct PlacedProcedure<'f> {
     pub path: &'f Path,
     pub data: &'f ProcedureData,
-    /// The calls that may reach it, each with its caller. The calls of untimed procedures are not listed.
+    /// The calls that may invoke the procedure, each with its caller. Calls in procedures that may run at an unknown
+    /// time are not listed.
     pub callers: Vec<(usize, &'f DataCall)>,
     ancestors: OnceCell<FixedBitSet>,
 }
@@ -26,7 +27,7 @@ pub struct DataProcedures<'f> {
 }
 
 impl<'f> DataProcedures<'f> {
-    /// Takes the data of all files, which must be in the same order as in the graph.
+    /// Indexes the data of all files, which must be in the same order as in the graph.
     pub fn new(graph: &'f CallGraph, files: &[(&'f Path, &'f FileData)]) -> Self {
         let mut nodes = Vec::with_capacity(graph.procedure_count());
         for &(path, file) in files {
@@ -44,12 +45,12 @@ impl<'f> DataProcedures<'f> {
         DataProcedures { graph, nodes, untimed: graph.closure(roots, &|node, next| next.extend(graph.callees(node))) }
     }
 
-    /// Returns whether a call in a procedure may reach one of some procedures directly.
+    /// Returns whether a call in `caller` may directly invoke a procedure for which `is_wanted` holds.
     pub fn calls_any(&self, caller: usize, call: &DataCall, is_wanted: &dyn Fn(usize) -> bool) -> bool {
         self.graph.targets(caller, call.callee).procedures.iter().any(|&callee| is_wanted(callee))
     }
 
-    /// Returns the given procedures and all procedures that lead to them by calls that `is_followed` accepts.
+    /// Returns `procedures` and their direct and indirect callers, using only the calls that `is_followed` accepts.
     pub fn callers_of(&self, procedures: Vec<usize>, is_followed: &dyn Fn(&DataCall) -> bool) -> FixedBitSet {
         self.graph.closure(procedures, &|node, pending| {
             let calls = self.nodes[node].callers.iter().filter(|(_, call)| is_followed(call));

@@ -12,11 +12,13 @@ use crate::program::scan::{CalleeId, PassedArgument};
 #[derive(Clone, Default, Debug, Serialize, Deserialize)]
 pub struct FileData {
     pub(super) declarations: Vec<DataDeclaration>,
-    /// The procedures and main programs, followed by the untimed procedure.
+    /// The procedures and main programs, followed by the untimed procedure (a placeholder for code that may run at any
+    /// time).
     pub(super) procedures: Vec<ProcedureData>,
     /// Whether an include file is missing, other than that of a known library.
     pub(super) is_incomplete: bool,
-    /// Whether the primary configuration has a main program. One in another branch is often only a self-test.
+    /// Whether the primary preprocessor configuration has a main program. A main program in another `#if` branch is
+    /// often only a self-test.
     pub(super) has_main_program: bool,
 }
 
@@ -27,12 +29,12 @@ pub struct DataLine {
     pub number: u32,
 }
 
-/// The declaration of a size or a deferred array that can change only where it is named.
+/// The declaration of a size or a deferred array that cannot change through an alias.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct DataDeclaration {
     pub name: String,
     pub initial: InitialData,
-    /// Whether only its own module can name it.
+    /// Whether the data is accessible only in its own module.
     pub is_private: bool,
     pub line: DataLine,
 }
@@ -50,7 +52,7 @@ pub enum InitialData {
 pub struct ProcedureData {
     pub line: DataLine,
     pub is_main: bool,
-    /// Whether it is PRIVATE or internal.
+    /// Whether the procedure is PRIVATE or internal.
     pub is_private: bool,
     pub definitions: Vec<DataDefinition>,
     pub calls: Vec<DataCall>,
@@ -74,7 +76,7 @@ pub struct ActualSizes {
     pub line: DataLine,
     /// The values of integer scalars.
     pub scalars: Vec<(String, SizeSum)>,
-    /// The names in the caller of integer vectors with the lower bound 1.
+    /// The caller's names for the arguments that are rank-1 integer arrays with lower bound 1.
     pub vectors: Vec<(String, String)>,
     pub arrays: Vec<(String, KnownExtents)>,
 }
@@ -85,7 +87,7 @@ pub struct DataDefinition {
     pub subject: DataSubject,
     pub change: DataChange,
     pub position: ControlPosition,
-    /// The text of the object if the subject is a component, and otherwise empty.
+    /// If `subject` is a component, the source text of its object (`g` for `g%nx`). Otherwise empty.
     pub object: String,
 }
 
@@ -94,7 +96,7 @@ pub struct DataDefinition {
 pub enum DataSubject {
     /// The data with this data name.
     Exact(String),
-    /// All data with this last name.
+    /// All data whose name ends in this variable or component name, such as `nx` or `%nx`.
     LastName(String),
     /// All components of the types with this name.
     Components(String),
@@ -103,28 +105,31 @@ pub enum DataSubject {
 /// The effect of a definition.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub enum DataChange {
-    /// It assigns a size or allocates an array.
+    /// The statement assigns a size or allocates an array.
     Formula(Box<DataFormula>),
-    /// It changes the value of a size, or the elements of an array but not its bounds.
+    /// The statement changes the value of a size, or the elements of an array but not its bounds.
     Value,
-    /// It assigns an allocatable array an expression whose array operands have these extents.
+    /// The statement assigns an expression to an allocatable array. The expression's array operands have these extents.
     ShapeOf(Vec<KnownExtents>),
-    /// It deallocates or nullifies an array.
+    /// The statement deallocates or nullifies an array.
     Release,
-    /// It passes the data to a procedure.
+    /// The statement passes the data to a procedure.
     Passed(PassedArgument),
-    /// It may change the value or the bounds in any way.
+    /// The statement may change the value or the bounds in any way.
     Unknown,
 }
 
-/// The value of a size, or the bounds of an array, in terms of module variables and sibling components.
+/// The value of a size, or the bounds of an array, in terms of module variables and other components of the same
+/// object.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub struct DataFormula {
     /// One sum for a size; the lower and the upper bound of each dimension for an array.
     pub sums: Vec<Option<SizeSum>>,
-    /// The first statement that reads the support, which may copy it to a local variable.
+    /// The first statement that reads a size used in the formula. It may precede the definition, if it copies the size
+    /// to a local variable.
     pub since: ControlPosition,
-    /// The indices of the assignments that store a local variable of the formula in its support.
+    /// The indices of the assignments, such as `f%n = n`, that store a local variable of the formula in a size that the
+    /// formula uses.
     pub stores: Vec<u32>,
     pub line: DataLine,
 }

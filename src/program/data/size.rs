@@ -9,13 +9,13 @@ use crate::syntax::{BinaryOperator, Expression, ExpressionKind, UnaryOperator};
 /// An integer that a [`SizeSum`] refers to.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum SizeOperand {
-    /// A module variable, by its data name.
+    /// A module variable, identified by its data name, such as `grid::nx`.
     Variable(String),
-    /// A component, by its data name, of the object that the sum describes.
+    /// Another component of the object that the sum describes, identified by its data name.
     Sibling(String),
-    /// A variable of one procedure as it is written (`n`, `g%nx`), with a constant subscript if it is a vector.
+    /// A variable of one procedure as it is written (`n`, `g%nx`), with a constant subscript if it is a rank-1 array.
     Local(String, Option<i64>),
-    /// The extent of an array in a dimension that counts from 0.
+    /// The extent of an array in one dimension. Dimensions count from 0.
     Extent(Box<SizeOperand>, usize),
 }
 

@@ -13,7 +13,7 @@ use super::record::{DataChange, DataDeclaration, DataDefinition, DataFormula, Da
 use super::size::{SizeOperand, SizeSum, replace_operands};
 use crate::program::effects::{LinkedArgument, ProgramEffects};
 
-/// Maximum length of a chain of relations that is followed to compare two extents.
+/// The maximum number of relations between sizes that are substituted in turn to compare two extents.
 const MAX_RELATIONS: usize = 6;
 
 /// Derives the facts about the data of a program. Its files must be in the same order as in the call graph.
@@ -38,15 +38,15 @@ pub fn solve(files: &[(&Path, &FileData)], effects: &ProgramEffects) -> DataFact
     facts
 }
 
-/// The declarations and definitions of one data name. Several modules of one name share their data names.
+/// The declarations and definitions of one data name. Modules with the same name share their data names.
 #[derive(Default)]
 struct DataHistory<'f> {
     declarations: Vec<(&'f Path, &'f DataDeclaration)>,
-    /// The definitions that count if it is a size.
+    /// The definitions that are relevant if the data is a size.
     of_value: Vec<PlacedDefinition<'f>>,
-    /// The definitions that count if it is an array.
+    /// The definitions that are relevant if the data is an array.
     of_bounds: Vec<PlacedDefinition<'f>>,
-    /// Whether a structure constructor may set it.
+    /// Whether a structure constructor may set the data.
     is_constructed: bool,
 }
 
@@ -145,7 +145,7 @@ impl<'g, 'f> DataProgram<'g, 'f> {
         Some((formulas, origin?))
     }
 
-    /// Returns the sums on which all definitions agree and whose support does not change afterwards.
+    /// Returns the sums on which all definitions agree, keeping only sums whose operands do not change afterwards.
     fn lasting_sums(
         &self,
         name: &str,
@@ -227,8 +227,8 @@ impl<'g, 'f> DataProgram<'g, 'f> {
         })
     }
 
-    /// Removes the bounds of each array that an assignment may reallocate. An assignment keeps the bounds if an operand
-    /// of its right side has the extents of the array.
+    /// Removes the facts about the bounds of each array that an assignment may reallocate. An assignment keeps the
+    /// bounds if an operand of its right side has the extents of the array.
     fn drop_reshaped(&self, facts: &mut DataFacts) {
         loop {
             let is_reshaped = |name: &&String| {
@@ -266,7 +266,7 @@ fn has_extents(facts: &DataFacts, array: &str, extents: &[Option<SizeSum>]) -> b
     !extents.is_empty() && dimensions.all(|(at, extent)| extent.as_ref().and_then(|it| is_extent(at, it)) == Some(true))
 }
 
-/// Replaces the extents and the sizes in a sum by their facts, at most `depth` times in a row.
+/// Replaces the extents and sizes in a sum with their known values, recursively up to `depth` levels.
 fn expanded(facts: &DataFacts, sum: &SizeSum, depth: usize) -> Option<SizeSum> {
     replace_operands(sum, &mut |operand| {
         let (SizeOperand::Variable(name) | SizeOperand::Sibling(name)) =

@@ -10,7 +10,7 @@ use crate::syntax::{BinaryOperator, Expression, ExpressionKind, LiteralKind, Sta
 pub struct StatedFact {
     /// The text in the configuration.
     pub text: String,
-    /// The place in the configuration, as `path:line`.
+    /// The location in the configuration file, as `path:line`.
     pub place: String,
     /// The difference of the two sides. Each operand is a [`SizeOperand::Local`] in lower case.
     pub sum: SizeSum,

@@ -1,7 +1,7 @@
 //! Evaluates the integer expressions of a procedure as sums of sizes.
 //!
-//! A local variable that is assigned once stands for its expression. Any other local variable is an operand of its own,
-//! provided that it cannot change after the statement at hand.
+//! A local variable that is assigned once stands for its expression. Any other local variable becomes an operand of the
+//! sum, provided that it cannot change after the current statement.
 
 use rustc_hash::FxHashMap;
 
@@ -16,7 +16,7 @@ use crate::syntax::visit::walk_subexpressions;
 use crate::syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Name, Reference, StatementId, Tree, UnitId};
 use crate::values::ExpressionContext;
 
-/// Maximum length of a chain of local copies that is substituted.
+/// The maximum length of a chain of copies between local variables, as in `m = n; k = m`, that is substituted.
 const MAX_COPIES: usize = 4;
 
 /// Evaluates the expressions of one file.
@@ -31,9 +31,9 @@ pub struct SumEvaluator<'t> {
 
 /// The state of the evaluation of one formula.
 struct SumContext<'c> {
-    /// The text of the object whose components are siblings.
+    /// The source text of the object that the formula describes: `g` in `allocate (g%x(g%n))`.
     object: &'c str,
-    /// The first statement whose expression was used.
+    /// The earliest statement whose expression the evaluation has used.
     since: StatementId,
     depth: usize,
 }
@@ -65,7 +65,7 @@ impl<'t> SumEvaluator<'t> {
         data_class(self.tree, self.resolved, symbol, &components)
     }
 
-    /// Returns the text of the object of a component, and an empty text for a variable.
+    /// Returns the source text of a component's object (`g` for `g%nx`), or an empty string for a plain variable.
     pub fn object(&self, statement: StatementId, reference: &Reference) -> String {
         let context = self.context(statement);
         let mut text = String::new();
@@ -86,7 +86,7 @@ impl<'t> SumEvaluator<'t> {
             && matches!(variable.kind, SymbolKind::Variable)
     }
 
-    /// Returns whether a variable of the unit of a statement keeps its value from that statement on.
+    /// Returns whether a local variable cannot change from `statement` on.
     pub fn is_settled(&self, statement: StatementId, symbol: SymbolId) -> bool {
         let variable = self.resolved.symbol(symbol);
         let Some(writes) = self.scan.writes_of(symbol) else { return false };
@@ -145,7 +145,7 @@ impl<'t> SumEvaluator<'t> {
         copied.or_else(|| Some(SizeSum::atom(SizeOperand::Local(name, element))))
     }
 
-    /// Returns the value of the only assignment to a local variable that is undefined before it.
+    /// Returns the value of a local variable that is assigned exactly once and is undefined before that assignment.
     fn copied(&self, symbol: SymbolId, context: &mut SumContext<'_>) -> Option<SizeSum> {
         let variable = self.resolved.symbol(symbol);
         let [VariableWrite { statement, kind: WriteKind::Assigned(value), .. }] = self.scan.writes_of(symbol)? else {
@@ -185,8 +185,9 @@ impl<'t> SumEvaluator<'t> {
         DataFormula { sums, since: self.positions.position(since), stores, line: line_of(self.tree, id) }
     }
 
-    /// Expresses a local variable by a size in which the same procedure stores it: `n` by `f%n` after `f%n = n`.
-    /// Returns the assignment too. A size is expressed only by earlier sizes, so that no two define each other.
+    /// Rewrites a local variable as a size in which the same procedure stores it: `n` becomes `f%n` after `f%n = n`.
+    /// Also returns that assignment. A size is expressed only in terms of earlier sizes, so that no two sizes define
+    /// each other.
     fn stored(
         &self,
         write: &VariableWrite<'_>,

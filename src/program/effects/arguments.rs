@@ -5,11 +5,11 @@ use crate::intrinsics::{self, LibraryProcedure, library_procedure};
 use crate::program::graph::{CallGraph, CallTargets};
 use crate::program::scan::{CalleeForm, PassedArgument};
 
-/// An actual argument of a linked call.
+/// An actual argument of a call whose possible callees have been looked up in the call graph.
 #[derive(Clone, Copy)]
 pub struct LinkedArgument<'a> {
     pub(super) targets: &'a CallTargets,
-    /// The position, from 0.
+    /// The argument's position in the call, counted from 0.
     pub(super) position: usize,
     pub(super) keyword: Option<&'a str>,
     /// The number of arguments of the call.
@@ -17,7 +17,7 @@ pub struct LinkedArgument<'a> {
 }
 
 impl<'a> LinkedArgument<'a> {
-    /// Links an argument of a call in a procedure.
+    /// Looks up the possible callees for an argument of a call in `caller`.
     pub fn new(graph: &'a CallGraph, caller: usize, argument: &'a PassedArgument) -> Self {
         let PassedArgument { callee, position, keyword, count } = argument;
         let targets = graph.targets(caller, *callee);
@@ -65,7 +65,7 @@ impl DummyEffects {
         effects
     }
 
-    /// Marks the dummy arguments of a procedure that its callees change. Returns whether any of them is new.
+    /// Marks the dummy arguments of a procedure that its callees change. Returns whether any was newly marked.
     fn add_changes_by_callees(&mut self, graph: &CallGraph, node: usize, own: &OwnEffects) -> bool {
         let mut has_grown = false;
         for (index, dummy) in own.dummies.iter().flatten().enumerate() {
@@ -84,7 +84,8 @@ impl DummyEffects {
         self.procedures[procedure].1.iter().flatten().any(|dummy| dummy.name == name && !dummy.is_changed)
     }
 
-    /// Returns whether a call may change an argument. If it is known to be an integer, fewer procedures may be meant.
+    /// Returns whether a call may change an argument. `is_integer` rules out callees whose dummy argument has another
+    /// type.
     pub fn may_change(&self, argument: LinkedArgument<'_>, is_integer: bool) -> bool {
         let CallTargets { name, form, .. } = argument.targets;
         let is_changed = |procedure: &str, dummy: &DummyEffect| {
@@ -105,8 +106,8 @@ impl DummyEffects {
         self.any_dummy(argument, &|_, _| false, &|name| argument.is_changed_by_library(name))
     }
 
-    /// Tests each dummy argument that an actual argument may be associated with, and each callee that is not part of
-    /// the project. Both tests receive the name of the procedure.
+    /// Returns whether `test` holds for any dummy argument that may receive the actual argument, or `test_missing`
+    /// holds for any callee outside the project. Both tests receive the callee's name.
     fn any_dummy(
         &self,
         argument: LinkedArgument<'_>,

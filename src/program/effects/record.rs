@@ -1,4 +1,4 @@
-//! The *collect* phase: lists the variables that each procedure of a file changes by itself or passes on.
+//! The *collect* phase: lists the variables that each procedure of a file changes directly or passes as arguments.
 
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
@@ -13,34 +13,35 @@ use crate::syntax::{Attribute, DummyArgument, Intent, StatementKind, UnitId};
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub struct FileEffects {
     pub(super) variables: Vec<ModuleVariable>,
-    /// The procedures and main programs, followed by the untimed procedure.
+    /// The procedures and main programs, followed by the untimed procedure (a placeholder for code that may run at any
+    /// time).
     pub(super) procedures: Vec<OwnEffects>,
 }
 
 /// The declaration of a module variable of intrinsic type.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct ModuleVariable {
-    /// Its name in the form `module::name`.
+    /// The variable's name in the form `module::name`.
     pub(super) name: String,
     pub(super) exposure: VariableExposure,
     pub(super) is_integer: bool,
 }
 
-/// The code that can change a module variable, from the least to the most.
+/// Which code can change a module variable. The variants are ordered from least to most exposed.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub(super) enum VariableExposure {
-    /// Only its own module: it is PRIVATE or PROTECTED.
+    /// Only the variable's own module, because the variable is PRIVATE or PROTECTED.
     Module,
-    /// Every user of its module.
+    /// Any code that uses the variable's module.
     Public,
-    /// Also code that does not name it, for example through a pointer.
+    /// Even code that does not name the variable, for example through a pointer.
     Aliased,
 }
 
 /// The effects of a procedure without those of its callees.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(super) struct OwnEffects {
-    /// The dummy arguments, or `None` for a separate module procedure, which does not repeat its interface.
+    /// The effects on the dummy arguments; `None` for a separate module procedure, which does not repeat its interface.
     pub(super) dummies: Option<Vec<DummyEffect>>,
     pub(super) changes: Vec<VariableChange>,
 }
@@ -50,7 +51,8 @@ pub(super) struct OwnEffects {
 pub(super) struct VariableChange {
     /// `module::name`, or only the name if its declaration is not known.
     pub(super) variable: String,
-    /// The argument as which the variable is passed, if it changes only if the callee changes that argument.
+    /// The call argument in which the variable is passed. If set, the variable changes only if the callee changes that
+    /// argument.
     pub(super) passed: Option<PassedArgument>,
 }
 
@@ -59,13 +61,14 @@ pub(super) struct VariableChange {
 pub(super) struct DummyEffect {
     pub(super) name: String,
     pub(super) is_optional: bool,
-    /// Whether its type rules out an integer actual argument.
+    /// Whether the dummy argument's type rules out an integer actual argument.
     pub(super) has_other_type: bool,
-    /// Whether the procedure may change its value.
+    /// Whether the procedure may change the dummy argument's value.
     pub(super) is_changed: bool,
-    /// Whether the procedure may change its bounds.
+    /// Whether the procedure may change the dummy argument's bounds.
     pub(super) is_reshaped: bool,
-    /// The arguments as which it is passed on. Their callees decide whether it changes, unless `is_changed` is set.
+    /// The call arguments in which this dummy argument is passed on. Unless `is_changed` is set, those callees
+    /// determine whether it changes.
     pub(super) passed: Vec<PassedArgument>,
 }
 
@@ -107,21 +110,22 @@ fn is_declared(variable: &Symbol) -> bool {
     !variable.is_doubtful && !matches!(variable.kind, SymbolKind::Unknown)
 }
 
-/// Returns the change that a write makes to every module variable of its name, unless it writes to a component.
+/// Converts a write to an unresolved name into a change of every module variable with that name. Returns `None` for a
+/// write to a component.
 fn unresolved_change(write: &UnresolvedWrite) -> Option<VariableChange> {
     let passed = if let UnresolvedChange::Passed(argument) = &write.change { Some(argument.clone()) } else { None };
     (!write.name.starts_with('%')).then(|| VariableChange { variable: write.name.clone(), passed })
 }
 
-/// Returns the argument as which a write passes a variable, if the callee is to decide whether it changes. Arrays of
-/// data count as changed instead: they are most of the arguments of a program, and few conditions depend on them.
+/// Returns the call argument in which a write passes a variable, if the callee determines whether the variable changes.
+/// Data arrays simply count as changed: they make up most of a program's arguments, and few conditions depend on them.
 fn followed_argument<'w>(variable: &Symbol, write: &'w VariableWrite<'_>) -> Option<&'w PassedArgument> {
     let WriteKind::Passed(argument, _) = &write.kind else { return None };
     (variable.shape.is_none() || variable.type_.is_none_or(|type_| !type_.base.is_data())).then_some(argument)
 }
 
 /// Returns whether a variable has a derived type. Such a variable may also change through its type-bound procedures and
-/// its pointer components, which are not followed.
+/// its pointer components, which are not tracked.
 fn is_structure(variable: &Symbol) -> bool {
     variable.type_.is_some_and(|type_| type_.derived().is_some())
 }

@@ -10,24 +10,25 @@ use crate::program::calls::{CallForm, CallResolution, CallSite, qualified_name};
 use crate::program::graph::{CallGraph, CallTargets};
 use crate::program::scan::{CalleeForm, CalleeName};
 
-/// A module variable whose changes are followed. Variables of the same name in modules of the same name count as one.
+/// A module variable whose changes are tracked. Variables of the same name in modules of the same name count as one.
 #[derive(Clone, Copy, Debug)]
 struct FollowedVariable {
-    /// Its number in the sets of variables.
+    /// The variable's index in the bit sets of variables.
     index: usize,
     exposure: VariableExposure,
     is_integer: bool,
 }
 
-/// The effects of the procedures of one component of the call graph, with those of all their callees.
+/// The effects of the procedures of one strongly connected component of the call graph, with those of all their
+/// callees.
 #[derive(Debug, Default)]
 struct ComponentChanges {
     variables: FixedBitSet,
-    /// Whether they may call code outside the project.
+    /// Whether the procedures may call code outside the project.
     leaves_project: bool,
 }
 
-/// The side effects of the procedures of a program. The default value knows nothing, so every call may change anything.
+/// The side effects of the procedures of a program. With the default value, every call may change anything.
 #[derive(Debug, Default)]
 pub struct ProgramEffects {
     pub(in crate::program) graph: CallGraph,
@@ -80,7 +81,8 @@ impl ProgramEffects {
         effects
     }
 
-    /// Adds the changes that a procedure makes by itself. `by_name` has the variables of each unqualified name.
+    /// Adds the changes that a procedure makes directly. `by_name` maps each unqualified name to the module variables
+    /// with that name.
     fn add_own_changes(
         &self,
         node: usize,
@@ -106,7 +108,8 @@ impl ProgramEffects {
         self.components[self.component_of[procedure]].leaves_project
     }
 
-    /// Returns whether some procedures may change a variable. `is_open` adds the procedures outside the project.
+    /// Returns whether any of `procedures` may change a variable. If `is_open` is set, procedures outside the project
+    /// count too.
     fn may_change(&self, variable: &str, procedures: &[usize], is_open: bool) -> bool {
         let Some(&FollowedVariable { index, exposure, .. }) = self.variables.get(variable) else { return true };
         let is_exposed = match exposure {
@@ -119,13 +122,14 @@ impl ProgramEffects {
             || procedures.iter().any(|&node| self.components[self.component_of[node]].variables.contains(index))
     }
 
-    /// Returns whether the variable `module::name` keeps its value during every call of the procedures with a name.
+    /// Returns whether the variable `module::name` keeps its value during every call of every procedure named
+    /// `procedure`.
     pub fn is_fixed_in(&self, variable: &str, procedure: &str) -> bool {
         let procedures = self.graph.named(procedure);
         !procedures.is_empty() && !self.may_change(variable, procedures, false)
     }
 
-    /// Returns the effects of a call in a file with these procedures.
+    /// Returns the side effects of a call. `procedures` are the procedures of the file that contains the call.
     pub fn of_call(&self, procedures: &FileProcedures<'_>, site: &CallSite<'_>) -> CallChanges<'_> {
         let names = site.candidates().into_iter().map(|location| Some(qualified_name(procedures, location?)));
         let resolved: Option<Vec<String>> = names.collect();
@@ -156,8 +160,8 @@ pub struct CallChanges<'p> {
 }
 
 impl CallChanges<'_> {
-    /// Returns whether the call may change the variable `module::name`, other than as an argument. This is true for any
-    /// other name.
+    /// Returns whether the call may change the variable `module::name`, other than as an argument. Returns `true` if
+    /// `variable` is not a tracked module variable.
     pub fn may_change(&self, variable: &str) -> bool {
         self.effects.may_change(variable, &self.targets.procedures, self.is_open)
     }

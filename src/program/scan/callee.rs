@@ -12,7 +12,7 @@ pub enum CalleeForm {
     Bound,
     /// By a dummy procedure or a procedure pointer.
     Indirect,
-    /// The name may also be an array, because its declaration is not known.
+    /// By a name whose declaration is not known, so that the reference may be an array element instead.
     ArrayOrFunction,
 }
 
@@ -61,11 +61,11 @@ impl CalleeTable {
     }
 }
 
-/// The place of a variable in the argument list of a call.
+/// The position of a variable in the argument list of a call.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub struct PassedArgument {
     pub callee: CalleeId,
-    /// The position, from 0.
+    /// The argument's position, counted from 0.
     pub position: usize,
     pub keyword: Option<String>,
     /// The number of arguments of the call.

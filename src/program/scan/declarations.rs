@@ -38,10 +38,10 @@ pub fn data_values(set: &DataSet) -> Vec<(Identifier, &Expression)> {
     }
 }
 
-/// The other names by which the procedures and variables of a file may be meant.
+/// The aliases through which the procedures and variables of a file may be referenced.
 #[derive(Default)]
 pub struct DeclaredAliases {
-    /// Pairs of a name and a name that it may stand for: generic names, bindings and renames.
+    /// Pairs of an alias and a name that it may stand for. Aliases are generic names, bindings and renames.
     pub named: Vec<(String, String)>,
     /// The procedures that are called without being named: final procedures, defined operations and assignments.
     pub implicit: Vec<String>,

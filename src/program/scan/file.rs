@@ -12,7 +12,7 @@ use crate::syntax::{
     Attribute, ExpressionKind, Intent, Name, Reference, StatementId, StatementKind, Tree, UnitId, UnitKind,
 };
 
-/// The writes and the references to procedures in all text of a file, in the order of the statements.
+/// The writes and the references to procedures in a file, including its inactive text, in statement order.
 pub struct ScannedText<'t> {
     tree: &'t Tree,
     resolved: &'t Resolved,
@@ -20,7 +20,7 @@ pub struct ScannedText<'t> {
     pub writes: Vec<VariableWrite<'t>>,
     pub mentions: Vec<ProcedureMention<'t>>,
     pub hidden: HiddenAccesses,
-    /// Pairs of a name and a name that it may stand for: generic names, bindings and renames.
+    /// Pairs of an alias and a name that it may stand for. Aliases are generic names, bindings and renames.
     pub aliases: Vec<(String, String)>,
 }
 
@@ -38,23 +38,24 @@ impl<'t> ScannedText<'t> {
         ScannedText { tree, resolved, callees: callees.names, writes, mentions, hidden, aliases: aliases.named }
     }
 
-    /// Returns a callee of this file.
+    /// Returns the callee with the given id.
     pub fn callee(&self, id: CalleeId) -> &CalleeName {
         &self.callees[id.index()]
     }
 }
 
-/// A scanned file with its indices.
+/// A scanned file, with its writes indexed for lookup.
 pub struct FileScan<'t> {
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
     pub text: &'t ScannedText<'t>,
-    /// The procedures and main programs in source order. The untimed procedure has the index after the last one.
+    /// The procedures and main programs in source order. The untimed procedure (a placeholder for code that may run at
+    /// any time) has the index after the last one.
     pub units: Vec<UnitId>,
     modules: Vec<ModuleSummary>,
     /// The writes of each variable that does not belong to a module.
     local_writes: FxHashMap<SymbolId, Vec<&'t VariableWrite<'t>>>,
-    /// The names that hidden text may change.
+    /// The names that hidden text (inactive `#if` branches, `!$` lines and unparsed statements) may change.
     hidden_names: FxHashSet<&'t str>,
 }
 
@@ -92,13 +93,14 @@ impl<'t> FileScan<'t> {
         self.units.binary_search(&self.tree.unit_of[statement]?).ok()
     }
 
-    /// Returns whether a module of the file hides a name from its users.
+    /// Returns whether a name is PRIVATE in a module of this file.
     pub fn is_private(&self, module: Name, name: Name) -> bool {
         let module = self.modules.iter().find(|summary| summary.name == self.tree.names.text(module));
         module.is_some_and(|module| !module.access.is_public(self.tree.names.text(name)))
     }
 
-    /// Returns whether only its own module can change a variable that a type declaration statement declares.
+    /// Returns whether a module variable can be changed only by its own module. `declaration` is the variable's type
+    /// declaration statement.
     pub fn is_protected(&self, module: Name, declaration: StatementId, variable: Name) -> bool {
         let kind = &self.tree.statements[declaration].kind;
         matches!(kind, StatementKind::TypeDeclaration(it) if it.attributes.contains(&Attribute::Protected))
@@ -110,7 +112,7 @@ impl<'t> FileScan<'t> {
         self.tree.source.missing_includes.iter().any(|(_, file)| names::external::external_include(file).is_none())
     }
 
-    /// Returns the symbol of the first name of a reference.
+    /// Returns the symbol of the first name in a reference: `a` in `a(i)%b`.
     pub fn symbol(&self, statement: StatementId, reference: &Reference) -> Option<SymbolId> {
         self.resolved.symbol_at(statement, reference.parts.first()?.name.name)
     }
@@ -138,7 +140,8 @@ impl<'t> FileScan<'t> {
         (statement, reference)
     }
 
-    /// Returns the writes of a variable that does not belong to a module, or `None` if some may be unknown.
+    /// Returns the writes of a variable that does not belong to a module, or `None` if the variable may have other,
+    /// unknown writes.
     pub fn writes_of(&self, symbol: SymbolId) -> Option<&[&'t VariableWrite<'t>]> {
         let variable = self.resolved.symbol(symbol);
         if variable.is_dummy && variable.intent == Some(Intent::In) && !variable.is_pointer {

@@ -7,10 +7,10 @@ use super::writes::{FileWrites, WriteKind};
 use crate::source::{FormChoice, PrescanOptions, SourceForm, Span, is_name_byte, prescan};
 use crate::syntax::{ExpressionKind, Reference, StatementKind, Tree, nesting};
 
-/// A write to a designator of which only the names are known.
+/// A write to a designator whose declaration is unknown, so that only its names identify it.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct UnresolvedWrite {
-    /// The last name: `nx` for a variable and `%nx` for a component.
+    /// The last name in the designator: `nx` for a variable and `%nx` for a component.
     pub name: String,
     pub change: UnresolvedChange,
 }
@@ -18,15 +18,15 @@ pub struct UnresolvedWrite {
 /// The effect of an [`UnresolvedWrite`].
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub enum UnresolvedChange {
-    /// It may change the value or the bounds.
+    /// The statement may change the value or the bounds.
     Any,
-    /// It may change the value, but not the bounds.
+    /// The statement may change the value, but not the bounds.
     Value,
-    /// It deallocates or nullifies.
+    /// The statement deallocates or nullifies the designator.
     Released,
-    /// It passes the whole variable or component to a procedure.
+    /// The statement passes the whole variable or component to a procedure.
     Passed(PassedArgument),
-    /// It passes an element, a section or a substring.
+    /// The statement passes an element, a section or a substring.
     PartPassed,
 }
 
@@ -50,7 +50,7 @@ impl UnresolvedWrite {
     }
 }
 
-/// The writes and calls in the hidden text of a file.
+/// The writes and calls in a file's hidden text: inactive `#if` branches, `!$` lines and unparsed statements.
 #[derive(Default)]
 pub struct HiddenAccesses {
     /// The writes, each listed once.
@@ -79,7 +79,8 @@ impl HiddenAccesses {
         hidden
     }
 
-    /// Takes every word of an unparsed statement for data that it changes and for a procedure that it calls.
+    /// Treats every word of an unparsed statement both as a variable that may change and as a procedure that may be
+    /// called.
     fn add_unparsed(&mut self, tree: &Tree, called: &mut Vec<String>) {
         for (id, statement) in tree.statements.iter_enumerated() {
             if let StatementKind::Entry { .. } = statement.kind

@@ -2,8 +2,9 @@
 //! the facts about data are all collected from it.
 //!
 //! *Hidden text* is text whose names cannot be resolved: inactive `#if` branches, `!$` lines and unparsed statements.
-//! Its writes and calls are *untimed*: they may happen at any time. So may the calls of a procedure that is passed or
-//! assigned. Each file has one more procedure than it defines, the *untimed procedure*, which holds all of these.
+//! Its writes and calls are *untimed*: they may happen at any time. Calls of a procedure that is passed as an argument
+//! or assigned to a pointer are untimed too. Each file gets one artificial procedure, the *untimed procedure*, which
+//! holds all untimed writes and calls.
 
 mod callee;
 mod declarations;

@@ -27,13 +27,14 @@ pub enum WriteKind<'t> {
     Allocated(Option<&'t Expression>),
     /// DEALLOCATE, NULLIFY or `=> null()`.
     Released,
-    /// It gets other bounds by a pointer assignment or by MOVE_ALLOC.
+    /// The array gets new bounds from a pointer assignment or from MOVE_ALLOC.
     Reshaped,
-    /// It is an actual argument. The flag is false if the interface shows that the callee cannot change its bounds.
+    /// The designator is an actual argument. The flag is false if the interface shows that the callee cannot change its
+    /// bounds.
     Passed(PassedArgument, bool),
-    /// It gets an unknown value, for example by READ.
+    /// The designator gets an unknown value, for example by READ.
     Defined,
-    /// Its value may change at any time, for example through a pointer.
+    /// The designator's value may change at any time, for example through a pointer.
     Aliased,
 }
 
@@ -42,14 +43,14 @@ pub struct ProcedureMention<'t> {
     pub statement: StatementId,
     pub reference: &'t Reference,
     pub callee: CalleeId,
-    /// False if the procedure is an actual argument or the target of a pointer.
+    /// Whether the procedure is called, rather than passed as an actual argument or used as a pointer target.
     pub is_called: bool,
 }
 
 /// The writes and the procedure references of a tree, in the order of its statements.
 pub(super) struct FileWrites<'s, 't> {
     tree: &'t Tree,
-    /// The resolved names, or `None` for the text of inactive branches, whose names cannot be resolved.
+    /// The call sites of the file; `None` for the text of inactive branches, whose names cannot be resolved.
     calls: Option<&'s DesignatedCalls<'t>>,
     callees: &'s mut CalleeTable,
     pub(super) writes: Vec<VariableWrite<'t>>,
@@ -104,7 +105,7 @@ impl<'s, 't> FileWrites<'s, 't> {
         found
     }
 
-    /// Records the variables that a NAMELIST or DATA statement lets change.
+    /// Records the variables that may change because they appear in a NAMELIST or DATA statement.
     fn declaration(&mut self, id: StatementId, kind: &'t StatementKind, is_hidden: &dyn Fn(&str) -> bool) {
         if let StatementKind::Namelist(groups) = kind {
             groups.iter().for_each(|group| self.namelist(id, group, is_hidden));

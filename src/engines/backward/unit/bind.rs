@@ -25,7 +25,7 @@ pub struct ArgumentAssociation<'c> {
     /// The actual argument of each dummy argument, `None` if it is absent.
     actual: Vec<Option<Formula>>,
     renamed: RefCell<FxHashMap<u32, Formula>>,
-    /// Values of arguments that are absent.
+    /// The placeholder values that were created for absent arguments.
     absent: RefCell<Vec<Formula>>,
 }
 
@@ -59,7 +59,7 @@ impl<'c> ArgumentAssociation<'c> {
         }
     }
 
-    /// Returns the actual argument of a dummy argument.
+    /// Returns the actual argument that is associated with a dummy argument.
     pub fn actual(&self, dummy: usize) -> Option<&Formula> {
         self.actual.get(dummy)?.as_ref()
     }
@@ -69,7 +69,7 @@ impl<'c> ArgumentAssociation<'c> {
         self.procedure.dummies.iter().zip(&self.actual).filter_map(|(dummy, actual)| Some((dummy, actual.as_ref()?)))
     }
 
-    /// Whether the procedure is called for each element of an array.
+    /// Returns whether the procedure is called once for each element of an array argument.
     pub fn is_elemental(&self) -> bool {
         self.associations().any(|(dummy, actual)| dummy.rank == 0 && actual.rank() > 0)
     }
@@ -79,7 +79,7 @@ impl<'c> ArgumentAssociation<'c> {
         self.associations().any(|(dummy, actual)| dummy.is_changed && matches!(actual.kind(), Kind::Unknown(_)))
     }
 
-    /// Returns the dummy arguments to which a variable, or a part of it, is passed.
+    /// Returns the positions of the dummy arguments to which a variable, or a part of it, is passed.
     pub fn dummies_of<'b>(&'b self, root: &'b VariableRoot) -> impl Iterator<Item = usize> + 'b {
         let is_of = move |actual: &Formula| base(actual).is_some_and(|of| of == *root);
         self.actual.iter().enumerate().filter(move |(_, actual)| actual.as_ref().is_some_and(is_of)).map(|(at, _)| at)
@@ -144,7 +144,7 @@ impl<'c> ArgumentAssociation<'c> {
         }
     }
 
-    /// Returns the value of a dummy argument.
+    /// Returns the value of a dummy argument in the caller's terms.
     fn value(&self, at: usize, node: &Formula) -> Formula {
         let Some(dummy) = self.procedure.dummies.get(at) else { return self.lost(node) };
         match self.actual(at) {
@@ -173,7 +173,7 @@ impl<'c> ArgumentAssociation<'c> {
         }
     }
 
-    /// Returns an element or section of a dummy array.
+    /// Translates an element or section of a dummy array into the caller's terms.
     fn element(&self, at: usize, array: &Formula, subscripts: &[FormulaSubscript]) -> Formula {
         let subscripts: Vec<FormulaSubscript> =
             subscripts.iter().map(|one| one.map(&mut |part| self.formula(part))).collect();
@@ -202,7 +202,7 @@ impl<'c> ArgumentAssociation<'c> {
         self.unknowns.instead_of(node, self.statement)
     }
 
-    /// Returns a variable of the unit that hosts the procedure.
+    /// Translates a variable of the callee's host into the caller's terms.
     fn of_host(&self, unit: &str, name: &str) -> Option<Formula> {
         let UnitVariables { tree, resolved, flow, .. } = *self.variables;
         if tree.unit_path(flow.unit) != unit {

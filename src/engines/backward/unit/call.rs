@@ -28,7 +28,7 @@ pub struct CallTransformer<'c> {
 /// The effect of a call on one value.
 enum ValueAfterCall<'p> {
     Unchanged,
-    /// It is this formula over the callee's entry values.
+    /// The new value is this formula, in terms of the callee's entry values.
     Returned(&'p Formula),
     Unknown,
 }
@@ -55,7 +55,7 @@ impl CallTransformer<'_> {
         })
     }
 
-    /// Returns the effect of the call on a variable or a part of one, or `None` if a node is neither.
+    /// Returns the effect of the call on a variable or a part of one, or `None` if `node` is any other expression.
     fn value_after<'p>(&self, binding: &ArgumentAssociation<'p>, node: &Formula) -> Option<ValueAfterCall<'p>> {
         let (root, procedure) = (variable_of(node)?, binding.procedure);
         let returned = |value: Option<&'p Formula>| value.map_or(ValueAfterCall::Unknown, ValueAfterCall::Returned);
@@ -77,7 +77,7 @@ impl CallTransformer<'_> {
         })
     }
 
-    /// Returns the precondition of a call without a contract, which leaves unknown everything that it may change.
+    /// Returns the precondition of a call without a contract. Every variable that the call may change becomes unknown.
     fn before_unknown(&self, formula: &Formula) -> Formula {
         let statement = self.callee.site.statement;
         let Some(position) = self.variables.flow.position(statement) else { return formula.clone() };
@@ -90,7 +90,7 @@ impl CallTransformer<'_> {
     }
 }
 
-/// Returns the value that a procedure returns in a dummy argument, or in the component that some steps select.
+/// Returns the value that a procedure returns in a dummy argument, or in the component of it that `steps` selects.
 fn returned_in<'p>(procedure: &'p ProcedureContract, at: usize, steps: &[Formula]) -> Option<&'p Formula> {
     let dummy = &procedure.dummies[at];
     let mut designator = build::value(Arc::new(FormulaVariable {

@@ -8,7 +8,7 @@ use crate::program::CallChanges;
 use crate::program::calls::CallSite;
 use crate::syntax::{Reference, StatementId};
 
-/// The calls of a file.
+/// A lookup of the calls in a file.
 pub trait CalleeLookup {
     /// Returns the call that a reference in a statement makes, unless it calls an intrinsic procedure.
     fn callee(&self, statement: StatementId, reference: &Reference) -> Option<Callee<'_>>;
@@ -16,17 +16,18 @@ pub trait CalleeLookup {
     /// Returns the defined operations and the defined assignment of a statement.
     fn operations(&self, statement: StatementId) -> Vec<Callee<'_>>;
 
-    /// Returns whether the project has different external procedures of a name.
+    /// Returns whether the project has several external procedures with this name.
     fn has_namesakes(&self, name: &str) -> bool;
 }
 
-/// A call site with the knowledge about its procedure.
+/// A call site, with the contract and side effects of the callee.
 #[derive(Debug)]
 pub struct Callee<'c> {
     pub site: &'c CallSite<'c>,
     /// The contract, if one is known.
     pub procedure: Option<Arc<ProcedureContract>>,
-    /// The side effects according to the whole program. They apply where the contract is missing or allows any change.
+    /// The side effects that whole-program analysis found. They apply where the contract is missing or allows any
+    /// change.
     pub changes: CallChanges<'c>,
 }
 
@@ -45,7 +46,7 @@ impl Callee<'_> {
         self.positions().into_iter().map(|position| dummy(position).is_none_or(|dummy| dummy.is_changed)).collect()
     }
 
-    /// Returns whether the whole program allows the call to change a variable that is not one of its arguments.
+    /// Returns whether, according to whole-program analysis, the call may change a variable that is not an argument.
     pub fn may_change(&self, root: &VariableRoot) -> bool {
         if let VariableRoot::Global(name) = root { self.changes.may_change(name) } else { true }
     }

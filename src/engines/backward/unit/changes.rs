@@ -1,4 +1,4 @@
-//! The variables that the statements of a unit may change, according to the knowledge about their callees.
+//! The variables that the statements of a unit may change, including changes by callees.
 
 use std::collections::BTreeSet;
 
@@ -19,7 +19,7 @@ pub struct UnitChanges<'u> {
     flow: &'u UnitFlow,
     /// The variables and arrays that each statement may change.
     by_position: FxHashMap<FlowPosition, Vec<SymbolId>>,
-    /// The CALL and the function references of each statement, in the order of the text.
+    /// The CALL and the function references of each statement, in source order.
     calls: FxHashMap<StatementId, Vec<Callee<'u>>>,
     /// The variables of the unit that pointers may point to.
     pub targets: Vec<VariableRoot>,
@@ -75,12 +75,13 @@ impl<'u> UnitChanges<'u> {
         self.by_position.get(&position).map_or(&[], Vec::as_slice)
     }
 
-    /// Returns whether the statement at a position has a call that is not known to be pure, or acts like one.
+    /// Returns whether the statement at a position has a call that is not known to be pure, or is treated like such a
+    /// call.
     pub fn calls_at(&self, position: FlowPosition) -> bool {
         self.flow.effects.calls.binary_search(&position).is_ok()
     }
 
-    /// Returns the CALL and the function references of a statement, in the order of the text.
+    /// Returns the CALL and the function references of a statement, in source order.
     pub fn calls(&self, statement: StatementId) -> &[Callee<'u>] {
         self.calls.get(&statement).map_or(&[], Vec::as_slice)
     }
@@ -92,7 +93,8 @@ impl<'u> UnitChanges<'u> {
         self.calls(statement).iter().find(|callee| !callee.site.is_function && is_call())
     }
 
-    /// Returns the other calls of a statement: its function references, or the undefined macro that it consists of.
+    /// Returns the calls of a statement other than CALL: its function references or, if the statement is an undefined
+    /// macro, that macro.
     pub fn functions(&self, statement: StatementId) -> impl Iterator<Item = &Callee<'u>> {
         let subroutine = self.subroutine(statement);
         self.calls(statement).iter().filter(move |&callee| subroutine.is_none_or(|it| !std::ptr::eq(it, callee)))
@@ -122,7 +124,7 @@ impl<'u> UnitChanges<'u> {
         calls.is_empty() || calls.iter().any(|callee| callee.may_change(root))
     }
 
-    /// Returns the variable of the DO statement at a position.
+    /// Returns the loop variable of the DO statement at a position.
     pub fn counted_at(&self, position: FlowPosition) -> Option<SymbolId> {
         let id = self.flow.statements[position];
         let kind = &self.variables.tree.statements[id].kind;
@@ -143,7 +145,7 @@ impl<'u> UnitChanges<'u> {
     }
 }
 
-/// Returns the variables with TARGET that are dummy arguments or that a pointer is assigned to.
+/// Returns the variables with the TARGET attribute that are dummy arguments or are the target of a pointer assignment.
 fn pointer_targets(variables: &UnitVariables<'_>) -> Vec<VariableRoot> {
     let mut symbols: Vec<SymbolId> = variables.dummies.iter().copied().flatten().collect();
     for &id in &variables.flow.statements {
@@ -159,7 +161,7 @@ fn pointer_targets(variables: &UnitVariables<'_>) -> Vec<VariableRoot> {
     symbols.into_iter().map(|symbol| variables.root(symbol)).collect()
 }
 
-/// Returns the arguments that the calls of a statement leave unchanged, and that nothing else in it changes.
+/// Returns the arguments that the calls of a statement leave unchanged, and that nothing else in the statement changes.
 fn kept_arguments(variables: &UnitVariables<'_>, id: StatementId, calls: &[Callee<'_>]) -> Vec<SymbolId> {
     let symbol = |reference: &Reference| variables.first_symbol(id, reference);
     let kind = variables.tree.statements[id].kind.executed();

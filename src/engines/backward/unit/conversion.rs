@@ -3,8 +3,8 @@
 use crate::engines::backward::build;
 use crate::engines::backward::formula::{Formula, Kind, Type};
 
-/// Converts a constant as assignment to a variable of a type would. Any other value is returned only if the conversion
-/// cannot change it.
+/// Converts a constant as an assignment to a variable of type `type_` would. A non-constant value is returned only if
+/// the conversion cannot change it.
 pub fn converted(value: Formula, type_: Type) -> Formula {
     match (value.kind(), type_) {
         (Kind::Integer(_) | Kind::Real(_), Type::Real(kind @ (4 | 8))) => {
@@ -23,7 +23,7 @@ pub fn converted(value: Formula, type_: Type) -> Formula {
     }
 }
 
-/// Returns whether assignment to a variable of a type leaves a value unchanged, or [`converted`] can compute the
+/// Returns whether assignment to a variable of type `type_` leaves a value unchanged, or [`converted`] can compute the
 /// result.
 pub fn is_kept(value: &Formula, type_: Type) -> bool {
     match (value.type_(), type_) {

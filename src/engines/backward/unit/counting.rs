@@ -9,21 +9,21 @@ use crate::engines::backward::linear::Linear;
 use crate::flow::{BlockId, LoopForest};
 use crate::syntax::{DoControl, StatementId, StatementKind};
 
-/// A DO loop that counts.
+/// A counted DO loop: `do i = first, last, step`.
 #[derive(Clone, Debug)]
 pub struct Counting {
-    /// The statement.
+    /// The DO statement.
     pub statement: StatementId,
-    /// The variable.
+    /// The loop variable.
     pub variable: Formula,
-    /// Its name.
+    /// The name of the loop variable.
     pub name: String,
-    /// First value, last value, step, where the loop begins.
+    /// The first value, last value and step, as evaluated at the start of the loop.
     pub range: [Formula; 3],
 }
 
 impl Counting {
-    /// Returns the DO loop with a header, if it counts an integer that is a variable by itself.
+    /// Returns the counted DO loop that starts at block `header`, if its loop variable is a plain integer variable.
     pub fn new(lowering: &ExpressionLowering<'_>, header: BlockId) -> Option<Self> {
         let UnitVariables { tree, flow, .. } = *lowering.variables;
         let statement = flow.statements[flow.control.blocks[header].last];
@@ -42,14 +42,14 @@ impl Counting {
         Some(Counting { statement, variable, name, range: [bound(lower), bound(upper), step] })
     }
 
-    /// Returns the number of iterations before the current value of the variable.
+    /// Returns the number of completed iterations, in terms of the loop variable.
     pub fn before(&self) -> Option<Formula> {
         let [first, _, step] = &self.range;
         let distance = build::arithmetic(FormulaOperator::Subtract, self.variable.clone(), first.clone());
         steps(distance, step)
     }
 
-    /// Returns the number of iterations.
+    /// Returns the total number of iterations.
     pub fn iterations(&self) -> Option<Formula> {
         let [first, last, step] = &self.range;
         let distance = build::arithmetic(FormulaOperator::Subtract, last.clone(), first.clone());
@@ -61,7 +61,7 @@ impl Counting {
         })
     }
 
-    /// Returns the value of the variable after the loop.
+    /// Returns the value of the loop variable after the loop.
     pub fn value_after(&self) -> Option<Formula> {
         let [first, _, step] = &self.range;
         let way = build::arithmetic(FormulaOperator::Multiply, step.clone(), self.iterations()?);
@@ -69,7 +69,7 @@ impl Counting {
     }
 }
 
-/// Converts a distance to a number of steps.
+/// Divides `distance` by the loop's step. Returns `None` if the step is not constant.
 fn steps(distance: Formula, step: &Formula) -> Option<Formula> {
     match step.as_integer()? {
         1 => Some(distance),

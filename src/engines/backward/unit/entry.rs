@@ -10,7 +10,7 @@ use crate::engines::backward::inquiries::substitute_values;
 use crate::names::{SymbolId, SymbolKind, TypeId};
 use crate::syntax::{Intent, UnitKind};
 
-/// Replaces the unit's local variables with their initial values, or with unknowns, in a formula on entry.
+/// In a formula that applies on entry, replaces each local variable with its initial value or with an unknown value.
 pub fn on_entry(lowering: &ExpressionLowering<'_>, formula: &Formula) -> Formula {
     let ExpressionLowering { variables, unknowns, .. } = *lowering;
     let Some(&first) = variables.flow.statements.first() else { return formula.clone() };

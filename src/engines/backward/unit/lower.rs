@@ -29,10 +29,10 @@ use crate::syntax::{
     StatementId, Tree, UnaryOperator,
 };
 
-/// Associate names nest no deeper in any real program.
+/// The maximum nesting depth of associate names. No real program exceeds it.
 const MAX_ASSOCIATIONS: u8 = 16;
 
-/// Intrinsic functions whose values depend on the kind of an integer, which numbers in formulas do not have.
+/// Intrinsic functions whose results depend on the kind of an integer. Integer constants in formulas have no kind.
 const BY_KIND: [&str; 9] =
     ["dshiftl", "dshiftr", "ishftc", "leadz", "popcnt", "poppar", "sizeof", "storage_size", "trailz"];
 
@@ -46,7 +46,7 @@ pub struct ExpressionLowering<'u> {
     pub(super) initial: &'u InitialValues<'u>,
     /// The values of named constants.
     constants: RefCell<FxHashMap<SymbolId, Formula>>,
-    /// The formulas of expressions, by their statement and their address.
+    /// The cached formula of each expression, keyed by its statement and its memory address.
     expressions: RefCell<FxHashMap<(StatementId, usize), Formula>>,
 }
 
@@ -63,7 +63,7 @@ impl<'u> ExpressionLowering<'u> {
         ExpressionLowering { tree, resolved, variables, unknowns, changes, initial, constants, expressions }
     }
 
-    /// Lowers an expression of a statement. Unsupported parts become unknown values, which differ in each result.
+    /// Lowers an expression of a statement. Unsupported parts become unknown values, which are fresh on every call.
     pub fn expression(&self, statement: StatementId, expression: &Expression) -> Formula {
         let key = (statement, std::ptr::from_ref(expression).addr());
         if let Some(known) = self.expressions.borrow().get(&key) {
@@ -201,7 +201,7 @@ impl<'u> ExpressionLowering<'u> {
         Some(made)
     }
 
-    /// Returns the value of the first name of a reference.
+    /// Returns the value of the first name in a reference: `a` in `a(i)%b`.
     fn base(&self, symbol: SymbolId, depth: u8) -> Option<Formula> {
         let symbol = canonical(self.resolved, symbol);
         let of = self.resolved.symbol(symbol);
@@ -219,8 +219,8 @@ impl<'u> ExpressionLowering<'u> {
         Some(self.variables.value(symbol))
     }
 
-    /// Returns a selector as seen inside its construct. It was evaluated at the start (11.1.3.2), so values and
-    /// subscripts that may have changed since are unknown.
+    /// Returns the selector of an associate name as seen inside the construct. The selector is evaluated when the
+    /// construct starts (11.1.3.2), so values and subscripts that may have changed since then are unknown.
     fn as_associated(&self, header: StatementId, selector: Formula) -> Formula {
         let last = self.tree.construct_of[header].map_or(header, |construct| self.tree.constructs[construct].last);
         let flow = self.variables.flow;
@@ -231,7 +231,7 @@ impl<'u> ExpressionLowering<'u> {
         })
     }
 
-    /// Returns the value of a named constant, or its name if the value is unknown.
+    /// Returns the value of a named constant, or a reference to the constant if its value is unknown.
     fn named_constant(&self, symbol: SymbolId, depth: u8) -> Option<Formula> {
         let symbol = canonical(self.resolved, symbol);
         if let Some(value) = self.variables.parameter(symbol) {
@@ -255,7 +255,7 @@ impl<'u> ExpressionLowering<'u> {
         Some(value)
     }
 
-    /// Applies the lists after a name to an array or string.
+    /// Applies the subscripts or substring range that follow a name, as in `a(i)(1:3)`.
     fn with_lists(
         &self,
         statement: StatementId,
@@ -298,7 +298,7 @@ impl<'u> ExpressionLowering<'u> {
         list.items.iter().map(subscript).collect()
     }
 
-    /// Returns a reference to an intrinsic function.
+    /// Lowers a reference to an intrinsic function.
     fn intrinsic(&self, statement: StatementId, reference: &Reference, depth: u8) -> Option<Formula> {
         let [part] = reference.parts.as_slice() else { return None };
         let [list] = part.lists.as_slice() else { return None };
@@ -368,8 +368,8 @@ impl<'u> ExpressionLowering<'u> {
         }
     }
 
-    /// Returns the type and kind of an expression, if a declaration or a literal determines them. `lowered` is its
-    /// formula.
+    /// Returns the type and kind of an expression, if a declaration or a literal specifies them. `lowered` is the
+    /// expression's formula.
     fn declared_type(&self, statement: StatementId, expression: &Expression, lowered: &Formula) -> Option<Type> {
         if let ExpressionKind::Literal(literal) = &expression.kind {
             let has_lost_kind = lowered.as_integer().is_some() && self.tree.names.text(literal.text).contains('_');
@@ -383,7 +383,8 @@ impl<'u> ExpressionLowering<'u> {
         }
     }
 
-    /// Returns the arguments of an intrinsic function in the order of its dummy arguments, if there are no gaps.
+    /// Returns the arguments of an intrinsic function in the order of its dummy arguments, unless an omitted argument
+    /// precedes a present one.
     fn arguments(
         &self,
         statement: StatementId,
@@ -433,7 +434,7 @@ impl<'u> ExpressionLowering<'u> {
         }
     }
 
-    /// Returns the result of a function of the program, if its contract has one.
+    /// Returns the result of a user-defined function, if the function's contract specifies the result.
     fn function(&self, statement: StatementId, reference: &Reference) -> Option<Formula> {
         let callee = self.changes.functions(statement).find(|callee| callee.site.is_made_by(reference))?;
         let result = callee.procedure.as_ref()?.result.as_ref()?;
@@ -447,7 +448,7 @@ impl<'u> ExpressionLowering<'u> {
     }
 }
 
-/// Returns an operation on two operands.
+/// Lowers a binary operation.
 fn binary(operator: BinaryOperator, left: Formula, right: Formula) -> Option<Formula> {
     let compare =
         |relation: RelationalOperator, left: Formula, right: Formula| Some(build::compare(relation, left, right));

@@ -36,7 +36,7 @@ use crate::flow::UnitFlow;
 use crate::names::Resolved;
 use crate::syntax::Tree;
 
-/// A unit with the parts that describe it.
+/// A program unit, with the data that the backward engine needs to analyse it.
 #[derive(Clone, Copy)]
 pub(super) struct BackwardUnit<'u> {
     pub tree: &'u Tree,

@@ -53,16 +53,16 @@ enum Transformation<'u> {
 struct NamelistRead {
     /// Each variable of the group, with the value that is read into it.
     inputs: BTreeMap<VariableRoot, (Formula, Formula)>,
-    /// The other variables that the statement changes, such as that of IOSTAT.
+    /// The other variables that the statement changes, such as the IOSTAT variable.
     others: Vec<VariableRoot>,
 }
 
 /// A superset of the variables that a statement may change, which is quick to compare with a formula.
 #[derive(Clone, Copy, Default)]
 struct Touched {
-    /// One bit for each, by its root.
+    /// The union of the `root_bit` masks of the variables.
     roots: u64,
-    /// Whether they include all variables that other units can see.
+    /// Whether the statement may also change any variable that other units can access.
     shared: bool,
 }
 
@@ -176,7 +176,8 @@ impl<'u> StatementTransformer<'u> {
         self.lowering.reference(id, target).filter(|designator| base(designator).is_some())
     }
 
-    /// Returns the variable that an assignment changes. If the target is not modelled, its first name identifies it.
+    /// Returns the variable that an assignment changes. If the target is not modelled, returns the variable that the
+    /// target's first name denotes.
     fn assigned_root(&self, id: StatementId, target: &Reference) -> Option<VariableRoot> {
         let modelled = self.designator(id, target).and_then(|designator| base(&designator));
         modelled.or_else(|| Some(self.variables.root(self.variables.first_symbol(id, target)?)))
@@ -190,7 +191,8 @@ impl<'u> StatementTransformer<'u> {
             || resolved.has_pointer_component(tree, id, target)
     }
 
-    /// Makes unknown the variables that a statement may change, other than by functions that have a contract.
+    /// Replaces the variables that a statement may change with unknown values. Changes by functions that have a
+    /// contract are excluded.
     fn forget_changed(&self, after: &Formula, position: FlowPosition) -> Formula {
         let id = self.variables.flow.statements[position];
         let before = self.unknowns.forget_all(after, &self.variables.changeable(self.changes.changed_at(position)), id);
@@ -237,7 +239,7 @@ impl<'u> StatementTransformer<'u> {
         NamelistRead { inputs, others }
     }
 
-    /// Returns whether [`Self::before`] may change a formula. `false` is certain.
+    /// Returns whether [`Self::before`] may change a formula. If the result is `false`, it certainly does not.
     pub fn may_affect(&self, position: FlowPosition, formula: &Formula) -> bool {
         let Touched { roots, shared } = self.touched(position);
         formula.may_mention_any(roots) || shared && formula.has_shared()

@@ -13,7 +13,7 @@ use crate::engines::backward::text::text;
 use crate::source::Span;
 use crate::syntax::{StatementId, Tree};
 
-/// The source of distinct unknown values, and of the locations that they are tagged with.
+/// A factory for distinct unknown values, each tagged with a source location.
 pub struct UnknownValues<'t> {
     tree: &'t Tree,
     /// The number of values created so far.
@@ -22,7 +22,7 @@ pub struct UnknownValues<'t> {
 }
 
 impl<'t> UnknownValues<'t> {
-    /// Creates the source for one unit of a tree.
+    /// Creates the factory for one unit of a syntax tree.
     pub fn new(tree: &'t Tree) -> Self {
         UnknownValues { tree, count: Cell::new(0), locations: RefCell::default() }
     }
@@ -46,7 +46,7 @@ impl<'t> UnknownValues<'t> {
         Formula::new(Kind::Unknown(Arc::new(Unknown { number, shown: shown.into(), place, type_, rank })))
     }
 
-    /// Creates an unknown truth value that is not shown.
+    /// Creates an unknown logical value that is not shown to the user.
     pub fn truth(&self, statement: StatementId) -> Formula {
         self.value("", self.location_of(statement), Type::Logical, 0)
     }
@@ -56,12 +56,12 @@ impl<'t> UnknownValues<'t> {
         self.value(text(formula), self.location_of(statement), formula.type_(), formula.rank())
     }
 
-    /// Creates an unknown value that is described like another one, but may differ from it.
+    /// Creates a fresh unknown value with the same description as `unknown`.
     pub fn another(&self, unknown: &Unknown) -> Formula {
         self.value(unknown.shown.clone(), unknown.place.clone(), unknown.type_, unknown.rank)
     }
 
-    /// Replaces the unknown values in a formula by new ones, as for another evaluation of it.
+    /// Replaces the unknown values in a formula with fresh ones, to model a second evaluation of the formula.
     pub fn renewed(&self, formula: &Formula) -> Formula {
         let mut renewed: FxHashMap<u32, Formula> = FxHashMap::default();
         substitute(formula, &mut |node| match node.kind() {
@@ -70,21 +70,21 @@ impl<'t> UnknownValues<'t> {
         })
     }
 
-    /// Returns a function that gives the unknown value to replace a value that a statement changes. Equal values get
-    /// the same replacement.
+    /// Returns a function that maps each value changed by a statement to an unknown value. Equal values get the same
+    /// replacement.
     pub fn replacements(&self, statement: StatementId) -> impl FnMut(&Formula) -> Formula {
         let mut known: FxHashMap<Formula, Formula> = FxHashMap::default();
         move |node| known.entry(node.clone()).or_insert_with(|| self.instead_of(node, statement)).clone()
     }
 
-    /// Makes all parts of a variable unknown in a formula.
+    /// Replaces every reference to a variable, or to a part of it, with an unknown value.
     pub fn forget(&self, formula: &Formula, root: &VariableRoot, statement: StatementId) -> Formula {
         let formula = self.forget_allocations(formula, statement, &|object| base(object).as_ref() == Some(root));
         let mut replace = self.replacements(statement);
         change_variable(&formula, root, &mut |node| Some(replace(node)))
     }
 
-    /// Makes the given variables unknown in a formula.
+    /// Replaces the variables in `roots` with unknown values.
     pub fn forget_all(&self, formula: &Formula, roots: &[VariableRoot], statement: StatementId) -> Formula {
         roots.iter().fold(formula.clone(), |formula, root| self.forget(&formula, root, statement))
     }

@@ -25,7 +25,7 @@ pub struct UnitVariables<'u> {
 }
 
 impl<'u> UnitVariables<'u> {
-    /// Creates the variables of the unit with a flow.
+    /// Collects the variables of the unit whose control flow is `flow`.
     pub fn new(tree: &'u Tree, resolved: &'u Resolved, flow: &'u UnitFlow, declared: &'u DeclaredArrays<'u>) -> Self {
         let symbol = |dummy: &DummyArgument| match dummy {
             DummyArgument::Name(name) => {
@@ -92,7 +92,7 @@ impl<'u> UnitVariables<'u> {
         }
     }
 
-    /// Returns the variable of the first name of a reference.
+    /// Returns the variable that a reference starts with: `a` for `a(i)%b`.
     pub(super) fn first_symbol(&self, statement: StatementId, reference: &Reference) -> Option<SymbolId> {
         Some(canonical(self.resolved, self.resolved.symbol_at(statement, reference.parts.first()?.name.name)?))
     }

@@ -56,7 +56,7 @@ impl ObligationChecker<'_> {
         self.solver.is_impossible(&[another]).then_some(value)
     }
 
-    /// Returns values for which an open obligation fails, preferring small ones.
+    /// Returns values for which an unproved obligation fails, preferring small ones.
     pub(super) fn counterexample(&mut self, judged: &CheckedStatement) -> Option<(usize, Model)> {
         for &number in &judged.open {
             let demand = &judged.demands[number];

@@ -13,7 +13,7 @@ pub struct VerdictCounts {
     pub hold: usize,
     /// Obligations that fail whenever their statement is reached.
     pub fail: usize,
-    /// Obligations that hold only if an array is degenerate.
+    /// Obligations that hold only if an array has a special shape, such as equal extents or an extent of 1.
     pub degenerate: usize,
     /// Obligations that became preconditions.
     pub assumed: usize,

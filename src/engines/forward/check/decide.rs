@@ -28,7 +28,7 @@ impl InstantiatedDemand {
     }
 }
 
-/// Combines the instances of several obligations, taking equally many from each. Also returns whether all were taken.
+/// Collects the instances of several obligations in turn, up to a size limit. The flag is `true` if all instances fit.
 fn together(asked: &[InstantiatedDemand]) -> (Vec<Condition>, bool) {
     let mut parts: Vec<Condition> = asked.iter().map(|one| one.here.clone()).collect();
     let mut size: usize = parts.iter().map(Condition::size).sum();
@@ -97,7 +97,7 @@ pub fn check_statement(
 }
 
 impl ObligationChecker<'_> {
-    /// Sets the verdict of a statement with open obligations, and records them as facts for later statements.
+    /// Sets the verdict of a statement with unproved obligations, and records them as facts for later statements.
     fn conclude(
         &mut self,
         judged: &mut CheckedStatement,
@@ -255,8 +255,8 @@ impl ObligationChecker<'_> {
         facts
     }
 
-    /// Returns the equality that a statement requires if no callee ends the program. A callee in a loop could otherwise
-    /// stop before the last iterations.
+    /// Returns the equality of extents that a statement requires, assuming that no callee ends the program. Without
+    /// that assumption, a loop might not reach its last iteration.
     fn equality_at_last(
         &mut self,
         judged: &CheckedStatement,

@@ -13,12 +13,14 @@ use crate::symbolic::{Atom, Condition, Relation, SymbolicVariable, Term, any_pla
 use super::checker::ObligationChecker;
 use super::verdict::{Equality, within};
 
-/// The largest difference between extents that count as nearly equal. Stencil borders are not wider than this.
+/// The largest difference between extents that count as nearly equal. The border that a stencil skips is assumed to be
+/// no wider.
 const MAX_SLACK: i64 = 8;
-/// A size above the usual tests for small cases. Extents that are nearly equal only below it are not reported.
+/// A size above the thresholds that programs use for small special cases. Extents that must be nearly equal only below
+/// this size are not reported.
 const LARGE: i64 = 1000;
 
-/// The arrays between whose extents a statement may require an equality.
+/// The arrays whose extents are candidates for a required equality.
 pub(super) struct CandidateArrays {
     /// The arrays that the statement names.
     pub(super) named: Vec<NamedArray>,
@@ -150,8 +152,8 @@ impl ObligationChecker<'_> {
             .collect()
     }
 
-    /// Returns the largest difference between two terms under the given conditions. It is known to be at most a border
-    /// width.
+    /// Returns the largest difference between two terms under the given conditions. The difference is already known to
+    /// be at most `MAX_SLACK`.
     fn forced_slack(&mut self, under: &[Condition], left: &Term, right: &Term) -> i64 {
         let mut is_forced = |slack: i64| {
             within(left, right, slack).is_some_and(|near| {
@@ -166,8 +168,8 @@ impl ObligationChecker<'_> {
         slack
     }
 
-    /// Returns whether a statement is reached only when an extent is at most some constant. An obligation that it is at
-    /// least that constant then forces an equality, but not a suspicious one.
+    /// Returns whether a statement is reached only when an extent is at most some constant. An obligation that the
+    /// extent is at least that constant then forces an equality, but not a suspicious one.
     fn is_small_case(&mut self, reached: &Condition, left: &Term, right: &Term) -> bool {
         let (extent, number) = match (left.as_constant(), right.as_constant()) {
             (None, Some(_)) => (left, right),
@@ -179,8 +181,9 @@ impl ObligationChecker<'_> {
         self.solver.is_impossible(&question)
     }
 
-    /// Returns whether the callers must make two extents equal: both come with their array, and the unit has built a
-    /// square array from one of them, as a routine for square matrices does.
+    /// Returns whether the equality of two extents is an intended requirement on callers. This is so if both extents
+    /// are passed in with their array and the unit builds a square array from one of them, as routines for square
+    /// matrices do.
     fn is_contract(&self, left: &Term, right: &Term, arrays: &[NamedArray]) -> bool {
         let is_on_entry = |extent: &Term| self.is_given(extent) && !self.is_made_unseen(extent);
         let is_side = |extent: &Term| any_place(extent, &mut |place| [left, right].contains(&&place_term(place)));
@@ -192,7 +195,7 @@ impl ObligationChecker<'_> {
     }
 
     /// Returns whether two extents may be equal for a reason that the analysis does not see: one depends on a named
-    /// constant of unknown value, or both are readings of the same pointer or function.
+    /// constant of unknown value, or both come from the same pointer or function.
     fn may_be_equal_by_definition(&self, left: &Term, right: &Term) -> bool {
         let [left, right] = [left, right].map(|extent| {
             let mut places = Vec::new();

@@ -1,5 +1,5 @@
-//! Detects path conditions with unknown parts that may be related to a statement's obligations. The verdict is then
-//! undecided.
+//! Detects path conditions whose unknown parts may be related to a statement's obligations. Such a *gap* makes the
+//! verdict undecided.
 
 use std::collections::BTreeSet;
 
@@ -41,13 +41,13 @@ impl ObligationChecker<'_> {
         None
     }
 
-    /// Returns the truth variables of a condition, including those in their definitions.
+    /// Returns the Boolean variables of a condition, including those in their definitions.
     fn truths_behind(&mut self, condition: &Condition) -> BTreeSet<SymbolicVariable> {
         self.store.defined_by(truths(condition))
     }
 
-    /// Returns the gap that prevents reporting an equality, because the path condition may imply it. There is no gap if
-    /// some path to the statement has no such test.
+    /// Returns the gap that prevents reporting an equality: an unmodelled test on the path may imply the equality.
+    /// There is no gap if some path to the statement has no such test.
     pub(super) fn gap_of_equality(
         &mut self,
         reached: &Condition,

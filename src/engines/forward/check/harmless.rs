@@ -23,7 +23,8 @@ impl ObligationChecker<'_> {
         self.solver.is_impossible(&question)
     }
 
-    /// Moves the blame from a tolerable obligation to a harmful one of the same statement, if there is one.
+    /// Makes the verdict name a harmful obligation of the statement, if there is one, instead of an obligation whose
+    /// violation may be harmless.
     pub(super) fn blame_harmful(&mut self, judged: &mut CheckedStatement) {
         let Verdict::Fails(blamed, _) = judged.verdict else { return };
         if judged.demands[blamed].tolerance.is_none() {
@@ -35,8 +36,8 @@ impl ObligationChecker<'_> {
         }
     }
 
-    /// Returns whether a verdict assumes that a loop of a called procedure runs, although it runs only for a size that
-    /// is not positive. `do k = have + 1, want` is meant to be empty in a call that passes 1 for `want`.
+    /// Returns whether a verdict assumes that a loop in a callee runs, although the loop would run only if a size were
+    /// zero or negative. For example, `do k = have + 1, want` is meant to be empty in a call that passes 1 for `want`.
     pub(super) fn rests_on_empty_loop(&mut self, judged: &CheckedStatement) -> bool {
         let blamed =
             if let Verdict::Fails(number, _) = &judged.verdict { std::slice::from_ref(number) } else { &judged.open };

@@ -15,7 +15,8 @@ pub enum Verdict {
     Holds,
     /// The obligation with this index fails whenever it is reached. The instance is set if particular iterations fail.
     Fails(usize, Option<Instance>),
-    /// No obligation fails alone, but they contradict each other or, if `true`, those of earlier statements.
+    /// No obligation fails alone, but the obligations contradict each other (`false`) or contradict the obligations of
+    /// earlier statements (`true`).
     Contradicts(bool),
     /// The obligations hold only if two extents of an array are equal or nearly equal, or if one is 1.
     OnlyIf(Equality),
@@ -30,7 +31,7 @@ pub enum Verdict {
 /// An equality that a statement requires.
 #[derive(Clone, Debug)]
 pub struct Equality {
-    /// The array.
+    /// The name of the array.
     pub array: String,
     /// The first extent: its dimension, counted from 1, and its value.
     pub left: (usize, Term),
@@ -66,11 +67,11 @@ pub struct CheckedStatement {
     pub chain: Vec<LoopRegionId>,
     /// The path condition.
     pub reached: Condition,
-    /// All its obligations.
+    /// All the statement's obligations.
     pub demands: Vec<Obligation>,
     /// The indices of the obligations that do not always hold.
     pub open: Vec<usize>,
-    /// The instances of these obligations for the examined iterations.
+    /// The instances of the `open` obligations for the examined iterations.
     pub parts: Vec<Condition>,
     /// The anomalies that are certain.
     pub oddities: Vec<Anomaly>,
@@ -78,9 +79,10 @@ pub struct CheckedStatement {
     pub verdict: Verdict,
     /// The index of an open obligation, and values for which it fails.
     pub counterexample: Option<(usize, Model)>,
-    /// The arrays that it names, if the verdict is reported.
+    /// The arrays that the statement names, if the verdict is reported.
     pub arrays: Vec<NamedArray>,
-    /// A condition on the arguments that makes the finding void or harmless if every call satisfies it.
+    /// A condition on the arguments that makes the finding irrelevant or harmless, provided that every call satisfies
+    /// the condition.
     pub proviso: Option<Condition>,
 }
 

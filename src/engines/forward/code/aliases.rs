@@ -18,8 +18,8 @@ impl<'t> UnitCode<'t> {
         symbol.is_some_and(|symbol| self.resolved.symbol(symbol).is_allocatable)
     }
 
-    /// Returns the target and value of a whole-array assignment that may reallocate the target. The target is
-    /// allocatable and not a structure.
+    /// Returns the target and value of a whole-array assignment that may reallocate its target, that is, whose target
+    /// is allocatable and not a structure.
     pub fn assigned_array(&self, id: StatementId, kind: &'t StatementKind) -> Option<(&'t Reference, &'t Expression)> {
         let StatementKind::Assignment { target, value } = kind else { return None };
         let is_whole = target.parts.last().is_some_and(|part| part.lists.is_empty());

@@ -112,7 +112,7 @@ impl<'t> UnitCode<'t> {
     }
 
     /// Returns the variables that the calls in a statement may reshape. These are the arguments passed to allocatable
-    /// or pointer dummy arguments or through an unknown interface, and the bases of components.
+    /// or pointer dummy arguments or through an unknown interface, and the objects whose components are passed.
     fn reshaped_by_calls(
         &self,
         id: StatementId,

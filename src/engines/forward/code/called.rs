@@ -37,7 +37,8 @@ pub struct StatementCalls<'t> {
     pub kept: BTreeSet<ArrayKey>,
     /// The non-local variables that the calls may change.
     pub shared_changes: SharedChanges,
-    /// The side effects of `all` according to the whole program, unless `shared_changes` is empty.
+    /// The side effects that whole-program analysis found for the calls in `all`. They are recorded only if
+    /// `shared_changes` is not empty.
     pub program_changes: Vec<CallChanges<'t>>,
     /// The objects whose type-bound procedures are called.
     pub objects: Vec<ArrayKey>,
@@ -56,8 +57,8 @@ impl<'t> StatementCalls<'t> {
         self.operations.iter().find(|call| call.site.arguments.last().and_then(|it| it.expression()) == Some(operand))
     }
 
-    /// Returns whether the whole program allows the calls to change a variable that is not one of their arguments. The
-    /// variable is given by its program-wide name.
+    /// Returns whether, according to whole-program analysis, the calls may change a variable that is not one of their
+    /// arguments. The variable is given by its program-wide name.
     pub fn may_reach(&self, variable: &str) -> bool {
         self.program_changes.is_empty() || self.program_changes.iter().any(|changes| changes.may_change(variable))
     }

@@ -54,7 +54,7 @@ impl UnitCode<'_> {
         }
     }
 
-    /// Returns the value that this file declares for an integer or logical scalar; a truth value is 0 or 1.
+    /// Returns the value that this file declares for an integer or logical scalar; a logical value is 0 or 1.
     pub fn initial_value(&self, symbol: SymbolId) -> Option<Term> {
         let (statement, value) = self.initial.of_variable(symbol)?;
         let type_ = self.resolved.symbol(symbol).type_?;

@@ -30,9 +30,9 @@ pub struct UnitParts<'t> {
     pub declared: &'t DeclaredArrays<'t>,
     /// The initial values that the file declares.
     pub initial: &'t InitialValues<'t>,
-    /// The summaries of its callees.
+    /// The summaries of the unit's callees.
     pub callees: &'t dyn Callees,
-    /// Its dummy arguments in order.
+    /// The unit's dummy arguments in order.
     pub dummies: Vec<Option<SymbolId>>,
     /// Variables of this unit or its hosts that internal procedures may change.
     pub changed_by_internal: &'t BTreeSet<SymbolId>,
@@ -50,9 +50,9 @@ pub struct UnitCode<'t> {
     pub declared: &'t DeclaredArrays<'t>,
     /// The summaries of its callees.
     pub callees: &'t dyn Callees,
-    /// Its dummy arguments in order.
+    /// The unit's dummy arguments in order.
     pub dummies: Vec<Option<SymbolId>>,
-    /// The scalars and arrays that it mentions, keyed by the base name.
+    /// The scalars and arrays that the unit mentions, keyed by the base name.
     pub mentioned: BTreeMap<SymbolId, BTreeSet<ArrayKey>>,
     /// The integer arrays whose elements are referenced, keyed by the positions at which they may change.
     pub changed_arrays: FxHashMap<FlowPosition, Vec<ArrayKey>>,
@@ -60,7 +60,7 @@ pub struct UnitCode<'t> {
     pub stopping_calls: Vec<FlowPosition>,
     pub(super) initial: &'t InitialValues<'t>,
     pub(super) changed_by_internal: &'t BTreeSet<SymbolId>,
-    /// The associate names, each with the part of a variable that it denotes.
+    /// The associate names, each with the variable or component that it denotes.
     pub(super) associations: Vec<(SymbolId, ArrayKey)>,
     /// The variables that may be arguments of functions whose declarations are missing.
     pub(super) passed_to_undeclared: OnceCell<FxHashSet<SymbolId>>,
@@ -131,7 +131,7 @@ impl<'t> UnitCode<'t> {
         self.declared.global_name(self.tree, self.resolved, symbol).map_or(EntryVariable::Local, EntryVariable::Global)
     }
 
-    /// Returns the symbol of the variable that all units know by a name, if this unit mentions it.
+    /// Returns the symbol of the variable with a program-wide name, if this unit mentions the variable.
     pub fn global_symbol(&self, name: &str) -> Option<SymbolId> {
         let is_this = |root: EntryVariable| matches!(root, EntryVariable::Global(global) if global == name);
         self.mentioned.keys().copied().find(|&symbol| is_this(self.root(symbol)))
@@ -146,7 +146,7 @@ impl<'t> UnitCode<'t> {
         of.is_doubtful || of.in_common || of.use_associated || is_of_host || self.changed_by_internal.contains(&symbol)
     }
 
-    /// Formats the name of a variable with its components.
+    /// Formats the name of a variable with its components, as in `a%b%c`.
     pub fn name_of(&self, key: &ArrayKey) -> String {
         let names = &self.tree.names;
         let mut text = names.text(self.resolved.symbol(key.symbol).name).to_owned();
@@ -179,7 +179,8 @@ impl<'t> UnitCode<'t> {
         Some(canonical(self.resolved, symbol))
     }
 
-    /// Returns the variables in the parentheses after names whose declarations are missing.
+    /// Returns the variables in the parentheses after undeclared names: `x` in `f(x)`, if the declaration of `f` is
+    /// missing.
     pub fn arguments_of_undeclared(&self, id: StatementId, kind: &StatementKind) -> Vec<ArrayKey> {
         let mut found: Vec<ArrayKey> = Vec::new();
         walk_references(&self.tree.names, kind, &mut |reference, access| {

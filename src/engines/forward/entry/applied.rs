@@ -1,4 +1,4 @@
-//! The record of the facts of the whole program that a unit has used.
+//! Records which whole-program facts the analysis of a unit has used.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -9,30 +9,31 @@ use crate::program::ProgramEffects;
 use crate::program::data::{DataClass, DataFacts, StatedFact, data_class};
 use crate::symbolic::{Condition, SymbolicVariable, Term};
 
-/// The derived and the stated facts of a program.
+/// The facts about a program: those derived from its code, and those stated in the configuration.
 #[derive(Clone, Copy)]
 pub struct ProgramFacts<'t> {
     /// The facts that were derived from the code.
     pub derived: &'t DataFacts,
     /// The side effects of procedures.
     pub effects: &'t ProgramEffects,
-    /// The facts of the configuration.
+    /// The facts that the configuration states.
     pub stated: &'t [StatedFact],
 }
 
-/// The use of the facts of the program in one unit.
+/// The whole-program facts that have been applied to one unit.
 pub struct AppliedFacts<'t> {
-    /// The facts.
+    /// All facts about the program.
     pub program: ProgramFacts<'t>,
     /// The name of the unit.
     pub(super) procedure: &'t str,
-    /// The entry values of module variables by data name. The unit need not be able to name them.
+    /// The entry values of module variables, keyed by program-wide name. The variables need not be accessible in the
+    /// unit.
     pub(super) variables: FxHashMap<String, SymbolicVariable>,
     /// The module variables of the unit that cannot change while it runs.
     fixed: FxHashSet<SymbolId>,
     /// For each entry value, a sentence about each fact in its definition.
     value_sources: FxHashMap<SymbolicVariable, Vec<String>>,
-    /// The same for the bounds of arrays, by their names in the unit.
+    /// For each array, a sentence about the fact that determines its bounds. The key is the array's name in the unit.
     pub(super) array_sources: FxHashMap<String, String>,
 }
 
@@ -69,7 +70,7 @@ impl<'t> AppliedFacts<'t> {
         sources
     }
 
-    /// Returns whether a variable is a size of a module that cannot change while the unit runs.
+    /// Returns whether a variable is a module-level size variable that cannot change while the unit runs.
     pub fn is_fixed(&self, symbol: SymbolId) -> bool {
         self.fixed.contains(&symbol)
     }
@@ -84,18 +85,18 @@ impl<'t> AppliedFacts<'t> {
 pub struct FactContradiction<'t> {
     /// The fact.
     pub fact: &'t StatedFact,
-    /// Whether the assignments of the unit make it false. Otherwise it is false on entry.
+    /// Whether the unit's assignments make the fact false. Otherwise the fact is already false on entry.
     pub is_assigned: bool,
-    /// A sentence about each other fact that it contradicts.
+    /// A sentence about each other fact that contradicts this fact.
     pub sources: Vec<String>,
 }
 
-/// The state of the stated facts in one unit.
+/// The status, in one unit, of the facts that the configuration states.
 #[derive(Default)]
 pub struct StatedInUnit<'t> {
     /// The facts that are assumed on entry.
     pub assumed: Vec<&'t StatedFact>,
-    /// The values of the names that the unit does not have.
+    /// The symbolic values of the names that occur in facts but not in the unit.
     pub unknown: FxHashMap<&'t str, Term>,
     /// The facts that are false on entry.
     pub contradictions: Vec<FactContradiction<'t>>,

@@ -17,7 +17,7 @@ use crate::values::ArrayKey;
 use super::values::EntryValues;
 
 impl EntryValues<'_> {
-    /// Returns the entry value of a variable if it is a size of a module.
+    /// Returns the entry value of a variable if it is a module-level size variable.
     pub(super) fn module_size(&mut self, places: &mut Places, key: &ArrayKey, text: &str) -> Option<SymbolicVariable> {
         let class = key.components.is_empty().then(|| data_class(self.code.tree, self.code.resolved, key.symbol, &[]));
         let Some(DataClass::Size(name)) = class else { return None };
@@ -26,7 +26,8 @@ impl EntryValues<'_> {
         Some(place)
     }
 
-    /// Returns the value of a size of a module by its data name, if it cannot change while the unit runs.
+    /// Returns the value of a module-level size variable, given its program-wide name, if the value cannot change while
+    /// the unit runs.
     pub fn fixed_value(&mut self, places: &mut Places, name: &str) -> Option<Term> {
         self.applied.is_fixed_name(name).then(|| place_term(self.variable_place(places, name)))
     }
@@ -120,7 +121,8 @@ impl EntryValues<'_> {
         Some(())
     }
 
-    /// Converts a sum to a term. Siblings are those of `component`. Without a state, all values are those on entry.
+    /// Converts a sum of sizes to a term. Sibling components in the sum belong to the same object as `component`. If
+    /// `state` is `None`, entry values are used.
     fn sum_term(
         &mut self,
         places: &mut Places,
@@ -160,8 +162,8 @@ impl EntryValues<'_> {
         Some(self.elements.entry(element).or_insert_with(new).clone())
     }
 
-    /// Returns the bounds that every allocation gives a deferred array, lower and upper for each dimension. Without a
-    /// state they are in terms of entry values.
+    /// Returns the lower and upper bounds that every allocation gives a deferred-shape array. If `state` is `None`, the
+    /// bounds are in terms of entry values.
     fn allocation_bounds(
         &mut self,
         places: &mut Places,
@@ -181,8 +183,8 @@ impl EntryValues<'_> {
         Some(bounds.iter().map(|bound| self.sum_term(places, bound.as_ref()?, Some(key), state)).collect())
     }
 
-    /// Replaces the unknown bounds of a deferred array by those that every allocation gives it. Without a state
-    /// they are the bounds on entry.
+    /// Replaces the unknown bounds of a deferred-shape array with the bounds that every allocation gives it. If `state`
+    /// is `None`, the bounds are in terms of entry values.
     pub fn with_allocation_bounds(
         &mut self,
         places: &mut Places,

@@ -16,9 +16,9 @@ use super::applied::{AppliedFacts, ProgramFacts};
 /// The entry values that a unit has used so far. Each is created on first use, with the facts that apply to it.
 pub struct EntryValues<'t> {
     pub(super) code: &'t UnitCode<'t>,
-    /// The use of the facts of the whole program.
+    /// The whole-program facts that have been applied so far.
     pub applied: AppliedFacts<'t>,
-    /// The values of the array elements that were read. Those of arrays that have changed are here too.
+    /// The values of the array elements that were read, including elements of arrays that changed after entry.
     pub elements: FxHashMap<ArrayElement, Term>,
     variables: FxHashMap<(ArrayKey, Aspect), SymbolicVariable>,
     /// The variable or named constant that each entry value represents.
@@ -107,7 +107,8 @@ impl<'t> EntryValues<'t> {
         symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::Parameter(_)))
     }
 
-    /// Returns whether a symbolic variable is such a constant, or may be one because its declaration is missing.
+    /// Returns whether a symbolic variable is a named constant of unknown value, or may be one because its declaration
+    /// is missing.
     pub fn may_be_named_constant(&self, place: SymbolicVariable) -> bool {
         self.is_named_constant(place)
             || self.symbols.get(&place).is_some_and(|&symbol| self.code.resolved.symbol(symbol).is_doubtful)

@@ -16,12 +16,12 @@ const MAX_DEFINITION: usize = 120;
 /// The conditions of the paths that join, without their common conjuncts.
 pub struct BranchConditions {
     ways: Rc<[Condition]>,
-    /// Whether values are tracked through the join.
+    /// Whether values are tracked through the join, rather than becoming unknown.
     is_followed: bool,
 }
 
 impl BranchConditions {
-    /// Takes the path condition of each path.
+    /// Creates the branch conditions from the path condition of each incoming path.
     pub fn new<'c>(paths: impl Iterator<Item = &'c Condition> + Clone) -> Self {
         let ways = without_common(paths);
         let is_followed =
@@ -31,7 +31,7 @@ impl BranchConditions {
 }
 
 impl ValueStore {
-    /// Builds the value that equals each term under its condition.
+    /// Builds the merged value at a join. It equals each of `terms` under the corresponding branch condition.
     pub fn joined(
         &mut self,
         name: &str,

@@ -46,7 +46,7 @@ fn is_exclusive(conditions: &[Condition]) -> bool {
         .all(|(at, left)| conditions[at + 1..].iter().all(|right| excludes(left, right) || excludes(right, left)))
 }
 
-/// Returns the variables of a condition that represent truth values.
+/// Returns the variables of a condition that are Boolean.
 pub fn truths(condition: &Condition) -> Vec<SymbolicVariable> {
     match condition {
         Condition::Logical(place, _) => vec![*place],

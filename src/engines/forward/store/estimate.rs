@@ -6,11 +6,11 @@ use crate::symbolic::{Atom, Condition, SymbolicVariable, Term, any_place, substi
 use super::place::PlaceOrigin;
 use super::table::ValueStore;
 
-/// The maximum number of comparisons in a part of the guard of an access.
+/// The maximum number of comparisons in one conjunct of the condition that guards an array access.
 const MAX_GUARD_PART: usize = 4;
 
 impl ValueStore {
-    /// Returns the short parts of a conjunction that depend only on values on entry.
+    /// Returns the short conjuncts of a conjunction that depend only on values on entry.
     pub fn tests_of_entry(&self, condition: &Condition) -> Condition {
         let is_kept =
             |part: &&Condition| part.size() <= MAX_GUARD_PART && !part.any_place(&mut |place| !self.is_entry(place));
@@ -30,7 +30,8 @@ impl ValueStore {
         (!is_unknown).then_some(largest)
     }
 
-    /// Replaces the counters of the given loops, given outermost first, by the ends at which a linear term is largest.
+    /// Replaces each loop counter in a linear term with the loop bound that maximises the term. `loops` is ordered
+    /// outermost first.
     pub fn largest_in_loops(&self, loops: &[LoopRegionId], term: &Term) -> Option<Term> {
         let mut largest = term.clone();
         for counter in loops.iter().rev().flat_map(|&region| self.regions[region].counters.iter().rev()) {

@@ -23,7 +23,7 @@ pub struct Facts {
 pub(super) struct Fact {
     /// The condition that holds.
     pub condition: Condition,
-    /// Its variables, sorted.
+    /// The fact's variables, sorted.
     pub places: Vec<SymbolicVariable>,
 }
 

@@ -73,8 +73,8 @@ impl ValueStore {
         found
     }
 
-    /// Returns the iterations in which to check an obligation. Those in which only the counters that it mentions are at
-    /// their last values come first.
+    /// Returns the iterations in which to check an obligation. The list starts with the iterations in which only
+    /// counters that the obligation mentions have their last values.
     fn looked_at(
         &self,
         chain: &[LoopRegionId],
@@ -110,7 +110,8 @@ impl ValueStore {
     }
 
     /// Returns whether the last iteration may require more than the first, although the obligation does not mention the
-    /// counter. This happens if a test other than the loop's range mentions it, or a value defined in the loop may.
+    /// counter. This happens if a test other than the loop's range test mentions the counter, or if a value defined in
+    /// the loop may depend on the counter.
     fn may_differ_at_last(&self, region: LoopRegionId, reached: &Condition, condition: &Condition) -> bool {
         let tests = |place: SymbolicVariable| {
             reached.conjuncts().iter().filter(|part| part.mentions(place)).map(Condition::size).sum::<usize>()
@@ -171,8 +172,8 @@ impl ValueStore {
         all
     }
 
-    /// Returns the distance from one end of a loop to the nearest iteration in which the inner loops run, if they
-    /// certainly do not run at that end.
+    /// Returns the offset from a loop's first or last iteration to the nearest iteration in which the inner loops run.
+    /// Applies only if the inner loops certainly do not run in iteration `end`.
     fn shift(&self, end: Iteration, chain: &[LoopRegionId]) -> Option<i64> {
         let [counter] = self.regions[end.region].counters.as_slice() else { return None };
         let shifts = chain.iter().flat_map(|&region| &self.regions[region].counters).filter_map(|inner| {
@@ -284,8 +285,8 @@ impl ValueStore {
         substitute(term, &|place| terms.get(&place).cloned())
     }
 
-    /// Adds a variable that differs between iterations to a substitution. It maps to its first value, if that is known
-    /// and applies, and otherwise to a fresh variable.
+    /// Adds a variable that differs between iterations to a substitution. The variable maps to its value in the first
+    /// iteration, if that value is known and applies, and otherwise to a fresh variable.
     fn make_copy(&mut self, replacement: ReplacementId, place: SymbolicVariable) {
         let Replacement { iterations, terms, .. } = &self.replacements.all[replacement];
         let (around, info) = (iterations[0].region, self.places.info(place));

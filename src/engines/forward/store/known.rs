@@ -127,8 +127,8 @@ impl ValueStore {
         })
     }
 
-    /// Returns whether entry values and tests of data decide a condition. Data are reals and characters, which can have
-    /// any values, and the outcomes of loops that only such tests end.
+    /// Returns whether a condition depends only on entry values and on tests of *data*. Data means reals and
+    /// characters, which may have any value, and the outcomes of loops that only such tests end.
     pub fn is_of_entry_and_data(&mut self, condition: &Condition) -> bool {
         self.closure(std::slice::from_ref(condition)).into_iter().all(|place| match self.places.info(place).origin {
             PlaceOrigin::Entry(_) | PlaceOrigin::Counted | PlaceOrigin::Data(_) => true,

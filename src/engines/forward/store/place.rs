@@ -12,11 +12,11 @@ use crate::symbolic::{Atom, Condition, Operation, SymbolicVariable, Term, place_
 pub struct PlaceInfo {
     /// The name shown to the user: `n`, `size(a,1)`.
     pub text: Arc<str>,
-    /// The loop in which it has a different value in each iteration.
+    /// The loop in which the variable has a different value in each iteration.
     pub region: LoopRegionId,
-    /// The source of its value.
+    /// The source of the variable's value.
     pub origin: PlaceOrigin,
-    /// A condition that always holds for it.
+    /// A condition that always holds for the variable.
     pub definition: Option<Condition>,
 }
 
@@ -33,7 +33,7 @@ pub enum PlaceOrigin {
     Joined,
     /// An unmodelled value, with the variables that were read to compute it.
     Opaque(ThinVec<SymbolicVariable>),
-    /// A truth value that depends on these variables and on data other than sizes: characters, reals, or whether a call
+    /// A Boolean that depends on these variables and on data other than sizes: characters, reals, or whether a call
     /// returns. It is independent of all other sizes.
     Data(ThinVec<SymbolicVariable>),
 }
@@ -45,7 +45,7 @@ pub struct EntryValue {
     pub root: EntryVariable,
     /// The components that follow the variable's name.
     pub components: Vec<String>,
-    /// The property of the variable that is meant.
+    /// The property of the variable that this value represents, such as an extent.
     pub aspect: Aspect,
 }
 
@@ -54,7 +54,7 @@ pub struct EntryValue {
 pub enum EntryVariable {
     /// The dummy argument at this position.
     Dummy(usize),
-    /// A variable of a module or COMMON block, by a name for the whole program.
+    /// A variable of a module or COMMON block, identified by its program-wide name.
     Global(String),
     /// A variable that is not visible to callers.
     Local,
@@ -63,15 +63,15 @@ pub enum EntryVariable {
 /// A property of a variable.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Aspect {
-    /// Its value.
+    /// The variable's value.
     Value,
     /// The extent of a dimension, from 0.
     Extent(usize),
     /// The lower bound of a dimension, from 0.
     Lower(usize),
-    /// Whether it is present.
+    /// Whether an optional argument is present.
     Present,
-    /// The number of elements of its actual argument, which may exceed its declared size.
+    /// The number of elements in a dummy array's actual argument, which may exceed the dummy array's declared size.
     Storage,
 }
 
@@ -101,7 +101,7 @@ impl Places {
         self.0[place.0 as usize].definition = Some(definition);
     }
 
-    /// Sets the name of a place in messages.
+    /// Sets the name by which messages refer to a variable.
     pub fn rename(&mut self, place: SymbolicVariable, text: &str) {
         self.0[place.0 as usize].text = text.into();
     }

@@ -24,7 +24,7 @@ pub struct ValueStore {
     inquired_bounds: FxHashMap<(LoopRegionId, Term, Term), Term>,
 }
 
-/// The size beyond which a condition is replaced by a named truth variable.
+/// The size beyond which a condition is replaced by a named Boolean variable.
 const MAX_PARTS: usize = 60;
 
 impl ValueStore {
@@ -79,7 +79,7 @@ impl ValueStore {
         matches!(self.places.info(place).origin, PlaceOrigin::Opaque(_) | PlaceOrigin::Data(_))
     }
 
-    /// Replaces a long condition by an equivalent truth variable.
+    /// Replaces a long condition by an equivalent Boolean variable.
     pub fn named_if_long(&mut self, condition: Condition, region: LoopRegionId) -> Condition {
         if !limits::exceeds!(condition.size(), MAX_PARTS) {
             return condition;

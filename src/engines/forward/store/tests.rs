@@ -1,4 +1,4 @@
-//! Tests of the store against the enumeration of small values.
+//! Tests that compare the store's results with exhaustive enumeration of small values.
 
 use crate::engines::forward::region::{LoopRegion, LoopRegionId, LoopRegions};
 use crate::flow::FlowPosition;
