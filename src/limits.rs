@@ -11,7 +11,7 @@ macro_rules! report {
     };
 }
 
-/// Returns the condition, and logs the limit if the condition is true.
+/// Returns the given Boolean condition, and logs that the limit was reached if the condition is true.
 macro_rules! reached {
     ($limit:expr, $is_reached:expr) => {{
         let is_reached = $is_reached;

@@ -44,8 +44,8 @@ pub struct ExcludeArguments {
 }
 
 impl PathArguments {
-    /// Returns whether standard input is read. It is an error to combine it with other paths, or to name it without
-    /// reading it.
+    /// Returns whether standard input is read. It is an error to combine `-` with other paths, or to give standard
+    /// input a file name without reading it.
     pub fn reads_stdin(&self) -> anyhow::Result<bool> {
         let from_stdin = self.paths.iter().any(|path| path.as_os_str() == "-");
         if from_stdin && self.paths.len() > 1 {
@@ -64,7 +64,7 @@ impl PathArguments {
         self.paths.iter().map(name).collect()
     }
 
-    /// Returns the name of standard input.
+    /// Returns the file name under which standard input is reported.
     pub fn stdin_name(&self) -> &Path {
         self.stdin_filename.as_deref().unwrap_or(Path::new("standard-input"))
     }

@@ -9,8 +9,8 @@ use crate::workspace::{BuildDescription, SourceRoots};
 /// The value of `--compile-commands` that turns the search off.
 pub const NO_DATABASE: &str = "none";
 
-/// Reads the `fpm.toml` and the `compile_commands.json` of each of the `directories`. A `database` that was named takes
-/// the place of those that would be found. Found files are only read if they lie within the `roots`.
+/// Reads the `fpm.toml` and the `compile_commands.json` of each of the `directories`. If the user named a `database`,
+/// it is used instead of searching for one. Files found by searching are read only if they lie within the `roots`.
 ///
 /// # Errors
 ///

@@ -1,4 +1,5 @@
-//! The use of the cache by a run: stored facts of files, and the repetition of a run whose inputs have not changed.
+//! How a run uses the cache: it loads stored facts about files, and replays the output of an earlier run if the inputs
+//! have not changed.
 
 use std::ffi::OsString;
 use std::hash::Hash;
@@ -18,7 +19,7 @@ type StoredRun = (InputRecord, Transcript, Exit);
 pub struct RunCache {
     cache: Cache,
     log: InputLog,
-    /// The options without the log.
+    /// The source options as they were before the logging of file reads was turned on.
     unlogged: SourceOptions,
     /// The key under which the output is to be stored.
     output_key: Option<u128>,

@@ -66,9 +66,9 @@ pub struct CheckArguments {
 /// The treatment of fixes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum CheckMode {
-    /// They are reported.
+    /// The fixes are only reported.
     Report,
-    /// They are applied.
+    /// The fixes are applied.
     Edit(FixDestination),
 }
 
@@ -95,7 +95,7 @@ pub trait FindingCommand: Sync {
     fn adjust_output(&self, _settings: &mut OutputSettings) {}
     /// Returns the findings and the counts of a file.
     fn analyse(&self, session: &Session<'_, Self::Analysis>, view: &FileView<'_>) -> (Vec<Finding>, Self::Counts);
-    /// Prepares for printing the findings that remain after narrowing and fixing.
+    /// Prepares the findings that remain after narrowing and fixing for printing.
     fn present(&self, _view: &FileView<'_>, findings: Vec<Finding>) -> Vec<Finding> {
         findings
     }

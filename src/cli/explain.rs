@@ -8,7 +8,7 @@ use super::terminal::Terminal;
 use crate::analysis::RULES;
 use crate::diagnostics::explanation;
 
-/// Prints one rule, all of them, or their list.
+/// Prints the explanation of one rule or of all rules, or the list of rules.
 pub fn run(arguments: &ExplainArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let text = match &arguments.code {
         Some(code) => match (RULES.find(code), RULES.find_retired(code)) {

@@ -22,14 +22,14 @@ pub enum FixScope {
 /// A function that returns all findings for an edited text of a file.
 pub type Recheck<'c> = dyn Fn(&[u8]) -> Vec<Finding> + 'c;
 
-/// The changes of a file.
+/// The changes that fix the findings of one file.
 #[derive(Debug, Default)]
 pub struct FileFixes {
     /// The changed lines, in order and without overlaps.
     pub lines: Vec<LineChange>,
-    /// The number of findings that they should remove.
+    /// The number of findings that the changes should remove.
     pub findings: usize,
-    /// The number of findings that only other changes could remove.
+    /// The number of findings that only changes outside the selected `FixScope` could remove.
     pub others: usize,
     /// Whether the code is changed.
     repairs_code: bool,
@@ -62,7 +62,8 @@ impl FileFixes {
         }
     }
 
-    /// Returns whether an edited text is acceptable. Unless the code is repaired, it must be the same program.
+    /// Returns whether an edited text is acceptable. Unless the changes repair code, the edited text must be the same
+    /// program as the original.
     pub fn may_be(&self, edited: &[u8], view: &FileView<'_>) -> bool {
         let is_program = match self.repairs_code {
             true => view.project().view(view.path(), edited).tree().statements.len() == view.tree().statements.len(),
@@ -72,8 +73,8 @@ impl FileFixes {
     }
 }
 
-/// Returns the repaired lines that introduce no new error. A hint considers one statement, but its change may affect
-/// others. The lines are tried together, and bisected if that fails.
+/// Returns the repaired lines that introduce no new error. Each repair is computed for one statement, but may affect
+/// other statements. The lines are tried together, and bisected if that fails.
 fn without_new_errors(view: &FileView<'_>, lines: &[LineChange], check: &Recheck<'_>) -> Vec<LineChange> {
     let errors = |text: &[u8]| -> BTreeSet<_> {
         let errors = check(text).into_iter().filter(|finding| finding.severity == Severity::Error);
@@ -102,7 +103,7 @@ fn keeps_columns(view: &FileView<'_>, change: &LineChange) -> bool {
     change.lines.iter().all(|new| new.len() == old.len() || (fits(old) && fits(new)))
 }
 
-/// Returns the change of the code that a finding suggests, if no other change would do.
+/// Returns the code change that a finding suggests, if it is the only change that would remove the finding.
 fn automatic_repair(finding: &Finding) -> Option<&Suggestion> {
     finding.replacement().filter(|_| !finding.has_other_repairs)
 }
@@ -132,7 +133,7 @@ fn is_repaired(finding: &Finding, repairs: &BTreeMap<u32, BTreeSet<Repair>>) -> 
     })
 }
 
-/// Applies its repairs to a line.
+/// Returns a line with its repairs applied.
 fn repaired_line(text: &SourceText, line: u32, parts: &BTreeSet<Repair>) -> LineChange {
     let start = text.line_start(line);
     let bytes = text.line(line);

@@ -278,7 +278,7 @@ fn apply(
 struct EditedFiles {
     /// The number of files that were, or would be, changed.
     files: usize,
-    /// Whether one could not be changed.
+    /// Whether some file could not be changed.
     failed: bool,
 }
 

@@ -106,11 +106,11 @@ fn lines(text: &str) -> Result<RangeInclusive<u32>, String> {
 /// The treatment of inferred specifications.
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum InferMode {
-    /// They are inserted into the files.
+    /// The specifications are inserted into the files.
     InPlace,
-    /// The change is printed.
+    /// The insertions are printed as a diff.
     Diff,
-    /// They are listed.
+    /// The specifications are listed.
     Report,
     /// Changed copies are written below a directory.
     Copy(PathBuf),
@@ -327,7 +327,8 @@ pub fn run(arguments: &InferArguments, terminal: &mut Terminal) -> anyhow::Resul
     run::run(&plan, settings, paths, output_options, arguments.why, terminal)
 }
 
-/// Returns whether to list each specification. That is done for a single file, or if an option selects some.
+/// Returns whether to list each specification. They are listed for a single file, or if an option selects particular
+/// specifications.
 fn lists(arguments: &InferArguments) -> bool {
     let is_narrowed = arguments.procedure.is_some() || arguments.array.is_some();
     arguments.list || arguments.why || is_narrowed || names_one_file(arguments)

@@ -102,7 +102,7 @@ impl Task for InputsTask {
     type Analysis = Inputs;
     type Counts = ();
 
-    /// Data files are not among the recorded inputs of a run.
+    /// Returns `false`: the cache does not track data files, so it cannot replay the output of an earlier run.
     fn is_repeatable(&self) -> bool {
         false
     }
@@ -188,7 +188,7 @@ fn reference(catalogue: &Catalogue, format: ReferenceFormat) -> String {
     }
 }
 
-/// The parts of the data files that were checked, so that silence is not mistaken for success.
+/// A record of which parts of the data files were checked, so that a lack of findings is not mistaken for success.
 #[derive(Debug, Default)]
 struct DataCoverage {
     /// One line for each namelist file, and for each other file that was checked only in part.

@@ -1,4 +1,4 @@
-//! `camfort-rs lint PATH…`: `check` with every rule family, and with flood control.
+//! `camfort-rs lint PATH…`: `check` with every rule family, and with repeated findings merged.
 
 use clap::Args;
 

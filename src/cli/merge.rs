@@ -114,7 +114,8 @@ impl SettingsMerge<'_> {
         self.one(key, flag.then_some(true), file.clone(), false, bool::to_string)
     }
 
-    /// Merges the definition of failures. It is shown only if the file sets it.
+    /// Merges the settings that define which statements count as failures. `--show-settings` lists them only if the
+    /// configuration file sets them.
     pub fn failures(&mut self, config: &Config) -> anyhow::Result<FailureOptions> {
         let mut options = FailureOptions::default();
         if let Some(fatal) = &config.requires.fatal {
@@ -132,7 +133,7 @@ impl SettingsMerge<'_> {
         Ok(options)
     }
 
-    /// Parses the stated facts. They are shown only if the file has any.
+    /// Parses the stated facts. `--show-settings` lists them only if the configuration file has any.
     pub fn facts(&mut self, config: &Config) -> anyhow::Result<Vec<StatedFact>> {
         let Some(assume) = &config.facts.assume else { return Ok(Vec::new()) };
         let texts: Vec<String> = assume.value.iter().map(|fact| string(&fact.value)).collect();
@@ -143,7 +144,7 @@ impl SettingsMerge<'_> {
         assume.value.iter().map(parse).collect()
     }
 
-    /// Merges the data files and their programs. They are shown only if the file lists them.
+    /// Merges the data files and their programs. `--show-settings` lists them only if the configuration file has any.
     pub fn data(&mut self, config: &Config, directory: &Path) -> Vec<DataSettings> {
         let mut found = Vec::new();
         for (typed, sources) in &config.inputs {
@@ -177,7 +178,8 @@ impl SettingsMerge<'_> {
         Ok(stated)
     }
 
-    /// Merges the line length. It is shown only if the file sets it, because no value means "unlimited".
+    /// Merges the line length. `--show-settings` lists it only if the configuration file sets it, because the default
+    /// is unlimited.
     pub fn line_length(&mut self, file: &Option<Located<NonZeroUsize>>) -> Option<usize> {
         let placed = file.as_ref()?;
         let from = self.place(placed);
@@ -185,7 +187,7 @@ impl SettingsMerge<'_> {
         Some(placed.value.get())
     }
 
-    /// Merges the URL of rules. It is shown only if the file sets it.
+    /// Merges the URL of the rule pages. `--show-settings` lists it only if the configuration file sets it.
     pub fn rule_url(&mut self, file: &Option<Located<RuleUrl>>) -> Option<String> {
         let placed = file.as_ref()?;
         let from = self.place(placed);
@@ -220,8 +222,8 @@ impl SettingsMerge<'_> {
         self.one("fixed-line-length", flag, file, FixedLineLength::Auto, line_length_text)
     }
 
-    /// Merges the include directories. The file's are relative to its directory, and are shown relative to the working
-    /// directory.
+    /// Merges the include directories. Those in the configuration file are relative to that file, but are shown
+    /// relative to the working directory.
     pub fn include_directories(&mut self, flags: Vec<PathBuf>, config: &Config, directory: &Path) -> Vec<PathBuf> {
         let here = std::env::current_dir().unwrap_or_default();
         let from_here = |path: &PathBuf| paths::below(&here, &directory.join(path));
@@ -239,7 +241,7 @@ impl SettingsMerge<'_> {
     }
 
     /// Returns the build description, and the directories from which source may be read. The include paths of a
-    /// database are trusted like `-I` only if the user named it.
+    /// compilation database are trusted like `-I` only if the user named the database.
     pub fn build(
         &mut self,
         named: &[PathBuf],
@@ -268,8 +270,9 @@ impl SettingsMerge<'_> {
         Ok((build, self.roots(named, flags, directory, trusted)))
     }
 
-    /// Returns the directories from which sources may be read. The command line and a named file are trusted. A file
-    /// that was found is not, because it may have come with the sources.
+    /// Returns the directories from which sources may be read. The command line and an explicitly named configuration
+    /// file are trusted. A configuration file that was found by searching is not trusted, because it may have come with
+    /// the sources.
     fn roots(&self, named: &[PathBuf], flags: &Flags, directory: &Path, of_build: Vec<PathBuf>) -> SourceRoots {
         let chosen =
             |file: &'_ &ConfigFile| file.config.include_paths.as_ref().is_some_and(|list| file.is_choice(&list.span));
@@ -278,7 +281,7 @@ impl SettingsMerge<'_> {
         SourceRoots::new(named, flags.include.iter().cloned().chain(of_file).chain(of_build))
     }
 
-    /// Returns the exclusion globs of the file.
+    /// Returns the exclusion globs of the configuration file.
     pub fn excluded(&mut self, flags: &[String], config: &Config) -> anyhow::Result<Vec<String>> {
         let globs = config.exclude.iter().flat_map(|list| &list.value);
         globs.clone().try_for_each(|glob| self.check_glob(glob))?;
@@ -288,7 +291,7 @@ impl SettingsMerge<'_> {
         Ok(excluded)
     }
 
-    /// Returns the severities that the file sets.
+    /// Returns the severities that the configuration file sets.
     pub fn levels(&mut self, config: &Config, directory: &Path) -> anyhow::Result<Levels> {
         let mut levels = Levels::default();
         self.rules(&config.rules)?.into_iter().for_each(|(rule, level)| levels.set(rule, level));
@@ -377,7 +380,7 @@ impl SettingsMerge<'_> {
             .map_err(|(number, error)| self.error(&tables[number].glob, &error.to_string()))
     }
 
-    /// Returns the command that expands files, if it may be run.
+    /// Returns the external command that preprocesses files, if running it is allowed.
     fn command(&mut self, text: &Located<String>, allowed: bool) -> anyhow::Result<Option<ExpansionCommand>> {
         let may_run = allowed || self.file.is_some_and(|file| file.is_choice(&text.span));
         let Some(command) = ExpansionCommand::new(&text.value) else {
@@ -400,7 +403,8 @@ impl SettingsMerge<'_> {
     }
 }
 
-/// Returns the projects of the paths, unless the run is isolated, and the named directories that are in none of them.
+/// Returns the directories to search: the project that contains each path, unless the run is isolated, and each named
+/// directory that is outside these projects.
 pub fn searched_directories(named: &[PathBuf], roots: &SourceRoots, is_isolated: bool) -> Vec<PathBuf> {
     let mut directories = if is_isolated { Vec::new() } else { roots.projects().to_vec() };
     for directory in named.iter().filter(|path| path.is_dir()).map(|path| paths::real(path)) {

@@ -51,7 +51,7 @@ pub use exit::Exit;
 use infer::InferArguments;
 use terminal::Terminal;
 
-/// The allocator of the program. Syntax trees are many small allocations, at which the system's allocator is slow.
+/// The allocator of the program. Syntax trees need many small allocations, which are slow with the system allocator.
 pub use mimalloc::MiMalloc as Allocator;
 
 /// Runs the program with its arguments, the program's name first.

@@ -73,7 +73,7 @@ struct BaselineUse {
 struct Found {
     /// The analysed files, named as in the baseline.
     files: BTreeSet<String>,
-    /// Their findings, both known and new.
+    /// The findings of the analysed files, both known and new.
     findings: BTreeSet<KnownFinding>,
 }
 

@@ -93,7 +93,8 @@ impl Task for RequiresTask {
     type Analysis = Requires;
     type Counts = RequirementCounts;
 
-    /// An entry procedure is looked up after the run, in results that the task keeps.
+    /// Returns `false` if an entry procedure is selected, because its lookup needs results that the task collects
+    /// during the run.
     fn is_repeatable(&self) -> bool {
         self.selection.entry.is_none()
     }

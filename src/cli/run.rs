@@ -35,9 +35,9 @@ use crate::workspace::{Driver, FileFailure, FileView, OtherFiles, Project, Sourc
 
 /// The work that a command does on each file, and the way it prints the results.
 pub trait Task: Sync {
-    /// The analysis that it runs.
+    /// The analysis that the task runs.
     type Analysis: Analysis<Options: Clone, Outcome: Send>;
-    /// Its counts for a file.
+    /// The counts that the task produces for a file.
     type Counts: Additive;
     /// Returns the options of the analysis.
     fn options(&self) -> <Self::Analysis as Analysis>::Options;
@@ -95,7 +95,7 @@ pub struct FileOutcome<C> {
     pub report: Rendered,
     /// The diff, or the edited text of standard input: bytes as they are in the file.
     pub data: Vec<u8>,
-    /// The counts, except those of the findings, which the report has.
+    /// The counts for the file, excluding the counts of findings, which are in `report`.
     pub summary: Summary<C>,
     /// Whether the file could not be read. The run has failed then, whatever the severity of the finding.
     pub is_unreadable: bool,
@@ -193,7 +193,7 @@ pub fn flags(paths: &PathArguments, source: &SourceArguments, options: &OutputAr
     }
 }
 
-/// Combines these flags with the configuration file for the paths.
+/// Combines the command-line flags with the configuration file that applies to the paths.
 pub fn settings(flags: Flags, paths: &PathArguments, source: &SourceArguments) -> anyhow::Result<Settings> {
     let config = config::find(&paths.named(), &source.config)?;
     Settings::new(&paths.named(), flags, config.as_ref())
@@ -304,7 +304,7 @@ impl RunSources<'_> {
     }
 }
 
-/// Lists the skipped paths if `lists_all` is set. Otherwise only counts the source files that are missing.
+/// Lists the skipped paths if `lists_all` is set. Otherwise only warns about the number of dangling symbolic links.
 pub fn report_skipped(found: &DiscoveredFiles, lists_all: bool, terminal: &mut Terminal) {
     let dangling = found.passed_over.iter().filter(|(_, reason)| *reason == PassedOver::DanglingLink).count();
     if lists_all {
@@ -319,7 +319,8 @@ pub fn report_skipped(found: &DiscoveredFiles, lists_all: bool, terminal: &mut T
     }
 }
 
-/// Warns that there is nothing to analyse. Some projects keep their sources in a build directory, so one is named.
+/// Warns that there is nothing to analyse. Some projects keep their sources in a build directory, so the warning names
+/// a skipped build directory.
 pub fn report_no_files(found: &DiscoveredFiles, terminal: &mut Terminal) {
     let skipped = found.passed_over.iter().find(|(_, reason)| *reason == PassedOver::BuildDirectory);
     let advice = skipped.map(|(path, _)| format!("; '{}' is searched only if you name it", path.display()));

@@ -59,7 +59,8 @@ pub struct Settings {
     pub format: Format,
     /// The settings for the exit status.
     pub exit: ExitSettings,
-    /// Sentences on commands of the configuration file that are not run, and on skipped parts of the build description.
+    /// Warnings about the configuration file's commands that are not run, and about skipped parts of the build
+    /// description.
     refused: Vec<String>,
     lines: Vec<SettingLine>,
 }
@@ -69,12 +70,13 @@ pub struct Settings {
 pub struct ExitSettings {
     /// Whether warnings count as errors.
     pub error_on_warning: bool,
-    /// Whether findings are ignored.
+    /// Whether findings leave the exit status at 0.
     pub exit_zero: bool,
 }
 
 impl Settings {
-    /// Combines the command line and the configuration file for a run over these paths. An error refers to the file.
+    /// Combines the command line and the configuration file for a run over these paths. An `Err` describes a fault in
+    /// the configuration file.
     pub fn new(named: &[PathBuf], flags: Flags, file: Option<&ConfigFile>) -> anyhow::Result<Settings> {
         let nothing = Config::default();
         let config = file.map_or(&nothing, |file| &file.config);

@@ -59,9 +59,9 @@ impl<A: Analysis> BaseSession<'_, A> {
 
 /// A finding of one version that may have a counterpart in the other.
 struct VersionedFinding<'f> {
-    /// The fingerprint without the number that distinguishes equal findings.
+    /// The fingerprint of the finding, without the ordinal that distinguishes equal findings.
     identity: u128,
-    /// The line in the current version, unless it was deleted.
+    /// The finding's line in the current version of the file, or `None` if that line was deleted.
     line: Option<usize>,
     message: &'f str,
     is_paired: bool,

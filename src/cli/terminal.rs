@@ -65,7 +65,7 @@ impl Terminal {
     ///
     /// # Errors
     ///
-    /// When that fails.
+    /// If the file cannot be moved.
     pub fn finish(&mut self) -> anyhow::Result<()> {
         match self.output_file.take() {
             Some((path, file)) => file.finish().with_context(|| format!("cannot write '{}'", path.display())),
@@ -180,7 +180,7 @@ pub fn coloured_notes(choice: Color) -> bool {
     }
 }
 
-/// A bar on standard error that appears after a second, if that is a terminal.
+/// A progress bar that appears after one second, if standard error is a terminal.
 #[derive(Debug)]
 pub struct Progress {
     started: Instant,
@@ -219,7 +219,7 @@ impl Progress {
         }
     }
 
-    /// Shows a text after the percentage.
+    /// Shows a message after the percentage.
     pub fn describe(&self, text: impl FnOnce() -> String) {
         if let Some(bar) = &self.bar {
             bar.set_message(text());

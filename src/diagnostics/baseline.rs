@@ -82,7 +82,7 @@ impl Baseline {
         format!("{HEAD}\n{lines}")
     }
 
-    /// Returns the baseline entries for the findings of one file, in the same order.
+    /// Returns the baseline entry for each finding of one file, in the order of the findings.
     pub fn describe(&self, texts: &SourceTexts, findings: &[Finding]) -> Vec<KnownFinding> {
         let here = |finding: &Finding| paths::resolved(&finding.location.path);
         let mut fingerprints = Fingerprints::new(&self.directory, Some(texts));

@@ -20,12 +20,12 @@ pub struct StatementComparison {
 pub struct ComparisonSide {
     /// The line in which the statement starts.
     pub line: u32,
-    /// The name of the marked array and the elements of it that the statement refers to; `None` if the marked token is
-    /// not an array element, or if the elements do not form a stencil.
+    /// The name of the marked array, and the elements of that array that the statement refers to. `None` if the marked
+    /// token is not an array element, or if the elements do not form a stencil.
     pub stencil: Option<(String, StencilGrid)>,
 }
 
-/// Corresponding tokens of two statements. A text is empty if the other token has no counterpart.
+/// Corresponding tokens of two statements. One string is empty if the other statement's token has no counterpart.
 #[derive(Clone, Debug, Serialize)]
 pub struct AlignedPair {
     /// Whether either statement has white space before its token.

@@ -1,4 +1,4 @@
-//! Counts of findings, and their wording.
+//! Counts findings, and formats the counts for messages.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -49,9 +49,9 @@ impl FindingCounts {
     }
 }
 
-/// Formats rows of count, name and explanation as a table, highest count first. The heading is the total number of
-/// `thing`s followed by `said_of_it`, as in `5 arrays without a specification:`. Returns an empty string if the total
-/// is 0.
+/// Formats rows of count, name and explanation as a table, highest count first. The heading consists of the total, the
+/// noun `thing` and the phrase `said_of_it`, as in `5 arrays without a specification:`. Returns an empty string if the
+/// total is 0.
 pub fn table(thing: &str, said_of_it: &str, mut rows: Vec<(usize, &str, &str)>) -> String {
     let total = rows.iter().map(|(count, ..)| count).sum();
     if total == 0 {

@@ -7,7 +7,7 @@ use serde::Serialize;
 use super::{Finding, Palette};
 use crate::source::{SourceForm, SourceTexts, Span};
 
-/// An item that an analysis lists in addition to findings: a statement with the results for it.
+/// An item that an analysis lists in addition to findings: a statement and the analysis results for that statement.
 pub trait Entry {
     /// The name of the record in JSON, such as `computation`.
     const NAME: &'static str;
@@ -57,9 +57,9 @@ impl Entry for NoEntry {
 /// Everything that is reported for one file.
 #[derive(Debug)]
 pub struct Report<'a, E = NoEntry> {
-    /// The file as it was named or found.
+    /// The path of the file, as the user gave it or as the directory search found it.
     pub path: &'a Path,
-    /// Its text and the texts that it includes; `None` if it could not be read.
+    /// The text of the file and of its included files, or `None` if the file could not be read.
     pub texts: Option<&'a SourceTexts>,
     /// The findings, sorted by location.
     pub findings: Vec<Finding>,
@@ -77,7 +77,7 @@ impl<'a> Report<'a> {
 /// The summary of an analysed file.
 #[derive(Clone, Copy, Debug)]
 pub struct FileSummary<'a> {
-    /// The form in which it was read.
+    /// The source form, fixed or free, in which the file was read.
     pub form: SourceForm,
     /// Number of logical statements.
     pub statement_count: usize,

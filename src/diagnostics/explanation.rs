@@ -21,7 +21,7 @@ pub fn text(rule: &Rule) -> String {
     )
 }
 
-/// Returns the paragraph that lists the former names of a rule, or nothing.
+/// Returns the paragraph that lists the former names of a rule, or an empty string.
 fn aliases(rule: &Rule) -> String {
     if rule.aliases.is_empty() {
         return String::new();
@@ -40,7 +40,7 @@ pub fn retired_text(rule: &RetiredRule) -> String {
     format!("## {code} `{name}` (retired)\n\n{}", wrapped(&paragraph))
 }
 
-/// Returns the paragraph that describes the rule's fix and its option, or nothing.
+/// Returns the paragraph that describes the rule's fix and its option, or an empty string.
 fn fix(rule: &Rule) -> String {
     let Some(description) = rule.fix else { return String::new() };
     let option = if rule.is_reported_by("lint") && !rule.is_reported_by("check") {

@@ -42,11 +42,13 @@ impl Location {
 pub struct Finding {
     /// The rule.
     pub rule: &'static Rule,
-    /// The rule's default, unless the configuration changes it. An analysis may lower it where the evidence is weaker.
+    /// The severity: the rule's default, unless the configuration changes it. An analysis may lower the severity if the
+    /// evidence is weak.
     pub severity: Severity,
     /// The main location.
     pub location: Location,
-    /// One sentence: capital first letter, keywords in upper case, program names in quotes, no final period.
+    /// The message, as one sentence with a capital first letter and no final period. Fortran keywords are in upper
+    /// case, and names from the program are in quotes.
     pub message: String,
     /// The labelled locations, primary ones first.
     pub marks: Vec<Mark>,
@@ -58,7 +60,8 @@ pub struct Finding {
     pub repeats: Vec<Location>,
     /// Alternative changes of the code that would each remove the finding, most likely first. The user must choose.
     pub suggestions: Vec<Suggestion>,
-    /// Whether a less likely change that is not suggested would remove the finding too. `--fix-code` then does nothing.
+    /// Whether a less likely change, which is not suggested, would also remove the finding. If so, `--fix-code` leaves
+    /// the code unchanged.
     pub has_other_repairs: bool,
     /// A change of comment lines that removes the finding.
     pub fix: Option<Fix>,

@@ -19,7 +19,8 @@ pub struct Fingerprints<'a> {
 }
 
 impl<'a> Fingerprints<'a> {
-    /// Starts on a file. `texts` is `None` if the file could not be read, and paths are taken relative to `root`.
+    /// Creates the fingerprint generator for one file. `texts` is `None` if the file could not be read, and paths are
+    /// taken relative to `root`.
     pub fn new(root: &'a Path, texts: Option<&'a SourceTexts>) -> Self {
         Fingerprints { root, texts, seen: HashMap::new() }
     }

@@ -5,9 +5,9 @@ use super::{Finding, Levels, Rule, Severity};
 /// Decides which gaps are only counted. The default reports all of them as findings.
 #[derive(Clone, Debug, Default)]
 pub struct GapPolicy {
-    /// The rules that the coverage line stands for, unless the configuration gives them a level.
+    /// The rules whose findings are only counted in the coverage line, unless the configuration gives them a level.
     pub summarised: Vec<&'static Rule>,
-    /// Whether their findings are reported too, as notes.
+    /// Whether the findings of these rules are also reported, as notes.
     pub is_listed: bool,
 }
 

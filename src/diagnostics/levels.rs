@@ -77,7 +77,7 @@ impl Levels {
             .for_each(|level| *level = own);
     }
 
-    /// Returns the level of a rule in a file. A rule that an option has requested is not off.
+    /// Returns the level of a rule in a file. A rule that a command-line option requests is never off.
     pub fn level(&self, rule: &'static Rule, path: &Path) -> Level {
         let is_asked = rule.level == Level::Off && !rule.options.is_empty();
         let own = if is_asked { Level::Error } else { rule.level };

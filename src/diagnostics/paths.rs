@@ -3,7 +3,7 @@
 use std::fmt::Write;
 use std::path::{Component, Path, PathBuf};
 
-/// The entries that make a directory the root of a project.
+/// The file and directory names that mark a directory as the root of a project.
 const PROJECT_MARKS: [&str; 3] = ["camfort.toml", "fpm.toml", ".git"];
 
 /// Returns the path without `.` components and without the prefix `root`.
@@ -38,7 +38,7 @@ pub fn resolved(path: &Path) -> PathBuf {
 }
 
 /// Returns the absolute path without symbolic links. A file that is not on the disk, such as an editor's buffer or a
-/// file of a revision, is placed below its nearest existing directory.
+/// file of a revision, is resolved through its nearest existing ancestor directory.
 pub fn real(path: &Path) -> PathBuf {
     if let Ok(real) = path.canonicalize() {
         return real;

@@ -109,7 +109,8 @@ impl Example {
 /// A kind of finding.
 #[derive(Debug)]
 pub struct Rule {
-    /// A letter for the analysis (`F` is the source itself) and three digits. Stable once released.
+    /// The rule's code: a letter for the analysis, such as `F` for problems in reading the source, and three digits. A
+    /// code does not change after its release.
     pub code: &'static str,
     /// The name in words, with hyphens.
     pub name: &'static str,
@@ -125,7 +126,7 @@ pub struct Rule {
     pub good_example: Example,
     /// The commands that report the rule. The examples are tested with the first.
     pub commands: &'static [&'static str],
-    /// The options that these commands need to report it.
+    /// The options that these commands need in order to report the rule.
     pub options: &'static [&'static str],
     /// An imperative description of the automatic fix, such as `Shorten the specification`, if there is one.
     pub fix: Option<&'static str>,
@@ -134,8 +135,8 @@ pub struct Rule {
     pub is_fix_safe: bool,
     /// Whether an `allow` comment can suppress its findings.
     pub is_silenceable: bool,
-    /// Whether it reports that something is unused or missing. Such a finding holds only if every configuration of the
-    /// preprocessor that compiles its line has it.
+    /// Whether the rule reports that something is unused or missing. Such a finding is valid only if it occurs in every
+    /// preprocessor configuration that compiles its line.
     pub needs_all_configurations: bool,
 }
 
@@ -158,7 +159,7 @@ impl Rule {
         needs_all_configurations: false,
     };
 
-    /// Whether a command reports it.
+    /// Returns whether a command reports this rule.
     pub fn is_reported_by(&self, command: &str) -> bool {
         self.commands.contains(&command)
     }

@@ -16,8 +16,8 @@ const KEY: &[u8] = b"camfort:";
 /// The `allow` comments of a file.
 #[derive(Debug, Default)]
 pub struct Allowances {
-    /// The allowances, keyed by the location of the rule's name and the statement below. The key merges the duplicates
-    /// from a file that is included twice.
+    /// The allowances, keyed by the location of the rule's name and the lines of the statement below the comment. Equal
+    /// keys merge the duplicates from a file that is included twice.
     allowances: BTreeMap<(Location, LineRange), Allowance>,
     /// The findings about malformed `allow` comments.
     pub faults: Vec<Finding>,
@@ -127,7 +127,7 @@ impl Allowances {
         }
     }
 
-    /// Adds the comments of another file.
+    /// Adds the `allow` comments of another file.
     pub fn join(&mut self, other: Allowances) {
         self.allowances.extend(other.allowances);
         self.faults.extend(other.faults);

@@ -1,9 +1,9 @@
-//! A solver that runs both procedures and checks that they agree.
+//! A solver that runs both Z3 and the native procedure, and checks that they agree.
 
 use super::{Answer, Native, Solver, Z3};
 use crate::region::{IntegerSet, Unf};
 
-/// Runs both procedures. The answer is unknown if they disagree or if one gives up.
+/// A solver that runs both Z3 and the native procedure. The answer is unknown if they disagree or if either gives up.
 #[derive(Clone, Debug, Default)]
 pub struct Both {
     z3: Z3,

@@ -13,7 +13,7 @@ pub struct Memo {
     decided: Mutex<HashMap<Query, Answer>>,
 }
 
-/// Whether the first set has elements outside the second.
+/// Two sets, which stand for the question whether the first has elements outside the second.
 type Query = (Unf<IntegerSet>, Unf<IntegerSet>);
 
 impl Memo {

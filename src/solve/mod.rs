@@ -1,9 +1,9 @@
 //! Decides whether two unions of index schemes are equal, and finds a witness if they are not.
 //!
 //! There are two independent procedures. [`Z3`] searches for a model of a quantifier-free linear formula with one
-//! integer per dimension (paper, section 6.2.1). [`Native`] subtracts boxes. They must always agree: the tests compare
-//! both with brute force, and [`Both`] compares them with each other. [`Memo`] caches the answers, because a code base
-//! has few distinct queries.
+//! integer per dimension (paper, section 6.2.1). [`Native`] subtracts boxes, which are products of one integer set per
+//! dimension. They must always agree: the tests compare both with brute force, and [`Both`] compares them with each
+//! other. [`Memo`] caches the answers, because a code base has few distinct queries.
 //!
 //! Entry point: [`compare`], or [`Solver::difference`] for one direction. Results: [`Comparison`], [`Answer`].
 //! [`conditions`] decides the satisfiability of conditions over symbolic integers.

@@ -1,9 +1,10 @@
-//! The native procedure, which subtracts the boxes of the right side from each box of the left side.
+//! The native decision procedure for sets of offsets. Each set is a union of *boxes*: products of one integer set per
+//! dimension. To compute `left - right`, it subtracts the boxes of `right` from each box of `left`.
 
 use super::solver::{Answer, Solver, ranks_differ, towards_zero};
 use crate::region::{Budget, Component, Exhausted, IntegerSet, Unf};
 
-/// A solver that subtracts boxes, with a step limit.
+/// A solver that subtracts boxes (products of one integer set per dimension), with a step limit.
 #[derive(Clone, Debug)]
 pub struct Native {
     steps: u64,

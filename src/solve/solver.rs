@@ -16,17 +16,17 @@ pub enum Answer {
 /// How two sets compare.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Comparison {
-    /// They are the same.
+    /// The sets are equal.
     Same,
-    /// This vector is in the left one only.
+    /// This vector is only in the left set.
     OnlyLeft(Vec<i64>),
-    /// The left one is a subset; this vector is in the right one only.
+    /// The left set is a proper subset of the right set. This vector is only in the right set.
     OnlyRight(Vec<i64>),
     /// The solver gave up, with its reason.
     Undecided(String),
 }
 
-/// A procedure that decides inclusion.
+/// A procedure that decides whether one set of offset vectors is a subset of another.
 pub trait Solver {
     /// Decides whether `left` has elements that are not in `right`. Sets of different rank cannot be compared.
     fn difference(&mut self, left: &Unf<IntegerSet>, right: &Unf<IntegerSet>) -> Answer;
@@ -38,7 +38,7 @@ impl Solver for Box<dyn Solver> {
     }
 }
 
-/// Whether two sets are the same.
+/// Compares two sets for equality, and finds a witness if they differ.
 pub fn compare(solver: &mut dyn Solver, left: &Unf<IntegerSet>, right: &Unf<IntegerSet>) -> Comparison {
     match solver.difference(left, right) {
         Answer::Witness(point) => return Comparison::OnlyLeft(point),
@@ -57,8 +57,8 @@ pub(super) fn ranks_differ() -> Answer {
     Answer::Unknown("the sets have different ranks".to_owned())
 }
 
-/// The maximum number of membership tests for moving a witness. It is enough for hand-written sets, and takes less than
-/// a second.
+/// The maximum number of membership tests for moving a witness towards zero. It is enough for hand-written sets, and
+/// takes less than a second.
 const MAX_TESTS: u64 = 2_000_000;
 
 /// Moves each component of a witness as near to zero as possible within the test limit. If the components depend on

@@ -1,4 +1,4 @@
-//! Both procedures against brute force, and the contract with the linked Z3.
+//! Tests both decision procedures against brute force, and tests the assumptions about the linked Z3 library.
 
 use crate::region::{Component, DecodedIndex, Direction, IntegerSet, Interval, Scheme, SubscriptScheme, Unf};
 use crate::solve::solver::towards_zero;
@@ -109,7 +109,8 @@ fn queries_are_remembered_whatever_the_order() {
     assert_eq!(memo.queries(), 1);
 }
 
-/// How far from 0 the ranges of the pairs go: less in higher ranks, so that all points can be tried.
+/// Returns the largest absolute offset in generated ranges. It is smaller for higher ranks, so that all points can be
+/// tried.
 fn reach(rank: usize) -> i64 {
     match rank {
         1 | 2 => 3,
@@ -132,7 +133,7 @@ fn union(rank: usize) -> impl Strategy<Value = Unf<IntegerSet>> {
     prop::collection::vec(scheme, 0..=4).prop_map(move |schemes| Unf::new(rank, schemes))
 }
 
-/// A union of reads with every kind of index.
+/// Generates a union of array reads with every kind of index.
 fn places(rank: usize) -> impl Strategy<Value = Unf<IntegerSet>> {
     let direction = prop_oneof![Just(Direction::Usual), Just(Direction::Along(2)), Just(Direction::Free)];
     let place = prop_oneof![

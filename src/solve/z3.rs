@@ -19,7 +19,7 @@ pub struct Z3 {
     resources: u32,
 }
 
-/// Formulae with more atoms than this are not tried: Z3's resource limit starts to count only when they are built.
+/// The maximum number of atoms in a formula. Z3's own resource limit does not cover the time to build the formula.
 const MAX_ATOMS: usize = 100_000;
 
 /// The memory that Z3 needs for one thread and a typical formula, with a margin.

@@ -15,7 +15,7 @@ pub struct Affine<A, const N: usize = 1> {
     constant: i64,
 }
 
-/// Returns the greatest common divisor, where every number divides 0.
+/// Returns the greatest common divisor. `gcd(n, 0)` is `n`.
 pub fn gcd(mut left: u64, mut right: u64) -> u64 {
     while right != 0 {
         (left, right) = (right, left % right);
@@ -24,7 +24,7 @@ pub fn gcd(mut left: u64, mut right: u64) -> u64 {
 }
 
 impl<A, const N: usize> Affine<A, N> {
-    /// Returns the sum that is a constant.
+    /// Creates a sum that consists only of a constant.
     pub fn constant(value: i64) -> Self {
         Affine { terms: SmallVec::new(), constant: value }
     }
@@ -126,7 +126,7 @@ impl<A: Ord, const N: usize> Affine<A, N> {
         self.has_same_terms(other).then(|| self.constant.checked_sub(other.constant))?
     }
 
-    /// `self + factor * other`; `None` on overflow.
+    /// Returns `self + factor * other`, or `None` on overflow.
     #[must_use]
     pub fn checked_add_multiple(mut self, other: &Self, factor: i64) -> Option<Self>
     where
@@ -175,7 +175,7 @@ impl<A, const N: usize> Default for Affine<A, N> {
     }
 }
 
-/// As atoms with their coefficients, and the constant: `{i: 2, n: 1} - 1`.
+/// Formats the sum as its atoms with their coefficients, followed by the constant: `{i: 2, n: 1} - 1`.
 impl<A: fmt::Debug, const N: usize> fmt::Debug for Affine<A, N> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_map().entries(self.terms()).finish()?;

@@ -44,7 +44,7 @@ pub enum Relation {
 const MAX_MAGNITUDE: u64 = 1 << 60;
 
 impl Condition {
-    /// Builds the comparison of a term with 0. Its numbers must be at most 2^60.
+    /// Builds the comparison of a term with 0. The coefficients and the constant must not exceed 2^60 in magnitude.
     pub fn compare(relation: Relation, term: Term) -> Condition {
         if let Some(value) = term.as_constant() {
             let holds = match relation {
@@ -57,18 +57,18 @@ impl Condition {
         normalised(relation, term)
     }
 
-    /// `left <= right`; `None` if a number would be too large.
+    /// Builds `left <= right`. Returns `None` if a coefficient or constant would be too large.
     pub fn at_most(left: &Term, right: &Term) -> Option<Condition> {
         bounded(difference(right, left)?).map(|term| Condition::compare(Relation::NotNegative, term))
     }
 
-    /// `left < right`; `None` if a number would be too large.
+    /// Builds `left < right`. Returns `None` if a coefficient or constant would be too large.
     pub fn less(left: &Term, right: &Term) -> Option<Condition> {
         let distance = difference(right, left)?.checked_add_constant(-1)?;
         bounded(distance).map(|term| Condition::compare(Relation::NotNegative, term))
     }
 
-    /// `left = right`; `None` if a number would be too large.
+    /// Builds `left == right`. Returns `None` if a coefficient or constant would be too large.
     pub fn equal(left: &Term, right: &Term) -> Option<Condition> {
         bounded(difference(left, right)?).map(|term| Condition::compare(Relation::Zero, term))
     }
@@ -308,7 +308,7 @@ fn flattened(is_all: bool, parts: impl IntoIterator<Item = Condition>) -> Contro
     ControlFlow::Continue(flat)
 }
 
-/// Returns the term if its numbers are small enough for comparisons to be transformed without overflow.
+/// Returns the term if its coefficients and constant are small enough to transform comparisons without overflow.
 fn bounded(term: Term) -> Option<Term> {
     let is_small = |number: i64| number.unsigned_abs() <= MAX_MAGNITUDE;
     (is_small(term.constant_term()) && term.terms().all(|(_, factor)| is_small(factor))).then_some(term)
@@ -363,14 +363,14 @@ fn normalised(relation: Relation, mut term: Term) -> Condition {
     Condition::Compare(relation, compared(term))
 }
 
-/// Returns the parts of a conjunction or disjunction.
+/// Wraps the parts of a conjunction or disjunction in a shared node that caches their size and variables.
 fn connected(parts: Vec<Condition>) -> Shared<Vec<Condition>, Condition> {
     let size = parts.iter().map(Condition::size).sum();
     let places = parts.iter().fold(0, |bits, part| bits | part.place_bits());
     Shared::new(parts, size, places)
 }
 
-/// Returns the term of a comparison.
+/// Wraps the term of a comparison in a shared node that caches its variables.
 fn compared(term: Term) -> Shared<Term, Condition> {
     let mut places = 0;
     any_place(&term, &mut |place| {
@@ -490,7 +490,7 @@ mod tests {
     use super::super::term::{constant, place_term};
     use super::*;
 
-    /// Conditions as they are written.
+    /// An unsimplified condition, which the tests evaluate directly.
     #[derive(Clone, Debug)]
     enum Tree {
         Compare(Relation, Vec<(u32, i64)>, i64),

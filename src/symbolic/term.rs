@@ -7,7 +7,7 @@ use smallvec::SmallVec;
 use super::affine::Affine;
 use crate::limits;
 
-/// An unknown integer, such as the value of a variable at some point, an extent or a truth value.
+/// An unknown integer, such as the value of a variable at some point, an array extent or a logical value.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct SymbolicVariable(pub u32);
 
@@ -54,7 +54,7 @@ pub type Term = Affine<Atom>;
 /// Terms with more atoms than this are not multiplied.
 const MAX_ATOMS: usize = 8;
 
-/// Returns the number as a term.
+/// Returns an integer constant as a term.
 pub fn constant(value: i64) -> Term {
     Affine::constant(value)
 }
@@ -78,7 +78,8 @@ fn applied(operation: Operation, operands: Vec<Term>) -> Term {
     Affine::atom(Atom::Applied(Arc::new(Applied { operation, operands })))
 }
 
-/// Returns the product of two terms, multiplied out, or `None` on overflow, or if it would be long.
+/// Returns the product of two terms, multiplied out. Returns `None` on overflow or if the result would have too many
+/// atoms.
 pub fn product(left: &Term, right: &Term) -> Option<Term> {
     if let Some(factor) = left.as_constant() {
         return right.clone().checked_mul(factor);
@@ -105,7 +106,7 @@ pub fn product(left: &Term, right: &Term) -> Option<Term> {
     Some(result)
 }
 
-/// Returns the product of two atoms, its factors in order.
+/// Returns the product of two atoms, with its factors sorted.
 fn monomial(left: &Atom, right: &Atom) -> Term {
     let factors = |atom: &Atom| match atom {
         Atom::Applied(of) if of.operation == Operation::Product => of.operands.clone(),

@@ -8,7 +8,7 @@ use crate::syntax::{Name, Part};
 pub struct ArrayKey {
     /// The symbol of the first part of the reference.
     pub symbol: SymbolId,
-    /// The components that follow it.
+    /// The names of the components that follow the first part.
     pub components: Vec<Name>,
 }
 

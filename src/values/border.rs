@@ -95,7 +95,7 @@ impl Evaluator<'_, '_> {
     }
 }
 
-/// Removes multiples of a modulus from a value. Its constant becomes the equivalent that is nearest to 0.
+/// Removes multiples of a modulus from a value. The constant term is replaced by the congruent value nearest to 0.
 fn without_multiples(mut value: Index, modulus: &IndexSum) -> Option<Index> {
     match modulus.terms().next() {
         Some((atom, coefficient)) => {

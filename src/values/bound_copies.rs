@@ -8,16 +8,16 @@ use crate::names::{Resolved, SymbolId};
 use crate::syntax::visit::{Access, walk_references};
 use crate::syntax::{Expression, ExpressionKind, Reference, StatementKind, Tree};
 
-/// A variable, or an element of an array by its index.
+/// A scalar variable, or an array element with its constant subscript.
 type Holder = (SymbolId, Option<i64>);
 
 /// The integer variables of a file that hold copies of lower bounds.
 #[derive(Debug, Default)]
 pub(super) struct BoundCopies {
-    /// The array, and optionally the dimension, whose bounds each holder has. It is `None` if the holder also gets
-    /// other values.
+    /// For each holder, the array whose lower bounds it holds, and the dimension if there is only one. The entry is
+    /// `None` if the holder is also assigned other values.
     copies: FxHashMap<Holder, Option<(Bounded, Option<usize>)>>,
-    /// The number of definitions of each variable, and the number of those that assign a lower bound.
+    /// For each variable, the number of its definitions, and how many of them assign a lower bound.
     changes: FxHashMap<SymbolId, (usize, usize)>,
 }
 

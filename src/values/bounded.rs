@@ -12,12 +12,12 @@ use crate::syntax::{Expression, ExpressionKind, Name, Reference};
 pub enum BoundedKey {
     /// A component of a type.
     Component(TypeId, Name),
-    /// Another array.
+    /// An array that is not a component of a known type.
     Array(ArrayKey),
 }
 
 impl BoundedKey {
-    /// Returns the key of the array in a reference, ignoring the subscripts of its last part.
+    /// Returns the key of the array that a reference names, without the final subscripts: `a(i)%b` for `a(i)%b(j)`.
     pub fn new(context: ExpressionContext<'_>, reference: &Reference) -> Option<Self> {
         if let Some((last, object)) = reference.parts.split_last()
             && !object.is_empty()
@@ -35,14 +35,14 @@ impl BoundedKey {
 /// An array in a unit.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Bounded {
-    /// The key under which its bounds are tracked.
+    /// The key under which the array's bounds are tracked.
     pub key: BoundedKey,
-    /// A name that distinguishes it from the same component of another object.
+    /// A name that distinguishes the array from the same component of another object: `a%x` from `b%x`.
     name: String,
 }
 
 impl Bounded {
-    /// Returns the array in a reference, ignoring the subscripts of its last part.
+    /// Returns the array that a reference names, without the final subscripts: `a(i)%b` for `a(i)%b(j)`.
     pub fn new(context: ExpressionContext<'_>, reference: &Reference) -> Option<Self> {
         let first = reference.parts.first()?;
         let symbol = canonical(context.resolved, context.resolved.symbol_at(context.statement, first.name.name)?);
@@ -90,7 +90,7 @@ impl Bounded {
         Some((array, dimension))
     }
 
-    /// Returns the name of the lower bound of one of its dimensions.
+    /// Returns the symbolic name of the array's lower bound in one dimension.
     pub fn bound(&self, dimension: usize) -> String {
         format!("lbound({},{dimension})", self.name)
     }
@@ -103,6 +103,6 @@ pub enum GivenBound {
     Known(i64),
     /// The lower bound of a dimension of another array.
     Same(Bounded, usize),
-    /// A written expression, identified by a name.
+    /// A non-constant expression in the source, identified by a symbolic name.
     Written(String),
 }

@@ -23,11 +23,11 @@ const COPIES: usize = 8;
 /// The known value or identity of a lower bound.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum LowerBound {
-    /// The bound has this value wherever the array gets bounds.
+    /// Every statement that sets the bounds of the array gives this value.
     Known(i64),
     /// The bound is not a constant. Bounds with the same name are equal.
     Named {
-        /// The name.
+        /// A symbolic name that identifies the bound.
         name: String,
         /// Whether nothing in the file determines the bound.
         is_open: bool,
@@ -53,7 +53,7 @@ pub struct LowerBounds<'t> {
     otherwise: FxHashSet<BoundedKey>,
     /// The bounds from assignments to allocatable variables.
     assigned: FxHashMap<BoundedKey, Vec<Vec<GivenBound>>>,
-    /// The specification of each array that has expressions for bounds, with the statement.
+    /// For each array with non-constant bounds, the declaring statement and the array specification.
     declared: FxHashMap<SymbolId, (StatementId, &'t ArraySpec)>,
 }
 
@@ -157,7 +157,7 @@ impl<'t> LowerBounds<'t> {
         }
     }
 
-    /// Returns the lower bound of one dimension of an array that is declared without it.
+    /// Returns the lower bound of one dimension of an array whose declaration does not give a constant lower bound.
     pub fn lower_bound(&self, array: &Bounded, dimension: usize) -> LowerBound {
         self.follow(array, dimension, COPIES)
     }
@@ -234,7 +234,7 @@ fn written_bound(context: ExpressionContext<'_>, copies: &BoundCopies, lower: &E
     }
 }
 
-/// Returns the lower bounds of an array that is allocated like another one.
+/// Returns the lower bounds that an array gets from the SOURCE= or MOLD= option of ALLOCATE.
 fn bounds_of_source(context: ExpressionContext<'_>, options: &[(Identifier, Expression)]) -> Option<Vec<GivenBound>> {
     let is_source = |name: Identifier| matches!(context.tree.names.text(name.name), "source" | "mold");
     let (_, source) = options.iter().find(|(name, _)| is_source(*name))?;
@@ -262,8 +262,8 @@ fn bound_of_whole(context: ExpressionContext<'_>, value: &Expression, array: &Bo
     declared.map_or_else(|| GivenBound::Same(array.clone(), dimension), GivenBound::Known)
 }
 
-/// Returns the lower bounds of a pointer that gets a target: those of a whole array, else 1, or `None` if they are not
-/// known.
+/// Returns the lower bounds that a pointer gets from its target: the target's bounds if it is a whole array, and
+/// otherwise 1. Returns `None` if the bounds are unknown.
 fn bounds_of_target(context: ExpressionContext<'_>, target: &Expression) -> Option<Vec<GivenBound>> {
     let ExpressionKind::Reference(reference) = &target.kind else { return None };
     let classes = context.resolved.classify(context.tree, context.statement, reference);

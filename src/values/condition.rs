@@ -15,7 +15,7 @@ use crate::syntax::{
 };
 
 impl ValueContext<'_> {
-    /// Classifies the condition under which control passes `position` on its path to `used`.
+    /// Classifies the condition under which execution passes through `position` on its path to `used`.
     pub fn selection(&self, position: FlowPosition, used: FlowPosition) -> IndexSelection {
         let (id, used) = (self.flow.statements[position], self.flow.statements[used]);
         let mut selection = self.selects_by(id, &[]);
@@ -33,7 +33,8 @@ impl ValueContext<'_> {
         over.map(|jump| self.selects_by(jump.from, &[])).fold(selection, IndexSelection::max)
     }
 
-    /// Classifies the condition of a branching statement. `headers` are those of its construct, if it is a header.
+    /// Classifies the condition of a branching statement. If the statement opens a branch, `headers` are the statements
+    /// that open all branches of its construct.
     fn selects_by(&self, statement: StatementId, headers: &[StatementId]) -> IndexSelection {
         let place = |value: &Expression| {
             let evaluator = self.flow.position(statement).map(|position| Evaluator::new(self, position));

@@ -11,13 +11,13 @@ use crate::syntax::{Expression, Reference, StatementId, Tree};
 
 /// A program unit with the information that determines the values of its scalars and indices.
 pub struct ValueContext<'t> {
-    /// The tree.
+    /// The syntax tree of the file.
     pub tree: &'t Tree,
-    /// Its names.
+    /// The result of name resolution for the tree.
     pub resolved: &'t Resolved,
-    /// The unit's flow.
+    /// The control flow and data flow of the unit.
     pub flow: &'t UnitFlow,
-    /// Whether to do as CamFort does.
+    /// Whether to reproduce the behaviour of the original CamFort.
     pub paper: bool,
     /// Variables of this unit or its hosts that an internal procedure may change.
     pub changed_by_internal: &'t BTreeSet<SymbolId>,
@@ -25,7 +25,7 @@ pub struct ValueContext<'t> {
     pub bounds: &'t LowerBounds<'t>,
     /// Whether the unit is being summarised, so that its dummy arguments stand for the caller's counters.
     pub summarises: bool,
-    /// The cached values of its scalars.
+    /// The cached values of the unit's scalars.
     pub memo: ScalarMemo,
 }
 

@@ -27,7 +27,7 @@ pub type Bindings = BTreeMap<SymbolId, Vec<Index>>;
 /// Finds the values of the expressions of one statement.
 #[derive(Clone, Copy)]
 pub struct Evaluator<'a, 't> {
-    /// The unit.
+    /// The context of the enclosing unit.
     pub values: &'a ValueContext<'t>,
     /// The context for looking up names.
     pub context: ExpressionContext<'t>,
@@ -162,7 +162,7 @@ impl<'a, 't> Evaluator<'a, 't> {
         Some(self.folded(expression))
     }
 
-    /// Returns `e` for `mod(e, n)` in paper mode.
+    /// Returns `e` for `mod(e, n)` or `modulo(e, n)`. This is used only to reproduce the results of CamFort.
     fn modulo_argument<'r>(&self, reference: &'r Reference) -> Option<&'r Expression> {
         let [part] = reference.parts.as_slice() else { return None };
         let function = intrinsics::function(self.context.tree.names.text(part.name.name))?;

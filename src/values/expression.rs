@@ -10,9 +10,9 @@ use crate::syntax::{ArgumentList, Expression, ExpressionKind, Literal, LiteralKi
 /// The statement that contains an expression, for looking up names.
 #[derive(Clone, Copy)]
 pub struct ExpressionContext<'t> {
-    /// The tree.
+    /// The syntax tree of the file.
     pub tree: &'t Tree,
-    /// Its names.
+    /// The result of name resolution for the tree.
     pub resolved: &'t Resolved,
     /// The statement.
     pub statement: StatementId,
@@ -31,13 +31,13 @@ impl ExpressionContext<'_> {
         Some((intrinsics::function(self.tree.names.text(part.name.name))?, list))
     }
 
-    /// Whether some text of the statement came out of a macro.
+    /// Returns whether any text of the statement comes from a macro expansion.
     pub fn is_from_macro(&self) -> bool {
         self.tree.is_from_macro(self.statement)
     }
 
-    /// Returns whether a reference inquires about a variable without reading its elements. Its value is invariant in a
-    /// loop that does not allocate.
+    /// Returns whether a reference inquires about a variable without reading its elements. The result of such an
+    /// inquiry, as of `size(a)`, is invariant in a loop that does not allocate.
     pub fn is_inquiry(&self, reference: &Reference) -> bool {
         self.intrinsic(reference).is_some_and(|(function, _)| function.is_inquiry())
     }
@@ -87,7 +87,7 @@ impl ExpressionContext<'_> {
         self.resolved.constant(self.tree, self.statement, expression)
     }
 
-    /// Returns the array in a reference.
+    /// Returns the array that a reference names, without any subscripts: `a%b` for `a(i)%b(j)`.
     pub fn array_key(&self, reference: &Reference) -> Option<ArrayKey> {
         let first = reference.parts.first()?;
         let symbol = canonical(self.resolved, self.resolved.symbol_at(self.statement, first.name.name)?);

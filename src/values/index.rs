@@ -18,7 +18,7 @@ pub(super) const VALUES: usize = 16;
 pub enum IndexAtom {
     /// A scalar variable.
     Variable(SymbolId),
-    /// Anything else, by its text (lower case, no blanks).
+    /// Any other expression, identified by its text in lower case without blanks.
     Opaque(String),
 }
 
@@ -40,7 +40,7 @@ pub type IndexSum = Affine<IndexAtom>;
 pub struct Index {
     /// The normal form.
     pub form: IndexSum,
-    /// The dependencies of its opaque atoms.
+    /// The variables, arrays and calls inside the opaque atoms of `form`.
     pub inside: OpaqueDependencies,
     /// The derivation of the value.
     pub derivation: Derivation,
@@ -53,21 +53,21 @@ pub struct OpaqueDependencies {
     pub variables: BTreeSet<SymbolId>,
     /// Whether there is a reference to an array or to a function of the program.
     pub indirect: bool,
-    /// The arrays that are read: their bases.
+    /// The first symbol of each array reference: `a` for `a%b(i)`.
     pub arrays: BTreeSet<SymbolId>,
-    /// Whether there is a reference to a function that isn't intrinsic, or to something unknown.
+    /// Whether there is a reference to a non-intrinsic function or to an unknown name.
     pub calls: bool,
-    /// Whether there is something that runs over several values: a section, the variable of an implied DO.
+    /// Whether the atoms contain a section or the variable of an implied DO, which take several values.
     pub runs_over: bool,
 }
 
 /// The steps by which an index value was derived from the written text.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Derivation {
-    /// Whether it differs from the text, because a scalar was replaced by its value or a function such as MOD was
-    /// simplified.
+    /// Whether the value differs from the source text, because a scalar was replaced by its value or a function such as
+    /// MOD was simplified.
     pub is_computed: bool,
-    /// Whether it is the interior value of a periodic or clamped index.
+    /// Whether this is the value that a periodic or clamped index has away from the edges of the array.
     pub at_border: bool,
     /// Whether a scalar was shifted by a named amount, as a periodic index is at the ends: `im = im + n`.
     pub wraps: bool,
@@ -83,9 +83,9 @@ pub enum IndexSelection {
     /// No condition: the value applies unless another one overrides it.
     #[default]
     Always,
-    /// The position of a loop's counter.
+    /// A test of a loop counter, such as `if (i == n)`.
     Border,
-    /// Data or a switch: both values are read.
+    /// A test of data or of a switch. Both alternative values then count as read.
     Data,
 }
 
@@ -118,17 +118,17 @@ impl Index {
         Index { form: Affine::atom(IndexAtom::Opaque(text)), inside, ..Index::default() }
     }
 
-    /// Returns every scalar variable in it, those inside opaque atoms too.
+    /// Returns every scalar variable in the index, including those inside opaque atoms.
     pub fn variables(&self) -> impl Iterator<Item = SymbolId> + '_ {
         self.form.atoms().filter_map(IndexAtom::variable).chain(self.inside.variables.iter().copied())
     }
 
-    /// Whether it is a sum of variables alone.
+    /// Returns whether the index has no opaque atoms.
     pub fn is_linear(&self) -> bool {
         self.form.atoms().all(|atom| atom.variable().is_some())
     }
 
-    /// `self + factor * other`; `None` on overflow.
+    /// Returns `self + factor * other`, or `None` on overflow.
     pub fn plus(&self, other: &Index, factor: i64) -> Option<Index> {
         let form = self.form.clone().checked_add_multiple(&other.form, factor)?;
         let mut sum =
@@ -175,8 +175,8 @@ pub fn combined(left: &[Index], right: &[Index], factor: i64) -> Option<Vec<Inde
     (!limits::exceeds!(found.len(), VALUES)).then_some(found)
 }
 
-/// Returns whether the values of two indices pair up by origin. They do not if one index has a single value. Returns
-/// `None` if their origins differ, so that the pairing is unknown.
+/// Returns whether the values of two indices can be paired by the block in which they originate. The result is
+/// `Some(false)` if an index has a single value, and `None` if the origins differ, so that the pairing is unknown.
 pub fn are_paired(left: &[Option<BlockId>], right: &[Option<BlockId>]) -> Option<bool> {
     if left.len() <= 1 || right.len() <= 1 {
         return Some(false);

@@ -1,4 +1,4 @@
-//! A cache of the results for the scalars of a unit.
+//! A cache of the computed values of a unit's scalars.
 
 use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
@@ -25,12 +25,13 @@ pub struct ScalarMemo {
     pub(super) ways: RefCell<FxHashMap<(LoopId, VariableId, FlowPosition, FlowPosition), bool>>,
     /// The divisors by which a loop divides its own variable.
     pub(super) divisors: RefCell<FxHashMap<(LoopId, SymbolId), Vec<IndexSum>>>,
-    /// For a conditional assignment, the last statement that it certainly precedes in later iterations of its loop.
+    /// For a conditional assignment, the last statement up to which it has certainly been executed in every iteration
+    /// after the first.
     pub(super) executed_until: RefCell<FxHashMap<FlowPosition, Option<StatementId>>>,
     /// The conditional jumps forward.
     pub(super) jumps: OnceCell<Vec<Jump>>,
     /// The number of queries so far.
     pub(super) asked: Cell<usize>,
-    /// The subqueries of the current query that were cut short.
+    /// The subqueries of the current query that were abandoned before they had a result.
     pub(super) cut: RefCell<Vec<ScalarAtPosition>>,
 }

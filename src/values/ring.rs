@@ -1,4 +1,5 @@
-//! Decides whether the remainder of a loop variable is a periodic index. It is only if the loop covers one period.
+//! Decides whether the remainder of a loop variable is a periodic index. That requires the loop to cover at most one
+//! period.
 //!
 //! `mod(i, n) + 1` is the next position if *i* runs from 1 to *n*. If *i* runs to `n*m`, or is also divided by *n*, the
 //! remainder and the quotient instead unpack two indices from one.

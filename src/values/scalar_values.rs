@@ -22,7 +22,7 @@ const QUESTIONS: usize = 1 << 16;
 /// The smallest shift of a scalar that counts as a periodic wrap-around.
 const SMALLEST_TURN: i64 = 4;
 
-/// The extent in which a variable must be invariant to stay symbolic.
+/// The part of the program in which a variable must be invariant to stay symbolic.
 #[derive(Clone, Copy)]
 enum LoopOrUnit {
     /// In a loop.
@@ -32,12 +32,12 @@ enum LoopOrUnit {
 }
 
 impl ValueContext<'_> {
-    /// Whether a loop around a position counts this variable.
+    /// Returns whether a variable is the counter of a loop around a position.
     pub fn is_counted(&self, position: FlowPosition, symbol: SymbolId) -> bool {
         self.loop_of(position, symbol).is_some()
     }
 
-    /// Returns the loop around a position that counts a variable.
+    /// Returns the loop around a position whose counter is the given variable.
     pub(super) fn loop_of(&self, position: FlowPosition, symbol: SymbolId) -> Option<LoopId> {
         let mut counted = self.flow.induction_variables(self.flow.loops.innermost(position));
         counted.find(|(_, variable)| variable.symbol == symbol).map(|(id, _)| id)
@@ -48,12 +48,12 @@ impl ValueContext<'_> {
         self.resolved.symbol(symbol).type_.is_some_and(|type_| type_.is_integer())
     }
 
-    /// Whether a variable is a dummy argument of the procedure whose reads are summarised, and keeps its value.
+    /// Returns whether the unit is being summarised and the variable is a dummy argument that the unit never changes.
     pub fn is_fixed_dummy(&self, symbol: SymbolId) -> bool {
         self.summarises && self.resolved.symbol(symbol).is_dummy && !self.changes(LoopOrUnit::Unit, symbol)
     }
 
-    /// Returns the extent in which changes matter for an index at a position.
+    /// Returns the loop or unit in which a change of a variable affects an index at this position.
     fn extent(&self, position: FlowPosition) -> Option<LoopOrUnit> {
         match self.flow.loops.chain(self.flow.loops.innermost(position)).last() {
             _ if self.summarises => Some(LoopOrUnit::Unit),
@@ -128,7 +128,7 @@ impl ValueContext<'_> {
         values.iter().all(|value| self.is_settled(used, position, value)).then_some(values)
     }
 
-    /// Returns the values that the reaching assignments give.
+    /// Returns the values that the reaching assignments give to a scalar at a position.
     fn defined(&self, position: FlowPosition, symbol: SymbolId, extent: LoopOrUnit) -> Option<Vec<Index>> {
         let variable = self.flow.effects.variables.get(symbol, Vec::new())?;
         let mut uses = self.flow.uses_at(position);
@@ -180,7 +180,8 @@ impl ValueContext<'_> {
             })
     }
 
-    /// Returns the values that one reaching assignment gives, shifted by its distance.
+    /// Returns the values that one reaching assignment gives, adjusted for the number of iterations between the
+    /// assignment and the use.
     fn assigned(
         &self,
         position: FlowPosition,
@@ -216,8 +217,8 @@ impl ValueContext<'_> {
         Some(values)
     }
 
-    /// Whether a value that was computed at one position means the same at another one: its variables are counted by
-    /// loops around both, or do not change.
+    /// Returns whether a value computed at `defined` has the same meaning at `position`. Each of its variables must be
+    /// unchanged, or be the counter of a loop around both positions.
     pub fn is_settled(&self, position: FlowPosition, defined: FlowPosition, value: &Index) -> bool {
         let common = self.common_loop(position, defined);
         let extent = self.extent(defined);
@@ -230,7 +231,7 @@ impl ValueContext<'_> {
         })
     }
 
-    /// Whether a value is the same all the time in the loops around a position.
+    /// Returns whether a value is invariant in all loops around a position.
     pub fn is_invariant(&self, position: FlowPosition, value: &Index) -> bool {
         let Some(extent) = self.extent(position) else { return true };
         let mut named = value.variables().chain(value.inside.arrays.iter().copied());
@@ -270,7 +271,7 @@ impl ValueContext<'_> {
         itself && named
     }
 
-    /// Whether a variable or array may change in an extent, by its own name or another one.
+    /// Returns whether a variable or array may change in a loop or unit, directly or through an alias.
     fn changes(&self, extent: LoopOrUnit, symbol: SymbolId) -> bool {
         let symbol = canonical(self.resolved, symbol);
         let of = self.resolved.symbol(symbol);
@@ -327,7 +328,7 @@ impl ValueContext<'_> {
     }
 }
 
-/// Keeps the values near the origin of a scalar that may have wrapped around.
+/// Drops the wrapped-around values of a periodic index, and keeps the values with the smaller constant offset.
 fn without_wraps(mut values: Vec<Index>) -> Vec<Index> {
     let distance = |value: &Index| value.form.constant_term().unsigned_abs();
     let nearest = |wraps: bool| values.iter().filter(move |value| value.derivation.wraps == wraps).map(distance);

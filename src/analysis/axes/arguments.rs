@@ -15,15 +15,15 @@ use crate::diagnostics::Finding;
 use crate::diagnostics::counts::counted;
 use crate::syntax::ConstructId;
 
-/// If this many calls in a file deviate at one dummy argument, the deviation is a convention.
+/// If this many calls in a file pass an unexpected axis to the same dummy argument, the deviation counts as intended.
 const MIN_CONVENTION: usize = 3;
-/// The number of agreeing pairs that outvote one pair on their own.
+/// The number of agreeing axis bindings in a call that are enough evidence against one disagreeing binding.
 const MIN_MAJORITY: usize = 3;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum CalleeAxis {
     Inferred(usize),
-    /// A size that has no axis of its own: the variable.
+    /// A size variable that has no axis of its own.
     Size(usize),
 }
 
@@ -42,7 +42,8 @@ struct AxisBinding<'c> {
 /// A binding that contradicts the rest of its call.
 struct BindingConflict<'b, 'c> {
     binding: &'b AxisBinding<'c>,
-    /// A binding of the same axis of the callee that has the expected axis, unless the callee itself fixes the axis.
+    /// Another argument that binds the same axis of the callee to the expected axis. `None` if the callee itself fixes
+    /// the axis.
     witness: Option<&'b AxisBinding<'c>>,
     expected: &'c [usize],
     /// The number of bindings with the expected axis.
@@ -72,8 +73,8 @@ pub fn findings(file: &AxisFile<'_>) -> Vec<Finding> {
     findings.into_iter().map(|(.., finding)| finding).collect()
 }
 
-/// Returns a key that is equal for calls that pass the same arguments in any order, in the branches of one construct.
-/// Such calls choose the orientation at run time.
+/// Returns a key that is equal for calls that are in branches of the same construct and pass the same arguments, in any
+/// order. Such calls choose the order of the axes at run time.
 fn alternatives<'c>(file: &AxisFile<'_>, call: &'c CallWithAxes) -> Option<(ConstructId, &'c str, Vec<usize>)> {
     let construct = file.tree.construct_of[call.statement].filter(|&id| file.tree.constructs[id].headers.len() > 1)?;
     let identity = |argument: &ArgumentSite| match argument.value {

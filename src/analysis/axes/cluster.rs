@@ -1,4 +1,4 @@
-//! Groups the nodes of a graph whose edges carry evidence for and against their ends being on one axis.
+//! Groups the nodes of a graph into axes. Each edge carries evidence for and against its two nodes sharing an axis.
 //!
 //! Unification would put everything on one axis at the first bug or shared helper. Here the heaviest links are followed
 //! first, and two groups are merged only if all the evidence between them is in favour.
@@ -14,12 +14,12 @@ const MAX_MASS_PER_LINK: u32 = 20;
 /// The number of passes over the links. A link that was too weak may suffice after its ends have joined other nodes.
 const PASSES: usize = 3;
 
-/// The total weights of the evidence between two things.
+/// The total weights of the evidence for and against two nodes or groups sharing an axis.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Balance {
-    /// Evidence that they are on one axis.
+    /// The weight of the evidence for the same axis.
     pub links: u32,
-    /// Evidence that they are on different axes.
+    /// The weight of the evidence for different axes.
     pub opposition: u32,
 }
 
@@ -46,8 +46,8 @@ pub struct NodeGroups {
 }
 
 impl NodeGroups {
-    /// Partitions the nodes. `stated` has an entry for each node. Nodes with one stated axis are always in one group,
-    /// and nodes with different stated axes never are.
+    /// Partitions the nodes. `stated` has an entry for each node. Nodes with the same stated axis always share a group,
+    /// and nodes with different stated axes never do.
     pub fn new(edges: &[BalancedEdge], stated: Vec<Option<usize>>) -> Self {
         let count = stated.len();
         let (parents, neighbours) = ((0..count).collect(), vec![FxHashMap::default(); count]);

@@ -1,4 +1,4 @@
-//! Describes axes for people: the text of `debug axes`, and the axes of array references for an editor.
+//! Describes axes in readable form: the output of `debug axes`, and the axes of array references for an editor.
 
 use std::cmp::Reverse;
 use std::fmt::Write;
@@ -19,11 +19,12 @@ pub struct ArrayAxes {
     pub location: Location,
     /// The name of the array in lower case.
     pub array: String,
-    /// For each dimension a phrase such as `the axis of 'nx'`, if its axis is known. At least one is.
+    /// For each dimension a phrase such as `the axis of 'nx'`, if its axis is known. At least one dimension has a known
+    /// axis.
     pub axes: Vec<Option<String>>,
 }
 
-/// Returns the arrays with subscripts or bounds in a file for which an axis is known, in source order.
+/// Returns the array references and declarations of a file that have at least one known axis, in source order.
 pub fn array_axes(view: &FileView<'_>, model: &ProgramAxes) -> Vec<ArrayAxes> {
     let mut all = Vec::new();
     if model.axes.is_empty() {

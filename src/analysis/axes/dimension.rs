@@ -4,17 +4,18 @@ use super::evidence::{DimensionEvidence, DimensionUse};
 
 /// The number of agreeing subscripts that determine an axis without a declaration.
 const MIN_VOTES: u32 = 3;
-/// The number of agreeing subscripts that outvote a declaration, if no subscript agrees with it.
+/// The number of agreeing subscripts that override the axis of the declared bounds, if no subscript agrees with the
+/// bounds.
 const MIN_VOTES_AGAINST_BOUNDS: u32 = 2;
 
 /// The source of the axis of a dimension.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum AxisBasis {
-    /// The bounds in all declarations and allocations.
+    /// The axis comes from the bounds in all declarations and allocations.
     Bounds,
-    /// The subscripts, because the bounds have no axis.
+    /// The axis comes from the subscripts, because the bounds have no axis.
     Subscripts,
-    /// The subscripts, which all contradict the bounds.
+    /// The axis comes from the subscripts, which all contradict the bounds.
     SubscriptsAgainstBounds,
 }
 
@@ -25,13 +26,13 @@ pub struct DimensionAxis {
     pub basis: AxisBasis,
     /// The variables of the bounds or of the most frequent subscript.
     pub witnesses: Vec<usize>,
-    /// The number of loops and statements that index the dimension with variables, on any axis or none.
+    /// The number of loops and statements that use variables to index the dimension, whether or not these have an axis.
     pub subscripts: u32,
     /// The number of loops and statements whose subscripts are on the axis.
     pub agreeing: u32,
     /// The number of loops and statements whose subscripts are on another axis.
     pub deviating: u32,
-    /// The number of procedures that contain those.
+    /// The number of procedures that contain the deviating loops and statements.
     pub deviating_procedures: usize,
 }
 
@@ -69,8 +70,8 @@ pub fn dimension_axes(
     axes.iter().enumerate().map(decide).collect()
 }
 
-/// Returns the axis of a dimension, if its evidence agrees well enough. One subscript outvotes suspect bounds: those
-/// that mix axes, or repeat the axis of another dimension.
+/// Returns the axis of a dimension, if the evidence is consistent enough. A single subscript overrides the bounds if
+/// they are suspect, that is, if they mix axes or repeat the axis of another dimension.
 fn dimension_axis(
     evidence: &DimensionEvidence,
     declared: Option<(usize, &DimensionUse)>,
@@ -113,7 +114,8 @@ fn dimension_axis(
     })
 }
 
-/// Returns the axis that has more than half of the votes, if there is one, or else any axis (Boyer and Moore).
+/// Returns the axis that has more than half of the votes, if there is one, or else an arbitrary axis (Boyer-Moore
+/// majority vote).
 fn majority(used: &[(usize, &DimensionUse)]) -> Option<usize> {
     let (mut candidate, mut lead) = (None, 0);
     for &(axis, &DimensionUse { count, .. }) in used {

@@ -20,7 +20,7 @@ const MAX_OPPOSITION_WEIGHT: u32 = 6;
 /// The ways in which two variables are related.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub enum TieKind {
-    /// They bound one range, or one indexes a dimension that the other bounds.
+    /// Both variables are bounds of the same range, or one indexes a dimension that the other bounds.
     Shared,
     /// One indexes a dimension that the other bounds, in an array that several files can refer to.
     SharedArray,
@@ -28,7 +28,7 @@ pub enum TieKind {
     Assigned,
     /// The left variable is a dummy argument, and the right one is passed to it.
     Passed,
-    /// They occur in different dimensions of one array.
+    /// The variables occur in different dimensions of one array.
     Opposed,
     /// The left variable is computed from the right one by a lookup table or by flattening.
     Mapped,
@@ -58,7 +58,7 @@ pub struct TieWeights {
 }
 
 impl TieWeights {
-    /// Returns the weight of a tie, which is 0 at first.
+    /// Returns the weight of a tie for updating. A new tie has the weight 0.
     pub fn weight(&mut self, mut tie: Tie) -> &mut u32 {
         if matches!(tie.kind, TieKind::Shared | TieKind::SharedArray | TieKind::Opposed) && tie.left > tie.right {
             (tie.left, tie.right) = (tie.right, tie.left);
@@ -109,7 +109,7 @@ impl TieWeights {
 pub struct DimensionUse {
     pub procedure: usize,
     pub variables: Vec<usize>,
-    /// The number of loops and statements.
+    /// The number of loops and statements in which the set occurs in this dimension.
     pub count: u32,
 }
 
@@ -127,7 +127,7 @@ pub struct DimensionEvidence {
 pub struct DummyEvidence {
     pub name: String,
     pub is_array: bool,
-    /// The variable of an integer, or the variables in the bounds of each dimension of an explicit-shape array.
+    /// For an integer, the variable itself. For an explicit-shape array, the variables in the bounds of each dimension.
     pub variables: Vec<Vec<usize>>,
 }
 
@@ -153,12 +153,12 @@ pub struct FileAxes {
     pub(super) variables: Vec<AxisVariable>,
     pub(super) units: Vec<UnitEvidence>,
     pub(super) ties: Vec<(Tie, u32)>,
-    /// Each assigned variable, with the other variable if the value is that one plus a constant.
+    /// The assigned variables. For an assignment `n = m + constant`, the second field is `m`.
     pub(super) definitions: Vec<(usize, Option<usize>)>,
     /// The arrays that other files can refer to, by key.
     pub(super) arrays: Vec<(String, Vec<DimensionEvidence>)>,
     pub(super) calls: Vec<CallEvidence>,
-    /// Each procedure with the variables that bound or index two dimensions of one array in it.
+    /// The pairs of a procedure and a variable that bounds or indexes two dimensions of one array in that procedure.
     pub(super) squares: Vec<(usize, usize)>,
 }
 

@@ -20,13 +20,14 @@ pub struct AxisFile<'a> {
     pub sites: FileSites,
     /// For each variable of the file, its index in the model.
     pub variables: Vec<Option<usize>>,
-    /// The sets of the file, as variables of the model.
+    /// The variable sets of the file, with each variable replaced by its index in the model.
     pub sets: Vec<Vec<usize>>,
     /// For each array, the axes of its dimensions.
     dimensions: Vec<Vec<Option<DimensionAxis>>>,
     /// For each array, the first tuple that declares or allocates it.
     declarations: FxHashMap<usize, usize>,
-    /// For each unit and axis, the other axes with whose sizes the unit compares its size.
+    /// For each unit and axis, the other axes whose sizes the unit compares with the size of that axis, as in
+    /// `nx == ny`.
     compared: FxHashMap<(UnitId, usize), Vec<usize>>,
 }
 
@@ -62,7 +63,7 @@ impl<'a> AxisFile<'a> {
         AxisFile { tree: view.tree(), model, sites, variables, sets, dimensions, declarations, compared }
     }
 
-    /// Returns the axis of a set of the file.
+    /// Returns the axis of one of the file's variable sets.
     pub fn axis(&self, set: usize) -> Option<usize> {
         self.model.axis_of(&self.sets[set])
     }
@@ -72,12 +73,13 @@ impl<'a> AxisFile<'a> {
         self.model.axis_of(self.variables[variable].as_slice())
     }
 
-    /// Returns the axes that a unit compares with an axis. It is probably written for equal sizes, and knows it.
+    /// Returns the axes whose sizes a unit compares with the size of `axis`. Such a unit probably requires equal sizes
+    /// on purpose.
     pub fn compared_with(&self, unit: UnitId, axis: usize) -> &[usize] {
         self.compared.get(&(unit, axis)).map_or(&[], Vec::as_slice)
     }
 
-    /// Tests whether a set of the file has a variable whose declaration was not found.
+    /// Tests whether a variable set contains a variable whose declaration was not found.
     pub fn has_missing(&self, set: usize) -> bool {
         self.sites.sets[set].iter().any(|&variable| self.sites.variables[variable].is_missing)
     }
@@ -140,7 +142,7 @@ impl<'a> AxisFile<'a> {
         finding.remark(format!("The two axes are kept apart in {}{mixing}", counted(pair.separating, "procedure")));
     }
 
-    /// Adds the only plausible replacement of a part of a statement. Text from a macro cannot be replaced.
+    /// Suggests the only plausible replacement for a part of a statement, unless that part comes from a macro.
     pub fn suggest(&self, finding: &mut Finding, id: StatementId, span: Span, replacement: String) {
         if !self.tree.is_from_macro(id) {
             finding.replace(self.location(span), replacement);

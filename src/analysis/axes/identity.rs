@@ -10,14 +10,14 @@ use crate::syntax::{ExpressionKind, Name, Part, StatementId, Tree, UnitId, UnitK
 /// A variable, a named constant or a component.
 #[derive(Debug)]
 pub struct DataIdentity {
-    /// The procedure, module or type that owns it. It is empty for a name that procedures share in another way: through
+    /// The procedure, module or type that owns the entity. The string is empty for a name that procedures share through
     /// COMMON, an include file or a missing module.
     pub owner: String,
     pub name: String,
     /// The type, if the declaration was found.
     pub type_: Option<SymbolType>,
     pub constant: Option<i64>,
-    /// Whether a procedure owns it.
+    /// Whether a procedure owns the entity.
     pub is_local: bool,
 }
 
@@ -27,7 +27,7 @@ impl DataIdentity {
         format!("{}::{}", self.owner, self.name)
     }
 
-    /// Tests whether it is an integer, or may be one because its declaration was not found.
+    /// Tests whether the entity is an integer, or may be an integer because its declaration was not found.
     pub fn may_be_integer(&self) -> bool {
         self.type_.is_none_or(|type_| type_.is_integer())
     }

@@ -21,14 +21,15 @@ use crate::syntax::{
 
 /// The largest constant offset of an index. A larger one selects another part of a packed array, as in `record(9+k)`.
 const MAX_OFFSET: u64 = 6;
-/// The maximum number of variables in an index or a range. All pairs of them are related, so a longer one is opaque.
+/// The maximum number of variables in an index or a range. Every pair of variables gets a tie, so an expression with
+/// more variables is treated as opaque.
 const MAX_VARIABLES: usize = 16;
 
 /// The terms of an expression.
 #[derive(Default)]
 struct IndexTerms {
     variables: SmallVec<[BoundTerm; 2]>,
-    /// The range of each loop variable, and its name.
+    /// For each loop variable in the expression, the range of its loop and the span of its name.
     counters: SmallVec<[(usize, Span); 2]>,
     offset: i64,
     /// The number of variables and loop variables that are subtracted.
@@ -48,7 +49,7 @@ pub struct IndexReader<'t> {
     pub unit: UnitId,
     /// The ranges of the enclosing loops, outer loops first, each with the last statement of the loop.
     pub loops: Vec<(usize, StatementId)>,
-    /// The variables by their entity and the rest of their spelling.
+    /// The index of each variable, keyed by its entity and a suffix such as `(1)`.
     variables: FxHashMap<(usize, String), usize>,
     arrays: FxHashMap<usize, usize>,
     sets: FxHashMap<Vec<usize>, usize>,
@@ -161,7 +162,7 @@ impl<'t> IndexReader<'t> {
         self.loops.last().map(|&(range, _)| range)
     }
 
-    /// Returns the range of the enclosing loop whose variable has a name.
+    /// Returns the range of the enclosing loop whose variable is `name`.
     pub fn loop_over(&self, name: Name) -> Option<usize> {
         let mut ranges = self.loops.iter().rev().map(|&(range, _)| range);
         ranges.find(|&range| self.sites.ranges[range].counter.is_some_and(|(counter, _)| counter == name))
@@ -298,7 +299,8 @@ impl<'t> IndexReader<'t> {
         (self.resolved.class_of(symbol, part) == PartClass::Intrinsic).then(|| self.tree.names.text(name.name))
     }
 
-    /// Returns the variable that stands for the size and the bounds of one dimension, and records it as an index there.
+    /// Returns the variable that stands for the result of SIZE, LBOUND or UBOUND of one dimension, and records that
+    /// variable as an index of the dimension.
     fn inquiry(&mut self, call: &Reference, span: Span) -> Option<usize> {
         let mut arguments = call.arguments();
         let ExpressionKind::Reference(whole) = &arguments.next()?.expression()?.kind else { return None };

@@ -12,9 +12,10 @@ use super::merge::ProgramEvidence;
 use super::sites::spelling;
 use crate::source::is_name_byte;
 
-/// A spelling is split if more than this percentage of its evidence contradicts its axis.
+/// The variables of one spelling become separate nodes if more than this percentage of their evidence contradicts their
+/// common axis.
 const MAX_DISSENT_OF_SPELLING: u64 = 15;
-/// A node has no axis if more than this percentage of its evidence contradicts it.
+/// A node has no axis if more than this percentage of its evidence contradicts its group.
 const MAX_DISSENT: u64 = 33;
 
 /// The axes that the configuration states: the name of each, and its variables as they are written in the source.
@@ -30,7 +31,7 @@ pub fn stated_spelling(written: &str) -> Option<String> {
     (is_name && list.is_none_or(|list| list.strip_suffix(')').is_some_and(is_list))).then(|| last.replace(' ', ""))
 }
 
-/// The result of one round.
+/// The grouping of the variables after one round of inference.
 pub struct AxisPartition {
     /// The node of each variable.
     pub nodes: Vec<usize>,
@@ -131,7 +132,7 @@ impl AxisPartition {
         self.dissent = votes.into_iter().zip(is_width).map(share).collect();
     }
 
-    /// Returns the variables that receive values of opposed groups through ties of one kind.
+    /// Returns the variables that receive values from groups on different axes, through ties of the given kind.
     fn with_several_axes(&self, kind: TieKind) -> FxHashSet<usize> {
         let (mut sources, mut several) = (FxHashMap::<usize, Vec<usize>>::default(), FxHashSet::default());
         for (tie, _) in self.ties.iter().filter(|(tie, _)| tie.kind == kind) {

@@ -19,11 +19,11 @@ pub struct ProgramEvidence {
     pub ties: Vec<(Tie, u32)>,
     /// The arrays that several files can refer to.
     pub arrays: Vec<(String, Vec<DimensionEvidence>)>,
-    /// The dummy arguments of each procedure; `None` if definitions with one key have different ones.
+    /// The dummy arguments of each procedure; `None` if procedures with the same key have different dummy arguments.
     pub signatures: FxHashMap<String, Option<Vec<DummyEvidence>>>,
-    /// For each variable, the variable that it equals by definition, up to a constant. That may be itself.
+    /// For each variable, the variable from which it is defined by adding a constant, or else the variable itself.
     pub origins: Vec<usize>,
-    /// Each procedure with the variables that bound or index two dimensions of one array in it.
+    /// The pairs of a procedure and a variable that bounds or indexes two dimensions of one array in that procedure.
     pub squares: Vec<(usize, usize)>,
 }
 
@@ -38,7 +38,8 @@ impl FileNumbering {
         variables.iter().map(|&variable| self.variables[variable]).collect()
     }
 
-    /// Adds the uses of one file. Those that another configuration of the file has added before count once.
+    /// Adds the dimension uses of one file. A use that another preprocessor configuration of the file has already added
+    /// is not counted again.
     fn add_uses(&self, known: &mut Vec<DimensionUse>, uses: &[DimensionUse], is_repeated: bool) {
         for one in uses {
             let (procedure, variables) = (self.procedures[one.procedure], self.all(&one.variables));
@@ -151,7 +152,7 @@ impl ProgramEvidence {
     }
 }
 
-/// Returns the dummy argument of an actual argument.
+/// Returns the dummy argument that corresponds to an actual argument.
 pub fn dummy_for<'d>(
     dummies: &'d [DummyEvidence],
     position: usize,

@@ -11,18 +11,20 @@ use super::infer::{AxisPartition, StatedAxes, infer_axes};
 use super::merge::ProgramEvidence;
 use super::sites::{AxisVariable, spelling};
 
-/// The least opposition at which two axes differ.
+/// The minimum weight of opposing evidence for two axes to count as different.
 const MIN_OPPOSITION: u32 = 3;
-/// The opposition that is evidence enough on its own. Below it, a finding needs confirmation from its surroundings.
+/// The weight of opposing evidence that justifies a finding on its own. Below this weight, the surrounding code must
+/// confirm the finding.
 const AMPLE_OPPOSITION: u32 = 18;
-/// For a warning, the opposition that must outweigh the first, second, third and each later procedure that mixes two
-/// axes. A few mixtures are bugs; many show that the axes overlap.
+/// The weight of opposing evidence that a warning needs for the first, second, third and each later procedure that
+/// mixes two axes. A few such procedures indicate bugs; many indicate that the axes overlap.
 const OPPOSITION_PER_MIXTURE: [u32; 4] = [0, 15, 15, 60];
-/// For a note, the opposition that must outweigh each such procedure after the first.
+/// The weight of opposing evidence that a note needs for each procedure, after the first, that mixes two axes.
 const OPPOSITION_PER_MIXTURE_FOR_NOTE: u32 = 12;
-/// Square arrays are unusual on an axis if at most one in this many procedures has one.
+/// Using an axis in two dimensions of an array counts as unusual if at most one in this many procedures does so.
 const PROCEDURES_PER_SQUARE: usize = 30;
-/// Named constants up to this value are counts of components or corners, which are interchangeable if they are equal.
+/// A named constant up to this value is taken to count vector components or corners. Such constants are interchangeable
+/// if their values are equal.
 const MAX_SMALL_CONSTANT: i64 = 12;
 
 /// How certain it is that two indices are on different axes.
@@ -39,29 +41,31 @@ pub enum Contrast {
 /// The evidence between two axes.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct AxisPair {
-    /// The sum over the procedures of the heaviest opposition in each.
+    /// The weight of the evidence that the axes differ: the sum of the heaviest opposition in each procedure.
     pub opposition: u32,
-    /// The number of procedures that have the axes in different dimensions.
+    /// The number of procedures that use the two axes in different dimensions of an array.
     pub separating: usize,
     /// The number of procedures that use one axis in place of the other.
     pub mixing: u32,
 }
 
-/// The pairs of axes of which a procedure uses one in place of the other, each with that procedure.
+/// Each pair of axes that a procedure mixes, by using one axis in place of the other, together with that procedure.
 type Mixtures = FxHashSet<((usize, usize), usize)>;
 
 #[derive(Debug, Default)]
 pub struct InferredAxis {
-    /// The stated name, or else the spelling with the most evidence.
+    /// The name from the configuration, or else the variable name with the most evidence.
     pub name: String,
     pub is_stated: bool,
-    /// Whether an array is declared or allocated along it. Otherwise it is only a group of related indices.
+    /// Whether some array is declared or allocated along the axis. Otherwise the axis is only a group of related
+    /// indices.
     has_extent: bool,
-    /// The weight of the links of its heaviest node.
+    /// The total link weight of the most strongly linked node of the axis.
     top_weight: u32,
-    /// The largest number of procedures that have it next to one other axis.
+    /// The largest number of procedures that use this axis and one particular other axis in different dimensions of an
+    /// array.
     separating: usize,
-    /// The number of procedures that have it in two dimensions of one array.
+    /// The number of procedures that use the axis in two dimensions of one array.
     squaring: usize,
 }
 
@@ -69,15 +73,16 @@ pub struct InferredAxis {
 #[derive(Clone, Copy, Debug)]
 pub struct AxisMember {
     pub axis: usize,
-    /// The weight of the links of its node inside the axis.
+    /// The total weight of the links between the variable's node and the nodes of its axis.
     pub weight: u32,
-    /// Whether it is not local, or is linked directly with such a variable. Its axis then holds for every caller.
+    /// Whether the variable is non-local, or is linked directly to a non-local variable. Its axis then holds for every
+    /// caller.
     pub is_anchored: bool,
     node: usize,
     is_stated: bool,
 }
 
-/// The axes of the whole program. The default value knows none.
+/// The axes of the whole program. The default value has no axes.
 #[derive(Debug, Default)]
 pub struct ProgramAxes {
     pub(super) variables: Vec<AxisVariable>,
@@ -86,13 +91,13 @@ pub struct ProgramAxes {
     /// The evidence between two axes, the smaller index first.
     pub(super) pairs: FxHashMap<(usize, usize), AxisPair>,
     indices: FxHashMap<String, usize>,
-    /// For each variable, the variable that it is a copy of, or else itself.
+    /// For each variable, the variable that it copies. A variable that is not a copy maps to itself.
     origins: Vec<usize>,
     /// The evidence between a variable and an axis, without the variable's links to itself.
     of_variables: FxHashMap<(usize, usize), Balance>,
-    /// The variables with the axes that they occur next to, in another dimension of an array.
+    /// The pairs of a variable and an axis that occur in different dimensions of one array.
     neighbours: FxHashSet<(usize, usize)>,
-    /// The variables with the axes of the values that are assigned to them.
+    /// The pairs of a variable and the axis of a value that is assigned to the variable.
     sources: FxHashSet<(usize, usize)>,
     /// The evidence between a node and an axis.
     of_nodes: FxHashMap<(usize, usize), Balance>,
@@ -151,7 +156,7 @@ impl ProgramAxes {
         }
     }
 
-    /// Sums the ties by axis. Returns the mixtures, except those in shared arrays.
+    /// Adds up the ties for each axis. Returns the pairs of axes that procedures mix, ignoring arrays that files share.
     fn add_ties(&mut self, partition: &AxisPartition) -> Mixtures {
         let (mut heaviest, mut mixtures) = (FxHashMap::default(), FxHashSet::default());
         for &(tie, balance) in partition.ties.iter().filter(|(tie, _)| tie.left != tie.right) {
@@ -200,7 +205,7 @@ impl ProgramAxes {
         self.indices.get(key).copied()
     }
 
-    /// Returns the axis of the given variables, unless they have none or several.
+    /// Returns the axis of the given variables, or `None` if they have no axis or several axes.
     pub(super) fn axis_of(&self, variables: &[usize]) -> Option<usize> {
         common_axis(variables.iter().filter_map(|&variable| Some(self.members[variable]?.axis)))
     }
@@ -215,7 +220,7 @@ impl ProgramAxes {
         variables.iter().all(|&variable| self.variables[variable].constant.is_some())
     }
 
-    /// Tests whether one of some variables shares an array with an axis, each in a dimension of its own.
+    /// Tests whether any of the variables occurs in one dimension of an array that has `axis` in another dimension.
     pub(super) fn crosses(&self, variables: &[usize], axis: usize) -> bool {
         variables.iter().any(|&variable| self.neighbours.contains(&(variable, axis)))
     }

@@ -17,14 +17,16 @@ use crate::diagnostics::counts::counted;
 use crate::source::Span;
 use crate::syntax::{StatementId, UnitId};
 
-/// The variables of a range in order, each with its end. A gap stands for the variable that is looked for.
+/// A range with one variable left blank, used to find similar ranges. It lists the variables in order, each with the
+/// end of the range at which it occurs. `None` is the blank.
 type RangePattern = (Option<UnitId>, usize, Vec<(usize, Option<usize>)>);
 
 /// Checks the ranges of a file.
 pub struct RangeChecker<'c, 'f> {
     file: &'f AxisFile<'f>,
     uses: &'c IndexUses<'f>,
-    /// For each pattern in a unit, and an axis, the only variable that fills its gap, with a place that names it.
+    /// For each range pattern and axis, the only variable of that axis that fills the blank, and a statement where it
+    /// does.
     fillers: OnceCell<FxHashMap<RangePattern, Option<(BoundTerm, StatementId)>>>,
 }
 
@@ -44,14 +46,15 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
         }
     }
 
-    /// Returns the axis of each end of a range, if its variables agree.
+    /// Returns the axis of the start and of the end of a range. An entry is `None` unless the variables of that bound
+    /// agree.
     fn end_axes(&self, range: &RangeSite) -> [Option<usize>; 2] {
         let axis_of = |term: &BoundTerm| self.file.axis_of_variable(term.variable);
         range.ends.each_ref().map(|end| common_axis(end.iter().filter_map(axis_of)))
     }
 
-    /// Returns the axis that a mixed range should have. One end must have it, because bounds such as `min(nx,ny)` and
-    /// `nx + ny` are deliberate otherwise.
+    /// Returns the axis that a range with mixed axes should have. One bound must be entirely on that axis. Otherwise
+    /// the mixture is deliberate, as in `min(nx,ny)` or `nx + ny`.
     fn intended_axis(&self, range: &RangeSite, uses: &[IndexUse<'_>]) -> Option<usize> {
         let (file, ends) = (self.file, self.end_axes(range));
         if !uses.is_empty() {
@@ -108,7 +111,7 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
             && assignments.all(|site| site.value.set == NO_VARIABLES)
     }
 
-    /// Finds a range on one axis that is only used for dimensions of another one.
+    /// Finds a range that is on one axis but is used only to index dimensions of another axis.
     fn misplaced(&self, range: &RangeSite, axis: usize, uses: &[IndexUse<'f>]) -> Option<Finding> {
         let file = self.file;
         let expected = common_axis(uses.iter().map(|one| one.expected.axis)).filter(|&expected| expected != axis)?;
@@ -162,7 +165,8 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
         all.filter(move |term| self.file.axis_of_variable(term.variable).is_some_and(|own| own != axis))
     }
 
-    /// Returns the only variable on an axis that takes the place of `wrong` in similar ranges of the same unit.
+    /// Returns the variable of `axis` that similar ranges in the same unit use instead of `wrong`, if there is exactly
+    /// one.
     fn replacement(&self, range: &RangeSite, wrong: BoundTerm, axis: usize) -> Option<String> {
         let fillers = self.fillers.get_or_init(|| {
             let mut fillers = FxHashMap::default();
@@ -186,7 +190,7 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
     }
 }
 
-/// Returns the variables of a range, each with the index of its end.
+/// Returns the variables of a range, each with the bound in which it occurs: 0 for the first and 1 for the second.
 fn terms(range: &RangeSite) -> impl Iterator<Item = (usize, BoundTerm)> {
     range.ends.iter().enumerate().flat_map(|(end, terms)| terms.iter().map(move |&term| (end, term)))
 }

@@ -148,8 +148,8 @@ impl<'t> SiteReader<'t> {
         }
     }
 
-    /// Returns the sets whose axes a test for equality relates: those of `nx == ny`, or of the indices in a test for
-    /// symmetry, `a(i,j) == a(j,i)`.
+    /// Returns the two variable sets whose axes an equality test relates: the two sides of `nx == ny`, or the indices
+    /// in a symmetry test such as `a(i,j) == a(j,i)`.
     fn compared(&mut self, left: &Expression, right: &Expression) -> Option<(usize, usize)> {
         let (ExpressionKind::Reference(left), ExpressionKind::Reference(right)) = (&left.kind, &right.kind) else {
             return None;

@@ -1,4 +1,5 @@
-//! X001 and X002 for arrays with one axis in two dimensions, where too few subscripts show the axes of the dimensions.
+//! X001 and X002 for arrays that have the same axis in two dimensions, when there are too few subscripts to show the
+//! right axis of each dimension.
 
 use std::cell::LazyCell;
 
@@ -14,7 +15,7 @@ use crate::source::Span;
 
 /// The maximum number of references of one statement that are compared.
 const MAX_NEIGHBOURS: usize = 32;
-/// The number of similar arrays that show which shape an array should have.
+/// The number of similar arrays that are needed as evidence for the intended shape of an array.
 const MIN_SIBLINGS: usize = 3;
 
 /// Finds `real :: t(nx,ny,nx)` in a program that has practically no other array with that axis twice.
@@ -125,7 +126,7 @@ fn pairs(tuple: &TupleSite) -> impl Iterator<Item = (usize, usize)> {
     (0..tuple.indices.len()).flat_map(|second| (0..second).map(move |first| (first, second)))
 }
 
-/// Returns the range of the loop whose variable an index is.
+/// Returns the range of the loop, if the index is a loop variable.
 fn counter(index: &IndexSite) -> Option<usize> {
     if let IndexOrigin::Counter(range, _) = index.origin { Some(range) } else { None }
 }

@@ -10,10 +10,12 @@ use crate::syntax::{Name, StatementId, UnitId};
 
 /// An integer variable, named constant or component that can be a size, a bound or an index.
 ///
-/// An array stands for several variables: `n(1)` and `n(2)` are two, and `owner(*)` is any element of `owner`.
+/// The elements of an array count as separate variables: `n(1)` and `n(2)` are distinct, and `owner(*)` is any element
+/// of `owner`.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct AxisVariable {
-    /// The owner (a procedure, a module or a type), `::` and the spelling. It is the same in every file.
+    /// The identifier `owner::spelling`, where the owner is a procedure, module or type. The key is the same in every
+    /// file.
     pub key: String,
     /// The value of a named constant.
     pub constant: Option<i64>,
@@ -21,11 +23,11 @@ pub struct AxisVariable {
     pub is_local: bool,
     /// Whether the declaration was not found.
     pub is_missing: bool,
-    /// Whether the variable is added to another one or subtracted, as the width of a halo is.
+    /// Whether the variable is added to or subtracted from another variable, as a halo width is.
     pub is_summand: bool,
     /// Whether the variable is a bound in a declaration or an allocation.
     pub is_extent: bool,
-    /// Whether the variable is local and a loop advances it by hand, as in `m = m + 1`.
+    /// Whether the variable is local and is incremented explicitly in a loop, as in `m = m + 1`.
     pub is_running: bool,
 }
 
@@ -47,10 +49,11 @@ pub struct FileSites {
     pub ranges: Vec<RangeSite>,
     pub tuples: Vec<TupleSite>,
     pub assignments: Vec<AssignmentSite>,
-    /// For each map between axes, such as `owner(t)` or `i + (j-1)*nx`: the unit, the set of the value and the
-    /// set of an index.
+    /// The expressions that map one axis to another, such as `owner(t)` or `i + (j-1)*nx`. Each entry holds the unit,
+    /// the variable set of the result and the variable set of one index.
     pub lookups: Vec<(UnitId, usize, usize)>,
-    /// For each test that relates two axes, such as `nx /= ny` or `a(i,j) == a(j,i)`: the unit and the two sets.
+    /// For each test that relates two axes, such as `nx /= ny` or `a(i,j) == a(j,i)`: the unit and the variable sets of
+    /// the two sides.
     pub comparisons: Vec<(UnitId, usize, usize)>,
     pub calls: Vec<CallWithAxes>,
     pub procedures: Vec<ProcedureSite>,
@@ -64,11 +67,11 @@ pub struct ArraySite {
     pub rank: usize,
     /// Whether other files can refer to the array.
     pub is_shared: bool,
-    /// Whether it is declared as plain storage, like `a(*)` or `a(lda,*)`. Its dimensions then have no axes.
+    /// Whether the array is declared as plain storage, like `a(*)` or `a(lda,*)`. Its dimensions then have no axes.
     pub is_storage: bool,
 }
 
-/// A variable where a bound names it.
+/// An occurrence of a variable in a bound.
 #[derive(Clone, Copy, Debug)]
 pub struct BoundTerm {
     pub variable: usize,
@@ -83,12 +86,12 @@ pub struct RangeSite {
     pub span: Span,
     /// The variables of the first and of the second bound. Loop variables are not listed.
     pub ends: [SmallVec<[BoundTerm; 2]>; 2],
-    /// All variables, with those of the loops whose variables occur in a bound.
+    /// The set of all variables in the bounds. A loop variable contributes the variables in the bounds of its own loop.
     pub set: usize,
-    /// Whether the bounds may combine axes on purpose: one depends on the variable of another loop, MIN or MAX
-    /// widens the range, or both have one base, as in `n+1:n+m`.
+    /// Whether the bounds may combine axes on purpose: a bound depends on the variable of another loop, MIN or MAX
+    /// widens the range, or both bounds start from the same variable, as in `n+1:n+m`.
     pub is_combined: bool,
-    /// The variable, if this is the range of a loop.
+    /// The loop variable, if this is the range of a loop.
     pub counter: Option<(Name, Span)>,
     /// The range of the enclosing loop.
     pub outer: Option<usize>,
@@ -97,13 +100,13 @@ pub struct RangeSite {
 /// The form of a subscript or an integer argument.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum IndexOrigin {
-    /// A loop variable plus a constant: the range of the loop, and the name.
+    /// A loop variable plus a constant. Holds the index of the loop's range and the span of the variable.
     Counter(usize, Span),
-    /// Another variable plus a constant.
+    /// A variable other than a loop variable, plus a constant.
     Variable,
     /// A sum, minimum or maximum of several variables.
     Sum,
-    /// A section or the bounds of a dimension: the range.
+    /// A section or the bounds of a dimension. Holds the index of the range.
     Range(usize),
     /// A constant minus a loop variable, as in `1 - j`.
     Reflected,
@@ -115,12 +118,12 @@ pub enum IndexOrigin {
 #[derive(Clone, Copy, Debug)]
 pub struct IndexSite {
     pub span: Span,
-    /// Its variables. A loop variable stands for the variables in the bounds of its loop.
+    /// The set of variables in the index. A loop variable stands for the variables in the bounds of its loop.
     pub set: usize,
     pub origin: IndexOrigin,
 }
 
-/// The purpose of a list after the name of an array.
+/// The purpose of the parenthesised list after an array name.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum TupleRole {
     /// An explicit shape or an allocation.
@@ -131,7 +134,7 @@ pub enum TupleRole {
     Inquiry,
 }
 
-/// An array with one index for each dimension.
+/// An occurrence of an array with one subscript or pair of bounds per dimension, such as `a(i, 1:n)`.
 #[derive(Debug)]
 pub struct TupleSite {
     pub statement: StatementId,
@@ -175,9 +178,9 @@ pub struct ArgumentSite {
 #[derive(Debug)]
 pub enum PassedValue {
     Integer(IndexSite),
-    /// A whole array or a section, with the dimensions of the array that it keeps.
+    /// A whole array or a section. Holds the array and the dimensions that are not removed by a scalar subscript.
     Array(usize, SmallVec<[usize; 4]>),
-    /// An element of an array, which passes the array from there on by sequence association.
+    /// An array element. By sequence association, it passes the rest of the array from that element on.
     Element(usize),
 }
 

@@ -85,7 +85,7 @@ pub fn cite_dimension(file: &AxisFile<'_>, finding: &mut Finding, wrong: &IndexU
     }
 }
 
-/// Tests whether the index that a dimension needs is in another dimension, where it does not belong.
+/// Tests whether the subscript that belongs in this dimension appears in another dimension of the same reference.
 pub fn is_permuted(file: &AxisFile<'_>, wrong: &IndexUse<'_>) -> bool {
     let (tuple, axis) = (wrong.tuple, wrong.expected.axis);
     (0..tuple.indices.len()).any(|other| {
@@ -94,7 +94,7 @@ pub fn is_permuted(file: &AxisFile<'_>, wrong: &IndexUse<'_>) -> bool {
     })
 }
 
-/// Returns the other dimension if two indices are on each other's axes.
+/// Returns the other dimension if two subscripts are swapped, so that each is on the axis of the other's dimension.
 pub fn exchanged_with(file: &AxisFile<'_>, wrong: &IndexUse<'_>) -> Option<usize> {
     let (tuple, found) = (wrong.tuple, file.axis(wrong.index().set)?);
     (0..tuple.indices.len()).find(|&other| {

@@ -10,15 +10,17 @@ use crate::syntax::UnitId;
 
 /// The number of procedures that must index a dimension on another axis for that to count as a convention.
 const MIN_DEVIATING_PROCEDURES: usize = 3;
-/// That does not hold if there are more than this many agreeing subscripts for each deviating one.
+/// A dimension does not count as serving several axes if it has more than this many agreeing subscripts per deviating
+/// subscript.
 const MAX_AGREEING_PER_DEVIATION: u32 = 20;
-/// A unit in which this many loops or variables take one axis for another does so on purpose.
+/// If this many loops or variables in a unit use one axis in place of another, the unit is taken to do so on purpose.
 const MIN_DEVIATING_SOURCES: usize = 4;
-/// The number of subscripts with which one loop or variable deviates on purpose, as in a transposed layout.
+/// If one loop or variable is on the wrong axis in this many subscripts, that is taken to be intended, as in a
+/// transposed layout.
 const MIN_HABIT: usize = 12;
 /// The number of agreeing subscripts that make up for thin evidence about the axes.
 const MIN_AGREEING: u32 = 3;
-/// An index with this many uses on its own axis for each deviating one counts as one more agreeing subscript.
+/// If an index has this many uses on its own axis per deviating use, that counts as one more agreeing subscript.
 const AMPLE_CONFIRMATION: usize = 4;
 
 /// An index in a dimension whose axis is known.
@@ -43,7 +45,7 @@ impl IndexUse<'_> {
     }
 }
 
-/// A loop or a section, or else some variables in a unit.
+/// The origin of the values of an index: a loop, a section, or a set of variables in a unit.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum IndexSource {
     Range(usize),
@@ -66,9 +68,10 @@ pub struct IndexUses<'f> {
     /// The uses in source order.
     pub all: Vec<IndexUse<'f>>,
     by_source: FxHashMap<IndexSource, SourceUses<'f>>,
-    /// For each unit and pair of axes, the sources that are on one and are used for the other.
+    /// For each unit and pair of axes, the sources that are on one of the axes but index a dimension of the other.
     deviations: FxHashMap<(UnitId, usize, usize), FxHashSet<IndexSource>>,
-    /// The units and arrays with references that turn a block, such as `q(1-j,i)` and `q(ny-j,i)`.
+    /// The arrays that a unit accesses with rotated subscripts, such as `q(1-j,i)` and `q(ny-j,i)`, each with that
+    /// unit.
     rotations: FxHashSet<(UnitId, usize)>,
     /// The variables that are assigned several times, not always with a value of their own axis.
     reused: FxHashSet<usize>,
@@ -123,7 +126,8 @@ impl<'f> IndexUses<'f> {
         self.by_source[&source].deviating >= MIN_HABIT
     }
 
-    /// Returns the first of the most suspect among the given indices, and whether the evidence against it is strong.
+    /// Returns the most suspect of the given indices, and whether the evidence against it is strong. The first index
+    /// wins a tie.
     pub fn strongest<'u>(&self, uses: &mut dyn Iterator<Item = &'u IndexUse<'f>>) -> Option<(bool, &'u IndexUse<'f>)> {
         uses.filter_map(|one| Some((self.suspicion(one)?, one))).min_by_key(|(is_strong, _)| !is_strong)
     }
@@ -183,7 +187,8 @@ fn deviation_key(one: &IndexUse<'_>, found: usize) -> (UnitId, usize, usize) {
     (one.tuple.unit, found.min(one.expected.axis), found.max(one.expected.axis))
 }
 
-/// Tests whether a subscript is computed from an index of another axis, which is never a slip of the pen.
+/// Tests whether a subscript is computed from an index of another axis, as in `q(ny-j,i)`. That is never a typing
+/// error.
 fn is_rotated(file: &AxisFile<'_>, tuple: &TupleSite, dimension: usize) -> bool {
     let index = tuple.indices[dimension];
     let mut axes = file.sets[index.set].iter().filter_map(|&variable| file.model.axis_of(&[variable]));

@@ -130,7 +130,7 @@ impl<'t> DuplicateSearch<'_, 't> {
         }
     }
 
-    /// Returns the first two operands that are written alike and have the same variable value, with their indices.
+    /// Returns the first two operands that are written identically and are not constant, with their indices.
     fn repeated(&self, operands: impl Iterator<Item = &'t Expression>) -> Option<[(usize, &'t Expression); 2]> {
         let mut seen = FxHashMap::default();
         operands.enumerate().find_map(|second| {
@@ -243,8 +243,8 @@ impl<'t> DuplicateSearch<'_, 't> {
         std::ptr::eq(unparenthesised(value), operation) && (is_target || !self.is_element(operand))
     }
 
-    /// Tests whether an element inside a loop has a variable subscript that no loop runs over. Such a subscript is
-    /// usually a boundary, where a one-sided formula takes the same point twice.
+    /// Tests whether an array element inside a loop has a subscript variable that is not the variable of an enclosing
+    /// loop. Such a subscript usually denotes a boundary, where a one-sided formula uses the same point twice.
     fn is_at_boundary(&self, element: &Expression) -> bool {
         let (unit, resolved) = (self.unit, self.file.resolved);
         if unit.flow.loops.innermost(self.position).is_none() {

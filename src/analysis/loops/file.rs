@@ -85,7 +85,7 @@ impl<'t> LoopFile<'t> {
         finding.cite(self.location(span), label);
     }
 
-    /// Adds the only plausible replacement of a part of a statement. Text from a macro cannot be replaced.
+    /// Suggests the only plausible replacement for a part of a statement, unless that part comes from a macro.
     pub fn suggest(&self, finding: &mut Finding, id: StatementId, span: Span, replacement: String) {
         if !self.tree.is_from_macro(id) {
             finding.replace(self.location(span), replacement);

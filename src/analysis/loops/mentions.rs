@@ -19,7 +19,7 @@ use crate::values::ArrayKey;
 pub struct Mention<'t> {
     pub position: FlowPosition,
     pub reference: &'t Reference,
-    /// The symbol of the first name.
+    /// The symbol of the first name in the reference: `a` in `a%b(i)`.
     pub symbol: SymbolId,
     pub access: Access,
     pub context: MentionContext<'t>,
@@ -63,11 +63,11 @@ impl SubscriptSite<'_> {
 /// The references of one unit.
 #[derive(Debug, Default)]
 pub struct Mentions<'t> {
-    /// In source order, outer references first.
+    /// All references in source order. A reference precedes the references in its subscripts.
     all: Vec<Mention<'t>>,
     /// For each variable or component, the references to it or to a part of it, as indices into `all`.
     inside: FxHashMap<ArrayKey, Vec<usize>>,
-    /// For each variable or component, the references that end with it.
+    /// For each variable or component, the references to exactly that variable or component, as indices into `all`.
     exact: FxHashMap<ArrayKey, Vec<usize>>,
 }
 
@@ -119,7 +119,8 @@ impl<'t> Mentions<'t> {
         self.select(self.inside.get(key), range)
     }
 
-    /// Tests whether a range of statements refers to a whole structure that contains a component.
+    /// Tests whether a range of statements refers to a whole structure that contains the component `key`: `a` for
+    /// `a%b`.
     pub fn has_parent_within(&self, key: &ArrayKey, range: RangeInclusive<FlowPosition>) -> bool {
         (0..key.components.len()).any(|length| {
             let parent = ArrayKey { symbol: key.symbol, components: key.components[..length].to_vec() };
@@ -208,6 +209,7 @@ impl<'t> StatementVisitor<'t> for MentionCollector<'t> {
         walk_statement(self, &action.kind);
     }
 
-    /// The effects of the unit record that such a statement may change any name in its text.
+    /// Does nothing, because the unit's effects already record that an unparsed statement may change any name in its
+    /// text.
     fn not_understood(&mut self) {}
 }

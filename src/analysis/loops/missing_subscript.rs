@@ -73,20 +73,20 @@ impl<'u, 't> LoopStore<'u, 't> {
         Some(LoopStore { unit, position, id, target, value, part, array, subscripts, rank })
     }
 
-    /// Returns the references in the subscripts of the target.
+    /// Returns the references in the subscripts on the left side of the assignment.
     fn in_target(&self) -> impl Iterator<Item = &Mention<'t>> {
         let span = span_of(self.target);
         let mentions = self.unit.mentions.at(self.position).iter();
         mentions.filter(move |one| one.access != Access::Assigned && span.encloses(span_of(one.reference)))
     }
 
-    /// Returns the references in the value.
+    /// Returns the references on the right side of the assignment.
     fn in_value(&self) -> impl Iterator<Item = &Mention<'t>> {
         self.unit.mentions.at(self.position).iter().filter(|one| self.value.span.encloses(span_of(one.reference)))
     }
 
-    /// Tests whether a reference has the same values in every iteration of a loop. The variable of an inner loop does
-    /// if the bounds of that loop do.
+    /// Tests whether a reference has the same values in every iteration of a loop. The variable of an inner loop counts
+    /// as invariant if the bounds of that loop are invariant.
     fn is_invariant(&self, mention: &Mention<'_>, counted: &CountedLoop<'_>) -> bool {
         let unit = self.unit;
         let is_fixed = |one: &Mention<'_>| !unit.flow.changes_in(counted.id, one.symbol);
@@ -100,7 +100,8 @@ impl<'u, 't> LoopStore<'u, 't> {
         }
     }
 
-    /// Returns the loops around the assignment that run to their end and do not change the target, inner loops first.
+    /// Returns the enclosing loops that run to completion and assign the same elements in every iteration, inner loops
+    /// first.
     fn overwriting_loops(&self) -> impl Iterator<Item = &CountedLoop<'t>> {
         self.unit.loops_around(self.position).filter(|counted| {
             let last = self.unit.flow.loops.loops[counted.id].last;
@@ -152,7 +153,7 @@ impl<'u, 't> LoopStore<'u, 't> {
         !self.in_value().all(|mention| self.is_invariant(mention, counted))
     }
 
-    /// Tests whether the value is known to be a scalar.
+    /// Tests whether the right side of the assignment is known to be a scalar.
     fn has_scalar_value(&self) -> bool {
         let file = self.unit.file;
         let may_be_array = |mention: &Mention<'_>| {
@@ -244,7 +245,8 @@ impl<'u, 't> LoopStore<'u, 't> {
         Some(finding)
     }
 
-    /// Returns the target with a loop variable in each open dimension, if exactly one loop fits each of them.
+    /// Returns the text of the target with a loop variable in each dimension that lacks a scalar subscript: `a(i,j)`
+    /// for `a(:,j)`. Returns `None` unless exactly one loop fits each such dimension.
     fn element(&self, loops: &[&CountedLoop<'_>]) -> Option<String> {
         let file = self.unit.file;
         let mut subscripts: Vec<String> = Vec::new();
@@ -291,7 +293,8 @@ impl<'u, 't> LoopStore<'u, 't> {
         Some(finding)
     }
 
-    /// Returns the only dimension of the target in which the variable of a loop would fit, with its subscript.
+    /// Returns the dimension of the target that the loop variable should probably index, and the subscript written
+    /// there. Returns `None` unless exactly one dimension fits.
     fn displaced_dimension(&self, counted: &CountedLoop<'_>) -> Option<(usize, &'t Expression)> {
         let names = || self.subscripts.iter().filter_map(|item| Shifted::new(item.expression()?).name);
         let mut fitting = self.subscripts.iter().enumerate().filter_map(|(dimension, item)| {

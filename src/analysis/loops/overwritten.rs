@@ -21,14 +21,14 @@ pub fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
     stores.filter_map(|first| finding(unit, first, overwriting_store(unit, first)?)).collect()
 }
 
-/// Returns the value of an unconditional assignment without side effects.
+/// Returns the right side of an unconditional assignment without side effects.
 fn plain_value<'t>(unit: &LoopUnit<'_, 't>, position: FlowPosition) -> Option<&'t Expression> {
     let id = *unit.flow.statements.get(position)?;
     let StatementKind::Assignment { value, .. } = &unit.file.tree.statements[id].kind else { return None };
     (!unit.file.tree.is_masked(id) && !unit.has_calls(position..=position)).then_some(value)
 }
 
-/// Returns the target of a following assignment that overwrites a target before anything can read it.
+/// Returns the target of a later assignment that overwrites `first` before anything can read its value.
 fn overwriting_store<'u, 't>(unit: &'u LoopUnit<'_, 't>, first: &Mention<'t>) -> Option<&'u Mention<'t>> {
     let (file, flow) = (unit.file, &unit.flow);
     plain_value(unit, first.position)?;
@@ -94,9 +94,9 @@ fn finding(unit: &LoopUnit<'_, '_>, first: &Mention<'_>, second: &Mention<'_>) -
 /// The numbers of operands in which two expressions of the same structure differ.
 #[derive(Default)]
 struct OperandDifferences {
-    /// Other names or literals.
+    /// The number of operands that are different names or literals.
     leaves: usize,
-    /// The same name with other subscripts or arguments.
+    /// The number of operands that have the same name but different subscripts or arguments.
     subscripts: usize,
 }
 

@@ -1,4 +1,4 @@
-//! L004: the range of a DO loop is reversed, has its step in the wrong place, or has one point.
+//! L004: the range of a DO loop is reversed, has its step in the wrong place, or has only one iteration.
 
 use rustc_hash::FxHashMap;
 
@@ -19,7 +19,8 @@ const MAX_LOW_END: i64 = 2;
 /// The maximum number of references that are examined for a loop with one iteration.
 const MAX_REFERENCES: usize = 64;
 
-/// How often each pair of bases is the lower and the upper end of a loop or a dimension in a file.
+/// How often each pair of expressions, ignoring constant offsets, occurs as the lower and upper bound of a loop or
+/// dimension in a file.
 pub struct RangeCounts(FxHashMap<(Option<ExpressionForm>, Option<ExpressionForm>), usize>);
 
 impl RangeCounts {
@@ -45,7 +46,7 @@ impl RangeCounts {
     }
 }
 
-/// Returns the bounds of a loop in the order in which the loop is not empty.
+/// Returns the start and limit of a loop as lower and upper bound: they are swapped if the step is negative.
 fn ascending((start, limit): WrittenRange, step: i64) -> WrittenRange {
     if step < 0 { (limit, start) } else { (start, limit) }
 }
@@ -118,7 +119,7 @@ fn reversed(unit: &LoopUnit<'_, '_>, counted: &CountedLoop<'_>, counts: &RangeCo
     Some(finding)
 }
 
-/// Finds `do j = je, je` where the loop is the only place that fills an array with a longer dimension.
+/// Finds `do j = je, je` if no other code fills the array and the indexed dimension has more than one element.
 ///
 /// A loop over one boundary row is common, but then the unit also treats the other rows, or copies from them.
 fn single_point(unit: &LoopUnit<'_, '_>, counted: &CountedLoop<'_>) -> Option<Finding> {

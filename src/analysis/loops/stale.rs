@@ -28,7 +28,7 @@ const MAX_LISTED: usize = 8;
 /// The maximum distance, in statements, between a loop and a statement that completes its work.
 const MAX_EPILOGUE: usize = 20;
 
-/// The source of a value that the program probably did not mean to read.
+/// The origin of a value that the program probably did not mean to read.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum StaleSource {
     /// No definition reaches the read.
@@ -96,7 +96,7 @@ fn initialised_by_data(unit: &LoopUnit<'_, '_>) -> FxHashSet<SymbolId> {
     symbols
 }
 
-/// Returns the source of the value that a use reads, unless the program may have chosen that value.
+/// Returns the origin of the stale value that a use reads, or `None` if the program may have set the value on purpose.
 fn stale_source(unit: &LoopUnit<'_, '_>, index: usize, symbol: SymbolId, has_data: bool) -> Option<StaleSource> {
     let (flow, variable) = (&unit.flow, unit.file.resolved.symbol(symbol));
     let position = flow.effects.uses[index].position;
@@ -204,7 +204,8 @@ fn stale_finding(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[M
     Some(finding)
 }
 
-/// Adds the other statements with the same slip, and the replacement if there is exactly one.
+/// Adds labels for the other statements that read the same stale value. If there is only one read, suggests the loop
+/// variable that was probably meant.
 fn complete(unit: &LoopUnit<'_, '_>, finding: &mut Finding, suspects: &[&Mention<'_>]) {
     let others: Vec<_> = suspects.chunk_by(|one, next| one.position == next.position).skip(1).collect();
     for reads in others.iter().take(MAX_LISTED) {
@@ -222,7 +223,8 @@ fn complete(unit: &LoopUnit<'_, '_>, finding: &mut Finding, suspects: &[&Mention
     }
 }
 
-/// Returns the only loop around a subscript that runs over its dimension and is missing from the array reference.
+/// Returns the enclosing loop whose variable was probably meant as the subscript. It must be the only loop that runs
+/// over that dimension and whose variable is missing from the array reference.
 fn intended_counter<'u, 't>(unit: &'u LoopUnit<'_, 't>, read: &Mention<'_>) -> Option<&'u CountedLoop<'t>> {
     let site = subscript_site(read)?;
     let mut candidates = unit.loops_around(read.position).filter(|counted| {
@@ -248,8 +250,9 @@ fn excess(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, read: &Mention<'_
     in_last_iteration?.checked_add(1)
 }
 
-/// Tests whether the statements after a loop plausibly treat the next element on purpose: the loop stops short, a
-/// statement assigns the next or the last element, or the program uses the final value as a number or a size.
+/// Tests whether the statements after a loop may use the final value of its variable on purpose: the loop stops before
+/// the end of the array, a statement assigns the next or the last element, or the program uses the final value as a
+/// number or a size.
 fn is_epilogue(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[Mention<'_>]) -> bool {
     let (limit, end) = (Shifted::new(finished.limit), unit.flow.loops.loops[finished.id].end);
     let stops_short = match finished.increment {

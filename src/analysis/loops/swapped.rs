@@ -1,4 +1,4 @@
-//! L007: actual arguments are named like each other's dummy arguments.
+//! L007: two actual arguments seem swapped, because each has the name of the other's dummy argument.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -42,7 +42,7 @@ struct NamedCall<'t> {
     dummies: Vec<&'t str>,
     /// The arguments without keywords.
     arguments: Vec<&'t Argument>,
-    /// For each of these arguments, the position of the dummy argument that has its name.
+    /// For each positional argument, the position of the dummy argument with the same name.
     namesakes: Vec<Option<usize>>,
 }
 
@@ -89,7 +89,8 @@ fn named_call<'t>(unit: &LoopUnit<'_, 't>, mention: &Mention<'t>) -> Option<Name
     Some(NamedCall { statement, callee: mention.symbol, dummies, arguments, namesakes })
 }
 
-/// Returns the pairs of positions whose arguments have one type and each other's names.
+/// Returns the pairs of positions whose actual arguments have the same type and are each named like the other's dummy
+/// argument.
 fn swapped_pairs(file: &LoopFile<'_>, call: &NamedCall<'_>) -> Vec<(usize, usize)> {
     let type_of = |index: usize| {
         let reference = as_reference(call.arguments[index].expression()?)?;

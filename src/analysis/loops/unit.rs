@@ -41,7 +41,7 @@ pub struct CountedLoop<'t> {
 /// A unit under analysis.
 pub struct LoopUnit<'f, 't> {
     pub file: &'f LoopFile<'t>,
-    /// The flow. Its uses are all reads of integer variables, and nothing else.
+    /// The data flow of the unit. It records only reads of integer variables as uses.
     pub flow: UnitFlow,
     pub mentions: Mentions<'t>,
     counted: IndexVec<LoopId, Option<CountedLoop<'t>>>,
@@ -50,7 +50,7 @@ pub struct LoopUnit<'f, 't> {
     reachable: FixedBitSet,
     /// Whether the unit contains procedures, which can access its variables.
     pub has_internal: bool,
-    /// Each array and dimension with the names that subscript it.
+    /// The triples of an array, a dimension, and a name that occurs as a subscript in that dimension.
     subscripts: OnceCell<FxHashSet<(ArrayKey, usize, Name)>>,
 }
 
@@ -135,8 +135,9 @@ impl<'f, 't> LoopUnit<'f, 't> {
             && !self.file.changed_by_internal.contains(&symbol)
     }
 
-    /// Tests whether a loop runs over one dimension of an array: either both end at the same size, apart from an
-    /// offset, or the unit subscripts the dimension with the name of the loop variable.
+    /// Tests whether a loop runs over one dimension of an array: either the loop and the dimension have the same upper
+    /// bound, apart from a constant offset, or the unit uses the name of the loop variable as a subscript in that
+    /// dimension.
     pub fn runs_over(&self, counted: &CountedLoop<'_>, array: &ArrayKey, dimension: usize) -> bool {
         let top = if counted.increment.is_some_and(i64::is_negative) { counted.start } else { counted.limit };
         let is_near = |upper: Shifted, top: Shifted| upper == top || upper.base.is_some() && upper.base == top.base;

@@ -22,7 +22,7 @@ pub struct RegionCall<'t> {
     pub name: &'t str,
     /// The procedure, unless it is bound to a type.
     pub symbol: Option<SymbolId>,
-    /// Its body, if that is in this file.
+    /// The unit that defines the procedure, if it is in this file.
     pub unit: Option<UnitId>,
 }
 
@@ -80,7 +80,7 @@ pub fn is_thread_aware(file: &ParallelFile<'_>, unit: UnitId) -> bool {
 #[derive(Clone, Copy)]
 pub struct CalleeWrite<'f> {
     pub access: &'f DataAccess,
-    /// Whether every call performs it.
+    /// Whether every call performs the write.
     pub is_unconditional: bool,
     /// Whether the procedure also reads the variable.
     pub is_read: bool,
@@ -90,7 +90,7 @@ pub struct CalleeWrite<'f> {
     pub is_from_static_data: bool,
 }
 
-/// Returns the first write of a procedure to the dummy argument for the actual argument at a position.
+/// Returns the first write of the callee to the dummy argument that receives the actual argument at `position`.
 pub fn dummy_write<'f>(file: &'f ParallelFile<'_>, call: &RegionCall<'_>, position: usize) -> Option<CalleeWrite<'f>> {
     let (tree, id) = (file.tree, call.unit?);
     let dummies = &tree.subprogram(id)?.dummies;

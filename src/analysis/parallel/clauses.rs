@@ -1,4 +1,4 @@
-//! Corrections of the clauses of a directive.
+//! Suggests corrections to the clauses of a directive.
 
 use super::file::ParallelFile;
 use super::nest::ParallelConstruct;
@@ -10,8 +10,8 @@ use crate::syntax::directives::Clause;
 /// The number of columns of a line in free form.
 const FREE_COLUMNS: usize = 132;
 
-/// Adds the advice to give a variable another clause, and the corrected directive if one line of it has to change.
-/// `opening` is the clause up to the name, such as `private(` or `reduction(+:`.
+/// Adds advice to list a variable in a different clause. Also suggests the corrected directive if only one of its lines
+/// has to change. `opening` is the text of the clause before the name, such as `private(` or `reduction(+:`.
 pub fn suggest_clause(
     file: &ParallelFile<'_>,
     finding: &mut Finding,

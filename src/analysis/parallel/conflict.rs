@@ -38,9 +38,9 @@ pub struct ParallelAccess<'a> {
 pub enum Concurrency {
     /// Any two iterations.
     Any,
-    /// Two with different numbers.
+    /// Any two different iterations.
     Different,
-    /// The second is later than the first, and closer to it than the safe length of SIMD, if there is one.
+    /// The second iteration is later than the first. If SIMD has a SAFELEN, their distance is less than that length.
     Later(Option<i64>),
 }
 
@@ -62,7 +62,7 @@ pub struct ConflictFinder<'n, 'f, 't> {
 }
 
 impl<'n, 'f, 't> ConflictFinder<'n, 'f, 't> {
-    /// Returns a test with a budget of its own.
+    /// Creates a dependence test with its own work limit.
     pub fn new(invariance: Invariance<'n, 'f, 't>) -> Self {
         ConflictFinder { solver: invariance.nest.file.solver(), invariance, pairs: 0 }
     }
@@ -123,11 +123,11 @@ struct AccessInstance<'a, 'f, 't> {
     invariance: &'a Invariance<'a, 'f, 't>,
     unit: &'a UnitAccesses,
     of: ParallelAccess<'a>,
-    /// Whether the varying values are represented by their twins.
+    /// Whether this is the second of two executions, which uses a separate copy of each varying symbolic variable.
     is_twin: bool,
     /// The value of each counter. The symbolic variable of the counter stands for its number of steps.
     counters: FxHashMap<SymbolicVariable, Term>,
-    /// The numbers of steps that take every value up to any given one, once the loop bounds are large enough.
+    /// The step counts that can become arbitrarily large if the loop bounds are large enough.
     steps: Vec<SymbolicVariable>,
     ranges: Vec<Condition>,
 }
@@ -250,7 +250,7 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
         counters.filter_map(|counter| Some((counter, self.counters.get(&counter.variable)?)))
     }
 
-    /// Returns the iteration of a solution as text.
+    /// Formats the iteration that a solver model describes, such as `j = js+1`.
     fn iteration(&self, model: &Model) -> String {
         let number = |variable: SymbolicVariable| {
             let is_step = self.counters.contains_key(&self.original(variable));
@@ -282,7 +282,8 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
     }
 }
 
-/// Returns the condition that two executions access one element, unless it depends on more than numbers of steps.
+/// Returns the condition that two executions access the same element, or `None` if it depends on anything other than
+/// step counts.
 fn same_element(first: &AccessInstance<'_, '_, '_>, second: &AccessInstance<'_, '_, '_>) -> Option<Condition> {
     let is_decided = |one: &Option<Term>, other: &Option<Term>| match (one, other) {
         (Some(one), Some(other)) => difference(one, other).is_some_and(|distance| {

@@ -80,12 +80,12 @@ fn section_bounds<'f>(nest: &ConstructNest<'f, '_>) -> Vec<SectionBound<'f>> {
 }
 
 impl SectionBound<'_> {
-    /// Returns the bound of a range on the same side.
+    /// Returns the upper bound of `range` if this is an upper bound, and otherwise its lower bound.
     fn side<'r>(&self, range: &'r SymbolicRange) -> Option<&'r Term> {
         if self.is_upper { range.upper.as_ref() } else { range.lower.as_ref() }
     }
 
-    /// Tests whether an index lies beyond a bound on this side by a constant distance.
+    /// Tests whether `index` is above an upper bound, or below a lower bound, by a constant distance.
     fn is_beyond(&self, index: &Term, bound: &Term) -> bool {
         index.distance_from(bound).is_some_and(|distance| if self.is_upper { distance > 0 } else { distance < 0 })
     }
@@ -154,7 +154,7 @@ impl SectionBound<'_> {
         items.any(|item| item.parts[0].name.name == name && item.parts[0].name.span.start != self.item.start)
     }
 
-    /// Tests whether the guards and the steps of the loops let an access pass the bound.
+    /// Tests whether the guards and the steps of the loops allow an access to go beyond the bound.
     fn is_reached(&self, nest: &ConstructNest<'_, '_>, unit: &UnitAccesses, access: &DataAccess, bound: &Term) -> bool {
         let index = match &access.subscripts[self.dimension] {
             AccessSubscript::Index(index) => Some(index),

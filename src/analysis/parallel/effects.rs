@@ -24,7 +24,8 @@ pub struct CertainAccess<'f> {
     pub data: DataAccess,
     /// The write in a procedure of this file, if a call performs the access.
     pub callee: Option<CalleeWrite<'f>>,
-    /// Whether the call does not name the variable. The span of `data` is then the name of the procedure.
+    /// Whether a callee accesses the variable without receiving it as an argument. The span of `data` is then the name
+    /// of the procedure.
     pub is_hidden: bool,
 }
 
@@ -38,7 +39,7 @@ impl CertainAccess<'_> {
 /// The certain accesses and the calls in the constructs of a nest.
 pub struct NestEffects<'n, 'f, 't> {
     pub nest: &'n ConstructNest<'f, 't>,
-    /// In the order of execution.
+    /// The accesses, in execution order.
     accesses: Vec<CertainAccess<'f>>,
     /// The calls, in source order.
     calls: Vec<RegionCall<'t>>,
@@ -47,7 +48,8 @@ pub struct NestEffects<'n, 'f, 't> {
 }
 
 impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
-    /// Collects the effects of the statements in constructs. A task may conflict with the rest of its unit, too.
+    /// Collects the effects of the statements in constructs. If the unit has a task, all its statements are included,
+    /// because any of them may conflict with the task.
     pub fn new(nest: &'n ConstructNest<'f, 't>) -> Self {
         let mut effects = NestEffects { nest, accesses: Vec::new(), calls: Vec::new(), locked: Vec::new() };
         let has_tasks = nest.constructs.iter().any(|construct| construct.has(&[Task]));
@@ -177,8 +179,8 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
         &self.calls[before(statements.start)..before(statements.end.max(statements.start))]
     }
 
-    /// Returns the accesses to each variable that the given statements write, among those that pass a test. The
-    /// variables are in the order of their first accesses.
+    /// Returns the accesses that satisfy `is_wanted`, grouped by variable, for each variable that the given statements
+    /// write. The groups are ordered by first access.
     pub fn written_variables(
         &self,
         statements: &Range<StatementId>,
@@ -204,7 +206,7 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
     }
 
     /// Tests whether mutual exclusion protects a statement from the other threads of the construct `outer`. Between
-    /// teams only ATOMIC does.
+    /// different teams, only ATOMIC gives protection.
     pub fn is_protected(&self, statement: StatementId, outer: usize, is_across_teams: bool) -> bool {
         let leaves: &[_] = if is_across_teams { &[Atomic] } else { &[Atomic, Critical, Ordered] };
         self.nest.inside(statement, outer).any(|index| self.nest.constructs[index].has(leaves))

@@ -44,7 +44,7 @@ impl<'t> ParallelFile<'t> {
         ConditionSolver::new(DecisionProcedure::default(), Arc::clone(&self.answers))
     }
 
-    /// Returns the variable that a name means in a statement.
+    /// Returns the variable that a name denotes in a statement.
     pub fn symbol(&self, statement: StatementId, name: Identifier) -> Option<SymbolId> {
         self.resolved.symbol_at(statement, name.name).map(|symbol| canonical(self.resolved, symbol))
     }

@@ -23,7 +23,7 @@ pub struct Invariance<'n, 'f, 't> {
     construct: &'n ParallelConstruct<'f>,
     /// The guard of the construct itself.
     entry: Condition,
-    /// For each variable that changes in the construct, the components that do.
+    /// For each variable that changes in the construct, the components that change.
     changed: FxHashMap<SymbolId, Vec<Vec<Name>>>,
     /// The first symbolic variable that was seen for each invariant expression.
     representatives: RefCell<FxHashMap<(&'f str, &'f [ArrayKey]), SymbolicVariable>>,
@@ -65,8 +65,8 @@ impl<'n, 'f, 't> Invariance<'n, 'f, 't> {
         }
     }
 
-    /// Returns one symbolic variable for all those that stand for the same invariant, or `None` if the value varies.
-    /// A loop counter counts as invariant.
+    /// Returns the canonical symbolic variable for an invariant value, so that equal invariants compare equal. Returns
+    /// `None` if the value varies. A loop counter counts as invariant.
     pub fn representative(&self, variable: SymbolicVariable) -> Option<SymbolicVariable> {
         let ValueInfo { origin, scope, text, operands, .. } = self.nest.unit.value(variable);
         let is_in_loop = scope.is_some_and(|id| self.construct.statements.contains(&self.nest.unit.loops[id].header));

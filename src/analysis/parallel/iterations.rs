@@ -17,7 +17,7 @@ use crate::syntax::directives::DirectiveLeaf::{
 };
 use crate::values::accesses::{AccessSubscript, DataAccess};
 
-/// A file with more device loops than this that share a scalar temporary does so by convention.
+/// If more than this many device loops in a file share a scalar temporary, the sharing counts as a convention.
 const MAX_FORGETFUL_LOOPS: usize = 5;
 
 /// The findings on scalar temporaries that are shared in TARGET regions, for each loop of a file.
@@ -27,7 +27,7 @@ const MAX_FORGETFUL_LOOPS: usize = 5;
 pub struct DeviceTemporaries(Vec<Vec<Finding>>);
 
 impl DeviceTemporaries {
-    /// Returns the findings, as notes if they show a convention.
+    /// Returns the findings. They become notes if there are so many that the sharing counts as a convention.
     pub fn into_findings(self) -> Vec<Finding> {
         let is_convention = self.0.len() > MAX_FORGETFUL_LOOPS;
         let mut findings: Vec<Finding> = self.0.into_iter().flatten().collect();
@@ -78,13 +78,13 @@ pub fn findings(effects: &NestEffects<'_, '_, '_>, temporaries: &mut DeviceTempo
 /// The treatment of a temporary variable that no clause names.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum ImplicitSharing {
-    /// It is shared.
+    /// The variable is shared.
     Shared,
     /// Compilers give each iteration a copy of a scalar: OpenACC and SIMD.
     PrivateScalars,
     /// Each iteration has a copy: DO CONCURRENT.
     Private,
-    /// It depends on the caller, because the PARALLEL directive is in another procedure.
+    /// The sharing depends on the caller, because the PARALLEL directive is in another procedure.
     Unknown,
 }
 

@@ -43,19 +43,19 @@ impl Sharing {
     }
 }
 
-/// An attribute with the text that gives it.
+/// A data-sharing attribute, with the clause that specifies it.
 #[derive(Clone, Copy, Debug)]
 pub struct SharingClause<'f> {
     pub sharing: Sharing,
     /// The name in the list, or the whole DEFAULT clause.
     pub span: Span,
-    /// The clause, if it is that of a directive and lists the variable.
+    /// The directive clause that lists the variable, if there is one.
     pub list: Option<&'f Clause>,
 }
 
 /// A directive with its statements, or a DO CONCURRENT loop.
 pub struct ParallelConstruct<'f> {
-    /// The directive. DO CONCURRENT has none.
+    /// The directive, or `None` for DO CONCURRENT.
     pub directive: Option<&'f ParsedDirective>,
     pub end: Option<&'f ParsedDirective>,
     /// The directives from the opening one to the END directive.
@@ -63,24 +63,25 @@ pub struct ParallelConstruct<'f> {
     /// The directive or the DO statement.
     pub span: Span,
     pub statements: Range<StatementId>,
-    /// The index of the construct around it.
+    /// The index of the enclosing construct.
     pub parent: Option<usize>,
-    /// The loops whose iterations it distributes, outermost first.
+    /// The loops whose iterations the construct distributes, outermost first.
     pub loops: Vec<AccessLoopId>,
     pub is_understood: bool,
     listed: FxHashMap<SymbolId, SharingClause<'f>>,
     default: Option<SharingClause<'f>>,
-    /// The variables of all loops inside, and the variables with a locality in a DO CONCURRENT inside.
+    /// The variables of all loops in the construct, and the variables in the locality specifiers of its DO CONCURRENT
+    /// loops.
     counters: FxHashSet<SymbolId>,
 }
 
 impl<'f> ParallelConstruct<'f> {
-    /// Tests whether the name of the directive has one of the given leaves.
+    /// Tests whether the directive's name contains one of the given leaves, as PARALLEL DO contains PARALLEL and DO.
     pub fn has(&self, leaves: &[DirectiveLeaf]) -> bool {
         self.directive.is_some_and(|directive| leaves.iter().any(|&leaf| directive.has(leaf)))
     }
 
-    /// Returns the first clause with a name, on the directive or on its END directive.
+    /// Returns the first clause called `name` on the directive or on its END directive.
     pub fn clause(&self, name: &str) -> Option<&'f Clause> {
         self.directive.into_iter().chain(self.end).find_map(|directive| directive.clause(name))
     }
@@ -108,12 +109,12 @@ impl<'f> ParallelConstruct<'f> {
     }
 }
 
-/// The constructs of one unit that belong to one standard.
+/// The constructs of one unit that belong to one standard: OpenMP, OpenACC or DO CONCURRENT.
 pub struct ConstructNest<'f, 't> {
     pub file: &'f ParallelFile<'t>,
     pub id: UnitId,
     pub unit: &'f UnitAccesses,
-    /// The standard. DO CONCURRENT has none.
+    /// OpenMP or OpenACC, or `None` for DO CONCURRENT.
     pub api: Option<DirectiveApi>,
     /// The constructs in source order.
     pub constructs: Vec<ParallelConstruct<'f>>,
@@ -216,8 +217,8 @@ impl<'f, 't> ConstructNest<'f, 't> {
         self.constructs.push(construct);
     }
 
-    /// Tests whether the outermost region around a construct asks for the thread number only in an inactive
-    /// preprocessor branch. The active branch is then meant for a build without threads.
+    /// Tests whether an inactive preprocessor branch in the outermost enclosing construct calls `omp_get_thread_num`.
+    /// The active branch is then meant for a build without threads.
     fn is_serial_variant(&self, construct: &ParallelConstruct<'_>) -> bool {
         let outermost = self.chain(construct.parent).last().map_or(construct, |index| &self.constructs[index]);
         let last =
@@ -251,7 +252,7 @@ impl<'f, 't> ConstructNest<'f, 't> {
         if statements.is_empty() { &[] } else { self.unit.within(statements.start..=statements.end - 1) }
     }
 
-    /// Returns the constructs that are understood, with their indices.
+    /// Returns the constructs that can be analysed, with their indices.
     pub fn understood(&self) -> impl Iterator<Item = (usize, &ParallelConstruct<'f>)> {
         self.constructs.iter().enumerate().filter(|(_, construct)| construct.is_understood)
     }
@@ -262,12 +263,12 @@ impl<'f, 't> ConstructNest<'f, 't> {
         self.chain(last).find(|&index| self.constructs[index].statements.contains(&statement))
     }
 
-    /// Returns a construct and those around it, inner constructs first.
+    /// Returns a construct and its enclosing constructs, innermost first.
     pub fn chain(&self, innermost: Option<usize>) -> impl Iterator<Item = usize> + '_ {
         std::iter::successors(innermost, |&index| self.constructs[index].parent)
     }
 
-    /// Returns the innermost construct that is or encloses a construct and has one of the given leaves.
+    /// Returns the innermost construct that has one of the given leaves, searching outwards from `innermost` inclusive.
     pub fn enclosing(&self, innermost: Option<usize>, leaves: &[DirectiveLeaf]) -> Option<usize> {
         self.chain(innermost).find(|&index| self.constructs[index].has(leaves))
     }
@@ -277,7 +278,7 @@ impl<'f, 't> ConstructNest<'f, 't> {
         self.chain(self.innermost(statement)).take_while(move |&index| index > outer)
     }
 
-    /// Tests whether all threads of the construct `outer` access the same storage by a name in a statement.
+    /// Tests whether a variable in a statement denotes the same storage for all threads of the construct `outer`.
     /// THREADPRIVATE is not considered.
     pub fn is_shared(&self, symbol: SymbolId, statement: StatementId, outer: usize) -> bool {
         !self.inside(statement, outer).chain([outer]).any(|index| self.privatises(index, symbol))

@@ -1,4 +1,4 @@
-//! P003 and P004: values that do not enter or leave a construct because a variable is private.
+//! P003 and P004: a value is lost on entry to a construct, or on exit from it, because the variable is private.
 
 use std::ops::Range;
 
@@ -81,7 +81,7 @@ fn may_precede(
         || !is_dominated && common.is_some_and(|id| statements.contains(&unit.loops[id].header))
 }
 
-/// Returns the read that certainly uses the value which a variable has after a construct.
+/// Returns a read that certainly uses the value that a variable has at the end of a construct.
 pub fn read_after<'f>(effects: &NestEffects<'_, 'f, '_>, index: usize, symbol: SymbolId) -> Option<&'f DataAccess> {
     let (nest, construct) = (effects.nest, &effects.nest.constructs[index]);
     let rest = construct.statements.end..nest.file.tree.units[nest.id].last + 1;
@@ -101,7 +101,7 @@ pub fn read_after<'f>(effects: &NestEffects<'_, 'f, '_>, index: usize, symbol: S
     is_certain.then_some(read)
 }
 
-/// A variable of which a construct makes copies that start undefined.
+/// A variable whose private copies in a construct start undefined.
 struct PrivateVariable<'a, 'n, 'f, 't> {
     effects: &'a NestEffects<'n, 'f, 't>,
     nest: &'n ConstructNest<'f, 't>,

@@ -1,4 +1,4 @@
-//! P001: judges a write that several threads or iterations perform on the same storage, and words the finding.
+//! P001: assesses and reports a write that several threads or iterations perform on the same storage.
 
 use super::clauses::suggest_clause;
 use super::conflict::ElementConflict;
@@ -12,7 +12,7 @@ use crate::syntax::directives::DirectiveApi;
 use crate::syntax::{BinaryOperator, Expression, ExpressionKind, StatementId, StatementKind};
 use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess};
 
-/// A write that conflicts with itself.
+/// A write statement whose executions in different threads or iterations conflict.
 pub struct SharedWrite<'a, 'n, 'f, 't> {
     pub effects: &'a NestEffects<'n, 'f, 't>,
     pub invariance: &'a Invariance<'n, 'f, 't>,
@@ -25,7 +25,7 @@ pub struct SharedWrite<'a, 'n, 'f, 't> {
 }
 
 impl<'t> SharedWrite<'_, '_, '_, 't> {
-    /// Returns how certainly the race changes a result.
+    /// Returns the severity, which reflects how certain it is that the race changes a result.
     pub fn severity(&self) -> Severity {
         let (nest, write) = (self.effects.nest, &self.write.data);
         let variable = nest.file.resolved.symbol(write.variable.symbol);
@@ -98,7 +98,8 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
             .filter(move |access| access.kind.may_read() || is_pointer && access.kind == AccessKind::Write)
     }
 
-    /// Tests whether the variable is used in more than the tests and calls that handle a status code.
+    /// Tests whether an assignment or DO statement reads the variable. A status code is typically only tested or passed
+    /// to calls.
     fn is_used_as_value(&self) -> bool {
         self.reads().any(|read| {
             !read.is_by_callee

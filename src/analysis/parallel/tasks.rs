@@ -1,7 +1,7 @@
 //! P005 for tasks: conflicts between a task and the statements that follow its creation.
 //!
-//! DEPEND clauses are compared by the names of their variables, so two tasks are taken to be ordered whenever their
-//! subscripts might make them so.
+//! DEPEND clauses are compared by the names of their variables, so two tasks are taken to be ordered even if the
+//! subscripts in their clauses differ.
 
 use std::ops::Range;
 
@@ -50,7 +50,7 @@ struct DeferredTask<'a, 'n, 'f, 't> {
     index: usize,
     /// The statements from the end of the task to the first point that may wait for it.
     concurrent: Range<StatementId>,
-    /// The directives of the later tasks that depend on it, directly or not.
+    /// The directives of the later tasks that depend on this task, directly or indirectly.
     successors: Vec<DirectiveId>,
     /// The first statement of the construct in which one thread creates the task.
     start: StatementId,
@@ -121,7 +121,7 @@ impl<'a, 'n, 'f, 't> DeferredTask<'a, 'n, 'f, 't> {
         None
     }
 
-    /// Tests whether a loop creates instances of the task that nothing orders.
+    /// Tests whether a loop creates several instances of the task that may run at the same time.
     fn is_repeated(&self) -> bool {
         let (nest, task) = (self.nest, &self.nest.constructs[self.index]);
         let around = nest.unit.points(task.statements.start).first().and_then(|point| point.innermost);

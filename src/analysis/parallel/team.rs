@@ -1,7 +1,7 @@
 //! P001 and P005: conflicts between the threads of a team, other than those within one parallel loop.
 //!
-//! Two accesses may overlap in time if no barrier stands between them in the text. A call by all threads counts as a
-//! barrier because the callee may have one, and FLUSH counts because it shows synchronisation by hand.
+//! Two accesses may overlap in time if there is no barrier between them in the source. A call by all threads counts as
+//! a barrier because the callee may have one, and FLUSH counts because it shows synchronisation by hand.
 
 use std::ops::Range;
 
@@ -63,11 +63,11 @@ pub fn has_several_teams(nest: &ConstructNest<'_, '_>, index: usize) -> bool {
 /// The threads that execute a statement.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Executor {
-    /// Every thread executes it.
+    /// Every thread executes the statement.
     All,
-    /// The primary thread does.
+    /// Only the primary thread executes the statement.
     Primary,
-    /// The worksharing construct or section with this index assigns its instances to threads.
+    /// The worksharing construct or section with this index distributes the executions among the threads.
     Assigned(usize),
 }
 
@@ -284,7 +284,8 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
     }
 }
 
-/// Returns a finding of P005 on the second of two accesses. `actor` names the thread or task of the first one.
+/// Returns a P005 finding on the second of two accesses. `actor` names the thread or task that performs the first
+/// access.
 pub fn unordered_finding(
     nest: &ConstructNest<'_, '_>,
     severity: Severity,

@@ -19,12 +19,13 @@ pub struct UniformValues<'a, 'n, 'f, 't> {
     effects: &'a NestEffects<'n, 'f, 't>,
     invariance: &'a Invariance<'n, 'f, 't>,
     construct: usize,
-    /// The variables that were traced, and whether they are uniform. A variable is not while it is being traced.
+    /// The variables traced so far, and whether each is uniform. A variable counts as non-uniform while it is being
+    /// traced.
     traced: Vec<(ArrayKey, bool)>,
 }
 
 impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
-    /// Starts a search in the construct with an index.
+    /// Starts a search in the construct with the index `construct`.
     pub fn new(effects: &'a NestEffects<'n, 'f, 't>, invariance: &'a Invariance<'n, 'f, 't>, construct: usize) -> Self {
         UniformValues { effects, invariance, construct, traced: Vec::new() }
     }
@@ -50,8 +51,8 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
         is_uniform
     }
 
-    /// Tests whether all threads of a team store the same values with one write, and no write with the same subscripts
-    /// stores others. The rest of the array may get any values.
+    /// Tests whether a write stores the same values in all threads of a team, and no write with the same subscripts
+    /// stores different values. Other elements of the array do not matter.
     pub fn is_uniform_store(&mut self, write: &CertainAccess<'_>) -> bool {
         let mut rivals = self.writes(&write.data.variable);
         rivals.retain(|other| other.data.subscripts == write.data.subscripts);

@@ -25,7 +25,7 @@ pub struct ShapeOptions {
     pub solver: DecisionProcedure,
     /// Whether to also report checks that fail only for some values.
     pub possible: bool,
-    /// The rules that comments can name.
+    /// The rules that `allow` comments can name.
     pub rules: Registry,
     /// The severities of the rules.
     pub levels: Levels,
@@ -68,8 +68,8 @@ impl Shapes {
         super::file::dump(view, &self.program, others, solver, self.facts(view))
     }
 
-    /// Returns the facts for a view. Derived facts hold the constants of the primary configuration, so a further
-    /// configuration has only the stated ones.
+    /// Returns the program facts for a file. Derived facts depend on the constants of the primary preprocessor
+    /// configuration, so other configurations get only the facts that the user stated.
     fn facts(&self, view: &FileView<'_>) -> ProgramFacts<'_> {
         static UNKNOWN: LazyLock<ProgramModel> = LazyLock::new(ProgramModel::default);
         let program = if view.configuration().is_primary() { &*self.program } else { &*UNKNOWN };
@@ -116,7 +116,8 @@ impl Analysis for Shapes {
         ShapesOutcome { findings, counts, procedures }
     }
 
-    /// Obligations are counted in each configuration. A procedure is listed as in the first configuration that has it.
+    /// Merges the results of all preprocessor configurations. Obligations are counted once per configuration. A
+    /// procedure's listing comes from the first configuration that contains the procedure.
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> ShapesOutcome) -> ShapesOutcome {
         let (mut merged, further) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
         for outcome in further {

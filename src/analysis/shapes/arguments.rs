@@ -11,8 +11,8 @@ use super::rules;
 use super::storage::has_same_layout;
 
 impl DemandCollector {
-    /// Checks that a whole array and an explicit-shape dummy argument of the same rank agree about the position of the
-    /// elements.
+    /// Checks that each element of a whole-array argument has the same position in an explicit-shape dummy argument of
+    /// the same rank.
     pub fn dummy_bounds(&mut self, point: &mut Point<'_, '_>, argument: &ExplicitArgument<'_>) -> Option<()> {
         let ExplicitArgument { dummy, actual, extents, lower_bounds, .. } = argument;
         let dimensions = point.whole_array(actual).filter(|dimensions| dimensions.len() == extents.len())?;
@@ -93,8 +93,8 @@ impl DemandCollector {
     }
 }
 
-/// Returns the constant length of a character literal or of a scalar variable that is not a dummy argument. The actual
-/// argument of a dummy argument may be longer than its declaration.
+/// Returns the constant length of a character literal or of a scalar variable that is not a dummy argument. Dummy
+/// arguments are excluded because the string that is passed may be longer than declared.
 fn string_length(point: &Point<'_, '_>, string: &Expression) -> Option<i64> {
     let (tree, resolved) = (point.unit.code.tree, point.unit.code.resolved);
     match &string.kind {

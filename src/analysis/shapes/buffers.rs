@@ -10,7 +10,8 @@ use super::collect::DemandCollector;
 use super::invocation::storage;
 use super::rules;
 
-/// The unit of a count, with the position of the argument that gives it.
+/// The unit in which a buffer's count is measured. Each variant holds the position of the argument that specifies the
+/// unit.
 #[derive(Clone, Copy)]
 enum CountUnit {
     /// Values of an MPI datatype.
@@ -19,7 +20,7 @@ enum CountUnit {
     Increment(usize),
 }
 
-/// The positions, from 0, of a buffer and of its count.
+/// The positions, from 0, of a buffer and its count in an argument list, and the unit of the count.
 type BufferArguments = (usize, usize, CountUnit);
 
 /// Returns the buffers that a library procedure certainly accesses up to their counts. A buffer that only the root
@@ -43,7 +44,7 @@ fn buffers(name: &str) -> &'static [BufferArguments] {
 }
 
 impl DemandCollector {
-    /// Adds the obligations of a call if it is a call of MPI or BLAS that the project does not define.
+    /// Adds the obligations on buffer sizes for a call of an MPI or BLAS procedure that the project does not define.
     pub fn library_counts(&mut self, point: &mut Point<'_, '_>, call: &ProcedureCall<'_>) {
         let name = call.site.name;
         let is_library =
@@ -105,7 +106,7 @@ fn is_complex(type_: SymbolType) -> bool {
     matches!(type_.base, BaseType::Complex | BaseType::DoubleComplex)
 }
 
-/// Returns whether a value of a predefined MPI datatype takes at least one element of a buffer.
+/// Returns whether one value of a predefined MPI datatype occupies at least one element of a buffer of type `element`.
 fn is_whole_elements(datatype: &str, element: SymbolType) -> bool {
     let (has_type, bytes) = match datatype {
         "mpi_real" | "mpi_real4" => (element.is_real(), 4),

@@ -55,7 +55,7 @@ impl DemandCollector {
         }
     }
 
-    /// Visits a part that is executed only under a condition.
+    /// Runs `look` on a part of the statement that is executed only if `condition` holds.
     pub fn under<R>(&mut self, condition: Condition, look: impl FnOnce(&mut Self) -> R) -> R {
         self.guard.push(condition);
         let result = look(self);
@@ -63,7 +63,7 @@ impl DemandCollector {
         result
     }
 
-    /// Visits a part that a loop inside the statement executes.
+    /// Visits a part of the statement that is inside an implied DO or another loop of the same statement.
     pub fn inside<R>(
         &mut self,
         point: &mut Point<'_, '_>,
@@ -80,7 +80,7 @@ impl DemandCollector {
         result
     }
 
-    /// Returns the condition under which the current part is executed, given that the statement is.
+    /// Returns the condition under which the current part is executed, assuming that the statement is reached.
     pub fn guard(&self) -> Condition {
         Condition::all(self.guard.iter().cloned())
     }
@@ -212,8 +212,8 @@ impl DemandCollector {
         self.elementwise(point, present)
     }
 
-    /// Adds one operand to an elementwise operation. Returns the shape and the span of the first array, which
-    /// determines it.
+    /// Adds one operand to an elementwise operation. Returns the shape of the result and the span of the first array
+    /// operand, which determines that shape.
     fn with_operand(
         &mut self,
         point: &Point<'_, '_>,
@@ -345,7 +345,7 @@ impl DemandCollector {
         shape.iter().try_fold(constant(1), |count, extent| product(&count, extent))
     }
 
-    /// Visits an implied DO and returns its number of values, if every iteration yields equally many.
+    /// Visits an implied DO and returns its number of values, if every iteration yields the same number.
     pub fn implied_do(&mut self, point: &mut Point<'_, '_>, implied: &ImpliedDo) -> Option<Term> {
         let (lower, upper) = (point.integer(&implied.lower), point.integer(&implied.upper));
         let step = implied.step.as_ref().map_or(Some(1), |step| step_of(point, step));
@@ -392,12 +392,12 @@ fn has_unknown_rank(point: &Point<'_, '_>, reference: &Reference) -> bool {
     selector.is_some_and(|(statement, selector)| resolved.rank(tree, statement, selector).is_none())
 }
 
-/// Returns the region to which a symbolic variable belongs.
+/// Returns the loop region to which a symbolic variable belongs.
 fn place_regions(point: &Point<'_, '_>, place: &crate::symbolic::SymbolicVariable) -> LoopRegionId {
     point.unit.store.places.info(*place).region
 }
 
-/// Returns whether a region lies inside the statement.
+/// Returns whether a loop region lies inside the current statement, as that of an implied DO does.
 fn place_is_new(region: &LoopRegionId, point: &Point<'_, '_>) -> bool {
     let of = &point.unit.store.regions[*region];
     of.first > of.end && !point.chain.contains(region)

@@ -48,7 +48,7 @@ impl DemandSource for ShapeSource {
     }
 }
 
-/// A finding that depends on whether every call in the file satisfies its proviso.
+/// A finding that depends on a *proviso*: a condition that all calls of the procedure in this file may satisfy.
 enum Provisional {
     /// An equality of extents, which is not reported if it holds at every call.
     Equality(Box<Finding>),
@@ -69,7 +69,8 @@ struct UnitShapes {
 }
 
 impl UnitShapes {
-    /// Settles the provisional findings. `holding` says which provisos hold at all calls; it is empty without calls.
+    /// Reports, drops or downgrades each provisional finding. `holding` tells which provisos hold at all calls, and is
+    /// empty if there are no calls.
     fn settle(&mut self, holding: &[bool]) {
         for (number, provisional) in std::mem::take(&mut self.provisional).into_iter().enumerate() {
             match (provisional, holding.get(number) == Some(&true)) {
@@ -254,7 +255,7 @@ pub(super) struct UnitAnalysis<'v> {
 struct Judging {
     possible: bool,
     judged: Vec<CheckedStatement>,
-    /// For each checked statement, the reason why its finding is only a note.
+    /// For each checked statement, the reason why its finding is only a note, if there is such a reason.
     mitigations: Vec<Option<Mitigation>>,
     footprints: BTreeMap<SymbolId, Footprint>,
 }

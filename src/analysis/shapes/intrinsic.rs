@@ -97,7 +97,8 @@ impl DemandCollector {
         self.demand(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, condition, subject);
     }
 
-    /// Returns the dimension that DIM specifies, if it is a constant. Requires that the array has that dimension.
+    /// Returns the value of the DIM argument if it is constant, and adds the obligation that the array has that
+    /// dimension.
     fn dimension(&mut self, point: &mut Point<'_, '_>, dim: &Expression, rank: usize, span: Span) -> Option<usize> {
         if !point.is_integer(dim) {
             return None;
@@ -245,7 +246,8 @@ impl DemandCollector {
         Some(outer.cloned().collect())
     }
 
-    /// Marks dummy arrays without an explicit shape that are used as whole matrices. The caller must make them conform.
+    /// Marks the arguments that are whole dummy arrays without an explicit shape. The caller is responsible for making
+    /// their shapes conform.
     fn mark_contracts(&mut self, point: &Point<'_, '_>, arguments: &IntrinsicArguments<'_>) {
         for item in &arguments.list.items {
             let Some(ExpressionKind::Reference(reference)) = item.expression().map(|of| &of.kind) else { continue };
@@ -295,7 +297,7 @@ impl<'a> IntrinsicArguments<'a> {
         self.shape_at(0)
     }
 
-    /// Returns the shape of the argument for the dummy argument at a position.
+    /// Returns the shape of the actual argument that corresponds to the intrinsic's dummy argument at position `dummy`.
     fn shape_at(&self, dummy: usize) -> Option<&[Term]> {
         self.shapes[self.position(dummy)?].as_deref()
     }
@@ -304,7 +306,8 @@ impl<'a> IntrinsicArguments<'a> {
         self.function.actual(dummy, self.list, self.names)
     }
 
-    /// Returns the text of the argument for the dummy argument at a position.
+    /// Returns the source text of the actual argument that corresponds to the intrinsic's dummy argument at position
+    /// `dummy`.
     fn text_at(&self, point: &Point<'_, '_>, dummy: usize) -> String {
         self.position(dummy).map(|at| point.text(self.list.items[at].span)).unwrap_or_default()
     }
@@ -324,7 +327,8 @@ impl<'a> IntrinsicArguments<'a> {
         self.shape_at(self.function.position(keyword)?).map(<[Term]>::to_vec)
     }
 
-    /// Returns DIM and MASK. A second argument without a keyword is identified by its type.
+    /// Returns the DIM and MASK arguments. If the second argument has no keyword, its type decides which of the two it
+    /// is.
     fn dimension_and_mask(&self, point: &Point<'_, '_>) -> (Option<&'a Expression>, Option<&'a Expression>) {
         let (dim, mask) = (self.expression("dim"), self.expression("mask"));
         match (dim, mask) {

@@ -29,14 +29,16 @@ impl DemandCollector {
         self.procedure(point, procedure);
     }
 
-    /// Requires a callee's preconditions, and enough elements for each explicit-shape dummy argument (15.5.2.12).
+    /// Adds the obligations of a call: the callee's preconditions hold, and each explicit-shape dummy argument receives
+    /// enough elements (Fortran 2023, 15.5.2.12).
     pub fn procedure(&mut self, point: &mut Point<'_, '_>, procedure: &Reference) {
         if let Some(call) = point.unit.code.calls(point.statement).made_by(procedure) {
             self.invocation(point, call);
         }
     }
 
-    /// Adds the same obligations for the defined operation or assignment whose last operand is an expression.
+    /// Adds the obligations of the call that a defined operation or defined assignment implies. `last_operand`
+    /// identifies the operation.
     pub fn defined_operation(&mut self, point: &mut Point<'_, '_>, last_operand: &Expression) {
         if let Some(call) = point.unit.code.calls(point.statement).ending_with(last_operand) {
             self.invocation(point, call);
@@ -79,8 +81,8 @@ impl DemandCollector {
     }
 }
 
-/// Reports a whole array whose extents are a permutation of those of the dummy argument, unless they are known to be
-/// equal.
+/// Reports a whole-array argument whose extents are a permutation of the dummy argument's extents, as with `a(nx,ny)`
+/// passed to `b(ny,nx)`. Extents that are known to be equal are not reported.
 fn permuted(
     point: &mut Point<'_, '_>,
     guard: &Condition,
@@ -119,8 +121,8 @@ fn permuted(
     ))
 }
 
-/// Returns the tolerance for an actual argument with `available` elements, unless the procedure accesses all `size`
-/// elements of its dummy argument.
+/// Returns the condition under which it is harmless to pass only `available` elements to a dummy argument of `size`
+/// elements. Returns `None` if the procedure accesses all `size` elements.
 fn unused_surplus(extents: &[Term], size: &Term, accessed: &[Term], available: &Term) -> Option<Tolerance> {
     if accessed.iter().any(|end| is_at_least(end, size)) {
         return None;
@@ -183,7 +185,7 @@ fn available(point: &mut Point<'_, '_>, actual: &Expression) -> Option<(Term, Ve
     Some((difference(&stride, &before)?, guards))
 }
 
-/// Returns the product of extents, and the conditions that each is at least 1.
+/// Returns the product of the extents, and for each extent the condition that it is at least 1.
 fn count(extents: Vec<Term>) -> Option<(Term, Vec<Condition>)> {
     let count = extents.iter().try_fold(constant(1), |count, extent| product(&count, extent))?;
     let guards = extents.iter().filter_map(|extent| Condition::at_most(&constant(1), extent)).collect();

@@ -17,7 +17,7 @@ use super::listed::ListedProcedure;
 /// The cached results for a file.
 #[derive(Debug, Default)]
 pub struct ShapesOfFile {
-    /// Its procedures.
+    /// The summaries of the file's public procedures.
     pub procedures: PublicProcedures<Arc<ProcedureSummary>>,
     /// The findings of each unit, and which of them are out-of-bounds subscripts.
     pub findings: Vec<(Vec<Finding>, Vec<OutOfBoundsFinding>)>,

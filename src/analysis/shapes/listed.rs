@@ -13,20 +13,20 @@ use crate::syntax::{Tree, UnitId};
 /// A statement for which it could not be decided whether it certainly fails.
 #[derive(Clone, Debug)]
 pub struct UndecidedStatement {
-    /// Its line.
+    /// The line of the statement.
     pub line: u32,
-    /// Its obligations that do not always hold, each with its rule.
+    /// The statement's obligations that do not always hold, each with its rule.
     pub demands: Vec<(&'static Rule, String)>,
-    /// The reason why it is undecided, as a clause.
+    /// The reason why the statement is undecided, worded as a clause.
     pub why: String,
 }
 
 /// The details of procedures that the user asked to see.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct Shown {
-    /// Whether to list their preconditions.
+    /// Whether to list the preconditions of each procedure.
     pub assumptions: bool,
-    /// Whether to list their undecided checks.
+    /// Whether to list the undecided checks of each procedure.
     pub undecided: bool,
 }
 
@@ -42,7 +42,7 @@ impl Shown {
 pub struct ListedProcedure {
     /// The name of the unit, qualified by its hosts.
     unit: String,
-    /// The statement that opens it.
+    /// The first statement of the unit.
     span: Span,
     /// The summary with its preconditions, or `None` for a main program.
     procedure: Option<Arc<ProcedureSummary>>,

@@ -1,4 +1,4 @@
-//! Reasons for which a finding is only a note: it is true of the declarations, but probably does no harm.
+//! Reasons for downgrading a finding to a note: the code violates its declarations, but probably does no harm.
 
 use crate::diagnostics::{Finding, Severity};
 use crate::engines::forward::{
@@ -19,27 +19,27 @@ use super::storage::element_count;
 pub enum Mitigation {
     /// A subscript deliberately runs over several columns of a contiguous array.
     Walk,
-    /// A dummy array is declared larger than its actual argument, and the surplus is not known to be accessed.
+    /// A dummy array is declared larger than its actual argument, but the extra elements are not known to be accessed.
     UnusedSurplus,
     /// A dummy array is declared too small, and every call in the file passes enough elements.
     LargerActual,
-    /// The statement is reached only if this variable exceeds the size of this array, which a named constant sets.
+    /// The statement is reached only if `variable` exceeds the size of `array`, and a named constant sets that size.
     ConfiguredSize { variable: String, array: String },
-    /// The sizes contradict each other only at the size of this array that a named constant sets.
+    /// The required sizes contradict each other only because of the size that a named constant gives to this array.
     Placeholder(String),
     /// The statement is reached only if named constants of unknown value make this array empty.
     EmptyArray(String),
-    /// The program is built with a capacity of 0 for this array or argument.
+    /// A named constant sets the size of this array or argument to 0 in this build of the program.
     ZeroCapacity(String),
     /// The subscript is this module variable, which is always 0, and the statement is conditional.
     UnusedIndex(String),
     /// Whether the statement is reached depends on this named constant, whose value is not known.
     Switch(String),
-    /// The statement fails only because of a test of this value, which is not tracked and may never pass the test.
+    /// The statement fails only if this untracked value passes a test, which may never happen.
     UntrackedTest(String),
-    /// The finding is about this array, whose overrun an earlier finding of the unit reports.
+    /// An earlier finding in the unit already reports an out-of-bounds access to this array.
     Consequence(String),
-    /// An extent must be 1, and the program may well be built that way.
+    /// The statement is valid only if an extent is 1, which may be intended.
     DeliberateOne,
 }
 
@@ -86,8 +86,8 @@ impl Mitigation {
 pub struct ReportedOverruns<'j>(Vec<&'j str>);
 
 impl<'j> ReportedOverruns<'j> {
-    /// Records a statement that has an error or a warning. Returns a mitigation if it needs particular sizes only
-    /// because of an array that is already known to be too small.
+    /// Records a statement that has an error or a warning. Returns a mitigation if the statement needs particular sizes
+    /// only because of an array that is already known to be too small.
     pub fn consequence(&mut self, judged: &'j CheckedStatement) -> Option<Mitigation> {
         if !matches!(judged.verdict, Verdict::Contradicts(_) | Verdict::OnlyIf(_)) {
             self.0.extend(judged.leaves_bounds_of());
@@ -139,7 +139,7 @@ fn tolerated(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, demand: &Ob
     }
 }
 
-/// Returns whether a part of a path condition is a test, and not the range of a loop or a test of its counter.
+/// Returns whether a part of a path condition is a branch condition that does not concern a loop range or loop counter.
 fn is_test(unit: &SymbolicUnit<'_>, part: &Condition) -> bool {
     !part.any_place(&mut |place| unit.store.places.info(place).origin == PlaceOrigin::Counted)
 }
@@ -152,8 +152,8 @@ fn switch(unit: &SymbolicUnit<'_>, reached: &Condition) -> Option<Mitigation> {
     Some(Mitigation::Switch(unit.store.places.info(*places.first()?).text.to_string()))
 }
 
-/// Recognises a branch for a special value that the size of an array could only have if the array were empty:
-/// `level = nr` or `level = -1` according to a switch, and then `if (level == -1) x = depth(k)` for `depth(nr)`.
+/// Recognises a branch that is reached only if the array is empty. For example, a switch sets `level = nr` or
+/// `level = -1`, and `if (level == -1) x = depth(k)` follows, with the declaration `depth(nr)`.
 fn empty_array(unit: &mut SymbolicUnit<'_>, demand: &Obligation, reached: &Condition) -> Option<Mitigation> {
     let Subject::Subscript(BoundedSubscript { array, lower, upper: Some(upper), .. }) = &demand.subject else {
         return None;
@@ -167,8 +167,8 @@ fn empty_array(unit: &mut SymbolicUnit<'_>, demand: &Obligation, reached: &Condi
     unit.solver.is_impossible(&[question]).then(|| Mitigation::EmptyArray(array.clone()))
 }
 
-/// Recognises code for a case that is larger than the program is built for: `if (p == 5) x = area(p)` for
-/// `area(npanel)` and `npanel = 2`.
+/// Recognises a branch for a larger size than this build of the program has: `if (p == 5) x = area(p)` with the
+/// declaration `area(npanel)` and `npanel = 2`.
 fn configured_size(
     unit: &mut SymbolicUnit<'_>,
     judged: &CheckedStatement,
@@ -203,8 +203,7 @@ fn configured_size(
     None
 }
 
-/// Recognises conditional code for an option that the program has switched off: the index of its field is a module
-/// variable that stays 0.
+/// Recognises conditional code for a disabled option: the subscript is a module variable that is always 0.
 fn unused_option(unit: &mut SymbolicUnit<'_>, demand: &Obligation, reached: &Condition) -> Option<Mitigation> {
     let Subject::Subscript(BoundedSubscript { value, .. }) = &demand.subject else { return None };
     if !reached.conjuncts().iter().any(|part| is_test(unit, part)) {
@@ -246,7 +245,7 @@ fn zero_capacity(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, demand:
     }
 }
 
-/// Returns the integers in a condition other than loop counters.
+/// Returns the integer variables of a condition, excluding loop counters.
 fn tested_numbers(unit: &SymbolicUnit<'_>, condition: &Condition) -> Vec<SymbolicVariable> {
     let (mut places, truths) = (Vec::new(), truths(condition));
     condition.places(&mut places);
@@ -256,8 +255,8 @@ fn tested_numbers(unit: &SymbolicUnit<'_>, condition: &Condition) -> Vec<Symboli
     places
 }
 
-/// Recognises a branch for a result of a search or a call that lies beyond the end of the array, which it may never
-/// yield. Searches do yield 0 and the last index, so a branch for these values does not count.
+/// Recognises a branch that is taken only if the result of a search or call lies beyond the end of the array, which may
+/// never happen. A branch for 0 or for the last index does not count, because searches do return these values.
 fn untracked_test(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, demand: &Obligation) -> Option<Mitigation> {
     let Subject::Subscript(subscript) = &demand.subject else { return None };
     let mut places = Vec::new();
@@ -280,8 +279,8 @@ fn untracked_test(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, demand
     unit.solver.is_possible(&[without_tests]).then_some(Mitigation::UntrackedTest(name))
 }
 
-/// Returns whether an extent that must be 1 may be meant to be. It is not if the procedure takes the extent as an
-/// argument, and the statement itself relies on a 1 that no named constant configures.
+/// Returns whether a requirement that an extent equals 1 may be intended. It is not intended if the extent is a dummy
+/// argument and the statement relies on a 1 that does not come from a named constant.
 fn may_be_one_by_design(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, equality: &Equality) -> bool {
     let is_argument = |place: SymbolicVariable| {
         let PlaceOrigin::Entry(entry) = &unit.store.places.info(place).origin else { return false };
@@ -294,7 +293,7 @@ fn may_be_one_by_design(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, equa
             || judged.arrays.iter().any(|array| array.has_named_bounds && array.extents.iter().any(is_one)))
 }
 
-/// Returns the condition under which a statement that runs over the end of a dummy array stays within the actual
+/// Returns the condition under which an access beyond the declared end of a dummy array stays within the actual
 /// argument. `accesses` are the statement's references to dummy arrays.
 pub fn within_actual(
     unit: &mut SymbolicUnit<'_>,

@@ -1,4 +1,4 @@
-//! Shows the facts of the whole program on which a finding rests, and reports the stated facts that are wrong.
+//! Shows the whole-program facts on which a finding depends, and reports the user-stated facts that are wrong.
 
 use crate::diagnostics::{Finding, Location};
 use crate::engines::forward::{CheckedStatement, FactContradiction, Obligation, Subject, SymbolicUnit, Verdict};
@@ -9,7 +9,7 @@ use super::rules;
 /// Maximum number of facts that one finding shows.
 const MAX_SOURCES: usize = 5;
 
-/// Adds a remark to the finding of a statement for each fact that it depends on.
+/// Adds one remark to a statement's finding for each program fact on which the finding depends.
 pub fn explain(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, finding: &mut Finding) {
     let blamed: Vec<&Obligation> = match (&judged.verdict, &judged.counterexample) {
         (Verdict::Fails(number, _), _) | (_, Some((number, _))) => vec![&judged.demands[*number]],

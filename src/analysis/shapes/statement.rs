@@ -334,7 +334,7 @@ fn takes_shape(point: &Point<'_, '_>, target: &Reference) -> bool {
     }
 }
 
-/// Collects the names that an input item defines as a whole.
+/// Collects the names of the whole variables that an item of a READ statement defines.
 fn given_by(item: &Expression, given: &mut Vec<Name>) {
     match &item.kind {
         ExpressionKind::Reference(reference) if may_be_scalar(reference) => given.push(reference.parts[0].name.name),

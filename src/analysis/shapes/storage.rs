@@ -21,7 +21,8 @@ impl DemandCollector {
         self.found.accesses.push(DummyAccess { dummy, span, ends });
     }
 
-    /// Replaces the accesses of the dummy arrays that a call passes on with those that the called procedure makes.
+    /// Records which elements a callee accesses in each dummy array that is passed on to it. These accesses replace the
+    /// ones recorded for the actual argument itself.
     pub fn record_passed_on(&mut self, point: &mut Point<'_, '_>, call: &ProcedureCall<'_>) {
         for (position, argument) in call.site.arguments.iter().enumerate() {
             let Some(actual) = argument.expression() else { continue };
@@ -53,8 +54,8 @@ fn dummy_array(point: &Point<'_, '_>, reference: &Reference) -> Option<SymbolId>
     (is_dummy && point.unit.code.declared.has_explicit_shape(symbol)).then_some(symbol)
 }
 
-/// Returns the position of the last element that a reference accesses in the loops around it. A subscript whose largest
-/// value is not known counts as the lower bound.
+/// Returns the position, in array element order, of the last element that a reference accesses in its enclosing loops.
+/// If the largest value of a subscript is unknown, the lower bound of its dimension is used.
 fn last_position(point: &mut Point<'_, '_>, reference: &Reference) -> Option<Term> {
     let dimensions = point.dimensions(reference)?;
     // An assumed-size array has no last element, and can only be passed on.
@@ -93,16 +94,16 @@ fn last_subscript(point: &mut Point<'_, '_>, item: &Argument, dimension: &Dimens
     }
 }
 
-/// Returns the number of elements of an array with these dimensions, none of which is empty.
+/// Returns the number of elements of an array with these dimensions, assuming that no dimension is empty.
 pub fn element_count(dimensions: &[DimensionBounds]) -> Option<Term> {
     dimensions.iter().try_fold(constant(1), |count, dimension| product(&count, &dimension.distance()?))
 }
 
 /// Returns whether a subscript deliberately runs over several columns, as in `g(i,1)` for `i = 1, nx*ny`.
 ///
-/// `dimensions` and `following` begin with the dimension of the subscript and with the subscript after it. The loop
-/// must cover at least two columns without leaving the array. An error of one element, or a loop over the wrong
-/// dimension, is not a walk.
+/// `dimensions` starts at the subscript's own dimension, and `following` holds the later subscripts. The loop must
+/// cover at least two columns without leaving the array. An off-by-one error or a loop over the wrong dimension does
+/// not count.
 pub fn is_walk(
     point: &mut Point<'_, '_>,
     value: &Term,
@@ -145,7 +146,8 @@ fn walk_fits(
     Some(next.upper.as_ref().is_none_or(|upper| is_at_least(upper, &last_column)))
 }
 
-/// Returns the number of columns that `length` elements touch, if that is a constant and they fill at least two.
+/// Returns the number of columns that `length` consecutive elements touch, if that number is constant and the elements
+/// fill at least two columns.
 fn column_count(length: &Term, column: &Term) -> Option<i64> {
     if let (Some(length), Some(column)) = (length.as_constant(), column.as_constant()) {
         return (column > 1 && length / column >= 2).then(|| (length - 1) / column + 1);

@@ -1,4 +1,4 @@
-//! The bounds obligations of subscripts and sections, and the shape that they select.
+//! Collects the bounds obligations of subscripts and array sections, and computes the shape of the selected elements.
 
 use smallvec::SmallVec;
 
@@ -59,7 +59,7 @@ impl DemandCollector {
         extents
     }
 
-    /// Records an array as a candidate for an equality of extents.
+    /// Records the name and extents of an array, so that a finding about equal extents can refer to the array.
     fn name_array(&mut self, point: &Point<'_, '_>, array: &Reference, dimensions: &[DimensionBounds]) {
         let name = array_name(point, array);
         if self.found.arrays.iter().all(|known| known.name != name) {
@@ -108,7 +108,7 @@ impl DemandCollector {
         Some(None)
     }
 
-    /// Requires a scalar to lie within the bounds of a dimension.
+    /// Adds the obligation that a scalar subscript lies within the bounds of its dimension.
     fn within_bounds(
         &mut self,
         point: &mut Point<'_, '_>,
@@ -172,8 +172,8 @@ impl DemandCollector {
     }
 }
 
-/// Returns whether an array is declared empty, or with element 0 only (`0:maxnests`). A program that is configured like
-/// this does not use the array.
+/// Returns whether a dimension of an array is declared empty, or with index 0 only (`0:maxnests` with `maxnests = 0`).
+/// A program that is configured like this does not use the array.
 fn is_unused(point: &Point<'_, '_>, array: &Reference, dimensions: &[DimensionBounds]) -> bool {
     let is_declared = point.symbol(array).is_some_and(|symbol| {
         let of = point.unit.code.resolved.symbol(symbol);
@@ -186,7 +186,8 @@ fn is_unused(point: &Point<'_, '_>, array: &Reference, dimensions: &[DimensionBo
     is_declared && dimensions.iter().any(is_without)
 }
 
-/// Returns whether an apparent section of a vector may be a substring, because the name's declaration was not found.
+/// Returns whether `x(a:b)` may be a substring instead of an array section, because the declaration of `x` was not
+/// found.
 fn may_be_substring(point: &Point<'_, '_>, array: &Reference, list: &ArgumentList) -> bool {
     let is_section = matches!(list.items.as_slice(), [item] if matches!(item.value, ArgumentValue::Section(_)));
     is_section && point.symbol(array).is_some_and(|symbol| point.unit.code.resolved.symbol(symbol).is_doubtful)
@@ -224,7 +225,8 @@ struct About<'r> {
     reference: Span,
     item: Span,
     dimension: (usize, usize),
-    /// The dimensions from this one on, if they are known, and the subscripts after this one.
+    /// The bounds of this dimension and all later ones, and the subscripts that follow. `None` if the bounds are
+    /// unknown.
     rest: Option<(&'r [DimensionBounds], &'r [Argument])>,
 }
 

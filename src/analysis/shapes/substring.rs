@@ -11,7 +11,8 @@ use super::rules;
 use super::subscript::{array_name, within};
 
 impl DemandCollector {
-    /// Adds the obligations of a reference if it is a substring. Only a constant length gives an upper bound.
+    /// Adds the bounds obligations of a reference if it is a substring. The upper bound is checked only if the string
+    /// has a constant length.
     pub fn substring(
         &mut self,
         point: &mut Point<'_, '_>,

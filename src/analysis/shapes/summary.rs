@@ -45,8 +45,8 @@ impl UnitAnalysis<'_> {
         Some(summarise(unit, parts, judged, &options))
     }
 
-    /// Seeds the summaries of mutually recursive procedures. Each may change everything that any of them or their other
-    /// callees change, and every argument that its declarations allow.
+    /// Creates the initial summaries of mutually recursive procedures. Each procedure is assumed to change every
+    /// variable that any of them or their callees change, and every argument that its declarations allow it to change.
     pub(super) fn seed_cycle(&self, ring: &[UnitId]) {
         let expected = ring.iter().filter_map(|&unit| Some((unit, self.expected(unit)?)));
         let expected: Vec<(UnitId, ProcedureSummary)> = expected.collect();
@@ -74,8 +74,8 @@ impl UnitAnalysis<'_> {
         Some(ProcedureSummary::expected(parts))
     }
 
-    /// Builds the parts of a summary from the declarations. The procedure may end the program and changes only its
-    /// arguments.
+    /// Builds the parts of a summary that follow from declarations alone. They assume that the procedure may end the
+    /// program and changes only its arguments.
     fn declared_parts(
         &self,
         unit: &mut SymbolicUnit<'_>,
@@ -137,7 +137,7 @@ impl UnitAnalysis<'_> {
     }
 }
 
-/// Returns the extents of a function's result. A scalar has none.
+/// Returns the extents of a function's result. The list is empty for a scalar.
 fn result_extents(unit: &mut SymbolicUnit<'_>, last: StatementId, subprogram: &Subprogram) -> Option<Vec<Term>> {
     let name = subprogram.suffix.result.unwrap_or(subprogram.name);
     let symbol = unit.code.resolved.symbol_at(last, name.name)?;
@@ -239,7 +239,7 @@ fn may_stop(unit: &SymbolicUnit<'_>) -> bool {
     })
 }
 
-/// Returns whether a statement, or its action, is a STOP.
+/// Returns whether a statement is a STOP, or a one-line IF whose action is a STOP.
 fn stops(unit: &SymbolicUnit<'_>, id: StatementId) -> bool {
     matches!(unit.code.tree.statements[id].kind.executed(), StatementKind::Stop { .. })
 }

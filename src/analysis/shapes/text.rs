@@ -1,4 +1,4 @@
-//! Words the findings of the A rules.
+//! Builds the messages of the A rules.
 
 use crate::diagnostics::counts::capitalised;
 use crate::diagnostics::{Finding, Location, Mark, Rule, Severity};
@@ -41,8 +41,8 @@ pub fn undecided(unit: &SymbolicUnit<'_>, judged: &CheckedStatement) -> Option<U
     })
 }
 
-/// Returns the findings about the anomalies of a statement, one for each rule. `has_error` says whether the statement
-/// has an error of its own, which is then the only finding about its bounds.
+/// Returns the findings about the anomalies of a statement, at most one per rule. If `has_error` is set, the statement
+/// already has an error, and no further finding about its bounds is returned.
 pub fn oddities(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, has_error: bool) -> Vec<Finding> {
     let has_rule = |rule: &Rule| judged.oddities.iter().any(|oddity| oddity.rule == rule);
     let mut findings: Vec<Finding> = Vec::new();
@@ -173,7 +173,7 @@ fn bounds_text(unit: &SymbolicUnit<'_>, of: &BoundedSubscript) -> String {
     format!("{}:{upper}", unit.store.places.text(&of.lower))
 }
 
-/// Instantiates a term for the iterations of an instance.
+/// Replaces the loop counters in a term by their values in the iterations that `instance` selects.
 fn in_iteration(unit: &SymbolicUnit<'_>, term: &Term, instance: Option<&Instance>) -> Term {
     let Some(instance) = instance else { return term.clone() };
     let replace = |place: SymbolicVariable| {
@@ -185,7 +185,7 @@ fn in_iteration(unit: &SymbolicUnit<'_>, term: &Term, instance: Option<&Instance
     substitute(term, &replace).unwrap_or_else(|| term.clone())
 }
 
-/// Formats the iterations of an instance whose counters are printed: ` at i = 1`.
+/// Formats the values of the loop counters in `instance` for a message: ` at i = 1`.
 fn iteration_text(unit: &SymbolicUnit<'_>, instance: &Instance) -> String {
     let mut parts = Vec::new();
     for iteration in &instance.iterations {
@@ -197,7 +197,7 @@ fn iteration_text(unit: &SymbolicUnit<'_>, instance: &Instance) -> String {
     if parts.is_empty() { String::new() } else { format!(" at {}", parts.join(", ")) }
 }
 
-/// Adds notes with the ranges of the loops whose iteration fails.
+/// Adds a note with the range of each loop in which the failing iteration occurs.
 fn iteration_notes(unit: &SymbolicUnit<'_>, instance: &Instance, demand: &Obligation, finding: &mut Finding) {
     for iteration in &instance.iterations {
         let region = &unit.store.regions[iteration.region];
@@ -217,7 +217,7 @@ fn iteration_notes(unit: &SymbolicUnit<'_>, instance: &Instance, demand: &Obliga
     }
 }
 
-/// Suggests a single change that would fix the failure: another first or last iteration, or a wider bound.
+/// Suggests a single change that would fix the failure: a different start or end of a loop, or a wider array bound.
 fn hint(
     unit: &SymbolicUnit<'_>,
     of: &BoundedSubscript,
@@ -244,8 +244,8 @@ fn hint(
     Some(format!("to stay within the bounds, run the loop {word} {better}, or make the {side} bound {wider}"))
 }
 
-/// Adds a remark for each of the first open obligations. The two bounds of one subscript have the same text, which is
-/// shown once.
+/// Adds a remark for each of the first few unproven obligations. The obligations for the lower and upper bound of a
+/// subscript have the same text, which is shown once.
 fn list_requirements(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, finding: &mut Finding) {
     let mut texts: Vec<String> = Vec::new();
     for text in judged.open.iter().map(|&number| demand_text(unit, &judged.demands[number])) {

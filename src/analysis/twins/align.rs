@@ -9,7 +9,7 @@ use crate::syntax::NameTable;
 /// A site of the left fragment and its counterpart in the right one.
 pub type SitePair = [SiteId; 2];
 
-/// Aligns fragments in one way.
+/// An aligner of fragments, with one choice of axis exchange and operand order.
 #[derive(Clone, Copy)]
 pub struct SiteMatcher<'m, 't> {
     pub file: &'m FileFragments<'t>,

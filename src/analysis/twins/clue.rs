@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-/// A count, or 1 for a condition that holds. "Value" is the value that the suspect has, and "expected" is the value
-/// that it should have. corpus/fit_twins reads the names and their order from this list.
+/// A piece of evidence, measured as a count, or as 1 if a condition holds. "Value" is the value that the suspect has,
+/// and "expected" is the value that it should have. corpus/fit_twins reads the names and their order from this list.
 #[derive(Clone, Copy, Debug)]
 pub enum Clue {
     // The support of the prediction: the first ten count the sources of the same names.
@@ -23,29 +23,31 @@ pub enum Clue {
     IsDirect,
     /// The number of comparisons that expect the same value.
     Proposers,
-    /// The number of other values that are expected of the suspect.
+    /// The number of other values that are predicted for the suspect.
     Rivals,
-    /// The suspect has the model's value wherever it differs from the expected one.
+    /// The suspect is unchanged from the model wherever it differs from the expected value.
     Kept,
     /// The number of other sites at which the pair keeps the model's value.
     KeptBeside,
-    /// The number of other statements that change the same site, or the same part of a name, and have the value too.
+    /// The number of other statements that make the same renaming but also have the suspect's value. The next clue
+    /// counts the statements that change the same part of a name.
     SiteCounterexamples,
     PartCounterexamples,
-    /// The number of pairs in the block, and of those that have the value too.
+    /// The number of pairs in the block. The next clue counts the pairs among them that also have the suspect's value.
     BlockLength,
     BlockKept,
-    /// The change is shown by another occurrence of the same array element.
+    /// Another occurrence of the same array element in the pair changes as expected.
     PeerIsSameElement,
 
     // The likeness of the twins.
-    /// The number of aligned sites, and of sites without a counterpart.
+    /// The number of aligned sites. The next clue counts the sites without a counterpart.
     Sites,
     Unmatched,
-    /// The number of distinct changes, and of those in indices.
+    /// The number of distinct changes. The next clue counts only the changes of indices.
     Changes,
     IndexChanges,
-    /// The numbers of renamings that are related to others, are not, and do not even join similar names.
+    /// The number of renamings that are related to other renamings. The next two clues count the unrelated renamings,
+    /// and those among them whose two names are dissimilar.
     Related,
     Unrelated,
     Dissimilar,
@@ -55,7 +57,7 @@ pub enum Clue {
     OtherFaults,
     /// The twins differ in signs or in the direction of a comparison.
     SignsDiffer,
-    /// The distance in statements.
+    /// The distance between the twins, in statements.
     Distance,
     SameConstruct,
     OtherUnit,
@@ -67,13 +69,14 @@ pub enum Clue {
 
     // The suspect and its correction.
     IsTarget,
-    /// The suspect is a name with indices, or is the indices.
+    /// The suspect is a name with indices, or a list of indices.
     IsArray,
-    /// The twins differ in the indices of the suspect name, or in the name of the suspect indices.
+    /// The twins also differ in the suspect's companion: the indices of a suspect name, or the name before suspect
+    /// indices.
     CompanionChanges,
-    /// The number of wrong elements.
+    /// The number of elements of the suspect's value that differ from the expected value.
     Corrections,
-    /// The correction changes a bound, or the offset from a variable.
+    /// The correction changes a bound. The next clue holds if it changes the offset from a variable.
     IsBound,
     IsOffset,
     /// The correction changes only letters of axes.
@@ -90,10 +93,11 @@ pub enum Clue {
     ModelKeptBySiblings,
     ModelChangedBySiblings,
     ModelExplained,
-    /// The number of other suspicions with the same correction, and at the same place in the same formula.
+    /// The number of other suspicions with the same correction. The next clue counts the suspicions at the same
+    /// position in the same formula.
     Habit,
     PlaceHabit,
-    /// The number of nearby statements that do not follow a twin either.
+    /// The number of nearby statements that also deviate from a twin.
     Crowd,
 
     // The number of other occurrences of the value, and of the expected value, in each setting.
@@ -108,10 +112,11 @@ pub enum Clue {
     ExpectedNextSeen,
     StatementSeen,
     ExpectedStatementSeen,
-    /// The number of other references to the array that have the wrong index, and the expected one, at its position.
+    /// The number of other references to the array that have the wrong index at the same position. The next clue counts
+    /// the references with the expected index.
     IndexSeen,
     ExpectedIndexSeen,
-    /// The factor by which the expected value is more frequent in the setting than the value.
+    /// How many times more frequent the expected value is than the suspect's value, in the same setting.
     ElementGain,
     SubjectGain,
 
@@ -120,15 +125,17 @@ pub enum Clue {
     NewDuplicate,
     /// The number of further reads of the model's element in its statement.
     ModelDuplicate,
-    /// The number of occurrences of the expected value.
+    /// The number of occurrences of the expected value in the copy. The next clue counts those in the model.
     ExpectedInCopy,
     ExpectedInModel,
-    /// The copy has a wrong index nowhere else, or has all the expected indices elsewhere.
+    /// A wrong index with an offset occurs nowhere else in the copy. The next clue holds if all expected indices occur
+    /// elsewhere in the copy.
     StrayIndex,
     ExpectedIndexInCopy,
 
     // The uses in the unit.
-    /// The correction leaves equal counts of both names, of their reads or writes, or of both elements.
+    /// The correction makes the two names occur equally often. The next two clues test the same for their reads or
+    /// writes, and for the two array elements.
     RestoresBalance,
     AccessesRestoreBalance,
     ElementsRestoreBalance,

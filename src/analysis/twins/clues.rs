@@ -74,7 +74,7 @@ impl<'c, 't> ClueFinder<'c, 't> {
         file.sites.raw[start..at].iter().chain(&file.sites.raw[at + 1..end])
     }
 
-    /// Returns the key that a reference with the key `key` has after the correction.
+    /// Returns the new key of a reference after the suspect is corrected. `key` is the current key of the reference.
     fn after_correction(&self, key: u64) -> Option<u64> {
         Some(replaced(key, self.suspect.reference.position, self.suspect.key, self.expected?))
     }
@@ -261,7 +261,7 @@ impl<'c, 't> ClueFinder<'c, 't> {
         clues.flag(Clue::ExpectedIsUnusedLocal, is_local && is_unused);
     }
 
-    /// Measures the reads and writes in the order of the text, which is only an estimate of the flow of data.
+    /// Counts the clues about reads and writes. It uses source order, which only approximates the data flow.
     fn accesses(&self, clues: &mut ClueCounts) {
         let (suspect, reference) = (self.suspect, self.suspect.reference);
         if !matches!(suspect.kind, SiteKind::Variable | SiteKind::Indices) {

@@ -49,7 +49,8 @@ impl<'c, 't> TwinContext<'c, 't> {
         (!text.contains(['\n', '\r'])).then(|| text.to_owned())
     }
 
-    /// Whether a site could have another value: its new names are visible, and a variable keeps its type and rank.
+    /// Returns whether `value` is a valid replacement for a site: its names are in scope, and a variable keeps its type
+    /// and rank.
     pub fn admits(&self, id: SiteId, value: &SiteValue) -> bool {
         let site = self.site(id);
         let mut changes = site.value.iter().zip(value).filter(|(old, new)| old.base != new.base);
@@ -70,7 +71,7 @@ impl<'c, 't> TwinContext<'c, 't> {
         })
     }
 
-    /// Returns the type and rank that a name has in place of a site, if it is known there as a variable or constant.
+    /// Returns the type and rank of a name in the scope of a site, if the name is a known variable or constant there.
     fn declaration(&self, site: &TwinSite<'_>, name: Name) -> Option<(Option<BaseType>, Option<u8>)> {
         let describe = |type_: Option<SymbolType>, shape: &Option<Shape>| {
             (type_.map(|type_| type_.base), shape.as_ref().map(|shape| shape.rank))

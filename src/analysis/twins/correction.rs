@@ -35,7 +35,7 @@ pub fn corrected(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Op
     })
 }
 
-/// Returns the text of a list of indices in which only the wrong ones are replaced.
+/// Returns the text of a list of indices, with the wrong indices replaced and the others unchanged.
 fn with_indices(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, expected: &SiteValue) -> Option<String> {
     let suspect = context.site(suspicion.suspect);
     let (mut text, mut position) = (String::new(), suspect.span.start);
@@ -61,7 +61,8 @@ fn index_text(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, index: O
     Some(if index.offset == 0 { base } else { format!("{base}{:+}", index.offset) })
 }
 
-/// Returns the text of a base in the nearest index that has it, which is often in the suspect.
+/// Returns the source text of an index base, copied from the nearest index with that base. That index is often in the
+/// suspect itself.
 fn written_base(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, base: IndexBase) -> Option<String> {
     nearest_first(context, suspicion).find_map(|site| {
         let mut indices = site.value.iter().zip(&site.written).filter(|(_, written)| !written.is_indirect);
@@ -76,7 +77,7 @@ fn written_base(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, base: 
     })
 }
 
-/// Returns a number, or a name in the letter case of its nearest occurrence.
+/// Returns the text of a number or name. A name gets the letter case of its nearest occurrence.
 pub fn spelling(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, value: OffsetIndex) -> String {
     let Some(name) = value.name() else { return value.offset.to_string() };
     let text = context.tree.names.text(name);
@@ -87,7 +88,7 @@ pub fn spelling(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, value:
     written.unwrap_or_else(|| text.to_owned())
 }
 
-/// Returns the suspect, the sites before it from the last to the first, and then the sites after it.
+/// Returns the suspect site, then the earlier sites in reverse order, and then the later sites.
 fn nearest_first<'c, 't>(
     context: &TwinContext<'c, 't>,
     suspicion: &TwinSuspicion,

@@ -1,4 +1,4 @@
-//! The exchange of two loop variables between the twins for two directions.
+//! Handles twins for two directions, in which two loop variables swap roles: `a(i+1,j)` and `a(i,j+1)`.
 
 use smallvec::SmallVec;
 
@@ -24,7 +24,8 @@ pub enum Mirroring {
 }
 
 impl AxisExchange {
-    /// Returns the exchanges of a variable that has an offset on the left with one that has an offset on the right.
+    /// Returns the possible exchanges. Each pairs a variable that has an offset in the `left` sites with a variable
+    /// that has an offset in the `right` sites.
     pub fn candidates(left: &[TwinSite<'_>], right: &[TwinSite<'_>]) -> SmallVec<[Self; 3]> {
         let (mut exchanges, on_right) = (SmallVec::new(), shifted_variables(right));
         for one in shifted_variables(left) {
@@ -37,7 +38,8 @@ impl AxisExchange {
         exchanges
     }
 
-    /// Returns the other variable of the exchange, or `None` for an index that does not take part in it.
+    /// Returns the variable that the exchange swaps with the variable of `index`, or `None` if the exchange does not
+    /// affect `index`.
     pub fn partner(self, index: OffsetIndex) -> Option<Name> {
         let name = index.name()?;
         [(self.0, self.1), (self.1, self.0)].into_iter().find(|pair| pair.0 == name).map(|pair| pair.1)

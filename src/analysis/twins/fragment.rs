@@ -69,11 +69,11 @@ impl SkeletonLabel {
 pub struct SkeletonNode {
     pub label: SkeletonLabel,
     pub skeleton: u64,
-    /// The name of a variable or procedure. Its indices are its companion.
+    /// The site of the name of a variable or procedure. The site of its indices is the `companion` of that site.
     pub name: Option<SiteId>,
-    /// For a component, the reference before it.
+    /// For a component, the node of the parent object: `a` in `a%b`.
     pub object: Option<SkeletonId>,
-    /// Commutative operands are sorted by skeleton and then by position in the source.
+    /// The operands. Commutative operands are sorted by skeleton and then by position in the source.
     pub operands: NodeList,
     /// The literals that are added to the node or multiply it.
     pub literals: SmallVec<[SiteId; 2]>,
@@ -89,7 +89,8 @@ pub struct Fragment {
     pub unit: UnitId,
     /// For a term, the start of its sum. A term is compared only with the other terms of that sum.
     pub sum: Option<u32>,
-    /// The number of minus signs and of operators `<` and `<=`. It often differs between twins for opposite sides.
+    /// The number of minus signs and of `<` and `<=` operators. The number often differs between twins that handle
+    /// opposite boundaries.
     pub negations: usize,
 }
 
@@ -99,7 +100,7 @@ pub struct FileFragments<'t> {
     pub sites: IndexVec<SiteId, TwinSite<'t>>,
     pub nodes: IndexVec<SkeletonId, SkeletonNode>,
     pub fragments: IndexVec<FragmentId, Fragment>,
-    /// For each site, the fragment that contains it and is not a term.
+    /// For each site, the enclosing fragment that is not a term of a sum.
     pub owners: IndexVec<SiteId, FragmentId>,
 }
 
@@ -159,7 +160,7 @@ impl<'t> Reducer<'_, 't> {
         }
     }
 
-    /// Records the fragment of all sites that have no owner yet.
+    /// Records a fragment that owns all sites that have no owner yet.
     fn finish(&mut self, root: SkeletonId) {
         let first = self.file.owners.len();
         if first < self.file.sites.len() {
@@ -324,7 +325,7 @@ impl<'t> Reducer<'_, 't> {
         object.unwrap_or_else(|| self.node(SkeletonLabel::Constant, NodeList::new()))
     }
 
-    /// Records that some names and their indices form one reference.
+    /// Records that the given name sites and their indices form one reference, such as `a(i)%b(j)`.
     fn join(&mut self, names: &[SiteId], is_target: bool) {
         let (sites, mut members) = (&mut self.file.sites, SmallVec::<[(usize, SiteId); 6]>::new());
         for (part, &name) in names.iter().enumerate() {

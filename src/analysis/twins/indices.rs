@@ -12,7 +12,7 @@ use crate::syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Name, S
 pub struct NeighbourNames(FxHashMap<(UnitId, Name), Option<OffsetIndex>>);
 
 impl NeighbourNames {
-    /// Collects the scalars whose assignments within one unit all have the same such form.
+    /// Collects the scalars for which every assignment in a unit gives the same variable plus the same constant.
     pub fn new(tree: &Tree) -> Self {
         let mut names = FxHashMap::default();
         for (id, statement) in tree.statements.iter_enumerated() {
@@ -30,7 +30,7 @@ impl NeighbourNames {
     }
 }
 
-/// Returns the value of a variable plus a constant other than zero. MIN or MAX may clamp it.
+/// Returns the base and offset of an expression such as `i + 1` or `min(i + 1, n)`. The offset must not be zero.
 fn neighbour(tree: &Tree, value: &Expression) -> Option<OffsetIndex> {
     let shifted = |expression| {
         let Shifted { name, offset, .. } = Shifted::new(expression);
@@ -51,7 +51,7 @@ fn neighbour(tree: &Tree, value: &Expression) -> Option<OffsetIndex> {
 pub struct IndexList<'t> {
     pub value: SiteValue,
     pub written: SmallVec<[WrittenIndex; 3]>,
-    /// The indices that are more than a scalar plus a constant. Their own tokens are compared too.
+    /// The indices that are more complex than a scalar plus a constant. The tokens inside them are compared too.
     pub compound: SmallVec<[&'t Expression; 2]>,
 }
 

@@ -19,7 +19,7 @@ use crate::syntax::{NameTable, StatementId};
 const MAX_ELEMENTS: usize = 600;
 /// The number of statements on each side of a pair that form its block.
 const BLOCK_RADIUS: usize = 4;
-/// The maximum distance, in statements, between two members of a list of siblings.
+/// The maximum distance, in statements, between two consecutive *siblings*: nearby fragments with equal skeletons.
 const SIBLING_DISTANCE: usize = 12;
 
 /// Two aligned fragments. In all arrays of two, the earlier fragment comes first.
@@ -27,7 +27,8 @@ const SIBLING_DISTANCE: usize = 12;
 struct TwinPair<'t> {
     fragments: [FragmentId; 2],
     sites: Vec<SitePair>,
-    /// The substitutions in which the earlier and the later fragment is the model.
+    /// The substitution with the earlier fragment as the model, and the substitution with the later fragment as the
+    /// model.
     substitutions: [TwinSubstitution<'t>; 2],
     /// See [`TwinComparison::sibling_rank`].
     sibling_rank: Option<usize>,
@@ -41,10 +42,10 @@ pub struct TwinComparison<'p, 't> {
     pub substitution: &'p TwinSubstitution<'t>,
     /// The number of statements between the fragments, plus one; 0 within one statement.
     pub distance: usize,
-    /// For close fragments with equal skeletons: 0 if no other such fragment lies between them, and 1 if one does.
+    /// For nearby fragments with equal skeletons, the number of other such fragments between them: 0 or 1.
     pub sibling_rank: Option<usize>,
-    /// The indices of the comparisons of nearby statements, at equal distances from the model and the copy, that have a
-    /// change in common with this one.
+    /// The *block*: the indices of the nearby comparisons that share a change with this one. Their statements are at
+    /// the same offset from the model and from the copy.
     pub block: SmallVec<[usize; 4]>,
     sites: &'p [SitePair],
 }
@@ -87,8 +88,8 @@ impl<'f, 't> TwinPairs<'f, 't> {
         pairs
     }
 
-    /// Returns the keys of the classes of a fragment, each with the number of its latest members that are tried. The
-    /// members of a class have equal skeletons, or similar first names, or both, or only the same kind of statement.
+    /// Returns the keys of the classes in which a fragment looks for twins, each with the number of recent members to
+    /// try. A class groups fragments by skeleton, by similar first names, by both, or only by the kind of statement.
     fn classes(&self, fragment: FragmentId) -> [(u64, usize); 5] {
         let (root, sites) = (self.file.root(fragment), self.file.sites_of(fragment));
         let stem = |site: &TwinSite<'_>| site.value[0].name().map(|name| stem(self.names.text(name)));
@@ -194,7 +195,7 @@ impl<'f, 't> TwinPairs<'f, 't> {
         best
     }
 
-    /// Returns the number of names whose value on one side does not determine their value on the other.
+    /// Returns the number of variable pairs that contradict a one-to-one renaming between the two fragments.
     fn inconsistencies(&self, sites: &[SitePair]) -> usize {
         let mut seen = SmallVec::<[[u64; 2]; 16]>::new();
         let mut count = 0;
@@ -237,7 +238,8 @@ impl<'f, 't> TwinPairs<'f, 't> {
         comparisons
     }
 
-    /// Whether a pair consists of DO statements, whose changes have nothing in common with those of their bodies.
+    /// Returns whether a pair consists of DO statements. The changes between such statements are unrelated to the
+    /// changes between the loop bodies.
     fn is_loop(&self, pair: &TwinPair<'_>) -> bool {
         self.file.root(pair.fragments[0]).label == SkeletonLabel::Loop
     }

@@ -6,13 +6,13 @@ use smallvec::SmallVec;
 const AXIS_LETTERS: [&[u8; 3]; 3] = [b"xyz", b"uvw", b"ijk"];
 /// The conventional loop variables of the three axes.
 pub const AXIS_VARIABLES: [&str; 3] = ["i", "j", "k"];
-/// The maximum number of letters of axes in a name that are changed independently.
+/// The maximum number of axis letters in one name that are changed independently.
 const MAX_AXIS_LETTERS: usize = 4;
 
 /// An edit that applies to many names.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum NameChange<'t> {
-    /// The second text replaces the first. One of them may be empty.
+    /// The second substring replaces the first. One of them may be empty.
     Part(&'t str, &'t str),
     /// The letters of the second axis replace those of the first: `u` to `v` implies `x` to `y` and `i` to `j`. Axes
     /// are numbered from 0 to 2.
@@ -44,7 +44,7 @@ impl<'t> NameChange<'t> {
         changes
     }
 
-    /// Returns the change of a digit that corresponds to the change of a constant, as `x1` corresponds to `x(1)`.
+    /// Returns the change of names that matches a change of a one-digit constant: `x1` to `x2` for `x(1)` to `x(2)`.
     pub fn of_digits(old: i64, new: i64) -> Option<Self> {
         let digit = |value| usize::try_from(value).ok().and_then(|at| "0123456789".get(at..=at));
         Some(NameChange::Part(digit(old)?, digit(new)?))
@@ -65,7 +65,7 @@ impl<'t> NameChange<'t> {
         }
     }
 
-    /// Returns the constant that the change makes of a constant: 2 for 1 if `x1` becomes `x2`, or `x` becomes `y`.
+    /// Applies the change to an integer constant: 1 becomes 2 if `x1` becomes `x2`, or if `x` becomes `y`.
     pub fn apply_to_constant(self, constant: i64) -> Option<i64> {
         let (from, to) = match self {
             NameChange::Part(from, to) => (from.parse().ok()?, to.parse().ok()?),
@@ -74,7 +74,7 @@ impl<'t> NameChange<'t> {
         (from == constant).then_some(to)
     }
 
-    /// Calls `visit` with each text that the change can make of a name.
+    /// Calls `visit` with each name that can result from applying the change to `name`.
     pub fn apply(self, name: &str, visit: &mut dyn FnMut(&str)) {
         match self {
             NameChange::Part(from, to) => {
@@ -127,7 +127,8 @@ fn differing_parts<'t>(old: &'t str, new: &'t str) -> Option<(&'t str, &'t str)>
     Some((&old[..old.len() - suffix], &new[..new.len() - suffix]))
 }
 
-/// Returns how alike two names are: 3 if equal, 2 if they differ in one letter, 1 if they share half, and else 0.
+/// Returns how alike two names are: 3 if equal, 2 if they differ in one letter, 1 if they share half of their letters,
+/// and otherwise 0.
 pub fn likeness(old: &str, new: &str) -> u32 {
     let Some((from, to)) = differing_parts(old, new) else { return if old == new { 3 } else { 0 } };
     match from.len().max(to.len()) {
@@ -136,7 +137,8 @@ pub fn likeness(old: &str, new: &str) -> u32 {
     }
 }
 
-/// Returns a hash of a name in which all digits and letters of axes are equal, so that `dudx` and `dvdy` agree.
+/// Returns a hash of a name that does not distinguish digits or axis letters, so that `dudx` and `dvdy` have the same
+/// hash.
 pub fn stem(name: &str) -> u64 {
     let is_variable = |letter: u8| matches!(letter, b'0'..=b'9' | b'i'..=b'k' | b'u'..=b'z');
     name.bytes().fold(0, |hash: u64, letter| {

@@ -12,10 +12,10 @@ use super::site::{SiteId, SiteKind, key_of};
 use super::substitution::SubstitutionCause;
 use crate::syntax::StatementId;
 
-/// The maximum number of different outcomes that are recorded for a cause and a value.
+/// The maximum number of different replacements that are recorded for one value under one cause.
 const MAX_OUTCOMES: usize = 4;
 
-/// A value that copies have in place of a value of their models.
+/// A value by which copies replace a given value of their models.
 #[derive(Clone, Copy, Debug)]
 pub struct PrecedentOutcome {
     /// The first site that has the value.
@@ -25,11 +25,11 @@ pub struct PrecedentOutcome {
     latest: StatementId,
 }
 
-/// The outcomes of each value under each cause.
+/// For each value and each `SubstitutionCause`, the values that replace it in the copies of the file.
 #[derive(Default)]
 pub struct TwinPrecedents {
     outcomes: FxHashMap<u64, SmallVec<[PrecedentOutcome; 1]>>,
-    /// The causes of each comparison that other statements have too.
+    /// For each comparison, the causes that also occur in other statements.
     causes: Vec<SmallVec<[SubstitutionCause; 5]>>,
 }
 
@@ -59,8 +59,9 @@ impl TwinPrecedents {
         precedents
     }
 
-    /// Returns each cause of a comparison with the outcomes of the model's value. They include the copy's own value.
-    /// `keys` are the values of a site in the model and the copy. That site's own change is not a cause for it.
+    /// Returns each cause of a comparison, with the values that replace the model's value under that cause anywhere in
+    /// the file, including in this copy. `keys` identify the values of one site in the model and in the copy. The
+    /// change of that site itself is not counted as a cause.
     pub fn outcomes(
         &self,
         comparison: usize,
@@ -73,7 +74,7 @@ impl TwinPrecedents {
 }
 
 /// Returns the causes of each comparison, without those that occur in only one statement. A pair that renames nothing
-/// takes the causes of its block too.
+/// also gets the causes of the neighbouring pairs in its block.
 fn shared_causes(
     file: &FileFragments<'_>,
     comparisons: &[TwinComparison<'_, '_>],

@@ -14,23 +14,23 @@ use crate::syntax::Name;
 /// A reason to expect a value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum PredictionSource {
-    /// The model repeats the value, and the other occurrences change in this way.
+    /// The value occurs elsewhere in the model, and those occurrences change in the predicted way.
     Repetition,
-    /// Other names of the pair change in the same part.
+    /// The same substring changes in other names of the pair.
     Part,
-    /// Other names of the pair change from the same axis to the same axis.
+    /// Other names of the pair make the same change of axis, such as `x` to `y`.
     Axis,
     /// Other indices with the same base are shifted or reflected in this way.
     Shift,
-    /// The references of the pair are transposed. The count is one more than the number of the others that show it.
+    /// The references of the pair are transposed. The count is one more than the number of other transposed references.
     Transposition,
     /// The statements around the pair change the value in this way.
     BlockRepetition,
     /// The statements around the pair change names or indices in the same manner.
     BlockPart,
-    /// Other pairs of the file make this change, and change one of the same sites as this pair.
+    /// Other pairs of the file make the predicted change, and also share the change of a whole site with this pair.
     SitePrecedent,
-    /// Other pairs of the file make this change, and change the same part of a name as this pair.
+    /// Other pairs of the file make the predicted change, and also share the change of a part of a name with this pair.
     PartPrecedent,
     /// No other indices of the pair change.
     Constancy,
@@ -38,7 +38,7 @@ pub enum PredictionSource {
     Progression,
 }
 
-/// The number of sites, renamings or statements that give each reason.
+/// For each `PredictionSource`, the number of sites, renamings or statements that support a prediction.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct PredictionSupport([u8; PredictionSource::Progression as usize + 1]);
 
@@ -53,12 +53,12 @@ impl PredictionSupport {
         *known = u8::try_from(count).unwrap_or(u8::MAX).max(*known);
     }
 
-    /// Whether the pair itself gives a reason.
+    /// Returns whether some of the support comes from the pair itself, and not only from other statements.
     pub fn is_direct(&self) -> bool {
         self.0[..=PredictionSource::Transposition as usize].iter().any(|&count| count > 0)
     }
 
-    /// Returns the sum of all counts, of which each contributes at most 3.
+    /// Returns the sum of all counts, each capped at 3.
     pub fn total(&self) -> usize {
         self.0.iter().map(|&count| usize::from(count.min(3))).sum()
     }
@@ -91,7 +91,7 @@ pub struct SitePredictor<'c, 't> {
     /// The changes in the block of the comparison.
     block: TwinSubstitution<'t>,
     exchange: Option<AxisExchange>,
-    /// The names of the file that each change makes of each name.
+    /// For each change and name, the resulting names that occur in the file.
     renamed: FxHashMap<(NameChange<'t>, Name), SmallVec<[Name; 2]>>,
 }
 
@@ -106,7 +106,7 @@ impl<'c, 't> SitePredictor<'c, 't> {
         }
     }
 
-    /// Turns to the comparison with this index.
+    /// Starts predicting for the comparison with this index.
     pub fn begin(&mut self, comparison: usize) {
         let comparisons = &self.context.comparisons;
         (self.comparison, self.block) = (comparison, TwinSubstitution::default());
@@ -255,8 +255,8 @@ impl<'c, 't> SitePredictor<'c, 't> {
     }
 }
 
-/// Returns the exchange of axes that a comparison shows. If it moves no reference at all, the exchange may follow from
-/// its block, or from a renaming such as `u` to `v`.
+/// Returns the exchange of axes in a comparison. If the comparison itself transposes no reference, the exchange is
+/// derived from its block, or from a renaming such as `u` to `v`.
 pub fn expected_exchange(context: &TwinContext<'_, '_>, comparison: usize) -> Option<AxisExchange> {
     let comparison = &context.comparisons[comparison];
     let own = comparison.substitution;

@@ -1,4 +1,4 @@
-//! Words the findings of the twin rules.
+//! Builds the messages of the twin rules.
 
 use super::context::TwinContext;
 use super::correction::{corrected, spelling};
@@ -13,7 +13,7 @@ use crate::diagnostics::{Finding, Rule};
 /// The maximum number of changes that a remark lists.
 const MAX_LISTED_CHANGES: usize = 3;
 
-/// The rule and the words for one kind of slip.
+/// The rule and the message for one kind of slip.
 struct SlipWording {
     rule: &'static Rule,
     /// The message, after the quoted suspect.
@@ -22,7 +22,7 @@ struct SlipWording {
     model_label: &'static str,
 }
 
-/// Returns the finding for a site that does not follow its twin.
+/// Returns the finding for a site that deviates from the value that its twin predicts.
 pub fn finding(context: &TwinContext<'_, '_>, found: &FileSuspicions, accusation: &Accusation<'_>) -> Finding {
     let suspicion = accusation.suspicion;
     let (suspect, wording) = (context.site(suspicion.suspect), wording(context, found, suspicion));
@@ -77,7 +77,8 @@ fn wording(context: &TwinContext<'_, '_>, found: &FileSuspicions, suspicion: &Tw
     }
 }
 
-/// Returns the suspect and, if it is a name that the copy keeps everywhere, its other occurrences.
+/// Returns the suspect site. If the suspect is a variable that the copy never renames, also returns its other
+/// occurrences in the copy.
 fn wrong_sites(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Vec<SiteId> {
     let suspect = context.site(suspicion.suspect);
     let mut sites = vec![suspicion.suspect];

@@ -49,7 +49,7 @@ impl OffsetIndex {
     }
 }
 
-/// The content of a site. A name or number has one element, a subscript has one, and a range has two.
+/// The content of a site. A name, a number and a subscript each contribute one element, and a range contributes two.
 pub type SiteValue = SmallVec<[OffsetIndex; 3]>;
 
 /// Returns a hash that stands for a value, or for a combination of such hashes.
@@ -68,7 +68,7 @@ pub enum SiteKind {
     Variable,
     Procedure,
     Number,
-    /// A character or logical literal. It helps to learn a renaming, but is never blamed.
+    /// A character or logical literal. It helps to learn a renaming, but is never reported as wrong.
     Text,
     /// The subscripts of a reference, or the bounds of a loop, declaration or allocation.
     Indices,
@@ -77,21 +77,21 @@ pub enum SiteKind {
 /// The way in which one element of a list of indices is written.
 #[derive(Clone, Copy, Debug)]
 pub struct WrittenIndex {
-    /// `None` for a bound that is left to its default.
+    /// The span of the index, or `None` for an omitted bound.
     pub span: Option<Span>,
     pub is_bound: bool,
-    /// Whether it is written through a scalar that names a neighbour, such as `ip` after `ip = i + 1`.
+    /// Whether the index is a scalar that holds a neighbouring index, such as `ip` after `ip = i + 1`.
     pub is_indirect: bool,
 }
 
 /// The reference that a site belongs to.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct SiteReference {
-    /// The key of its names.
+    /// The hash of the names in the reference.
     pub variable: u64,
-    /// The key of its names and subscripts.
+    /// The hash of the names and subscripts in the reference.
     pub element: u64,
-    /// The position of the site in these keys.
+    /// The position of the site among the parts that these hashes cover.
     pub position: usize,
     /// Whether the statement defines the reference.
     pub is_target: bool,
@@ -102,14 +102,14 @@ pub struct SiteReference {
 pub struct TwinSite<'t> {
     pub kind: SiteKind,
     pub value: SiteValue,
-    /// The key of `value`.
+    /// The hash of `value`.
     pub key: u64,
     pub statement: StatementId,
     /// The location of the token. For subscripts, it includes the name of the array.
     pub span: Span,
     /// For indices, one entry for each element of `value`.
     pub written: SmallVec<[WrittenIndex; 3]>,
-    /// The indices of a name, or the name of some indices.
+    /// For a name, the site of its indices. For a list of indices, the site of its name.
     pub companion: Option<SiteId>,
     /// For the name of a component, the parts before it.
     pub object: &'t [Part],
@@ -132,7 +132,7 @@ impl TwinSite<'_> {
         }
     }
 
-    /// Returns the offset of the first index that is based on a variable.
+    /// Returns the constant offset of the first index that is based on `variable`: 1 for `i+1`.
     pub fn offset(&self, variable: Name) -> Option<i64> {
         self.value.iter().find(|index| index.base == IndexBase::Word(variable)).map(|index| index.offset)
     }

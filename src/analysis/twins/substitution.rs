@@ -22,7 +22,8 @@ fn count<T: PartialEq>(items: &mut ChangeCounts<T>, item: T) {
     }
 }
 
-/// A site of the model and its counterpart with another value. Changes between the same values are equal.
+/// A site of the model and its counterpart with another value. Two changes are equal if their old and new values are
+/// equal.
 #[derive(Clone, Copy, Debug)]
 pub struct SiteChange {
     pub keys: [u64; 2],
@@ -58,9 +59,9 @@ pub struct TwinSubstitution<'t> {
     pub contradicted: usize,
     /// The number of distinct renamings.
     pub renamings: usize,
-    /// The renamings that share no change with another one, and that change more than letters of axes.
+    /// The number of renamings that share no change with another renaming, and that change more than axis letters.
     pub unrelated: usize,
-    /// The unrelated renamings whose two names have little in common.
+    /// The number of unrelated renamings whose old and new names have little in common.
     pub dissimilar: usize,
 }
 
@@ -164,7 +165,8 @@ impl<'t> TwinSubstitution<'t> {
             || self.exchange.is_some() && other.exchange.is_some()
     }
 
-    /// Returns the length of a description of the substitution. The best alignment has the shortest.
+    /// Returns the complexity of the substitution, as the length of its description. The best alignment has the lowest
+    /// complexity.
     pub fn complexity(&self) -> usize {
         self.elements.len() + self.unrelated + self.dissimilar + 2 * self.contradicted
     }

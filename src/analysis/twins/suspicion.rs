@@ -17,7 +17,7 @@ pub struct TwinSuspicion {
     pub suspect: SiteId,
     /// The expected value; `None` if the site is only expected to differ from its model, as its siblings do.
     pub expected: Option<SiteValue>,
-    /// The index of the most convincing comparison that raises the suspicion, and the site of its model.
+    /// The index of the most convincing comparison that raises the suspicion.
     pub comparison: usize,
     pub model: SiteId,
     pub support: PredictionSupport,
@@ -28,12 +28,14 @@ pub struct TwinSuspicion {
 }
 
 impl TwinSuspicion {
-    /// Whether the suspect has the value of its model, although the pair itself predicts another.
+    /// Returns whether the suspect is unchanged from its model, although the pair's own changes predict a different
+    /// value.
     fn is_plain(&self, context: &TwinContext<'_, '_>) -> bool {
         self.support.is_direct() && context.site(self.suspect).key == context.site(self.model).key
     }
 
-    /// Returns each position at which the suspect differs from the expected value, with both elements.
+    /// Returns each position at which the suspect differs from the expected value, with the actual and the expected
+    /// element.
     pub fn corrections<'s>(
         &'s self,
         context: &TwinContext<'s, '_>,
@@ -48,8 +50,9 @@ impl TwinSuspicion {
         self.corrections(context).any(|(at, ..)| written.get(at).is_some_and(|index| index.is_bound))
     }
 
-    /// Returns the keys under which similar suspicions are counted, because a slip that recurs is a habit. They have
-    /// the same correction, or concern the same place in the same formula within one unit.
+    /// Returns the keys under which similar suspicions are counted, because a deviation that recurs is probably
+    /// deliberate. Suspicions are similar if they have the same correction, or concern the same position in the same
+    /// formula in one unit.
     pub fn habits(&self, context: &TwinContext<'_, '_>) -> [Option<u64>; 2] {
         let correction = [context.site(self.suspect).key, self.expected.as_ref().map_or(0, key_of)];
         let copy = context.comparisons[self.comparison].copy;
@@ -62,12 +65,13 @@ impl TwinSuspicion {
 /// How a site relates to its counterparts in all twins.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct SiteRecord {
-    /// The number of twins that have the same value, although they differ elsewhere.
+    /// The number of twins that have the same value at this site, although they differ at other sites.
     pub kept: usize,
-    /// The numbers of siblings that have the same value and a different one.
+    /// The number of siblings that have the same value at this site. The next field counts those with a different
+    /// value.
     pub kept_by_siblings: usize,
     pub changed_by_siblings: usize,
-    /// The number of twins from which the value is predicted.
+    /// The number of twins that correctly predict the site's value.
     pub explained: usize,
     /// The number of suspicions against the site.
     pub suspicions: usize,
@@ -83,7 +87,7 @@ pub struct FileSuspicions {
     pub faults: Vec<usize>,
     /// The number of suspicions with each of their [habits](TwinSuspicion::habits).
     pub habits: FxHashMap<u64, usize>,
-    /// The statements that keep a value although their own pair predicts another, in ascending order.
+    /// The statements that leave a value unchanged although their own pair predicts a change, in ascending order.
     pub irregular: Vec<StatementId>,
 }
 
@@ -189,7 +193,8 @@ impl FileSuspicions {
         raised
     }
 
-    /// Whether two equal sites are the only equal ones in their column of a list of siblings.
+    /// Returns whether two sites are equal although the other siblings in their list have different values at that
+    /// position.
     fn varies_among_siblings(&self, pair: SitePair) -> bool {
         let [model, copy] = pair.map(|site| &self.records[site]);
         model.kept_by_siblings == 1
@@ -197,8 +202,8 @@ impl FileSuspicions {
             && model.changed_by_siblings + copy.changed_by_siblings >= 2
     }
 
-    /// Predicts a constant from the step between the model and its other neighbour. The support is 2 if the sibling
-    /// beyond the copy continues the progression.
+    /// Predicts that a constant continues an arithmetic progression from sibling to sibling, as in `a(1)`, `a(2)`,
+    /// `a(3)`. The support is 2 if the sibling after the copy also continues the progression.
     fn continue_progression(
         &self,
         context: &TwinContext<'_, '_>,

@@ -1,7 +1,7 @@
 //! Counts how a file uses its names, array elements and combinations of tokens.
 //!
 //! A slip leaves traces outside its statement: the intended variable is set but not read, one name is used more often
-//! than its counterpart, and tokens meet that meet nowhere else.
+//! than its counterpart, and some tokens occur together only here.
 
 use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
@@ -39,7 +39,7 @@ pub struct SiteAccess {
     pub is_write: bool,
 }
 
-/// The accesses of a unit to one variable or element, seen from one statement.
+/// The accesses of a unit to one variable or element, relative to one statement.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct AccessHistory {
     pub reads: usize,
@@ -58,7 +58,7 @@ struct AccessList {
 /// The counts for one file.
 pub struct SiteUsage<'f, 't> {
     file: &'f FileFragments<'t>,
-    /// For each fragment, the key of all its sites and its first variable.
+    /// For each fragment, a hash of all its sites, and the site of its first variable.
     summaries: IndexVec<FragmentId, (u64, Option<SiteId>)>,
     settings: FxHashMap<u64, usize>,
     names: FxHashMap<(UnitId, Name), usize>,
@@ -129,7 +129,7 @@ impl<'f, 't> SiteUsage<'f, 't> {
         }
     }
 
-    /// Returns the key of a setting of a site, if the site had the value with the key `value`.
+    /// Returns the hash that a setting of a site would have if the site's value had the hash `value`.
     fn setting_key(&self, id: SiteId, value: u64, setting: SiteSetting) -> Option<u64> {
         let (site, fragment) = (&self.file.sites[id], self.file.owners[id]);
         let (sites, (statement, subject)) = (self.file.sites_of(fragment), self.summaries[fragment]);
@@ -146,7 +146,7 @@ impl<'f, 't> SiteUsage<'f, 't> {
         Some(key_of((setting, surroundings, value)))
     }
 
-    /// Returns the number of other sites in the same setting as this one, if it had the value with the key `value`.
+    /// Returns how many other sites would have the same setting as this site, if its value had the hash `value`.
     pub fn occurrences(&self, site: SiteId, value: u64, setting: SiteSetting) -> usize {
         let count = self.setting_key(site, value, setting).and_then(|key| self.settings.get(&key));
         count.map_or(0, |count| count.saturating_sub(usize::from(value == self.file.sites[site].key)))
@@ -156,7 +156,7 @@ impl<'f, 't> SiteUsage<'f, 't> {
         key_of((site.companion.map(|name| self.file.sites[name].key), at, index))
     }
 
-    /// Returns the number of other places at which the array or loop variable of a site has an index at this position.
+    /// Returns how many other sites of the same array or loop variable have `index` at position `at`.
     pub fn index_occurrences(&self, site: &TwinSite<'_>, at: usize, index: OffsetIndex) -> usize {
         let count = self.settings.get(&self.index_key(site, at, index)).copied().unwrap_or(0);
         count.saturating_sub(usize::from(site.value[at] == index))
@@ -172,7 +172,7 @@ impl<'f, 't> SiteUsage<'f, 't> {
         self.names.get(&(unit, name)).copied().unwrap_or(0)
     }
 
-    /// Returns the accesses to the variable or element with some key.
+    /// Returns the accesses before and after a statement to the variable or element with the hash `key`.
     pub fn history(&self, unit: UnitId, key: u64, statement: StatementId) -> AccessHistory {
         let Some(AccessList { accesses, writes }) = self.accesses.get(&(unit, key)) else {
             return AccessHistory::default();
@@ -183,7 +183,7 @@ impl<'f, 't> SiteUsage<'f, 't> {
     }
 }
 
-/// Returns the key of a variable that is only a name.
+/// Returns the hash of a variable without subscripts or components.
 pub fn scalar_key(name: Name) -> u64 {
     summand(0, key_of(SiteValue::from_slice(&[OffsetIndex::word(name)])))
 }

@@ -13,11 +13,11 @@ use super::weights::WEIGHTS;
 use crate::diagnostics::Severity;
 use crate::names::SymbolKind;
 
-/// The least points of a warning and of a note. A hundred points multiply the odds of a slip by e. The thresholds were
-/// chosen by reading the findings on public codes; corpus/found.md has the measurements.
+/// The minimum scores of a warning and of a note. A hundred points multiply the odds of a slip by e. The thresholds
+/// were chosen by reading the findings on public codes; corpus/found.md has the measurements.
 const WARNING_POINTS: i32 = 350;
 const NOTE_POINTS: i32 = 170;
-/// The least lead in points that shows which of two twins is wrong.
+/// The minimum difference in points that decides which of two twins is wrong.
 const DECISIVE_LEAD: i32 = 70;
 /// The maximum distance, in statements, between two loops whose ranges count as permuted.
 const NEST_DEPTH: usize = 2;
@@ -27,7 +27,7 @@ const NEST_DEPTH: usize = 2;
 pub struct Accusation<'s> {
     pub suspicion: &'s TwinSuspicion,
     pub severity: Severity,
-    /// Whether the evidence against the model is nearly as strong.
+    /// Whether the evidence against the model is nearly as strong as the evidence against the copy.
     pub is_undecided: bool,
 }
 
@@ -92,8 +92,8 @@ fn demote_conventions(context: &TwinContext<'_, '_>, accusations: &mut [Accusati
     }
 }
 
-/// Whether a suspicion would shift a target that both twins share, without a renaming that calls for it. Two formulas
-/// for one element are alternatives, or else L006 reports that the first is overwritten.
+/// Returns whether a suspicion would change the subscripts of an assignment target that both twins share, although no
+/// renaming calls for that. Two formulas for one element are either alternatives or are reported by L006.
 fn moves_same_target(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> bool {
     let suspect = context.site(suspicion.suspect);
     let is_loop = context.file.root(context.file.owners[suspicion.suspect]).label == SkeletonLabel::Loop;
@@ -107,8 +107,9 @@ fn moves_same_target(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -
         && !is_slot_number
 }
 
-/// Whether the correction may only change the spelling. It writes out or omits a bound of a section, or it exchanges
-/// named constants of equal value, such as `nx` and `ny` on a square grid, which are left to the X rules.
+/// Returns whether the correction may leave the meaning unchanged. Such a correction adds or omits a bound of a
+/// section, or swaps named constants of equal value, such as `nx` and `ny` on a square grid. The X rules check those
+/// constants.
 fn changes_nothing(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> bool {
     let (resolved, suspect) = (context.resolved, context.site(suspicion.suspect));
     let value = |index: OffsetIndex| {

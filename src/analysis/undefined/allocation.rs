@@ -9,14 +9,14 @@ use crate::syntax::StatementKind;
 use crate::values::ArrayKey;
 use crate::values::accesses::{AccessKind, DataAccess};
 
-/// The maximum number of statements that may change the allocation status of a variable that is checked.
+/// A variable is not checked if more than this many statements may change its allocation status.
 const MAX_CHANGES: usize = 100;
 
 /// The allocation status of a variable at an access.
 enum AllocationStatus<'a> {
-    /// It has not been allocated since the unit was entered.
+    /// The variable has not been allocated since the unit was entered.
     Never,
-    /// An ALLOCATE or DEALLOCATE statement determines it.
+    /// This ALLOCATE or DEALLOCATE statement determines the status.
     SetBy(&'a DataAccess),
     Unknown,
 }

@@ -1,4 +1,4 @@
-//! U003: every definition of a variable depends on one test, and a read does not.
+//! U003: a variable is defined only if some condition holds, but is read regardless of that condition.
 //!
 //! The rule does not report all reads that some path reaches without a definition. Most of those paths cannot occur: a
 //! chain of tests covers every valid option, a flag records that the value was set, or a search always succeeds.
@@ -12,10 +12,10 @@ use crate::syntax::StatementId;
 use crate::values::ArrayKey;
 use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess, UnitAccesses, ValueOrigin};
 
-/// The maximum number of writes to a variable that is checked.
+/// The maximum number of writes that a variable may have and still be checked.
 const MAX_WRITES: usize = 32;
 
-/// Returns a finding on the first read that lacks a test on which all definitions depend.
+/// Returns a finding on the first read that is not guarded by a condition that guards all definitions of the variable.
 pub fn finding(variable: &TrackedVariable<'_>) -> Option<Finding> {
     if limits::exceeds!(variable.writes.len(), MAX_WRITES) {
         return None;
@@ -61,7 +61,8 @@ fn operands_of<'u>(unit: &'u UnitAccesses, test: &Condition) -> Vec<&'u ArrayKey
     operands
 }
 
-/// Tests whether nothing suggests that a test holds whenever a read is executed.
+/// Tests whether a read seems independent of `test`, that is, nothing suggests that the test holds whenever the read is
+/// executed.
 fn is_independent(unit: &UnitAccesses, test: &Condition, write: &DataAccess, read: &DataAccess) -> bool {
     let tested = variables_of(test);
     let operands = operands_of(unit, test);

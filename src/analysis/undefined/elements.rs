@@ -13,14 +13,14 @@ use crate::solve::conditions::ConditionSolver;
 use crate::symbolic::{Condition, Term, place_term, substitute};
 use crate::values::accesses::{AccessKind, AccessLoopId, AccessSubscript, DataAccess, SymbolicRange, ValueOrigin};
 
-/// The maximum number of writes to an array that is checked.
+/// The maximum number of writes that an array may have and still be checked.
 const MAX_WRITES: usize = 64;
 
-/// The number of elements that a range of unknown extent is assumed to have at least. In shorter ranges, the two ends
-/// coincide and hide the fault.
+/// The assumed minimum number of elements in a range of unknown extent. In shorter ranges, the two ends coincide and
+/// hide the fault.
 const MIN_EXTENT: i64 = 4;
 
-/// One end of one dimension at which a write falls short of a read.
+/// One end of one dimension at which a read reaches further than a write.
 #[derive(Clone, Copy)]
 struct Shortfall<'a> {
     dimension: usize,
@@ -29,7 +29,7 @@ struct Shortfall<'a> {
     write: &'a DataAccess,
 }
 
-/// The executions of a read that touch one face, or one corner.
+/// The executions of a read that touch one face or corner of the range that is read.
 struct ReadFace {
     subscripts: Vec<AccessSubscript>,
     /// The loops that are at their first or last iteration, each with the value of its counter.
@@ -106,8 +106,8 @@ impl<'a> ArrayRead<'_, 'a> {
         })
     }
 
-    /// Returns the least shortfall at each end of each dimension. Returns `None` if one write evidently covers the
-    /// read, or if an access is irregular.
+    /// Returns, for each end of each dimension, the smallest distance by which a write falls short of the read. Returns
+    /// `None` if one write evidently covers the read, or if an access has a different rank or lies in a GO TO loop.
     fn shortfalls(&self) -> Option<Vec<Shortfall<'a>>> {
         let unit = self.variable.unit;
         let is_regular = |access: &DataAccess| {
@@ -174,7 +174,7 @@ impl<'a> ArrayRead<'_, 'a> {
         loops.chain(sections.filter_map(|subscript| ends(subscript).0.zip(ends(subscript).1))).collect()
     }
 
-    /// Returns the assumptions about an execution in a face, apart from its guard.
+    /// Returns the assumptions under which the read touches a face, excluding the guard of the read.
     fn premise(&self, face: &ReadFace, nearest: &'a DataAccess) -> Condition {
         let unit = self.variable.unit;
         let counters = unit.chain(self.read.innermost).filter_map(|id| unit.loops[id].counter.as_ref());

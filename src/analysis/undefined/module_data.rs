@@ -1,4 +1,4 @@
-//! U001 for private module variables: a procedure reads one, and nothing in the module ever defines it.
+//! U001 for private module variables that a procedure reads and that nothing in the module defines.
 
 use rustc_hash::FxHashSet;
 

@@ -10,7 +10,8 @@ use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess};
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum ReadSelection {
     All,
-    /// All except those in a loop that goes on to define other elements, for which U002 can name the missing ones.
+    /// All reads except those in a loop that later defines other elements. For those reads, U002 can name the undefined
+    /// elements.
     WithoutRecurrences,
 }
 

@@ -18,11 +18,11 @@ pub struct TrackedVariable<'a> {
     pub symbol: &'a Symbol,
     /// The accesses that are not dead code, in order.
     pub accesses: Vec<&'a DataAccess>,
-    /// The positions in `accesses` of those that may define the variable.
+    /// The positions in `accesses` of the accesses that may define the variable.
     pub writes: Vec<usize>,
     /// Whether the variable has no value, and is not allocated, when the unit is entered.
     pub is_undefined_on_entry: bool,
-    /// Whether the file shows a host of the unit.
+    /// Whether the unit has a host in this file.
     pub has_host: bool,
 }
 
@@ -75,9 +75,9 @@ fn is_dead(unit: &UnitAccesses, access: &DataAccess) -> bool {
         || bounds.any(|(lower, upper)| Condition::at_most(lower, upper) == Some(Condition::False))
 }
 
-/// Tests whether a symbol is a variable of intrinsic type that has elements and no other name.
+/// Tests whether a symbol is a variable of intrinsic type that is not empty and has no alias.
 ///
-/// A derived type may have default values, and defined assignments.
+/// Derived types are excluded because they may have default values and defined assignments.
 pub fn is_plain_data(symbol: &Symbol) -> bool {
     let is_intrinsic = symbol.type_.is_some_and(|type_| {
         type_.derived().is_none() && !matches!(type_.base, BaseType::Unknown | BaseType::Unlimited)
@@ -126,8 +126,9 @@ impl<'a> TrackedVariable<'a> {
             && !earlier.guard.conjuncts().iter().any(excludes)
     }
 
-    /// Tests whether a read only copies the variable before it is set, and the copy may never be used. The copy is a
-    /// buffer that a procedure may fill, or the value of the previous iteration, which the first iteration may skip.
+    /// Tests whether a read only copies the undefined variable, as in `old = x`, and the copy may never be used. Either
+    /// a procedure may overwrite the copy, or the copy holds the previous iteration's value, which the first iteration
+    /// may ignore.
     pub fn is_idle_copy(&self, read: &DataAccess) -> bool {
         let unit = self.unit;
         let Some((copy, _)) = unit.assignment_of(self.tree, read).filter(|(_, value)| value.span == read.span) else {
@@ -177,7 +178,7 @@ impl<'a> TrackedVariable<'a> {
     }
 }
 
-/// The severity and the words of a finding.
+/// The severity and the message of a finding.
 pub struct UndefinedUse<'l> {
     pub severity: Severity,
     pub message: String,

@@ -97,7 +97,7 @@ pub struct SurveyOutput {
     pub summary: bool,
 }
 
-/// A share of the files: those whose index has this remainder.
+/// The subset of the files that `--share` selects: the files whose index modulo `of` equals `number`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Share {
     /// The index of the share, from 0.

@@ -1,7 +1,7 @@
 //! `camfort-rs survey PATH…` and `camfort-rs survey merge FILE…`: classify and count the computations of each package.
 //!
-//! A file is analysed against the modules of its own package only. So a study can be split by package, or by `--share`,
-//! without changing its result. Only the counts of a file are retained.
+//! A file is analysed against the modules of its own package only. So a survey can be split by package, or by
+//! `--share`, without changing its result. Only the counts of a file are retained.
 
 pub mod arguments;
 
@@ -110,7 +110,7 @@ pub fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyhow::Resu
     Ok(exit)
 }
 
-/// Creates the file for rows, if one is requested.
+/// Creates the output file for the per-computation rows, if the user requested that file.
 fn row_file(output: &SurveyOutput) -> anyhow::Result<Option<NewFile>> {
     let path = output.output.as_ref().filter(|_| output.format.is_rows());
     let begin = |path: &PathBuf| NewFile::begin(path).with_context(|| format!("cannot write '{}'", path.display()));
@@ -155,7 +155,7 @@ fn merge(arguments: &MergeArguments, terminal: &mut Terminal) -> anyhow::Result<
     Ok(Exit::Clean)
 }
 
-/// Prints a study, or writes it to a file.
+/// Prints the results of a survey, or writes them to a file.
 fn print(
     study: &Study,
     output: &SurveyOutput,
@@ -208,7 +208,7 @@ struct SurveyRun {
     driver: Driver,
     share: Option<Share>,
     rows: Option<Box<dyn Rows + Send>>,
-    /// Whether the computations themselves are needed, for rows or locations, or only their counts.
+    /// Whether the individual computations are needed, for rows or locations. Otherwise only their counts are kept.
     keeps: bool,
     places: FirstOccurrences,
     results: Mutex<Results>,
@@ -286,8 +286,8 @@ fn sentence(failure: &FileFailure, path: &Path) -> String {
     }
 }
 
-/// Classifies the computations of a file that has no result yet, and saves the result at once. Returns it if it is
-/// needed later. An error refers to the partial results file.
+/// Classifies the computations of a file that has no result yet, and saves the result at once. Returns the result if it
+/// is needed later. An `Err` concerns the partial results file, not the source file.
 fn survey(
     results: &Mutex<Results>,
     session: &Session<'_, Survey>,

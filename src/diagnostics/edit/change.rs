@@ -7,7 +7,8 @@ use std::collections::BTreeSet;
 /// A replacement of whole lines.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct LineChange {
-    /// The first line to be replaced, from 1; or, with a count of 0, the line above which the new ones go.
+    /// The number of the first line to replace, counted from 1. If `line_count` is 0, the new lines are inserted above
+    /// this line.
     pub first_line: u32,
     /// Number of lines to be replaced.
     pub line_count: u32,
@@ -16,7 +17,7 @@ pub struct LineChange {
 }
 
 impl LineChange {
-    /// Returns the new lines as text, or `None` if one isn't Unicode.
+    /// Returns the new lines as strings, or `None` if a line is not valid UTF-8.
     pub fn unicode_lines(&self) -> Option<Vec<&str>> {
         self.lines.iter().map(|line| std::str::from_utf8(line).ok()).collect()
     }

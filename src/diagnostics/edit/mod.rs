@@ -30,7 +30,8 @@ const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 /// A comment line to insert before an existing line.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LineInsertion {
-    /// The number of the original line, from 1, above which it is inserted. A larger number means the last line.
+    /// The number of the original line above which the new line is inserted, counted from 1. A number beyond the end of
+    /// the file means the last line.
     pub before_line: u32,
     /// The line, without line end.
     pub text: Vec<u8>,

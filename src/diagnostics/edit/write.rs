@@ -1,4 +1,4 @@
-//! Replacing a file in one step, or not at all.
+//! Replaces files atomically.
 
 use std::ffi::OsString;
 use std::fs::{self, File, Metadata, OpenOptions};
@@ -12,7 +12,7 @@ use super::temporary::Temporary;
 /// The reason why a file was not written. The file is unchanged.
 #[derive(Debug, thiserror::Error)]
 pub enum WriteError {
-    /// The file's mode, or the system, forbids writing to it.
+    /// The file's permissions or the operating system forbid writing to the file.
     #[error("'{}' is read-only", .0.display())]
     ReadOnly(PathBuf),
     /// Another program has modified the file since it was read.
@@ -21,7 +21,7 @@ pub enum WriteError {
     /// The path is a directory, a device or a pipe.
     #[error("'{}' is not a regular file", .0.display())]
     NotARegularFile(PathBuf),
-    /// The file belongs to another user or group, and the current user cannot preserve that.
+    /// The file belongs to another user or group, and the current user cannot preserve that ownership.
     #[error("'{}' would lose its owner or group, because camfort-rs runs as a different user", .0.display())]
     OwnerLost(PathBuf),
     /// An extended attribute could not be copied to the new file.

@@ -101,7 +101,7 @@ struct Excerpt {
 }
 
 struct MarkedRange {
-    /// The range in bytes of the excerpt.
+    /// The marked range, as byte offsets into the excerpt.
     range: Range<usize>,
     label: String,
     is_primary: bool,

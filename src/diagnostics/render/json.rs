@@ -85,7 +85,7 @@ impl JsonDocument {
     }
 }
 
-/// A list of the document, each element on its own line.
+/// One array of the JSON document, with each element on its own line.
 #[derive(Debug, Default)]
 struct JsonList {
     has_elements: bool,
@@ -131,7 +131,7 @@ pub struct Records {
     pub file: Option<String>,
     /// The entries, in source order.
     pub entries: Vec<String>,
-    /// Its findings.
+    /// The findings of the file.
     pub findings: Vec<Piece>,
 }
 

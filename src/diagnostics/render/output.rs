@@ -68,7 +68,7 @@ pub struct Output {
     pub registry: Registry,
     /// The configured levels of the rules.
     pub levels: Levels,
-    /// The findings that the coverage line stands for.
+    /// The policy for findings that are only counted in the coverage line.
     pub gaps: GapPolicy,
     /// The lowest severity that is shown. JSON ignores it and contains every finding.
     pub lowest_severity: Severity,
@@ -77,7 +77,7 @@ pub struct Output {
     /// The URL of a rule's page, with `{code}` as a placeholder. If it is set, the `full` format shows codes as
     /// terminal links.
     pub rule_url: Option<String>,
-    /// The working directory, to which services expect paths to be relative.
+    /// The working directory. CI services expect paths to be relative to this directory.
     pub root: PathBuf,
     /// The external causes reported so far.
     pub causes: Causes,
@@ -144,12 +144,12 @@ pub struct Rendered {
     content: DocumentContent,
 }
 
-/// The data that is retained of a finding after rendering.
+/// The information about a finding that is retained after rendering.
 #[derive(Clone, Copy, Debug)]
 pub struct Reported {
     /// The severity, after applying the configuration.
     pub severity: Severity,
-    /// The rule that reported it.
+    /// The rule that reported the finding.
     pub rule: &'static Rule,
     /// A hash that is equal for duplicate findings.
     identity: u128,
@@ -270,7 +270,8 @@ impl Document {
         }
     }
 
-    /// Sets the closing sentences of the run. A page includes them, because its reader does not see the terminal.
+    /// Sets the closing sentences of the run. The HTML format includes them, because its reader does not see the
+    /// terminal.
     pub fn set_closing(&mut self, text: &str) {
         text.clone_into(&mut self.closing);
     }

@@ -22,7 +22,7 @@ const FINGERPRINT: &str = "lineText/v1";
 /// The text after the results.
 pub const TAIL: &str = "\n]}]}\n";
 
-/// 3.18 `tool`, which has one component.
+/// `tool` (section 3.18), which has one component.
 #[derive(Serialize)]
 struct Tool {
     driver: ToolComponent,
@@ -56,7 +56,7 @@ struct ReportingConfiguration {
     level: &'static str,
 }
 
-/// 3.11 `message`, and 3.12 `multiformatMessageString`
+/// `message` (section 3.11) and `multiformatMessageString` (section 3.12).
 #[derive(Serialize)]
 struct Message {
     text: String,
@@ -106,7 +106,7 @@ struct ArtifactLocation {
     uri: String,
 }
 
-/// 3.30, a text region of line and column
+/// `region` (section 3.30), given as lines and columns.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct TextRegion {
@@ -202,7 +202,7 @@ pub fn result(
     })
 }
 
-/// Returns SARIF's name for a level. Only one differs from ours.
+/// Returns SARIF's name for a level. Only the name for `off` differs from ours.
 fn level(level: Level) -> &'static str {
     if level == Level::Off { "none" } else { level.name() }
 }

@@ -11,9 +11,9 @@ pub type Model = BTreeMap<SymbolicVariable, i64>;
 /// Whether a condition can hold.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Satisfiable {
-    /// It holds with these values.
+    /// The condition holds with these values.
     Model(Model),
-    /// It never holds.
+    /// The condition never holds.
     No,
     /// The limit was reached, or the approximation of a non-linear operation is too weak.
     Unknown,

@@ -36,7 +36,7 @@ impl VariableBounds {
         self.of[variable as usize]
     }
 
-    /// Returns the greatest value of a factor times a variable.
+    /// Returns the greatest value of `factor * variable` within the bounds.
     fn greatest(&self, variable: Variable, factor: i64) -> Option<i64> {
         let (least, most) = self.get(variable);
         let bound = if factor > 0 { most } else { least };
@@ -82,7 +82,7 @@ impl VariableBounds {
         changed
     }
 
-    /// Returns the greatest value of a row times a sign.
+    /// Returns the greatest value of `sign * row` within the bounds.
     fn greatest_of(&self, row: &Row, sign: i64) -> Option<i64> {
         row.terms().try_fold(row.constant_term().checked_mul(sign)?, |sum, (&variable, factor)| {
             sum.checked_add(self.greatest(variable, factor * sign)?)

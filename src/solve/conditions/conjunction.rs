@@ -107,7 +107,7 @@ impl Sets {
     }
 }
 
-/// Puts all variables of a formula into one set, with the first one.
+/// Merges the sets of all variables of a formula with the set of `first`.
 fn unite_variables(sets: &mut Sets, formula: &LinearFormula, first: &mut Option<Variable>) {
     match formula {
         LinearFormula::All(parts) | LinearFormula::Any(parts) => {

@@ -10,7 +10,7 @@ use crate::symbolic::{Affine, Applied, Atom, Condition, Operation, Relation, Sym
 /// A variable of a problem.
 pub type Variable = u32;
 
-/// A sum over variables.
+/// A linear expression over solver variables.
 pub type Row = Affine<Variable, 4>;
 
 /// A formula over rows.
@@ -86,7 +86,8 @@ impl Problem {
         self.count as usize
     }
 
-    /// Returns the solver variable for a symbolic variable. If it is also used as a Boolean, this is its numeric value.
+    /// Returns the solver variable for a symbolic variable. If the symbolic variable is also used as a Boolean, the
+    /// result stands for its numeric value.
     pub fn variable_of(&self, place: SymbolicVariable) -> Option<Variable> {
         self.variables.get(&Atom::SymbolicVariable(place)).or_else(|| self.truths.get(&place)).copied()
     }
@@ -102,8 +103,9 @@ impl Problem {
         numbers.chain(truths.map(|(&place, &variable)| (place, variable)))
     }
 
-    /// Returns a linear special case of the problem. It fixes each divisor, and all operands of each product except the
-    /// first or the last, at their `values`. Returns `None` if the problem is already linear, or on overflow.
+    /// Returns a linear special case of the problem. Each divisor is fixed at its entry in `values`. So are all
+    /// operands of each product except one: the first if `first` is set, and otherwise the last. Returns `None` if the
+    /// problem is already linear, or on overflow.
     pub fn linearised(&self, values: &[i64], first: bool) -> Option<Problem> {
         if self.inexact.is_empty() {
             return None;

@@ -54,7 +54,7 @@ pub struct ConditionSolver {
     /// usually has a similar model.
     counterexample: Valuation,
     example: Valuation,
-    /// The remaining work, in conjunctions of the native procedure. A query to Z3 counts as many.
+    /// The remaining work budget, counted in conjunctions of the native procedure. One query to Z3 costs `WORK_OF_Z3`.
     left: u32,
 }
 
@@ -64,7 +64,8 @@ const MAX_WORK: u32 = 4_000;
 /// The work that one query to Z3 counts as.
 const WORK_OF_Z3: u32 = 50;
 
-/// The maximum number of variables in a query to Z3. It is meant for problems with hard arithmetic, not for long ones.
+/// The maximum number of variables in a query to Z3. Z3 is used for problems with hard arithmetic, not for large
+/// problems.
 const MAX_VARIABLES_FOR_Z3: usize = 16;
 
 impl ConditionSolver {

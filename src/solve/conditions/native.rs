@@ -12,10 +12,12 @@ use crate::symbolic::Condition;
 /// The maximum number of conjunctions examined for one query.
 const MAX_CASES: u32 = 100;
 
-/// The number of conjunctions examined when only a *no* matters. Unsatisfiability usually shows early.
+/// The maximum number of conjunctions examined if the caller only needs a proof of unsatisfiability, which is usually
+/// found early.
 const FEWEST_CASES: u32 = 10;
 
-/// The work limit when only a *no* matters. One conjunction costs the square of the number of variables.
+/// The work limit if the caller only needs a proof of unsatisfiability. One conjunction costs the square of the number
+/// of variables.
 const WORK_FOR_NO: usize = 60_000;
 
 /// The answer of the native procedure, and the work that it took.

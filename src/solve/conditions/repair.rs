@@ -126,8 +126,8 @@ impl Valuation {
     }
 }
 
-/// Returns the change of a variable with coefficient `factor` that makes a term with this value satisfy the relation to
-/// 0.
+/// Returns the amount to add to a variable so that a term satisfies its relation to 0. `value` is the current value of
+/// the term, and `factor` is the coefficient of the variable.
 fn change_of(relation: Relation, value: i64, factor: i64) -> Option<i64> {
     match relation {
         Relation::NotNegative if value >= 0 => None,

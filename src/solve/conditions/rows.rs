@@ -62,7 +62,7 @@ impl Inequalities {
         self.sums.split_off(kept)
     }
 
-    /// Returns the variable whose elimination adds fewest sums.
+    /// Returns the variable whose elimination adds the fewest rows.
     pub fn cheapest(&self, counts: &mut [(usize, usize)]) -> Option<Variable> {
         counts.iter_mut().for_each(|count| *count = (0, 0));
         for (&variable, factor) in self.sums.iter().flat_map(Row::terms) {

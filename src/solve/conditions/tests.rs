@@ -50,8 +50,7 @@ fn conditions() -> impl Strategy<Value = Condition> {
     })
 }
 
-/// Whether it holds for any small values; a condition that is not defined somewhere (division by 0) does not hold
-/// there.
+/// Returns whether a condition holds for some small values. Values that cause a division by 0 do not count.
 fn holds_somewhere(condition: &Condition) -> bool {
     let values = || VALUES.clone();
     let truths = || 0..2_i64;

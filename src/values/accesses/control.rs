@@ -27,7 +27,7 @@ pub(super) struct CounterStart {
 /// A construct that has begun and not ended.
 struct ControlFrame {
     last: StatementId,
-    /// The guard of its first statement.
+    /// The guard of the first statement of the construct.
     guard: Condition,
     mark: ChangeMark,
     kind: ControlFrameKind,
@@ -36,7 +36,8 @@ struct ControlFrame {
 enum ControlFrameKind {
     Loop {
         id: AccessLoopId,
-        /// The condition that control leaves the loop for the statement after it, if it may go elsewhere.
+        /// The condition that execution continues directly after the loop, if a jump may leave the loop for somewhere
+        /// else.
         completes: Option<Condition>,
     },
     Branches {
@@ -57,7 +58,7 @@ struct ForwardJump {
     target: StatementId,
     guard: Condition,
     mark: ChangeMark,
-    /// The innermost loop that contains both ends.
+    /// The innermost loop that contains both the jump and its target.
     scope: Option<AccessLoopId>,
 }
 
@@ -171,7 +172,7 @@ impl<'a, 't> ControlState<'a, 't> {
         self.scalars.forget_since(frame.mark);
     }
 
-    /// Leaves the current path for the point before a statement, or leaves the unit.
+    /// Ends the current path with a jump to `target`, or with an exit from the unit if there is no target.
     pub fn jump(&mut self, from: StatementId, target: Option<StatementId>) {
         let mut guard = std::mem::replace(&mut self.guard, Condition::False);
         let current = self.scalars.scope;
@@ -193,7 +194,7 @@ impl<'a, 't> ControlState<'a, 't> {
         }
     }
 
-    /// Leaves the current path for the next iteration of the loop with this header, or for the end of that loop.
+    /// Ends the current path with a CYCLE, or an EXIT if `is_exit` is set, of the loop with this header.
     pub fn leave_iteration(&mut self, header: StatementId, is_exit: bool) {
         self.guard = Condition::False;
         let current = self.scalars.scope;
@@ -211,7 +212,7 @@ impl<'a, 't> ControlState<'a, 't> {
         self.scalars.scope = current;
     }
 
-    /// Merges the jumps to a statement into the current path.
+    /// Merges the paths that jump to `statement` into the current path.
     pub fn arrive(&mut self, statement: StatementId) {
         while let Some(index) = self.jumps.iter().rposition(|jump| jump.target <= statement) {
             let jump = self.jumps.remove(index);

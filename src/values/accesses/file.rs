@@ -53,14 +53,15 @@ impl<'t> FileAccesses<'t> {
         }
     }
 
-    /// Returns the accesses of a unit. If its constructs are nested too deeply, it has none and all its variables have
-    /// [escaped](UnitAccesses::escaped).
+    /// Returns the accesses of a unit. If its constructs are nested too deeply, the result has no accesses and all
+    /// variables have [escaped](UnitAccesses::escaped).
     pub fn unit(&self, id: UnitId) -> &UnitAccesses {
         self.units[id].get_or_init(|| self.unit_with_values(id, &[]).0)
     }
 
-    /// Reanalyses a unit, and also evaluates integer expressions that are not part of its statements, such as those
-    /// of directives. Each is evaluated before the statement that comes with it; they must be in source order.
+    /// Reanalyses a unit, and also evaluates integer expressions that are not part of its statements, such as those of
+    /// directives. Each of the `probes` is evaluated just before the statement that it is paired with. The probes must
+    /// be in source order.
     pub fn unit_with_values(
         &self,
         id: UnitId,

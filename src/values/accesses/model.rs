@@ -85,11 +85,12 @@ pub struct DataAccess {
     pub variable: ArrayKey,
     /// The effect.
     pub kind: AccessKind,
-    /// One subscript for each dimension of each array in the reference, from left to right. A scalar has none.
+    /// One subscript for each dimension of each array in the reference, from left to right. The list is empty for a
+    /// scalar.
     pub subscripts: Vec<AccessSubscript>,
     /// The innermost loop around the access. The header of a counted loop is outside that loop.
     pub innermost: Option<AccessLoopId>,
-    /// The guard. It does not include the ranges of the loop counters.
+    /// The condition under which the access is executed. It does not include the ranges of the loop counters.
     pub guard: Condition,
     /// Whether a mask may suppress the access or make it irrelevant: WHERE, MERGE, a MASK argument, an implied DO, or
     /// another operand of `.and.` or `.or.`.
@@ -111,7 +112,7 @@ pub struct AccessLoop {
     pub last: StatementId,
     /// The loop around this one.
     pub parent: Option<AccessLoopId>,
-    /// The counter. DO WHILE and a DO without control have none.
+    /// The counter, or `None` for DO WHILE and for a DO without loop control.
     pub counter: Option<LoopCounter>,
     /// The guard of the header.
     pub guard: Condition,
@@ -124,9 +125,9 @@ pub struct AccessLoop {
 pub struct StatementPoint {
     /// The statement.
     pub statement: StatementId,
-    /// The innermost loop around it.
+    /// The innermost loop around the statement.
     pub innermost: Option<AccessLoopId>,
-    /// The condition under which it is executed.
+    /// The condition under which the statement is executed.
     pub guard: Condition,
 }
 
@@ -135,9 +136,9 @@ pub struct StatementPoint {
 pub struct LoopCounter {
     /// The variable in the program.
     pub symbol: SymbolId,
-    /// Its value in an iteration.
+    /// The symbolic variable for the counter's value in an iteration.
     pub variable: SymbolicVariable,
-    /// Its first value.
+    /// The first value of the counter.
     pub first: Term,
     /// The bound at which the loop ends.
     pub limit: Term,
@@ -151,7 +152,8 @@ impl LoopCounter {
         Some(if self.step? > 0 { (&self.first, &self.limit) } else { (&self.limit, &self.first) })
     }
 
-    /// Returns the condition that the counter has one of its values. Returns `None` if the step is not constant.
+    /// Returns the condition that the counter has a value that the loop assigns to it. Returns `None` if the step is
+    /// not constant.
     pub fn range(&self) -> Option<Condition> {
         let ((lower, upper), value) = (self.bounds()?, place_term(self.variable));
         let on_grid = match self.step?.checked_abs()? {
@@ -165,7 +167,7 @@ impl LoopCounter {
 /// The meaning of a symbolic variable.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ValueOrigin {
-    /// The counter of the loop that is its scope.
+    /// The counter of the loop that `ValueInfo::scope` names.
     Counter,
     /// The value of a scalar variable on entry to the unit.
     Entry(ArrayKey),
@@ -182,7 +184,7 @@ pub enum ValueOrigin {
 pub struct ValueInfo {
     /// The source-level value that the variable stands for.
     pub origin: ValueOrigin,
-    /// The innermost loop whose iterations may give it different values.
+    /// The innermost loop in which the symbolic variable may have a different value in each iteration.
     pub scope: Option<AccessLoopId>,
     /// Fortran text for messages, in lower case.
     pub text: String,
@@ -202,8 +204,8 @@ pub struct UnitAccesses {
     /// The variables that may be accessed where the unit does not name them, because of DATA, NAMELIST, EQUIVALENCE,
     /// an image selector or LOC.
     pub escaped: FxHashSet<SymbolId>,
-    /// The disjoint ranges of statements that a backward jump may repeat. They are not loops: a symbolic variable may
-    /// have a different value in each pass, although its scope does not say so.
+    /// The disjoint ranges of statements that a backward jump may repeat. These ranges are not modelled as loops, so a
+    /// symbolic variable may change between passes although its scope does not show that.
     pub cycles: Vec<RangeInclusive<StatementId>>,
     /// The last statement and guard of each branch that ends with a CALL or with output, as error handlers do.
     pub possible_stops: Vec<(StatementId, Condition)>,
@@ -220,7 +222,7 @@ impl UnitAccesses {
         &from_first[..from_first.partition_point(|one| one.statement <= *statements.end())]
     }
 
-    /// Returns the context of a statement, followed by that of the action of a one-line IF or FORALL.
+    /// Returns the context of a statement. For a one-line IF or FORALL, the context of its action follows.
     pub fn points(&self, statement: StatementId) -> &[StatementPoint] {
         let from_first = &self.points[self.points.partition_point(|point| point.statement < statement)..];
         &from_first[..from_first.partition_point(|point| point.statement == statement)]
@@ -239,7 +241,7 @@ impl UnitAccesses {
         outer.is_none_or(|outer| inner.is_some_and(|inner| encloses(outer, inner)))
     }
 
-    /// Returns the innermost loop that is or encloses each of two loops.
+    /// Returns the innermost loop that contains both loops. A loop counts as containing itself.
     pub fn common_loop(&self, left: Option<AccessLoopId>, right: Option<AccessLoopId>) -> Option<AccessLoopId> {
         self.chain(left).find(|&id| self.is_inside(right, Some(id)))
     }

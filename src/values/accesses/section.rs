@@ -3,13 +3,13 @@
 use super::model::{AccessKind, AccessLoopId, AccessSubscript, DataAccess, SymbolicRange, UnitAccesses, ValueOrigin};
 use crate::symbolic::{Atom, Condition, SymbolicVariable, Term, any_place, place_term};
 
-/// A box that contains the elements of an access.
+/// A rectangular array section that contains all elements of an access.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct AccessSection {
     /// The range of each dimension.
     pub ranges: Vec<SymbolicRange>,
-    /// Whether every element of the box is certainly accessed, provided that no loop is empty. A missing bound is then
-    /// the bound of the array. The exact sections of writes are the elements that a loop nest must write.
+    /// Whether every element of the section is certainly accessed, provided that no loop is empty. A missing bound is
+    /// then the bound of the array. For a write, an exact section lists elements that the loop nest must write.
     pub is_exact: bool,
 }
 
@@ -64,7 +64,8 @@ impl UnitAccesses {
         !any_place(term, &mut |variable| !self.is_fixed_in(variable, iteration))
     }
 
-    /// Tests whether an access is unconditional in a rectangular nest whose counters each walk through one dimension.
+    /// Tests whether an access is unconditional, and is in a rectangular loop nest in which each counter indexes one
+    /// dimension.
     fn fills_section(&self, access: &DataAccess, outer: Option<AccessLoopId>) -> bool {
         let context = outer.map_or(&Condition::True, |id| &self.loops[id].guard);
         let is_certain = !access.is_masked && !matches!(access.kind, AccessKind::MayRead | AccessKind::MayWrite);

@@ -17,7 +17,7 @@ const MAX_SECTIONS: usize = 12;
 pub(super) struct AccessSummary {
     /// The dummy arguments in order. An alternate return is `None`.
     pub dummies: Vec<Option<SummarisedDummy>>,
-    /// The scalar variable whose value on entry each symbolic variable stands for.
+    /// For each symbolic variable, the scalar whose value on entry it stands for.
     pub inputs: Vec<(SymbolicVariable, ArrayKey)>,
 }
 
@@ -33,12 +33,12 @@ pub(super) struct SummarisedDummy {
 /// The accesses to one dummy argument.
 #[derive(Debug)]
 pub(super) struct DummySections {
-    /// The declared bounds. A scalar has none.
+    /// The declared bounds. The list is empty for a scalar.
     pub bounds: Vec<SymbolicRange>,
     pub is_assumed_shape: bool,
     /// Sections that the procedure certainly reads before it writes any element, each with its reference.
     pub reads: Vec<(AccessSection, Span)>,
-    /// Whether the procedure has a read of any kind.
+    /// Whether the procedure may read the dummy argument at all.
     pub may_read: bool,
     /// Sections that together contain all elements that the procedure may write.
     pub writes: Vec<AccessSection>,

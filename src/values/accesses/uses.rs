@@ -25,7 +25,7 @@ pub(super) struct VariableUse<'t> {
     pub statement: StatementId,
     pub span: Span,
     pub symbol: SymbolId,
-    /// The parts of the designator. A name that is not parsed as a designator has none.
+    /// The parts of the designator. The list is empty for a name that is not parsed as a designator.
     pub parts: &'t [Part],
     pub kind: AccessKind,
     pub is_masked: bool,
@@ -56,7 +56,7 @@ impl SummarisedCall<'_> {
 pub(super) struct UnitUses<'t> {
     /// The uses in the order of their statements, and within a statement in the order of execution.
     pub uses: Vec<VariableUse<'t>>,
-    /// The statements, in order, that may change a variable that is not local without naming it.
+    /// The statements that may change a non-local variable without naming it, in source order.
     pub calls: Vec<StatementId>,
     pub escaped: FxHashSet<SymbolId>,
 }
@@ -329,7 +329,8 @@ impl<'t> VariableUseCollector<'_, 't> {
         }
     }
 
-    /// Returns a use if an actual argument is a variable. Records the reads of its subscripts, or of its operands.
+    /// Returns the use of an actual argument that is a variable. Also records the reads in the subscripts of the
+    /// variable, or in the operands of any other argument.
     fn passed_variable(&mut self, argument: &'t Argument) -> Option<VariableUse<'t>> {
         let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
         if let Some(Expression { kind: ExpressionKind::Reference(reference), .. }) = argument.expression() {

@@ -27,9 +27,9 @@ pub(super) type ChangedStorage = Option<SymbolId>;
 /// The treatment of the integer constants that a unit gets from a module, a host or an include file.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum OuterConstants {
-    /// They have their declared values.
+    /// The constants have their declared values.
     Folded,
-    /// They are unknown, like settings that are chosen for each build.
+    /// The constants have unknown values, like settings that are chosen for each build.
     Symbolic,
 }
 
@@ -71,7 +71,8 @@ pub(super) struct ScalarState<'a, 't> {
     /// The position in `log` of the last change of each variable.
     last_changes: FxHashMap<ChangedStorage, usize>,
     scalars: FxHashMap<(ArrayKey, usize), SymbolicVariable>,
-    /// The variable for each expression that is not modelled, by its text and the versions of its operands.
+    /// The symbolic variable for each unmodelled expression, keyed by the text of the expression and the versions of
+    /// its operands.
     expressions: FxHashMap<(String, Vec<(SymbolId, usize)>), SymbolicVariable>,
 }
 
@@ -177,7 +178,7 @@ impl<'a, 't> ScalarState<'a, 't> {
         self.push(ValueInfo { origin, scope: self.scope, text, operands: Vec::new() })
     }
 
-    /// Creates a condition on the flow of control about which nothing is known.
+    /// Creates an unknown condition that stands for unmodelled control flow.
     pub fn unknown_condition(&mut self) -> Condition {
         Condition::Logical(self.fresh(ValueOrigin::Control, String::new()), true)
     }
@@ -187,7 +188,7 @@ impl<'a, 't> ScalarState<'a, 't> {
         SymbolicVariable(self.values.len() as u32 - 1)
     }
 
-    /// Makes messages call a value by the name of a variable that holds it, as `ie` does after `ie = grid%iec`.
+    /// Names a value, for messages, after a variable that holds it: `ie` after `ie = grid%iec`.
     pub fn rename(&mut self, term: &Term, symbol: SymbolId) {
         if let Some((&Atom::SymbolicVariable(variable), 1)) = term.single_term()
             && term.constant_term() == 0
@@ -230,7 +231,7 @@ impl<'a, 't> ScalarState<'a, 't> {
         variable
     }
 
-    /// Returns the variable for the given expressions that are not modelled, joined by an operator.
+    /// Returns the symbolic variable that stands for an unmodelled operation: `expressions` joined by `operator`.
     fn opaque(&mut self, expressions: &[&Expression], operator: &str) -> SymbolicVariable {
         let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
         let (mut operands, mut versions, mut is_repeatable) = (Vec::new(), Vec::new(), true);

@@ -20,7 +20,8 @@ use crate::syntax::{
 
 /// Returns the accesses of a unit. `changed_inside` holds the variables that its internal procedures may change.
 ///
-/// Also returns the value of each of the `probes` before its statement, if it is an integer. They are in source order.
+/// Also returns the value that each integer expression in `probes` has just before its statement. The probes must be in
+/// source order.
 pub(super) fn walk<'t>(
     procedures: &FileProcedures<'t>,
     unit: UnitId,

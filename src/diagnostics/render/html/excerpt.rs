@@ -18,7 +18,7 @@ const MAX_LINE_LENGTH: usize = 400;
 /// The maximum number of merged findings whose source is shown.
 const MAX_REPEATS_SHOWN: usize = 10;
 
-/// The lines of one file.
+/// The source lines that are shown from one file.
 #[derive(Serialize)]
 pub struct FileExcerpt {
     /// The file, unless it is the file of the finding.
