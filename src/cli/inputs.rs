@@ -213,6 +213,13 @@ impl DataCoverage {
         if let Some(reason) = &result.failure {
             return Some(format!("cannot read '{path}': {reason}"));
         }
+        if result.lacks_groups {
+            let reason = match file.bytes {
+                Some(_) => "no namelist group was found in it",
+                None => "namelist groups are checked only in regular files",
+            };
+            return Some(format!("'{path}' is not checked: {reason}"));
+        }
         if let Some(groups) = &result.namelists {
             self.has_gaps |= groups.checked_groups < groups.groups || groups.skipped_values > 0;
             let rest =

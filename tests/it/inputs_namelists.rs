@@ -204,3 +204,57 @@ fn the_examples_of_the_manual_are_what_the_program_prints() {
     let markdown = folder.run(&["inputs", "--namelists=markdown"]).output;
     assert!(markdown.contains("| `drag` | `real` | `0.0025` | bottom drag coefficient |  |\n"), "{markdown}");
 }
+
+/// Returns a program that executes the statements `reading`, and then requires `n` of the group `g` to be positive.
+fn tester(reading: &str) -> String {
+    format!(
+        "program p\nimplicit none\ninteger :: n = 0, k = 0, status\nnamelist /g/ n, k\n{reading}\n\
+         if (n < 1) error stop 'n'\nend program\n"
+    )
+}
+
+#[test]
+fn a_file_of_defaults_may_set_what_the_checked_file_omits() {
+    let source = tester("open (10, file='defaults.nml')\nread (10, g)\nopen (11, file='run.nml')\nread (11, g)");
+    assert_findings(&[("p.f90", &source)], &[("&g k = 1 /\n", ""), ("&g n = 0 /\n", "1:8 I002 error")]);
+}
+
+#[test]
+fn a_missing_include_file_may_change_a_value() {
+    let source = tester("open (10, file='run.nml')\nread (10, g)\ninclude 'missing.inc'");
+    assert_findings(&[("p.f90", &source)], &[("&g n = 0 /\n", "")]);
+}
+
+#[test]
+fn the_tests_of_a_program_that_opens_another_file_do_not_apply() {
+    let model = tester("open (10, file='run.nml')\nread (10, g)");
+    let post = model.replace("run.nml", "post.nml").replace("n < 1", "n < 10").replace("program p", "program post");
+    assert_findings(&[("model.f90", &model), ("post.f90", &post)], &[("&g n = 1 /\n", "")]);
+}
+
+#[test]
+fn a_file_without_any_group_is_not_a_success() {
+    let source = tester("n = 1\nopen (10, file='run.nml')\nread (10, g, iostat=status)");
+    let folder = Folder::with(&[("p.f90", &source), ("run.nml", "& g\n n = 0\n/\n")]);
+    let ran = folder.run(&["inputs", "--check=run.nml"]);
+    assert_eq!(ran.status, 2);
+    assert!(ran.notes.contains("no namelist group was found in it"), "{}", ran.notes);
+}
+
+#[test]
+fn a_variable_of_a_missing_module_has_no_implicit_type() {
+    let source = "program p\nuse missing\nnamelist /g/ name\nopen (10, file='run.nml')\nread (10, g)\nend program\n";
+    assert_findings(&[("p.f90", source)], &[("&g name = 'abc' /\n", "")]);
+}
+
+#[test]
+fn a_huge_repeat_count_is_not_expanded() {
+    let source = reader("s", "real, allocatable :: z(:)\nnamelist /g/ z");
+    assert_findings(&[("s.f90", &source)], &[("&g z = 200000000*1.0, x = 1 /\n", "1:23 I005 error")]);
+}
+
+#[test]
+fn a_string_over_several_lines_may_look_like_an_assignment() {
+    let source = reader("s", "character(20) :: a\nnamelist /g/ a");
+    assert!(!findings(&[("s.f90", &source)], "&g a = 'one\n x=1' /\n").contains("error"));
+}

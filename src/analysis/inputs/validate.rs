@@ -32,6 +32,8 @@ pub struct InputFile {
     /// The text that a plan reads instead of the file on disk.
     text: Option<Arc<str>>,
     outline: NamelistOutline,
+    /// Whether it is a regular file that is too large to be held in memory.
+    is_large: bool,
     /// The reason why it cannot be read.
     failure: Option<String>,
 }
@@ -39,19 +41,29 @@ pub struct InputFile {
 impl InputFile {
     /// Loads a file from disk. A failure to read it is reported when it is validated.
     pub fn load(name: Option<&str>, path: PathBuf) -> Self {
-        let is_small = std::fs::metadata(&path).map(|file| file.is_file() && file.len() <= MAX_LOADED_BYTES);
+        let metadata = std::fs::metadata(&path);
+        let is_large = metadata.as_ref().is_ok_and(|file| file.len() > MAX_LOADED_BYTES);
+        let is_small = metadata.map(|file| file.is_file() && !is_large);
         let (bytes, failure) = match is_small.and_then(|is_small| is_small.then(|| files::read(&path)).transpose()) {
             Ok(bytes) => (bytes, None),
             Err(error) => (None, Some(error.to_string())),
         };
         let outline = NamelistOutline::new(bytes.as_deref().unwrap_or_default());
-        InputFile { name: name.map(str::to_owned), path, bytes, text: None, outline, failure }
+        InputFile { name: name.map(str::to_owned), path, bytes, text: None, outline, is_large, failure }
     }
 
     /// Creates a file with a text that may differ from the one on disk.
     pub fn with_text(name: Option<&str>, path: PathBuf, text: Arc<str>) -> Self {
         let (bytes, outline) = (Some(text.as_bytes().to_vec()), NamelistOutline::new(text.as_bytes()));
-        InputFile { name: name.map(str::to_owned), path, bytes, text: Some(text), outline, failure: None }
+        InputFile {
+            name: name.map(str::to_owned),
+            path,
+            bytes,
+            text: Some(text),
+            outline,
+            is_large: false,
+            failure: None,
+        }
     }
 
     /// Returns whether the file contains a namelist group.
@@ -98,6 +110,8 @@ pub struct FileValidation {
     pub has_plan: bool,
     /// Whether a plan followed the program into the file.
     is_read_by_plan: bool,
+    /// Whether the programs read only namelist groups from it, but no group was found in it.
+    pub lacks_groups: bool,
     /// The first line that no plan checked. In a namelist file, only lines outside the groups count.
     pub unchecked_from: Option<u32>,
     /// The reason why the file could not be read.
@@ -116,6 +130,8 @@ struct PlanOutcome<'p> {
     plan: &'p Plan,
     /// The namelist READs of the matched input.
     group_reads: Vec<&'p ReadStep>,
+    /// Whether the matched input also has READs of other records.
+    has_other_reads: bool,
     faults: Vec<(DataFault, Finding)>,
     unchecked_from: Option<u32>,
     failure: Option<String>,
@@ -126,47 +142,70 @@ struct PlanOutcome<'p> {
 pub fn validate(catalogue: Option<&Catalogue>, plans: &[&Plan], files: &[InputFile]) -> Validation {
     let mut validation = Validation::default();
     let mut outcomes: Vec<Vec<PlanOutcome<'_>>> = files.iter().map(|_| Vec::new()).collect();
-    for (index, plan) in plans.iter().enumerate() {
-        let mut reads = Vec::new();
-        add_group_reads(&plan.steps, &mut reads);
-        let matched: Vec<Option<DataPath>> = files.iter().map(|file| matched(catalogue, plan, &reads, file)).collect();
+    let reads: Vec<Vec<&ReadStep>> = plans.iter().map(|plan| reads_of(&plan.steps)).collect();
+    let inputs: Vec<Vec<Option<usize>>> =
+        files.iter().map(|file| matched_inputs(catalogue, plans, &reads, file)).collect();
+    for (index, (plan, reads)) in plans.iter().zip(&reads).enumerate() {
+        let data = |(file, inputs): (&InputFile, &Vec<Option<usize>>)| {
+            Some(DataPath { file: inputs[index]?, path: file.path.clone(), text: file.text.clone() })
+        };
+        let matched: Vec<Option<DataPath>> = files.iter().zip(&inputs).map(data).collect();
         let is_optional = |file: &InputFile| catalogue.is_some() && file.has_groups();
         if files.iter().zip(&matched).any(|(file, matched)| matched.is_none() && !is_optional(file)) {
             validation.skipped_plans.push(index);
         } else {
-            execute(plan, &reads, &matched, &mut outcomes);
+            execute(plan, reads, &matched, &mut outcomes);
         }
     }
     validation.files = files.iter().zip(outcomes).map(|(file, outcomes)| combine(catalogue, file, outcomes)).collect();
     validation
 }
 
-fn add_group_reads<'p>(steps: &'p [Step], reads: &mut Vec<&'p ReadStep>) {
+fn reads_of(steps: &[Step]) -> Vec<&ReadStep> {
+    let mut reads: Vec<&ReadStep> = Vec::new();
     for step in steps {
-        if let Step::Read(read) = step
-            && matches!(read.form, PlannedForm::Namelist(..))
-        {
+        if let Step::Read(read) = step {
             reads.push(read);
         }
-        step.parts().into_iter().for_each(|part| add_group_reads(part, reads));
+        step.parts().into_iter().for_each(|part| reads.extend(reads_of(part)));
     }
+    reads
 }
 
-/// Matches a file to an input of a plan. A namelist file is not matched merely because the plan has only one input: the
-/// input must have the file's name, or be the only one from which the plan reads one of the file's groups.
-fn matched(catalogue: Option<&Catalogue>, plan: &Plan, reads: &[&ReadStep], file: &InputFile) -> Option<DataPath> {
+fn is_group_read(read: &ReadStep) -> bool {
+    matches!(read.form, PlannedForm::Namelist(..))
+}
+
+/// Matches a file to an input of each plan. `reads` holds the READs of each plan.
+///
+/// A namelist file is not matched merely because a plan has only one input: the input must have the file's name. If no
+/// plan has such an input, the file is matched to the input from which one of its groups is read, provided that all
+/// plans together have only one such input.
+fn matched_inputs(
+    catalogue: Option<&Catalogue>,
+    plans: &[&Plan],
+    reads: &[Vec<&ReadStep>],
+    file: &InputFile,
+) -> Vec<Option<usize>> {
     let is_by_group = file.name.is_none() && catalogue.is_some_and(|catalogue| file.has_known_group(catalogue));
-    let name_of = |input: usize| PathBuf::from(plan.files[input].name.clone().unwrap_or_default());
-    let by_name = data_path(plan, file.name.as_deref(), file.path.clone()).map(|data| data.file);
-    let by_group = || {
-        let has_group = |name: &String| file.outline.groups.iter().any(|group| group.name.text == *name);
-        let reads = reads.iter().filter(|read| matches!(&read.form, PlannedForm::Namelist(name, _) if has_group(name)));
-        let mut inputs = reads.map(|read| read.file).filter(|&input| !plan.files[input].is_scratch);
-        inputs.next().filter(|&first| inputs.all(|other| other == first))
+    let by_name = |plan: &&Plan| {
+        let input = data_path(plan, file.name.as_deref(), file.path.clone())?.file;
+        let name = PathBuf::from(plan.files[input].name.clone().unwrap_or_default());
+        (!is_by_group || name.file_name() == file.path.file_name()).then_some(input)
     };
-    let input = by_name.filter(|&input| !is_by_group || name_of(input).file_name() == file.path.file_name());
-    let input = input.or_else(|| by_group().filter(|_| is_by_group))?;
-    Some(DataPath { file: input, path: file.path.clone(), text: file.text.clone() })
+    let mut inputs: Vec<Option<usize>> = plans.iter().map(by_name).collect();
+    if is_by_group && inputs.iter().all(Option::is_none) {
+        let has_group = |name: &String| file.outline.groups.iter().any(|group| group.name.text == *name);
+        let all_reads = reads.iter().enumerate().flat_map(|(plan, reads)| reads.iter().map(move |read| (plan, read)));
+        let mut candidates = all_reads
+            .filter(|(_, read)| matches!(&read.form, PlannedForm::Namelist(name, _) if has_group(name)))
+            .map(|(plan, read)| (plan, read.file))
+            .filter(|&(plan, input)| !plans[plan].files[input].is_scratch);
+        if let Some((plan, input)) = candidates.next().filter(|&first| candidates.all(|other| other == first)) {
+            inputs[plan] = Some(input);
+        }
+    }
+    inputs
 }
 
 /// Executes a plan on the files that are matched to its inputs. If several files are matched to one input, the plan is
@@ -191,9 +230,11 @@ fn execute<'p>(
         for (position, files) in by_input.iter().enumerate() {
             let Some(&(index, file)) = files.get(round) else { continue };
             let own = faults.iter().filter(|(fault, _)| fault.data == position);
+            let own_reads = || reads.iter().copied().filter(|read| read.file == file.file);
             outcomes[index].push(PlanOutcome {
                 plan,
-                group_reads: reads.iter().copied().filter(|read| read.file == file.file).collect(),
+                group_reads: own_reads().filter(|read| is_group_read(read)).collect(),
+                has_other_reads: !own_reads().all(is_group_read),
                 faults: own.map(|(fault, finding)| (DataFault::clone(fault), finding.clone())).collect(),
                 unchecked_from: checked.unchecked.iter().find(|(path, _)| *path == file.path).map(|(_, line)| *line),
                 failure: checked.unreadable.iter().find(|(path, _)| *path == file.path).map(|(_, why)| why.clone()),
@@ -212,6 +253,12 @@ fn combine(catalogue: Option<&Catalogue>, file: &InputFile, outcomes: Vec<PlanOu
         failure: outcomes.iter().find_map(|outcome| outcome.failure.clone()).or(file.failure.clone()),
         ..FileValidation::default()
     };
+    let expects_groups = |outcome: &PlanOutcome<'_>| !outcome.group_reads.is_empty() && !outcome.has_other_reads;
+    let has_error = |outcome: &PlanOutcome<'_>| outcome.faults.iter().any(|(_, it)| it.severity == Severity::Error);
+    result.lacks_groups = catalogue.is_some()
+        && result.has_plan
+        && !(file.has_groups() || file.is_large)
+        && outcomes.iter().all(|outcome| expects_groups(outcome) && !has_error(outcome));
     // A line of other data may happen to look like the start of a group.
     let is_other_data = result.has_plan && outcomes.iter().all(|outcome| outcome.group_reads.is_empty());
     let catalogue =
@@ -224,13 +271,15 @@ fn combine(catalogue: Option<&Catalogue>, file: &InputFile, outcomes: Vec<PlanOu
         result.unchecked_from = result.unchecked_from.and_then(|line| file.other_text_from(line));
     }
     let by_name = result.findings.len();
+    // A plan gives a variable whose declaration is missing its implicit type.
+    let knows_types = result.namelists.as_ref().is_none_or(|coverage| coverage.skipped_values == 0);
     for outcome in &outcomes {
         for (fault, finding) in &outcome.faults {
             let known = &mut result.findings[..by_name];
             if merge_violation(known, &failing_places, outcome, fault, finding) {
                 continue;
             }
-            if result.namelists.is_none() || adds_to(known, file, outcome, fault, finding) {
+            if result.namelists.is_none() || adds_to(known, knows_types, file, outcome, fault, finding) {
                 result.findings.push(finding.clone());
             }
         }
@@ -266,8 +315,10 @@ fn merge_violation(
 }
 
 /// Returns whether a fault that a plan finds in a namelist file is news after the findings of the catalogue.
+/// `knows_types` says whether the types of all variables in the file are known.
 fn adds_to(
     known: &[Finding],
+    knows_types: bool,
     file: &InputFile,
     outcome: &PlanOutcome<'_>,
     fault: &DataFault,
@@ -290,7 +341,7 @@ fn adds_to(
                 && assignments.all(|assignment| assignment.unclosed_string.is_none())
         }
         FactKind::NotAValue(..) | FactKind::UnknownName(..) | FactKind::Subscript(..) | FactKind::Overflows(..) => {
-            is_certain && known.iter().all(|other| other.severity < Severity::Error)
+            is_certain && knows_types && known.iter().all(|other| other.severity < Severity::Error)
         }
     }
 }

@@ -351,6 +351,10 @@ impl GroupReader<'_, '_> {
                 };
                 let scanned = self.value(run.variable, of, is_repeated);
                 (self.meet)(NamelistEvent::Value(element, scanned));
+                // Without bounds, further repetitions cannot be wrong, and there may be millions of them.
+                if is_repeated && run.elements.is_none() {
+                    self.list.drop_pending();
+                }
             }
             if self.list.pending() > 0 {
                 let place = self.cursor.place();

@@ -21,7 +21,7 @@ use crate::procedures::{FileProcedures, KnownProcedures};
 use crate::program::calls::{FileCalls, ProgramCalls};
 use crate::syntax::{
     ArgumentValue, Construct, DummyArgument, Expression as Syntax, ExpressionKind, Identifier, Intent, IoOperation,
-    Name, Prefix, Reference, Statement, StatementId, StatementKind, Tree, Unit, UnitId, UnitKind,
+    Name, Prefix, Reference, Statement, StatementId, StatementKind, Tree, Unit, UnitId, UnitKind, declarative,
 };
 use crate::workspace::FileView;
 
@@ -325,8 +325,22 @@ impl<'t> Lower<'t> {
                 None => self.referenced(id, node),
             };
             next = self.define_label(id, node);
+            if self.follows_missing_include(at) {
+                next = self.add(self.site(id), NodeKind::Lost);
+            }
         }
         next
+    }
+
+    /// Returns whether a missing include file stands between the statement with this index and an executable statement
+    /// before it.
+    fn follows_missing_include(&self, at: usize) -> bool {
+        let (statements, source) = (&self.tree().statements, &self.tree().source);
+        let Some(previous) = at.checked_sub(1).map(|before| &statements[self.own[before]]) else { return false };
+        let gap = previous.span.end..statements[self.own[at]].span.start;
+        source.missing_includes.iter().any(|(span, _)| gap.contains(&span.start))
+            && source.texts.index_at(previous.span.start) == source.texts.index_at(gap.end)
+            && !matches!(previous.kind, declarative!())
     }
 
     /// Returns the outermost construct that a statement opens.

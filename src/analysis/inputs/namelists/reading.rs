@@ -52,6 +52,7 @@ impl GroupMatch<'_> {
             reading.skipped_values += assignment.values.len();
             self.blank(&mut copy, &assignment.range);
         }
+        let mut closed_later = None;
         for (index, assignment) in self.written.assignments.iter().enumerate() {
             let Some(string) = &assignment.unclosed_string else { continue };
             // The next quote may happen to close the string in a way that the runtime accepts.
@@ -59,6 +60,7 @@ impl GroupMatch<'_> {
             let fails = outcome.fails.is_some() || outcome.end != GroupEnd::Complete;
             reading.faults.push((Some(index), self.messages.unclosed_string(assignment, string, fails)));
             self.blank(&mut copy, &assignment.range);
+            closed_later = closed_later.or((!fails).then_some(index));
         }
         let line_ends = memchr::memchr_iter(b'\n', &copy).map(|line_feed| line_feed + 1);
         let line_starts: Vec<usize> = std::iter::once(0).chain(line_ends).collect();
@@ -67,6 +69,12 @@ impl GroupMatch<'_> {
             (self.written.range.start + line_start + place.column as usize - 1).min(self.written.range.end)
         };
         self.scan(&copy, &variables, &mut |event| self.record(&event, &variables, &offset, &mut reading));
+        // If the runtime accepts the string, the assignments after it may be part of the string.
+        for (_, finding) in
+            reading.faults.iter_mut().filter(|(index, _)| closed_later.is_some_and(|it| *index > Some(it)))
+        {
+            finding.severity = finding.severity.min(Severity::Warning);
+        }
         reading
     }
 

@@ -46,6 +46,8 @@ pub struct FileEvaluation<'a> {
     program: &'a ProgramConditions,
     /// The source of each READ.
     sources: Vec<GroupSource<'a>>,
+    /// The groups that one run reads from several files, such as a file of defaults and then the user's file.
+    layered: FxHashSet<&'a str>,
     assumed: FxHashMap<SymbolicValue, bool>,
     /// A value of the file that is treated as unknown, to see whether a violation depends on it.
     hidden: Option<&'a GivenValue>,
@@ -65,9 +67,9 @@ impl<'a> FileEvaluation<'a> {
             [] if files.contains(&read.file) => GroupSource::Absent,
             _ => GroupSource::Unseen,
         });
-        let (assumed, known) = Default::default();
+        let (layered, assumed, known) = Default::default();
         let mut evaluation =
-            FileEvaluation { program, sources: sources.collect(), assumed, hidden: None, known, is_promoted };
+            FileEvaluation { program, sources: sources.collect(), layered, assumed, hidden: None, known, is_promoted };
         let mut is_read = FxHashSet::default();
         for (index, read) in program.reads.iter().enumerate() {
             let is_given = matches!(evaluation.sources[index], GroupSource::Given(_));
@@ -75,7 +77,24 @@ impl<'a> FileEvaluation<'a> {
                 read.path.iter().for_each(|&condition| evaluation.assume(condition, true));
             }
         }
+        evaluation.find_layered_groups();
         evaluation
+    }
+
+    /// Finds the groups that are read from several files. The checked file is taken to be the last of them, so the
+    /// variables that it does not set have unknown values.
+    fn find_layered_groups(&mut self) {
+        let (program, mut last_files) = (self.program, FxHashMap::default());
+        for (index, read) in program.reads.iter().enumerate().rev() {
+            if matches!(self.sources[index], GroupSource::Given(_))
+                && self.all(&read.path) != Some(false)
+                && *last_files.entry(&read.group).or_insert(read.file) != read.file
+            {
+                self.sources[index] = GroupSource::Unseen;
+                self.layered.insert(read.group.as_str());
+            }
+        }
+        self.known.clear();
     }
 
     /// Gives an unknown condition a value, together with the parts that this decides.
@@ -214,6 +233,8 @@ impl<'a> FileEvaluation<'a> {
         let default = default().map(|input| (input, None));
         let (input, value) = self.culprit(condition).map(|(input, value)| (input, Some(value))).or(default)?;
         let (program, (group, _)) = (self.program, self.given(input)?);
+        // Another file may be read after this one, and replace the value.
+        is_exact &= !self.layered.contains(group.name.as_str());
         let variable = &program.inputs[input as usize];
         let read = &program.reads[variable.read as usize].place;
         Some(ViolatedCondition { condition, group, value, variable: &variable.name, read, is_exact })
