@@ -9,14 +9,15 @@ use crate::workspace::{FileDependencies, FileSummaries, FileView, Project, Summa
 
 /// An analysis that reports on the files of a project, one at a time.
 pub trait Analysis: Sync {
-    /// The name of its command.
+    /// The name of the analysis's command.
     const NAME: &'static str;
-    /// The rules of its findings, excluding the F rules.
+    /// The rules that the analysis can report, excluding the front end's F rules.
     const RULES: &'static [&'static Rule];
-    /// Whether summaries depend on those of other files, which [`Analysis::dependencies`] lists. Each file is then
-    /// summarised once, after its dependencies.
+    /// Whether a file's summary depends on the summaries of other files, which [`Analysis::dependencies`] lists. Each
+    /// file is then summarised once, after its dependencies.
     const HAS_DEPENDENCIES: bool = false;
-    /// Whether [`Analysis::prepare`] collects facts from all files of the project, including those that were not named.
+    /// Whether [`Analysis::prepare`] collects facts from all files of the project, including files that the user did
+    /// not name.
     const NEEDS_WHOLE_PROGRAM: bool = false;
     /// The options of the analysis.
     type Options;
@@ -31,7 +32,7 @@ pub trait Analysis: Sync {
     /// Runs the whole-program phases, *collect* and *solve*, before any file is summarised or analysed.
     fn prepare(&mut self, _collector: &mut Collector<'_, '_>) {}
 
-    /// Returns the files whose summaries the summary of a file may need.
+    /// Returns the files whose summaries may be needed to summarise this file.
     fn dependencies(&self, _view: &FileView<'_>) -> Vec<PathBuf> {
         Vec::new()
     }
@@ -42,8 +43,8 @@ pub trait Analysis: Sync {
     /// Analyses one file.
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, Self::Summary>) -> Self::Outcome;
 
-    /// Returns the outcome for all [configurations](FileView::configurations) of a file, given the function that
-    /// analyses one. The default analyses only the primary configuration.
+    /// Returns the outcome for all [configurations](FileView::configurations) of a file, given a function that analyses
+    /// one configuration. The default analyses only the primary configuration.
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> Self::Outcome) -> Self::Outcome {
         analyse(view)
     }
@@ -58,7 +59,7 @@ pub struct Context<'c, S> {
 }
 
 /// An analysis and the summaries that it has computed. It must be used with the files of one project only. An analysis
-/// that is part of another one is held in this form; a command uses a [`Session`].
+/// that runs inside another analysis is held in this form, whereas a command uses a [`Session`].
 pub struct AnalysisState<A: Analysis> {
     analysis: A,
     summaries: FileSummaries<A::Summary>,
@@ -108,7 +109,7 @@ impl<A: Analysis> AnalysisState<A> {
     }
 }
 
-/// An analysis over the files of a project.
+/// One run of an analysis over the files of a project.
 pub struct Session<'p, A: Analysis> {
     project: &'p Project,
     state: AnalysisState<A>,
@@ -120,14 +121,14 @@ impl<'p, A: Analysis> Session<'p, A> {
         Session::prepared(Collector::new(project), options)
     }
 
-    /// Starts a run on the project of a collector, which runs the whole-program phases.
+    /// Starts a run on a collector's project, and uses that collector for the whole-program phases.
     pub fn prepared(mut collector: Collector<'p, '_>, options: A::Options) -> Self {
         let mut state = AnalysisState::<A>::new(options);
         state.analysis.prepare(&mut collector);
         Session { project: collector.project(), state }
     }
 
-    /// Returns the files.
+    /// Returns the project that is being analysed.
     pub fn project(&self) -> &'p Project {
         self.project
     }
@@ -137,12 +138,12 @@ impl<'p, A: Analysis> Session<'p, A> {
         A::merge_branches(view, &|view| self.ask_about(view, |analysis, context| analysis.analyse(view, context)))
     }
 
-    /// Calls `ask` with the context for the configuration of a view.
+    /// Calls `ask` with the analysis and the context for a view's preprocessor configuration.
     pub fn ask_about<R>(&self, view: &FileView<'_>, ask: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
         self.state.ask(self.project, view.configuration(), ask)
     }
 
-    /// Runs another query on the analysis, with its context.
+    /// Calls `ask` with the analysis and its context, for a query other than analysing a file.
     pub fn ask<R>(&self, ask: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
         self.state.ask(self.project, &Configuration::default(), ask)
     }

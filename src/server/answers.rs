@@ -24,7 +24,7 @@ use crate::analysis::inputs::namelists::Catalogue;
 use crate::analysis::stencil::Assist;
 use crate::workspace::Files;
 
-/// The requests that have a meaning of their own in a namelist file.
+/// The requests that are answered differently for a namelist file than for Fortran source.
 const NAMELIST_REQUESTS: [&str; 3] = ["textDocument/completion", "textDocument/hover", "textDocument/definition"];
 
 /// Answers a request about an analysed document.
@@ -87,7 +87,7 @@ pub fn answer(
     }
 }
 
-/// Answers one of the [`NAMELIST_REQUESTS`]. The answer is empty while there is no catalogue.
+/// Answers one of the [`NAMELIST_REQUESTS`]. The answer is empty while there is no catalogue of namelist groups.
 fn answer_in_namelist(request: Request, text: &str, catalogue: Option<&Catalogue>, files: &Files) -> Response {
     let empty = Catalogue::default();
     let document = NamelistDocument { text, catalogue: catalogue.unwrap_or(&empty) };

@@ -1,8 +1,8 @@
 //! The thread for slow analyses, which runs while the user is not typing.
 //!
-//! It lives as long as the project, runs `guard` and the interprocedural rules of `lint`, and builds the catalogue of
-//! namelist groups. The worker's findings are published at once. They are published again together with these, because
-//! the protocol has one list of diagnostics per document.
+//! The thread lives as long as the project, runs `guard` and the interprocedural rules of `lint`, and builds the
+//! catalogue of namelist groups. The worker thread's findings are published at once. They are published again together
+//! with this thread's findings, because the protocol has one list of diagnostics per document.
 
 use std::collections::{BTreeSet, HashMap};
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -63,7 +63,8 @@ impl WaitingDocuments {
         self.changed.notify_one();
     }
 
-    /// Waits until no document has been added for a while, and returns the next one. Returns `None` after `close`.
+    /// Waits until no document has been added for a while, and returns the next waiting document. Returns `None` after
+    /// `close`.
     fn next(&self) -> Option<PathBuf> {
         let mut state = self.lock();
         loop {
@@ -91,7 +92,7 @@ impl WaitingDocuments {
 pub struct Board {
     sender: Sender<Message>,
     published: Mutex<HashMap<PathBuf, Published>>,
-    /// The axes that the background thread inferred last.
+    /// The array axes that the background thread inferred last.
     axes: Mutex<Arc<ProgramAxes>>,
     /// The namelist groups of the project.
     pub namelists: NamelistIndex,
@@ -105,7 +106,8 @@ struct Published {
     immediate: Vec<Diagnostic>,
     /// The diagnostics of the background thread, which may come from an earlier version.
     background: Vec<Diagnostic>,
-    /// The findings of the background thread, once it has analysed this version. Older fixes would edit the wrong text.
+    /// The findings of the background thread, once it has analysed this version. Findings for older versions are
+    /// dropped, because their fixes would edit the wrong text.
     findings: Vec<Finding>,
 }
 
@@ -114,7 +116,7 @@ impl Board {
         Board { sender, published: Mutex::default(), axes: Mutex::default(), namelists: NamelistIndex::default() }
     }
 
-    /// Returns the axes of the project as of the last look at a document.
+    /// Returns the array axes that the most recent background analysis inferred for the project.
     pub fn axes(&self) -> Arc<ProgramAxes> {
         Arc::clone(&self.axes.lock().unwrap_or_else(PoisonError::into_inner))
     }
@@ -186,7 +188,7 @@ pub struct Look<'l> {
     pub inputs: &'l InputOptions,
     /// Data files, and the programs that read them.
     pub data: &'l [DataSettings],
-    /// The comparison with a base, if the editor has configured one.
+    /// The comparison with an older version of the project (`guard`), if the editor has configured one.
     pub comparison: Option<ProjectComparison<'l>>,
     pub documents: &'l Documents,
     pub board: &'l Board,

@@ -1,4 +1,4 @@
-//! The findings of `guard` for a document, if the editor has configured a base to compare with.
+//! The findings of `guard` for a document, if the editor has configured an older version to compare with.
 
 use std::path::{Path, PathBuf};
 
@@ -10,16 +10,16 @@ use crate::diagnostics::{Finding, Severity};
 use crate::workspace::program::Versions;
 use crate::workspace::{Driver, SourceOptions};
 
-/// The comparison of a project with an older one.
+/// The comparison of a project with an older version of itself.
 pub struct ProjectComparison<'g> {
-    /// The base: a revision, a directory or a lock file.
+    /// The older version: a revision, a directory or a lock file.
     pub base: &'g str,
     /// The editor's workspace folders.
     pub roots: &'g [PathBuf],
     /// The files of the project.
     pub paths: &'g [PathBuf],
     pub settings: &'g GuardSettings,
-    /// The threads that record files.
+    /// The thread pool that analyses the files for the comparison.
     pub driver: &'g Driver,
 }
 

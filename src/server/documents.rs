@@ -74,7 +74,7 @@ pub fn is_fortran(path: &Path, language: &str, text: &str) -> bool {
     discovery::is_fortran(path) || language.contains("fortran") && !is_namelist
 }
 
-/// Applies one change to a text.
+/// Applies one change to the text of a document.
 fn changed(text: String, change: TextDocumentContentChangeEvent) -> String {
     match change {
         TextDocumentContentChangeEvent::TextDocumentContentChangeWholeDocument(whole) => whole.text,
@@ -97,7 +97,7 @@ pub fn path_of(uri: &Uri) -> PathBuf {
     }
 }
 
-/// Converts the decoded path of a URI to a file path. It begins with a slash even on Windows (`/c:/`).
+/// Converts the decoded path of a URI to a file path. The URI's path begins with a slash even on Windows (`/c:/`).
 fn file_path(bytes: &[u8]) -> PathBuf {
     #[cfg(unix)]
     {
@@ -108,7 +108,7 @@ fn file_path(bytes: &[u8]) -> PathBuf {
     PathBuf::from(String::from_utf8_lossy(bytes).trim_start_matches('/'))
 }
 
-/// Decodes the percent escapes of a text.
+/// Decodes the percent escapes in a string.
 fn percent_decoded(text: &str) -> Vec<u8> {
     let mut bytes = Vec::new();
     let mut rest = text.as_bytes();

@@ -6,7 +6,7 @@ use gen_lsp_types::{Position, Range};
 use crate::diagnostics::Location;
 use crate::source::{LineColumn, SourceText, SourceTexts};
 
-/// A text with the offsets of its lines, which end with LF, CR LF or CR.
+/// A document's text with the offsets of its lines, which end with LF, CR LF or CR.
 #[derive(Debug)]
 pub struct LineIndex<'t> {
     text: &'t str,
@@ -28,8 +28,8 @@ impl<'t> LineIndex<'t> {
         self.text[start..end].trim_end_matches(['\n', '\r'])
     }
 
-    /// Converts a position to a byte offset. A position beyond the end of a line is clamped to it, and a position
-    /// inside a character is moved to its start.
+    /// Converts a position to a byte offset. A position beyond the end of a line is clamped to the line end, and a
+    /// position inside a character is moved to the start of that character.
     pub fn offset(&self, position: Position) -> usize {
         let Some(&start) = self.starts.get(position.line as usize) else { return self.text.len() };
         let line = self.line(position.line as usize);
@@ -43,7 +43,7 @@ impl<'t> LineIndex<'t> {
         start + line.len()
     }
 
-    /// Returns the position of a byte.
+    /// Converts a byte offset to a protocol position.
     pub fn position(&self, offset: usize) -> Position {
         let mut offset = offset.min(self.text.len());
         while !self.text.is_char_boundary(offset) {
@@ -75,7 +75,7 @@ impl<'t> PositionMap<'t> {
         Range { start: self.position(location.start), end: self.position(location.end) }
     }
 
-    /// Returns the position of a line and column.
+    /// Converts a source line and column to a protocol position.
     pub fn position(&self, at: LineColumn) -> Position {
         let start = self.source().line_start(at.line) as usize;
         let rest = &self.lines.text[start..];
@@ -86,22 +86,22 @@ impl<'t> PositionMap<'t> {
         self.lines.position(start + length)
     }
 
-    /// Returns the position of the beginning of a line.
+    /// Returns the protocol position of the beginning of a line.
     pub fn line_start(&self, line: u32) -> Position {
         self.lines.position(self.source().line_start(line) as usize)
     }
 
-    /// Returns the line and column of a position.
+    /// Converts a protocol position to a source line and column.
     pub fn line_column(&self, position: Position) -> LineColumn {
         self.source().line_column(self.lines.offset(position) as u32)
     }
 
-    /// Returns the text of a line, from 1, without its end.
+    /// Returns the text of a line without its line end. Lines are numbered from 1.
     pub fn line(&self, line: u32) -> &[u8] {
         self.source().line(line)
     }
 
-    /// Returns the line end for an inserted line.
+    /// Returns the line terminator (such as LF or CR LF) to use for an inserted line.
     pub fn line_end(&self) -> &'static str {
         match self.lines.text.find(['\n', '\r']).map(|at| &self.lines.text[at..]) {
             Some(end) if end.starts_with("\r\n") => "\r\n",
@@ -111,7 +111,7 @@ impl<'t> PositionMap<'t> {
     }
 }
 
-/// Returns whether a location contains a position, including its end.
+/// Returns whether a location contains a position. The end of the location counts as inside.
 pub fn holds(location: &Location, at: LineColumn) -> bool {
     location.start <= at && at <= location.end
 }

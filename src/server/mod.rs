@@ -220,7 +220,7 @@ impl Listener<'_> {
         }
     }
 
-    /// Schedules the work for files that changed on disk. They may be new, or be the configuration.
+    /// Schedules the work for files that changed on disk. These may include new files and the configuration file.
     fn refresh(&self, paths: impl IntoIterator<Item = PathBuf>) {
         let paths: BTreeSet<PathBuf> = paths.into_iter().collect();
         let is_configuration =

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
-/// The maximum number of cells in each direction, and of layers.
+/// The maximum width and height of a picture in cells, and its maximum number of layers.
 const WIDEST: i64 = 21;
 const MAX_LAYERS: i64 = 5;
 
@@ -72,7 +72,7 @@ impl Reads {
     }
 }
 
-/// Formats a number with its sign, except for 0.
+/// Formats a number with an explicit `+` or `-`. Zero has no sign.
 fn signed(number: i64) -> String {
     if number > 0 { format!("+{number}") } else { number.to_string() }
 }

@@ -63,7 +63,7 @@ impl JobQueue {
         self.changed.notify_one();
     }
 
-    /// Returns a job to its position in the queue.
+    /// Puts a job that was taken but not run back into the queue.
     pub fn put_back(&self, job: Job) {
         let mut state = self.lock();
         match job {
@@ -77,7 +77,7 @@ impl JobQueue {
         }
     }
 
-    /// Cancels a request, and returns its id if it had not started.
+    /// Cancels a request, and returns its id if the worker had not started on it.
     pub fn cancel(&self, id: &RequestId) -> Option<RequestId> {
         let mut state = self.lock();
         if let Some((running, is_unwanted)) = &mut state.running

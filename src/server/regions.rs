@@ -11,7 +11,8 @@ use crate::analysis::stencil::assist::RegionMention;
 use crate::analysis::stencil::{Assist, AssistOutcome};
 use crate::diagnostics::paths;
 
-/// Finds region variables from one document, using the session for other files.
+/// Finds the declaration and the uses of a region variable that a document mentions. Other files are read through the
+/// session.
 pub struct RegionNavigator<'r> {
     pub path: &'r Path,
     pub uri: &'r Uri,
@@ -27,7 +28,7 @@ impl RegionNavigator<'_> {
         self.outcome.regions.iter().find(|mention| holds(&mention.location, at))
     }
 
-    /// Where the region variable at a position is declared.
+    /// Returns the location at which the region variable at a position is declared.
     pub fn declaration(&self, position: Position) -> Option<PlaceOfFile> {
         let wanted = self.mention(position)?;
         let is_wanted = |mention: &&RegionMention| mention.is_declaration && mention.variable == wanted.variable;
@@ -45,7 +46,7 @@ impl RegionNavigator<'_> {
     ///
     /// # Errors
     ///
-    /// If there is no region variable there, or a file already has one with the new name.
+    /// If there is no region variable there, or a file already has a region variable with the new name.
     pub fn rename(&self, position: Position, name: &str) -> Result<WorkspaceEdit, String> {
         let wanted = &self.mention(position).ok_or("there is no region variable here")?.variable;
         let mut changes: HashMap<Uri, Vec<TextEdit>> = HashMap::new();
@@ -64,7 +65,7 @@ impl RegionNavigator<'_> {
         Ok(WorkspaceEdit { changes: Some(changes), ..WorkspaceEdit::default() })
     }
 
-    /// Returns the changes of one file, if it mentions the variable.
+    /// Returns the edits that rename the region variable in one file, if the file mentions it.
     fn edits(
         &self,
         uri: &Uri,
@@ -107,7 +108,7 @@ impl RegionNavigator<'_> {
 ///
 /// # Errors
 ///
-/// If it is not.
+/// If the name is invalid.
 pub fn check_name(name: &str) -> Result<(), String> {
     let begins = name.starts_with(|first: char| first.is_ascii_alphabetic());
     match begins && name.chars().all(|character| character.is_ascii_alphanumeric() || character == '_') {

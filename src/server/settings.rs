@@ -50,7 +50,7 @@ pub struct DataSettings {
 pub struct GuardSettings {
     /// The files to skip in directories.
     pub exclusions: Exclusions,
-    /// Whether to infer as the paper and CamFort do.
+    /// Whether to infer specifications as the original CamFort tool and its paper do.
     pub paper: bool,
     /// The severities of rules.
     pub levels: Levels,

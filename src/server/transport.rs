@@ -1,7 +1,7 @@
-//! The base protocol on standard input and output.
+//! The base layer of the Language Server Protocol (headers and JSON bodies) on standard input and output.
 //!
-//! The transport of `lsp_server` stops at the first message that it cannot read. This one answers such a message with
-//! an error and continues with the next header.
+//! The transport of `lsp_server` stops at the first message that it cannot read. This transport answers such a message
+//! with an error and continues with the next header.
 
 use std::io::{self, BufRead, Read, Write};
 use std::thread::{self, JoinHandle};
@@ -17,7 +17,8 @@ const MAX_HEADER: usize = 1 << 10;
 /// The name of the only header that matters, in lower case.
 const LENGTH_HEADER: &str = "content-length:";
 
-/// Connects to standard input and output. The returned thread writes, and ends when every sender is dropped.
+/// Connects to standard input and output. The returned thread writes the outgoing messages, and ends when every sender
+/// is dropped.
 ///
 /// # Errors
 ///
@@ -45,7 +46,7 @@ impl Rejection {
         Rejection { id: Value::Null, code: ErrorCode::ParseError, message: message.into() }
     }
 
-    /// Sends the error response. A [`Message`] cannot have a null id.
+    /// Writes the error response directly, because a [`Message`] cannot have a null id.
     fn send(self) -> io::Result<()> {
         let error = json!({"code": self.code as i32, "message": self.message});
         let body = json!({"jsonrpc": "2.0", "id": self.id, "error": error}).to_string();
@@ -76,8 +77,8 @@ fn read_messages(input: &mut impl BufRead, incoming: &Sender<Message>) -> io::Re
 
 /// Reads a header and returns the length of the body.
 ///
-/// The body of a rejected header remains in the input, and the next header follows it on the same line. That is why
-/// the length is searched for at the end of a line.
+/// After a header is rejected, its body remains in the input, and the next header follows that body on the same line.
+/// `Content-Length` is therefore searched for at the end of a line.
 fn read_header(input: &mut impl BufRead) -> io::Result<Result<u64, Rejection>> {
     let (mut length, mut has_begun) = (None, false);
     loop {
@@ -122,7 +123,7 @@ fn parse(body: &[u8]) -> Result<Message, Rejection> {
     serde_json::from_value(value).map_err(|_| Rejection { id, code: ErrorCode::InvalidRequest, message })
 }
 
-/// Replaces each JSON escape of an unpaired UTF-16 surrogate by that of U+FFFD.
+/// Replaces each JSON escape of an unpaired UTF-16 surrogate by the escape of U+FFFD.
 ///
 /// An editor's buffer may contain such a code unit, but a Rust string cannot. The replacement is also one code unit
 /// long, so positions in the document stay valid.

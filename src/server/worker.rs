@@ -1,8 +1,8 @@
 //! The thread that analyses documents and answers requests.
 //!
 //! A session of the analysis caches the exports of other files: their modules and function summaries. The session ends
-//! when these may have changed, that is, when a different document must be analysed or a file changes on disk. The
-//! module index is rebuilt only when the modules that a file defines have changed.
+//! when these exports may have changed, that is, when a different document must be analysed or a file changes on disk.
+//! The module index is rebuilt only when the modules that a file defines have changed.
 
 use std::collections::{BTreeSet, HashMap};
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -42,7 +42,7 @@ pub struct Worker<'w> {
     pub roots: Vec<PathBuf>,
     /// The threads that index files.
     pub driver: Driver,
-    /// The base for `guard`, if the editor has configured one.
+    /// The older version with which `guard` compares, if the editor has configured it.
     pub guard_base: Option<String>,
 }
 

@@ -31,14 +31,15 @@ pub struct InputOptions {
     pub approximate: bool,
     /// Whether the namelist groups of the project are collected.
     pub namelists: bool,
-    /// Whether the plans of all programs are built in advance and cached. This suits a user who edits only the data.
+    /// Whether the plans of all programs are built in advance and cached. This saves time when only the data files
+    /// change between runs.
     pub caches_plans: bool,
 }
 
 /// The result of `inputs` for a file.
 #[derive(Debug)]
 pub struct InputsOutcome {
-    /// The plans of its main programs.
+    /// The reading plans of the file's main programs.
     pub plans: Vec<Plan>,
 }
 
@@ -63,7 +64,7 @@ impl Inputs {
         &self.catalogue
     }
 
-    /// Builds the plans of the named files. Also returns the included files, on which the plans depend.
+    /// Builds the plans of the files that the user named. Also returns the included files, on which the plans depend.
     fn build_plans(&self, collector: &Collector<'_, '_>) -> (StoredPlans, Vec<PathBuf>) {
         let (project, summaries) = (collector.project(), FileSummaries::default());
         let summarise = |view: &FileView<'_>, others: &SummaryLookup<'_, FileCode>| self.summarise(view, others);
@@ -168,7 +169,7 @@ impl Sources for ProjectCode<'_> {
     }
 
     /// Returns the files that may define an external procedure. A program is linked with one procedure of each name, so
-    /// the choice depends on the program and not on the caller.
+    /// the choice depends on the main program and not on the caller.
     fn of_external(&self, name: &str) -> Vec<Arc<FileCode>> {
         let files = || self.externals.files(name, self.tree).into_iter();
         let find = || files().filter_map(|path| self.of_path(&path.to_string_lossy())).collect();

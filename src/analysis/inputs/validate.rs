@@ -1,9 +1,9 @@
 //! Validates the files that a user names, by combining the checks that apply to each.
 //!
-//! The [catalogue](super::namelists) judges the names and values of namelist groups. The [plans](super::check) judge
+//! The [catalogue](super::namelists) checks the names and values of namelist groups. The [plans](super::check) check
 //! everything else: other records, and groups that are missing. A plan also reads the groups, because later records
-//! depend on their values. Its faults there are reported only where it knows more than the declarations: the program
-//! certainly fails, although the catalogue found no error.
+//! depend on their values. A fault that a plan finds in a group is reported only if the program certainly fails and the
+//! catalogue found no error.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -23,18 +23,18 @@ const MAX_LOADED_BYTES: u64 = 8 << 20;
 /// A file to validate.
 #[derive(Clone, Debug)]
 pub struct InputFile {
-    /// The unit or the FILE= value under which the program reads it, if the user specified one.
+    /// The unit or `FILE=` value under which the program reads the file, if the user specified it.
     pub name: Option<String>,
-    /// Its path.
+    /// The file's path.
     pub path: PathBuf,
-    /// Its contents, unless it is too large or cannot be read.
+    /// The file's contents, unless the file is too large or cannot be read.
     pub bytes: Option<Vec<u8>>,
     /// The text that a plan reads instead of the file on disk.
     text: Option<Arc<str>>,
     outline: NamelistOutline,
     /// Whether it is a regular file that is too large to be held in memory.
     is_large: bool,
-    /// The reason why it cannot be read.
+    /// The reason why the file cannot be read.
     failure: Option<String>,
 }
 
@@ -52,7 +52,7 @@ impl InputFile {
         InputFile { name: name.map(str::to_owned), path, bytes, text: None, outline, is_large, failure }
     }
 
-    /// Creates a file with a text that may differ from the one on disk.
+    /// Creates an input file whose text is given, and may differ from the contents on disk.
     pub fn with_text(name: Option<&str>, path: PathBuf, text: Arc<str>) -> Self {
         let (bytes, outline) = (Some(text.as_bytes().to_vec()), NamelistOutline::new(text.as_bytes()));
         InputFile {
@@ -104,11 +104,11 @@ pub struct Validation {
 pub struct FileValidation {
     /// The findings, sorted by position.
     pub findings: Vec<Finding>,
-    /// The coverage of its namelist groups, if it is a namelist file.
+    /// The parts of the namelist groups that were checked, if the file is a namelist file.
     pub namelists: Option<NamelistCoverage>,
-    /// Whether it was matched to an input of a plan.
+    /// Whether the file was matched to an input of a plan.
     pub has_plan: bool,
-    /// Whether a plan followed the program into the file.
+    /// Whether executing a plan actually read from the file.
     is_read_by_plan: bool,
     /// Whether the programs read only namelist groups from it, but no group was found in it.
     pub lacks_groups: bool,
@@ -128,7 +128,7 @@ impl FileValidation {
 /// The faults that one plan finds in one file.
 struct PlanOutcome<'p> {
     plan: &'p Plan,
-    /// The namelist READs of the matched input.
+    /// The namelist READs with which the plan reads this file.
     group_reads: Vec<&'p ReadStep>,
     /// Whether the matched input also has READs of other records.
     has_other_reads: bool,
@@ -138,7 +138,7 @@ struct PlanOutcome<'p> {
 }
 
 /// Validates files against the plans of a project's programs and against its namelist groups. Without a catalogue, the
-/// plans judge the groups too.
+/// plans check the groups too.
 pub fn validate(catalogue: Option<&Catalogue>, plans: &[&Plan], files: &[InputFile]) -> Validation {
     let mut validation = Validation::default();
     let mut outcomes: Vec<Vec<PlanOutcome<'_>>> = files.iter().map(|_| Vec::new()).collect();
@@ -288,8 +288,9 @@ fn combine(catalogue: Option<&Catalogue>, file: &InputFile, outcomes: Vec<PlanOu
     result
 }
 
-/// Returns whether the catalogue has reported the failure that a plan finds in a group. If the two attribute it to
-/// different values, the plan's finding replaces the known one, so that a saved plan reports the same.
+/// Returns whether the catalogue has already reported a failure that a plan finds in a namelist group. If the two blame
+/// different values, the plan's finding replaces the catalogue's, so that checking against a saved plan gives the same
+/// result.
 fn merge_violation(
     known: &mut [Finding],
     failing_places: &[(DataPosition, String)],
@@ -314,7 +315,7 @@ fn merge_violation(
     true
 }
 
-/// Returns whether a fault that a plan finds in a namelist file is news after the findings of the catalogue.
+/// Returns whether a fault that a plan finds in a namelist file adds information to the findings of the catalogue.
 /// `knows_types` says whether the types of all variables in the file are known.
 fn adds_to(
     known: &[Finding],

@@ -17,13 +17,13 @@ use crate::workspace::{FileView, SummaryLookup};
 /// The options of the analyses that `lint` combines.
 #[derive(Clone, Debug)]
 pub struct LintOptions {
-    /// For the S rules. Its registry and levels also apply to the file-local rules.
+    /// The options for the S rules. Their rule registry and severity levels also apply to the file-local rules.
     pub check: CheckOptions,
-    /// For the A rules.
+    /// The options for the A rules.
     pub shapes: ShapeOptions,
     /// The options for rule R001.
     pub requires: RequireOptions,
-    /// For the X rules.
+    /// The axes that the user has stated, for the X rules.
     pub axes: StatedAxes,
 }
 
@@ -40,14 +40,14 @@ pub struct Lint {
 
 impl Analysis for Lint {
     const NAME: &'static str = "lint";
-    /// Each family registers its own rules.
+    /// Empty, because each rule family registers its own rules.
     const RULES: &'static [&'static Rule] = &[];
     const HAS_DEPENDENCIES: bool = true;
     const NEEDS_WHOLE_PROGRAM: bool = true;
     type Options = LintOptions;
-    /// The combined analyses store their own summaries.
+    /// Empty, because the combined analyses store their own summaries.
     type Summary = ();
-    /// The findings are in source order and have their configured severities. No token has findings of two rules.
+    /// The findings are in source order and have their configured severities. At most one rule reports on each token.
     type Outcome = CheckOutcome;
 
     fn new(options: LintOptions) -> Self {
@@ -107,8 +107,8 @@ impl Lint {
         &self.axes
     }
 
-    /// Returns the findings of the families that need facts from other files. The front end's findings are included
-    /// once for each family.
+    /// Returns the findings of the families that need facts from other files. Each family repeats the front end's
+    /// findings, so the result contains duplicates.
     pub fn interprocedural_findings(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> Vec<Finding> {
         let needs_shapes = self.levels.is_any_on(Shapes::RULES, view.path());
         let needs_requires = self.levels.is_any_on(&[&CALL_ALWAYS_FAILS], view.path());
@@ -146,7 +146,8 @@ pub fn with_local_findings(
     findings
 }
 
-/// Keeps the first of equal findings. Every analysis reports the faults of the source text and of `allow` comments.
+/// Removes duplicate findings, keeping the first. Duplicates arise because every analysis reports the faults in the
+/// source text and in `allow` comments.
 fn without_copies(mut findings: Vec<Finding>) -> Vec<Finding> {
     let mut seen = BTreeSet::new();
     findings.retain(|finding| seen.insert((finding.rule, finding.location.clone(), finding.text())));

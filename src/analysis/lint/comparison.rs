@@ -1,8 +1,8 @@
-//! Aligns the two statements of a twin finding for display.
+//! Aligns the two statements of a twin finding for display. Twins are statements that look like copies of each other.
 //!
-//! The twin rules have already decided that the statements correspond, and have marked one token in each. The alignment
-//! here only guides the reader's eye. It puts the marked tokens into one column, and aligns the text on each side of
-//! them by a diff in which all operands are equal.
+//! The twin rules (family T) have already decided that the statements correspond, and have marked one token in each.
+//! The alignment here only guides the reader's eye. It puts the marked tokens into one column, and aligns the text on
+//! each side of them by a diff in which all operands are equal.
 
 use std::cell::LazyCell;
 use std::ops::Range;
@@ -57,7 +57,7 @@ struct MarkedStatement {
     id: StatementId,
     line: u32,
     tokens: Vec<DisplayToken>,
-    /// The indices of the marked tokens; not empty.
+    /// The indices of the marked tokens. The range is not empty.
     marked: Range<usize>,
     elements: Vec<SubscriptedElement>,
 }
@@ -88,7 +88,7 @@ impl MarkedStatement {
     }
 }
 
-/// Splits the cooked text of a statement into tokens, which are spelt as in the source.
+/// Splits the prescanned text of a statement into tokens, which are spelt as in the source.
 fn tokens(source: &Prescanned, statement: &LogicalStatement, elements: &[SubscriptedElement]) -> Vec<DisplayToken> {
     let is_in_word = |byte: u8| byte.is_ascii_alphanumeric() || !byte.is_ascii() || b"_$%.".contains(&byte);
     let mut tokens: Vec<DisplayToken> = Vec::new();

@@ -1,7 +1,7 @@
-//! Flood control for all rule families: one fault should not produce many findings.
+//! Flood control for all rule families: keeps one fault from producing many findings.
 //!
-//! The two steps are separate because [`merge_repeats`] must come last. A baseline, `--since` and fixes apply to single
-//! findings; otherwise a new occurrence could hide in a known group.
+//! The two steps, `one_rule_per_token` and [`merge_repeats`], are separate because merging must come last. A baseline,
+//! `--since` and fixes must see the individual findings; otherwise a new finding could hide in a known group.
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,14 +10,15 @@ use std::path::Path;
 use crate::diagnostics::{Finding, Location, rules};
 use crate::syntax::Tree;
 
-/// More findings than this, of one rule about the same names in one file, become one finding.
+/// The maximum number of findings of one rule with the same cause in one file. A larger group is merged into one
+/// finding.
 const MAX_REPEATS: usize = 5;
 
-/// Where several rules object to one token, keeps only the findings of the most certain rule.
+/// Where several rules report the same token, keeps only the findings of the most certain rule.
 ///
-/// The higher severity is the more certain one, and then a finding that knows the replacement. The order of `findings`
-/// decides a tie. A mark that encloses another one, as `a(i,j)` encloses `j`, refers to the same token unless it covers
-/// a whole statement. A finding that carries the fix of a specification is always kept.
+/// A finding is more certain if it has a higher severity or, at equal severity, if it suggests a replacement. The order
+/// of `findings` decides a tie. A mark that encloses another mark, as `a(i,j)` encloses `j`, refers to the same token
+/// unless it covers a whole statement. A finding that carries the fix of a specification is always kept.
 pub fn one_rule_per_token(tree: &Tree, findings: Vec<Finding>) -> Vec<Finding> {
     let statements: LazyCell<BTreeSet<Location>, _> = LazyCell::new(|| {
         tree.statements.iter().map(|statement| Location::from_span(&tree.source.texts, statement.span)).collect()
@@ -101,7 +102,8 @@ fn marks_a_token(finding: &Finding) -> bool {
     finding.marks.iter().any(|mark| mark.is_primary)
 }
 
-/// Whether a finding objects to the program. The F rules are about reading the source, and limit their own number.
+/// Returns whether a finding reports a fault in the program itself. The F rules report problems with reading the
+/// source, and limit their own number of findings.
 fn is_about_code(finding: &Finding) -> bool {
     !rules::ALL.contains(&finding.rule)
 }

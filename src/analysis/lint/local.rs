@@ -10,11 +10,11 @@ struct LocalFamily {
     rules: &'static [&'static Rule],
     /// Returns all findings in a file. Levels and `allow` comments are applied afterwards.
     findings: fn(&FileView<'_>) -> Vec<Finding>,
-    /// Whether the family sees the file as a compiler with OpenMP does.
+    /// Whether the family analyses the file as it is compiled with OpenMP enabled.
     needs_openmp: bool,
 }
 
-/// The file-local families. If two of them object to one token with the same certainty, the earlier one is reported.
+/// The file-local families. If two of them report the same token with equal certainty, the family listed first wins.
 const FAMILIES: &[LocalFamily] = &[
     LocalFamily { rules: loops::RULES, findings: loops::findings, needs_openmp: false },
     LocalFamily { rules: twins::RULES, findings: twins::findings, needs_openmp: false },
@@ -22,8 +22,8 @@ const FAMILIES: &[LocalFamily] = &[
     LocalFamily { rules: undefined::RULES, findings: undefined::findings, needs_openmp: false },
 ];
 
-/// Returns the findings of the file-local rules that are neither turned off nor allowed by a comment.
-/// Comments that allow one of these rules needlessly are reported too.
+/// Returns the findings of the file-local rules that are neither turned off nor allowed by a comment. Unnecessary
+/// `allow` comments for these rules are reported too.
 pub fn findings(view: &FileView<'_>, registry: Registry, levels: &Levels) -> Vec<Finding> {
     let is_on = |family: &&LocalFamily| levels.is_any_on(family.rules, view.path());
     let (parallel, serial): (Vec<_>, Vec<_>) = FAMILIES.iter().filter(is_on).partition(|family| family.needs_openmp);
@@ -44,8 +44,9 @@ fn unsuppressed(view: &FileView<'_>, families: &[&LocalFamily], registry: Regist
     Allowances::unsuppressed(&view.tree().source, registry, levels, findings, is_judged)
 }
 
-/// Returns the twin findings within the given statements, unless they are turned off or allowed by a comment. `infer`
-/// reports them, because a specification inferred from such a statement would record the slip as intended.
+/// Returns the findings of the twin rules (family T) within the given statements, unless they are turned off or allowed
+/// by a comment. `infer` reports them, because a specification inferred from such a statement would record the mistake
+/// as intended.
 pub fn twin_findings_in(view: &FileView<'_>, statements: &[Span], registry: Registry, levels: &Levels) -> Vec<Finding> {
     if statements.is_empty() || !levels.is_any_on(twins::RULES, view.path()) {
         return Vec::new();

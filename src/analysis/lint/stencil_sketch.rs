@@ -1,7 +1,7 @@
 //! The stencil of one array in one statement, read directly from its subscripts.
 //!
-//! Unlike `infer`, this follows no scalars and needs no loop: the picture shows exactly what the reader sees in the
-//! statement. Each axis is labelled with the variable that the subscripts use.
+//! Unlike `infer`, this module does not trace values through scalar variables and needs no loop: the picture shows
+//! exactly what the reader sees in the statement. Each axis is labelled with the variable that the subscripts use.
 
 use std::collections::BTreeSet;
 
@@ -52,7 +52,7 @@ type MarkedElement<'e> = (&'e SubscriptedElement, &'e [SubscriptedElement]);
 type Sketch = (String, StencilGrid);
 
 /// Returns the stencils of two marked arrays, drawn over the same dimensions. Returns `None` if either has no stencil,
-/// or if neither has an offset to show.
+/// or if neither has a non-zero offset.
 pub fn sketches(left: MarkedElement<'_>, right: MarkedElement<'_>) -> Option<(Sketch, Sketch)> {
     let has_offset = |dimension: &usize| {
         let mut elements = same_array(left).chain(same_array(right));
@@ -76,7 +76,8 @@ fn same_array<'e>((marked, elements): MarkedElement<'e>) -> impl Iterator<Item =
     elements.iter().filter(move |element| element.array == marked.array)
 }
 
-/// Returns the variable of a dimension, if all elements of the array use the same one.
+/// Returns the index variable of a dimension, such as `j` in `a(i,j-1)`, if all references to the array use the same
+/// variable there.
 fn axis<'e>(side: MarkedElement<'e>, dimension: usize) -> Option<&'e str> {
     let variable = |element: &'e SubscriptedElement| Some(element.subscripts.get(dimension)?.as_ref()?.0.as_str());
     variable(side.0).filter(|&name| same_array(side).all(|element| variable(element) == Some(name)))

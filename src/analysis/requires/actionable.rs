@@ -1,7 +1,7 @@
 //! Decides which requirements a caller or a user can act on.
 //!
-//! Most failure points of a real program test the status of a library call, or state that the program has computed.
-//! Their conditions are true, but nobody can choose an input that satisfies them.
+//! Most failure points of a real program test the status of a library call, or values that the program has computed
+//! itself. The requirements for such points are correct, but nobody can choose an input that satisfies them.
 
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
@@ -32,14 +32,15 @@ pub struct GlobalInputs {
 enum ValueSource {
     Argument,
     Namelist,
-    /// A named constant, or the rank of the process. It is not an input, but it does not change during a run.
+    /// A named constant, or the MPI rank of the process. Such a value is not an input, but it does not change during a
+    /// run.
     Fixed,
     /// A status code, a variable that the program computes, or an unknown value.
     Internal,
 }
 
 impl GlobalInputs {
-    /// Collects the variables that one file sets from outside.
+    /// Collects the variables that a file sets from outside the program: namelist variables and MPI ranks.
     pub fn collect(view: &FileView<'_>) -> Self {
         let (tree, resolved) = (view.tree(), view.names());
         let (mut members, mut ranks) = (Vec::new(), Vec::new());
@@ -69,8 +70,9 @@ impl GlobalInputs {
         self.process_ranks.extend(other.process_ranks.iter().cloned());
     }
 
-    /// Returns whether a condition is exact, and is decided by dummy arguments and namelist variables. It may also test
-    /// the rank of the process, because parallel programs often validate their input on one process only.
+    /// Returns whether a condition is exact, and depends only on dummy arguments and namelist variables. The condition
+    /// may also test the MPI rank of the process, because parallel programs often validate their input on one process
+    /// only.
     pub fn is_actionable(&self, condition: &Formula) -> bool {
         !self.uses(condition, ValueSource::Internal)
             && (self.uses(condition, ValueSource::Argument) || self.uses_namelist(condition))
@@ -105,7 +107,7 @@ impl GlobalInputs {
     }
 }
 
-/// Returns the variable that receives the rank, if the call is one of MPI_COMM_RANK.
+/// Returns the variable that receives the rank, if the call is to MPI_COMM_RANK.
 fn rank_argument(names: &NameTable, call: &Reference) -> Option<Name> {
     if names.text(call.parts.last()?.name.name) != "mpi_comm_rank" {
         return None;

@@ -27,12 +27,13 @@ pub struct RequireOptions {
     pub solver: DecisionProcedure,
     /// The statements that count as failures.
     pub failures: FailureOptions,
-    /// The rules that comments can name.
+    /// The rules that `allow` comments can name.
     pub rules: Registry,
     /// The severities of the rules.
     pub levels: Levels,
-    /// The lower-case name of the procedure for which a schema is wanted. Only its outcome lists the types of arguments
-    /// and namelist groups: for all procedures of a program with deeply nested types, they would take gigabytes.
+    /// The lower-case name of the procedure for which a schema is wanted. The types of arguments and namelist groups
+    /// are collected only for this procedure. Collecting them for all procedures could take gigabytes if types are
+    /// deeply nested.
     pub schema_entry: Option<String>,
 }
 
@@ -43,11 +44,11 @@ pub struct RequiresOutcome {
     pub findings: Vec<Finding>,
     /// The requirements of the procedures, in source order.
     pub procedures: Vec<ProcedureRequirements>,
-    /// The variables of the whole program that are set from outside.
+    /// The variables of the whole program that are set from outside it: namelist variables and MPI ranks.
     pub inputs: Arc<GlobalInputs>,
 }
 
-/// The analysis that finds the conditions under which procedures do not stop.
+/// The analysis that finds the conditions under which procedures do not stop the program.
 #[derive(Debug)]
 pub struct Requires {
     options: RequireOptions,
@@ -131,7 +132,7 @@ impl Analysis for Requires {
     }
 }
 
-/// Returns the input arguments of a procedure: all except those that it only returns.
+/// Returns the input arguments of a procedure: all arguments except the output-only ones.
 fn arguments(conditions: &FileConditions<'_>, unit: UnitId, outcome: &UnitRequirements) -> Vec<ArgumentRecord> {
     let (tree, resolved) = (conditions.calls.procedures.tree, conditions.calls.procedures.resolved);
     let Some(&last) = conditions.calls.procedures.statements(unit).last() else { return Vec::new() };
@@ -147,7 +148,7 @@ fn arguments(conditions: &FileConditions<'_>, unit: UnitId, outcome: &UnitRequir
 /// A namelist group: its name, and its variables with their types.
 type Group = (String, Vec<(String, SchemaType)>);
 
-/// Returns the namelist groups that a unit reads, or a procedure of the file that it calls.
+/// Returns the namelist groups that a unit reads, directly or through a callee in the same file.
 fn groups(conditions: &FileConditions<'_>, unit: UnitId) -> Vec<Group> {
     let (tree, resolved) = (conditions.calls.procedures.tree, conditions.calls.procedures.resolved);
     let mut found: Vec<Group> = Vec::new();

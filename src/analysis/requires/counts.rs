@@ -1,4 +1,4 @@
-//! Counts of requirements, for the closing line.
+//! Counts the requirements for the summary line at the end of the output.
 
 use crate::diagnostics::counts::{Additive, counted};
 use crate::engines::backward::Requirement;
@@ -13,11 +13,11 @@ pub struct RequirementCounts {
 /// The numbers of requirements, by exactness.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(super) struct ExactnessCounts {
-    /// Requirements whose violation is equivalent to the program stopping.
+    /// The number of requirements that are violated exactly when the program stops.
     exact: usize,
-    /// Requirements that contain an unknown value.
+    /// The number of requirements that contain an unknown value.
     approximate: usize,
-    /// Failure points whose condition could not be computed.
+    /// The number of failure points whose condition could not be computed.
     pub undecided: usize,
 }
 

@@ -3,7 +3,7 @@
 use crate::engines::backward::{Type, type_of};
 use crate::names::{Resolved, Shape, SymbolId, SymbolType};
 
-/// The parts of a type that a schema can express.
+/// A Fortran type, reduced to the properties that JSON Schema can express.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SchemaType {
     pub base: ElementType,

@@ -29,7 +29,8 @@ pub struct ProcedureRequirements {
     pub undecided: Vec<Undecided>,
     /// The input arguments. It is empty unless a schema of this procedure was requested.
     pub arguments: Vec<ArgumentRecord>,
-    /// The namelist groups that it reads, each with its variables; empty unless a schema of it is wanted.
+    /// The namelist groups that the procedure reads, each with its variables. The list is empty unless a schema of this
+    /// procedure was requested.
     pub groups: Vec<(String, Vec<(String, SchemaType)>)>,
 }
 
@@ -38,13 +39,13 @@ pub struct ProcedureRequirements {
 pub struct ArgumentRecord {
     /// Its name, lower case.
     pub name: String,
-    /// Its type.
+    /// The argument's type.
     pub type_: SchemaType,
-    /// OPTIONAL.
+    /// Whether the argument is OPTIONAL.
     pub is_optional: bool,
 }
 
-/// A procedure as it is listed.
+/// A procedure with the requirements that are selected for printing.
 #[derive(Clone, Debug)]
 pub struct RequirementsEntry<'p> {
     pub(super) procedure: &'p ProcedureRequirements,
@@ -102,7 +103,7 @@ impl Entry for RequirementsEntry<'_> {
     }
 }
 
-/// The maximum width of a condition that still affects the alignment of the locations.
+/// The maximum width to which conditions are padded so that the locations after them line up.
 const WIDEST: usize = 60;
 
 /// A procedure with its requirements.

@@ -16,7 +16,8 @@ type FailurePath<'p> = (&'p SourceLocation, &'p [SourceLocation]);
 pub struct RequirementSelection {
     /// The lower-case name of the only procedure to list.
     pub entry: Option<String>,
-    /// Whether the procedures that have a caller in their file are listed in full, like the outermost ones.
+    /// Whether procedures that have a caller in their own file are listed in full, like procedures without such a
+    /// caller.
     pub inner_procedures: bool,
     /// Whether the requirements that nobody can act on are listed too.
     pub all: bool,
@@ -62,7 +63,7 @@ impl RequirementSelection {
     }
 }
 
-/// Returns the paths from procedures to failure points for which a caller has an actionable requirement.
+/// Returns the call paths from procedures to failure points that an actionable requirement of a caller already covers.
 fn passed_on<'p>(procedures: &'p [ProcedureRequirements], inputs: &GlobalInputs) -> FxHashSet<FailurePath<'p>> {
     let mut paths = FxHashSet::default();
     for Requirement { condition, at, via, .. } in procedures.iter().flat_map(|procedure| &procedure.requirements) {

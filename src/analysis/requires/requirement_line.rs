@@ -8,7 +8,8 @@ use super::findings::place;
 use crate::engines::backward::text::text;
 use crate::engines::backward::{Formula, Kind, Requirement, SourceLocation, Undecided};
 
-/// The maximum printed length of an approximate condition. Several longer ones at one failure point are only counted.
+/// The maximum printed length of an approximate condition. If a failure point has several longer conditions, only their
+/// number is printed.
 const MAX_LENGTH: usize = 80;
 
 /// The maximum printed length of a condition that is alone at its failure point.
@@ -23,9 +24,9 @@ type Key<'p> = (bool, Option<String>, &'p SourceLocation, Option<&'p str>);
 pub struct RequirementLine<'p> {
     /// The requirements of this line, which share a failure point, in the order of the procedure.
     requirements: Vec<&'p Requirement>,
-    /// Their condition, if they share one and it is short enough.
+    /// The text of the condition, if the requirements share one and it is short enough.
     condition: Option<String>,
-    /// The range of the number of parts in the conditions that are not printed.
+    /// The smallest and largest number of atomic conditions among the conditions that are not printed.
     parts: RangeInclusive<usize>,
 }
 
@@ -61,7 +62,7 @@ impl<'p> RequirementLine<'p> {
         lines
     }
 
-    /// Returns the condition, or the number of conditions.
+    /// Returns the text of the line's condition, or the number of conditions if they are not printed.
     pub fn condition(&self) -> String {
         if let Some(condition) = &self.condition {
             return condition.clone();
@@ -74,7 +75,8 @@ impl<'p> RequirementLine<'p> {
         }
     }
 
-    /// Returns the exactness, location, message and call paths.
+    /// Formats the rest of the line: whether the condition is exact, and the failure's location, message and call
+    /// paths.
     pub fn source(&self) -> String {
         let Some(Requirement { condition, at, message, via, .. }) = self.requirements.first() else {
             return String::new();

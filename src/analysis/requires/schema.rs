@@ -78,12 +78,12 @@ fn type_schema(of: &SchemaType) -> Value {
     made
 }
 
-/// The names of a procedure's variables in the document.
+/// Maps a procedure's variables to property names in the JSON document that the schema describes.
 struct PropertyNames<'p> {
     procedure: &'p ProcedureRequirements,
 }
 
-/// The path to a value in the document.
+/// The path to a value in the JSON document that the schema describes.
 struct Path {
     /// The names of the objects, outermost first.
     steps: Vec<String>,
@@ -118,8 +118,8 @@ impl PropertyNames<'_> {
         made
     }
 
-    /// Converts a condition to a schema, or returns `None` if no keyword expresses it. Within an alternative, an absent
-    /// value must not satisfy it.
+    /// Converts a condition to a schema, or returns `None` if no keyword expresses it. `is_alternative` is set inside a
+    /// disjunction, where an absent value must not satisfy the schema.
     fn schema(&self, condition: &Formula, is_alternative: bool) -> Option<Value> {
         match condition.kind() {
             Kind::Logical(true) => Some(json!({})),
@@ -210,7 +210,7 @@ impl PropertyNames<'_> {
         self.value(left, schema, is_alternative, holds)
     }
 
-    /// Comparisons of a function of one value with a number.
+    /// Converts a comparison between a call of an intrinsic function and a number to a schema.
     fn comparison_of_call(
         &self,
         relation: RelationalOperator,
@@ -243,7 +243,8 @@ impl PropertyNames<'_> {
         }
     }
 
-    /// Converts a comparison of a count with a number to a schema.
+    /// Converts a comparison of a length or size with an integer to a schema. `keys` are the keywords for the minimum
+    /// and the maximum.
     fn count(
         &self,
         relation: RelationalOperator,
@@ -288,7 +289,7 @@ impl PropertyNames<'_> {
         Some(nested_schema(&path.steps, schema, false))
     }
 
-    /// Nests the schema of a value at its path in the document.
+    /// Wraps the schema of one value in object schemas, so that it applies at the value's path in the document.
     fn value(
         &self,
         value: &Formula,
@@ -374,14 +375,14 @@ fn right_constant(condition: &Formula) -> Option<Value> {
     constant(right, left.type_())
 }
 
-/// Whether a comparison with a constant holds of a value.
+/// Returns whether a comparison with a constant is true when `value` is its left operand.
 fn holds_for(condition: &Formula, value: &Formula) -> bool {
     let Kind::Compare(of, _, right) = condition.kind() else { return false };
     build::comparison(*of, value.clone(), right.clone()).is_logical(true)
 }
 
 /// Converts a constant that is compared with a value of the given type. A single-precision number becomes the shortest
-/// decimal that reads back as it, so that equal spellings compare equal.
+/// decimal that converts back to the same number, so that `0.1` in the source equals `0.1` in the input.
 fn constant(of: &Formula, type_: Type) -> Option<Value> {
     match of.kind() {
         Kind::Integer(value) => Some((*value).into()),

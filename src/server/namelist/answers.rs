@@ -51,7 +51,8 @@ impl<'d> NamelistDocument<'d> {
         (!texts.is_empty()).then_some(Hover { contents, range: Some(range) })
     }
 
-    /// Returns the declarations of the name at a position. A variable without a declaration leads to its group.
+    /// Returns the declarations of the name at a position. For a variable without a declaration, returns the
+    /// declaration of its group.
     pub fn declarations(&self, position: Position, files: &Files) -> Vec<PlaceOfFile> {
         let Some((_, path)) = self.name_at(position) else { return Vec::new() };
         let mut found = Vec::new();
@@ -79,14 +80,15 @@ impl<'d> NamelistDocument<'d> {
         path.first().map_or(&[], |name| self.catalogue.named(name))
     }
 
-    /// Returns the entities that a path may denote, because several procedures may each have a group of one name.
+    /// Returns the entities that a path may denote. There can be several, because different procedures may declare
+    /// groups of the same name.
     fn entities(&self, path: &[String]) -> Vec<NamelistEntity<'d>> {
         self.groups(path).iter().filter_map(|group| NamelistEntity::find(group, &path[1..])).collect()
     }
 }
 
 impl<'c> NamelistEntity<'c> {
-    /// Returns the member of a group that some names denote, or the group itself if there are no names.
+    /// Returns the member of a group that a path of names denotes, or the group itself if there are no names.
     fn find(group: &'c NamelistGroup, names: &[String]) -> Option<Self> {
         if names.is_empty() {
             return Some(NamelistEntity::Group(group));

@@ -5,7 +5,7 @@ use std::ops::Range;
 use crate::analysis::inputs::namelists::{NamelistOutline, OutlineGroup};
 use crate::source::is_name_byte;
 
-/// A name at the cursor. It is empty where a name could be typed.
+/// A name at the cursor. The name is empty if the user could type one there but has not started.
 #[derive(PartialEq, Eq, Debug)]
 pub struct CursorName {
     /// The byte offsets of the name.
@@ -49,14 +49,14 @@ fn body(group: &OutlineGroup) -> Range<usize> {
     group.name.range.end + 1..last + 1
 }
 
-/// Splits off the name at the end of a text, in lower case. A leading `$` begins a group and is not part of its name.
+/// Splits off the name at the end of `text`, in lower case. A leading `$` begins a group and is not part of its name.
 fn split_name(text: &[u8]) -> (&[u8], String) {
     let mut start = text.iter().rposition(|&byte| !is_name_byte(byte)).map_or(0, |at| at + 1);
     start += usize::from(text.get(start) == Some(&b'$'));
     (&text[..start], String::from_utf8_lossy(&text[start..]).to_ascii_lowercase())
 }
 
-/// Removes a list of subscripts from the end of a text.
+/// Removes a list of subscripts from the end of `text`.
 fn without_subscripts(text: &[u8]) -> &[u8] {
     let opening = text.iter().rposition(|&byte| byte == b'(').filter(|_| text.ends_with(b")"));
     opening.map_or(text, |at| &text[..at])
@@ -80,7 +80,7 @@ fn is_in_string_or_comment(line: &[u8]) -> bool {
 mod tests {
     use super::*;
 
-    /// Returns the path at the `|` in a text.
+    /// Returns the path of the name at the cursor, which `|` marks in `text`.
     fn path_at(text: &str) -> Option<String> {
         let offset = text.find('|')?;
         name_at(text.replace('|', "").as_bytes(), offset).map(|name| name.path.join("/"))

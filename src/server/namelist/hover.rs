@@ -3,7 +3,7 @@
 use crate::analysis::inputs::namelists::{CodeRange, GroupMember, NamelistGroup};
 use crate::diagnostics::counts::counted;
 
-/// Describes a group by its size and the statements that read it.
+/// Describes a group by its number of variables and the statements that read it.
 pub fn group_text(group: &NamelistGroup) -> String {
     let reads: Vec<String> = group.reads.iter().map(file_and_line).collect();
     let variables = counted(group.members.len(), "variable");

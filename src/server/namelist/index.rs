@@ -7,8 +7,9 @@ use crate::analysis::inputs::namelists::Catalogue;
 
 /// The latest catalogue of a project.
 ///
-/// Building it reads every source file. The background thread therefore does so only while a namelist file is open, and
-/// only after a source file has changed on disk. Until it has finished, the previous catalogue stays in use.
+/// Building the catalogue reads every source file. The background thread therefore does so only while a namelist file
+/// is open, and only after a source file has changed on disk. Until the build has finished, the previous catalogue
+/// stays in use.
 #[derive(Debug, Default)]
 pub struct NamelistIndex {
     catalogue: Mutex<Option<Arc<Catalogue>>>,

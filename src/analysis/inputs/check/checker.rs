@@ -17,14 +17,14 @@ use crate::analysis::inputs::expression::{DataExpression, DataVariableId, Value}
 use crate::analysis::inputs::plan::*;
 use crate::limits;
 
-/// The way in which a sequence of steps ends.
+/// The place where execution continues after a sequence of plan steps.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Go {
     /// Continue with the next step.
     On,
-    /// Leave this number of enclosing repetitions.
+    /// Leave this number of enclosing loops.
     Exit(usize),
-    /// Start the next iteration of the repetition that is this many levels out.
+    /// Start the next iteration of the enclosing loop that is this many levels out.
     Cycle(usize),
     /// The plan has ended.
     End,
@@ -40,21 +40,21 @@ pub(super) struct OpenDataFile<'d> {
     pub(super) cursor: Cursor<'static>,
     pub(super) list: ListReader,
     pub(super) formatted: FormattedReader,
-    /// Whether anything was read.
+    /// Whether anything was read from the file.
     pub(super) is_used: bool,
-    /// Whether anything was read, including before a rewind.
+    /// Whether anything was ever read from the file, including before a rewind.
     pub(super) was_read: bool,
     /// Whether the position in the file is unknown.
     pub(super) is_lost: bool,
     /// Whether the program may have written or replaced the file, so that REWIND does not restore a known state.
     is_changed: bool,
-    /// Whether its end was reached and handled.
+    /// Whether the end of the file was reached and the program handled that.
     pub(super) is_ended: bool,
-    /// Whether the last operation on it read whole records.
+    /// Whether the last operation on the file read whole records.
     pub(super) is_behind_record: bool,
-    /// The number of backspaces, and the line that the last one returned to.
+    /// The number of times that BACKSPACE has returned to the same line, and that line.
     backspaces: (usize, u32),
-    /// The furthest line from which it moved back. All earlier lines have been read.
+    /// The furthest line from which REWIND or BACKSPACE moved back. All earlier lines have been read.
     furthest: u32,
     pub(super) decimal_comma: bool,
     pub(super) blank_zero: bool,
@@ -67,7 +67,8 @@ impl OpenDataFile<'_> {
         self.furthest = if may_be_at_end { u32::MAX } else { self.furthest.max(self.cursor.place().line) };
     }
 
-    /// Moves back by one record. The result is known only after a READ, and the number of repeats is limited.
+    /// Executes BACKSPACE. The file position becomes unknown unless the last operation was a READ, or if the program
+    /// returns to the same line too often.
     fn go_back(&mut self) {
         self.note_furthest();
         let is_possible = std::mem::take(&mut self.is_behind_record) && !self.is_ended && self.cursor.back();
@@ -88,11 +89,11 @@ pub struct CheckedData {
     pub unchecked: Vec<(PathBuf, u32)>,
 }
 
-/// The number of bits in a value's sequence number that count the elements of a namelist variable.
+/// The number of bits of `ReadOrigin::order` that are reserved for numbering the elements of a namelist variable.
 pub(super) const GROUP_BITS: u32 = 24;
 /// The maximum number of backspaces to one record.
 const MAX_BACKSPACES: usize = 1000;
-/// The maximum number of consecutive iterations of an uncounted repetition that make no progress in the files.
+/// The maximum number of consecutive iterations of a loop without a trip count that consume no data.
 const MAX_IDLE_ROUNDS: usize = 1000;
 /// The maximum number of faults that are reported.
 pub(super) const MAX_FACTS: usize = 1000;
@@ -180,13 +181,13 @@ pub(super) struct Checker<'p, 'd> {
     pub(super) formats: FxHashMap<&'p str, Rc<FormatSteps>>,
     /// The format of the current READ.
     pub(super) format: Option<Rc<FormatSteps>>,
-    /// The number of repetitions around the current step.
+    /// The number of loops that enclose the current step.
     repetitions: usize,
-    /// The counts of the enclosing repetitions and implied DO loops: each variable with its limit.
+    /// The variable and the upper limit of each enclosing counted loop and implied DO.
     pub(super) limits: Vec<(DataVariableId, &'p DataExpression)>,
     /// The unknown conditions that were assumed to hold.
     guessed: Vec<&'p DataExpression>,
-    /// Whether the program may not take this path.
+    /// Whether the checker took a branch with an unknown condition, so that the real program may follow another path.
     is_guessing: bool,
 }
 
@@ -195,8 +196,8 @@ impl<'p> Checker<'p, '_> {
         DataEvaluator { variables: &self.plan.variables, cells: &self.cells, counts_broken, bound: None }
     }
 
-    /// Executes the outermost steps. If one is abandoned, the next is tried without the values that it would have read.
-    /// Returns whether the end was reached.
+    /// Executes the top-level steps of the plan. If a step cannot be checked, the values that it would have read become
+    /// unknown and checking continues with the next step. Returns whether the end of the plan was reached.
     fn outermost(&mut self, steps: &'p [Step]) -> bool {
         for (index, step) in steps.iter().enumerate() {
             match self.step(step) {
@@ -333,8 +334,8 @@ impl<'p> Checker<'p, '_> {
         Go::On
     }
 
-    /// Returns whether to take a branch whose condition is unknown. That is done if it starts reading a file under
-    /// check, or has the same condition as a branch that did.
+    /// Returns whether to take a branch whose condition is unknown. The branch is taken if it starts reading one of the
+    /// data files being checked, or if an earlier branch with the same condition was taken for that reason.
     fn guesses(&mut self, branch: &'p Branch) -> bool {
         let is_again = self.guessed.contains(&&branch.when) && !branch.when.has_unknown();
         let is_first = !is_again
@@ -346,17 +347,17 @@ impl<'p> Checker<'p, '_> {
         is_again || is_first
     }
 
-    /// Returns whether anything has been read from the files under check.
+    /// Returns whether anything has been read from the data files being checked.
     fn has_begun(&self) -> bool {
         self.files.iter().flatten().any(|(_, file)| file.was_read)
     }
 
-    /// Returns whether a file is under check and certainly unread.
+    /// Returns whether a file of the plan is being checked and has certainly not been read yet.
     fn is_untouched(&self, file: usize) -> bool {
         matches!(&self.files[file], Some((_, file)) if !file.is_lost && !file.was_read)
     }
 
-    /// Returns whether a step may start reading a file under check.
+    /// Returns whether a step may start reading one of the data files being checked.
     fn reads_given(&self, step: &Step) -> bool {
         matches!(step, Step::Read(read) if self.is_untouched(read.file))
             || step.parts().into_iter().flatten().any(|step| self.reads_given(step))
@@ -408,7 +409,7 @@ impl<'p> Checker<'p, '_> {
         }
     }
 
-    /// Forgets everything that a step might have changed.
+    /// Marks everything that a step might have changed as unknown.
     fn give_up(&mut self, step: &'p Step) {
         match step {
             Step::Read(read) => {
@@ -537,7 +538,7 @@ impl<'p> Checker<'p, '_> {
     }
 }
 
-/// Returns whether steps move back in a file.
+/// Returns whether any of the steps, including nested steps, is a BACKSPACE.
 fn goes_back(steps: &[Step]) -> bool {
     steps.iter().any(|step| matches!(step, Step::Back(_)) || step.parts().into_iter().any(goes_back))
 }

@@ -8,7 +8,7 @@ use crate::analysis::inputs::expression::{DataExpression, DataSubscript, Value, 
 use crate::analysis::inputs::plan::{FailurePoint, ReadStep};
 
 impl<'p> Checker<'p, '_> {
-    /// Checks the values against the conditions after a READ.
+    /// Checks the values read so far against the conditions that must hold after a READ.
     pub(super) fn needs(&mut self, read: &'p ReadStep) {
         for need in &read.needs {
             // Several elements of an array may violate a condition, and each is reported.
@@ -39,8 +39,8 @@ impl<'p> Checker<'p, '_> {
         }
     }
 
-    /// Returns the text of the value in a condition that was read from `origin`. Marks it as invalid unless `is_kept`
-    /// is set.
+    /// Returns the text of the value that was read at `origin` into a variable of the violated condition. Marks that
+    /// value as invalid unless `is_kept` is set.
     fn broken(&mut self, condition: &DataExpression, origin: ReadOrigin, is_kept: bool) -> String {
         let mut variables = Vec::new();
         condition.variables(&mut |variable| variables.push(variable));

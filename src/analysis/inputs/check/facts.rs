@@ -10,11 +10,11 @@ use crate::analysis::inputs::plan::{Caught, FailurePoint, PlanSite, Step};
 /// A data file to be checked against a plan.
 #[derive(Clone, Debug)]
 pub struct DataPath {
-    /// The index of the file of the plan.
+    /// The index of the corresponding file in the plan.
     pub file: usize,
     /// The path.
     pub path: PathBuf,
-    /// The text, if it differs from the file's contents.
+    /// The text to check, if it differs from the contents on disk.
     pub text: Option<Arc<str>>,
 }
 
@@ -29,31 +29,31 @@ pub struct DataFault {
     pub found: String,
     /// The kind of fault.
     pub kind: FactKind,
-    /// The READ.
+    /// The location of the READ statement that encounters the fault.
     pub read: PlanSite,
     /// The resulting failure of the program.
     pub failure: Option<FailurePoint>,
-    /// The program's reaction.
+    /// The program's reaction to the failed READ.
     pub catches: Catches,
-    /// Whether it depends on an unknown value.
+    /// Whether the fault depends on an unknown value.
     pub is_approximate: bool,
 }
 
 /// The reaction of a program to a failed READ.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Catches {
-    /// It fails.
+    /// The program fails.
     Not,
-    /// It continues.
+    /// The program continues.
     GoesOn,
-    /// It ends without a failure.
+    /// The program ends without a failure.
     Ends,
-    /// It may fail or continue.
+    /// The program may fail or continue.
     Perhaps,
 }
 
 impl Catches {
-    /// Classifies the handler of a READ.
+    /// Classifies a program's handler for a failed READ, such as its `ERR=` branch.
     pub(super) fn new(caught: Option<&Caught>) -> Self {
         match caught {
             Some(Caught::Perhaps(_)) => Catches::Perhaps,
@@ -77,16 +77,18 @@ pub enum FactKind {
     EndsEarly(String),
     /// I004: data remains unread.
     LeftOver,
-    /// I005: the group, and the nearest name.
+    /// I005: a name is not in the namelist group. Holds the group's name and the most similar valid name.
     UnknownName(String, Option<String>),
-    /// I006: the variable, and whether there are too many values for it.
+    /// I006: a subscript or a list of values does not fit a variable. Holds the variable's name, and whether the fault
+    /// is that there are too many values.
     Subscript(String, bool),
-    /// I007: the variable, its type, and whether it is an error.
+    /// I007: a value does not fit its variable. Holds the variable's name and type, and whether the fault is an error.
     Overflows(String, Option<DataType>, bool),
 }
 
 impl FactKind {
-    /// Returns the fault that makes the READ of a namelist group fail at an event, with its position and its text.
+    /// Converts an event of the namelist reader to a fault, with the fault's position and text. Returns `None` if the
+    /// event does not make the READ fail.
     pub fn of_event(
         event: &NamelistEvent,
         group: &str,

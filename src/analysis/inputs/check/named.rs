@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use super::facts::DataPath;
 use crate::analysis::inputs::plan::Plan;
 
-/// A file that a plan reads: its index, its unit and its name, where it has these.
+/// A file that a plan reads: its index in the plan, its unit and its name. The unit and the name may be empty.
 pub type NamedFile<'p> = (usize, &'p str, &'p str);
 
 /// Returns the files that a plan reads.
@@ -14,7 +14,8 @@ pub fn files(plan: &Plan) -> Vec<NamedFile<'_>> {
     files.map(|(index, file)| (index, file.unit.as_str(), file.name.as_deref().unwrap_or(""))).collect()
 }
 
-/// Splits `NAME=FILE` into the name of a plan's file and a path. `FILE` alone has no name.
+/// Splits a command-line argument `NAME=FILE` into the unit or file name that the program uses, and a path. The name is
+/// `None` for a plain `FILE`.
 pub fn split(typed: &str) -> (Option<&str>, &str) {
     match typed.split_once('=').filter(|(name, _)| !name.contains('/')) {
         Some((name, path)) => (Some(name), path),
@@ -22,8 +23,8 @@ pub fn split(typed: &str) -> (Option<&str>, &str) {
     }
 }
 
-/// Matches a data file to a file of the plan: by the unit or name that the user specified, by its own name, or as the
-/// only file.
+/// Finds the file of the plan that a data file stands for. `name`, if specified, restricts the candidates to that unit
+/// or file name. The result is the candidate with the same file name as `path`, or else the only candidate.
 pub fn data_path(plan: &Plan, name: Option<&str>, path: PathBuf) -> Option<DataPath> {
     let files = files(plan);
     let is_named = |it: &&NamedFile<'_>| match name {

@@ -220,7 +220,7 @@ impl<'p> Checker<'p, '_> {
         Ended::Read
     }
 
-    /// Stores the values that a READ has read.
+    /// Stores a value that was read in its variable or array element.
     fn store(
         &mut self,
         read: &ReadStep,
@@ -387,13 +387,13 @@ impl<'p> Checker<'p, '_> {
 /// The outcome of a READ.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Ended {
-    /// With values, or with bad ones that were reported.
+    /// The READ completed. Any invalid values have been reported.
     Read,
-    /// At the end of the file.
+    /// The READ reached the end of the file.
     End,
-    /// With a bad value that the program catches.
+    /// The READ encountered an invalid value, and the program handles the error.
     Failed,
-    /// The amount of data that it consumes is unknown.
+    /// The amount of data that the READ consumes is unknown.
     Unknown,
 }
 

@@ -37,7 +37,7 @@ pub fn changed_variables(kind: &NodeKind) -> Vec<DataVariableId> {
     }
 }
 
-/// Returns the variable that a reference denotes, wholly or in part.
+/// Returns the variable that a reference names: `a` for `a`, `a(i)` or `a(1:n)`.
 pub fn variable_of(place: &DataExpression) -> Option<DataVariableId> {
     match place {
         DataExpression::Variable(variable)

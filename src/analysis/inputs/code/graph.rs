@@ -1,6 +1,7 @@
 //! The intermediate form of a procedure for `inputs`: a graph of assignments, branches, loops, READs and failures.
 //!
-//! It is plain data, without spans into trees. Any other statement only makes the variables that it may change unknown.
+//! The graph is plain data and does not refer to a syntax tree. Any other statement is modelled by making the variables
+//! that it may change unknown.
 
 use std::sync::Arc;
 
@@ -12,7 +13,7 @@ use crate::analysis::inputs::expression::{DataExpression, DataType, DataVariable
 /// A line of a source file.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct CodeLine {
-    /// The file, by its index among those of the procedure, or of the program.
+    /// The index of the file in the file list of the procedure or of the inlined program.
     pub file: u32,
     pub line: u32,
 }
@@ -20,10 +21,10 @@ pub struct CodeLine {
 /// A node of the graph of a procedure, by its index.
 pub type CodeNodeId = usize;
 
-/// The owner of a variable.
+/// The scope or storage to which a variable belongs.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Owner {
-    /// A unit, by the lines in which it begins and its file.
+    /// A program unit, identified by a key for its scope.
     Unit(String),
     /// A module, by name.
     Module(String),
@@ -36,16 +37,16 @@ pub enum Owner {
 /// A variable of a procedure.
 #[derive(Clone, PartialEq, Debug)]
 pub struct CodeVariable {
-    /// Its name, type and bounds.
+    /// The variable's name, type and bounds.
     pub variable: DataVariable,
     pub owner: Owner,
-    /// Its name in its owner. For a dummy argument, this holds only the components.
+    /// The variable's name within its owner. For a dummy argument, this holds only the component names.
     pub path: String,
-    /// Whether it is non-local, so that an unknown procedure may change it.
+    /// Whether the variable is non-local, so that an unknown procedure may change it.
     pub is_shared: bool,
-    /// The value that it has when the program begins, if that is known.
+    /// The value that the variable has when the program begins, if that is known.
     pub initial: Option<DataExpression>,
-    /// The file of its module, if it is use-associated.
+    /// The file of the module that declares the variable, if the variable is use-associated.
     pub module_file: Option<Box<str>>,
 }
 
@@ -56,15 +57,15 @@ pub struct FileCode {
     pub path: String,
     /// The procedures, in source order.
     pub procedures: Vec<ProcedureCode>,
-    /// The procedures of modules of this file that submodules define, by module and name.
+    /// The separate module procedures that this file declares and submodules define, as pairs of module and name.
     pub separate: Vec<(String, String)>,
-    /// Its modules by name.
+    /// The file's modules by name.
     pub modules: FxHashMap<String, Module>,
 }
 
 impl FileCode {
-    /// Finds a procedure by its key, or by its module and its name. Returns its index, and whether the name is that of
-    /// an ENTRY statement.
+    /// Finds a procedure by its key, or by its module and its name. Returns the procedure's index, and whether the name
+    /// is that of an ENTRY statement.
     pub fn find(&self, module: Option<&str>, name: &str) -> Option<(usize, bool)> {
         let is_visible = |it: &ProcedureCode| (it.module.is_some() || it.is_external) && it.module.as_deref() == module;
         let is_meant = |it: &ProcedureCode| it.key == name || is_visible(it) && it.name == name;
@@ -77,32 +78,32 @@ impl FileCode {
 /// The details of a module's declarations that name resolution does not provide.
 #[derive(Clone, Debug, Default)]
 pub struct Module {
-    /// The values that its variables have when the program begins, by name.
+    /// The values that the module's variables have when the program begins, by name.
     pub initial: FxHashMap<String, DataExpression>,
-    /// Its namelist groups by name, if all their variables are known.
+    /// The module's namelist groups by name, if all their variables are known.
     pub groups: FxHashMap<String, Vec<GroupVariable>>,
-    /// The variables of these groups.
+    /// The variables of the module's namelist groups.
     pub variables: Vec<CodeVariable>,
 }
 
 /// A use-associated namelist group.
 #[derive(Clone, PartialEq, Debug)]
 pub struct UsedGroup {
-    /// The file of the module that declares it.
+    /// The file of the module that declares the group.
     pub file: String,
     pub module: String,
-    /// Its name there.
+    /// The group's name in that module.
     pub name: String,
 }
 
 /// A procedure, or a main program.
 #[derive(Clone, Debug)]
 pub struct ProcedureCode {
-    /// Its name in lower case; that of a main program may be empty.
+    /// The name in lower case. It may be empty for a main program.
     pub name: String,
-    /// The module that it belongs to.
+    /// The module that the procedure belongs to.
     pub module: Option<String>,
-    /// The unit's own key: line and name.
+    /// The key that identifies the unit within its file, made of its line and its name.
     pub key: String,
     /// Whether it is a main program.
     pub is_main: bool,
@@ -113,19 +114,19 @@ pub struct ProcedureCode {
     /// The file and its included files, once per inclusion.
     pub paths: Arc<[String]>,
     pub variables: Vec<CodeVariable>,
-    /// Its COMMON blocks: the name of each, and how it is laid out.
+    /// The name and the layout of each COMMON block that the procedure declares.
     pub blocks: Vec<(String, String)>,
     /// The number of dummy arguments.
     pub dummies: usize,
-    /// The result of a function, if that is a scalar of an intrinsic type.
+    /// The result variable of a function, if the result is a scalar of intrinsic type.
     pub result: Option<DataVariableId>,
-    /// The names of its ENTRY statements.
+    /// The names of the procedure's ENTRY statements.
     pub entries: Vec<String>,
     /// The message that is printed first on the true or false side of a branch.
     pub messages: FxHashMap<(CodeNodeId, bool), String>,
-    /// The [`NodeKind::Stop`] nodes that follow a report which states neither an error nor a success.
+    /// The [`NodeKind::Stop`] nodes that follow a printed message that indicates neither an error nor success.
     pub unclear_stops: Vec<CodeNodeId>,
-    /// Whether the declared bounds of its arrays may be wrong.
+    /// Whether the declared bounds of the procedure's arrays may be wrong.
     pub has_doubtful_bounds: bool,
     /// The graph.
     pub nodes: Vec<CodeNode>,
@@ -135,9 +136,9 @@ pub struct ProcedureCode {
 /// A statement and its successors.
 #[derive(Clone, PartialEq, Debug)]
 pub struct CodeNode {
-    /// Its source line.
+    /// The statement's source line.
     pub site: CodeLine,
-    /// Its operation.
+    /// The statement's operation.
     pub kind: NodeKind,
 }
 
@@ -150,7 +151,7 @@ pub enum NodeKind {
     Assign(DataExpression, DataExpression, CodeNodeId),
     /// Sets the bounds of an array.
     Allocate(DataVariableId, Vec<[DataExpression; 2]>, CodeNodeId),
-    /// May change variables.
+    /// Makes the values of these variables unknown.
     Forget(Vec<DataVariableId>, CodeNodeId),
     /// Branches on a condition.
     Branch(DataExpression, CodeNodeId, CodeNodeId),
@@ -180,11 +181,11 @@ pub enum NodeKind {
 #[derive(Clone, PartialEq, Debug)]
 pub struct DoLoop {
     pub variable: DataVariableId,
-    /// Its first value.
+    /// The first value of the loop variable.
     pub lower: DataExpression,
-    /// Its limit.
+    /// The loop's limit.
     pub upper: DataExpression,
-    /// Its step, or `None` if that is not a constant.
+    /// The loop's step, or `None` if that is not a constant.
     pub step: Option<i64>,
     /// The first node of the body.
     pub body: CodeNodeId,
@@ -210,7 +211,8 @@ pub enum Positioning {
 pub struct ReadStatement {
     /// The unit: an integer, or `None` for standard input.
     pub unit: Option<DataExpression>,
-    /// Whether it reads a namelist group from an internal file. It then has no unit, and is not part of a plan.
+    /// Whether the statement reads a namelist group from an internal file. Such a READ has no unit, and is not part of
+    /// a plan.
     pub is_internal: bool,
     /// The form of the input.
     pub form: ReadForm,
@@ -235,7 +237,8 @@ pub enum ReadForm {
     Namelist(String, Vec<GroupVariable>),
     /// A namelist group of a module. Its variables are filled in when the program is inlined.
     UsedNamelist(UsedGroup),
-    /// Unmodelled, with the reason: unformatted, direct access or non-advancing.
+    /// A form of input that is not modelled, such as unformatted, direct-access or non-advancing input. Holds a
+    /// description.
     Other(&'static str),
 }
 
@@ -245,24 +248,24 @@ pub const UNKNOWN_GROUP: ReadForm = ReadForm::Other("a namelist group");
 /// A variable of a namelist group.
 #[derive(Clone, PartialEq, Debug)]
 pub struct GroupVariable {
-    /// Its name and components.
+    /// The name, including components, such as `grid%nx`.
     pub name: String,
     pub variable: DataVariableId,
-    /// How many of its first dimensions belong to each part of the name: for `s(2)%v(3)` 1 and 1.
+    /// The number of dimensions that belong to each part of the name: `[1, 1]` for `s(2)%v(3)`.
     pub dimensions: Vec<usize>,
 }
 
 /// An input item of a READ.
 #[derive(Clone, PartialEq, Debug)]
 pub enum InputItem {
-    /// A variable, an element, a section.
+    /// A variable, an array element or an array section, with its type.
     Reference(DataExpression, DataType),
     /// An implied DO.
     Loop {
         variable: DataVariableId,
-        /// Its first value.
+        /// The first value of the loop variable.
         lower: DataExpression,
-        /// Its limit.
+        /// The loop's limit.
         upper: DataExpression,
         step: DataExpression,
         /// The items of each iteration.
@@ -289,17 +292,17 @@ pub struct Open {
     pub unit: Option<DataExpression>,
     /// The variable of NEWUNIT=.
     pub new_unit: Option<DataVariableId>,
-    /// The file, if one is named.
+    /// The value of `FILE=`, if it is present.
     pub file: Option<DataExpression>,
     /// The source text of the file name.
     pub file_text: Option<String>,
-    /// Whether it has STATUS='SCRATCH'.
+    /// Whether the statement has `STATUS='SCRATCH'`.
     pub is_scratch: bool,
-    /// Whether it has DECIMAL='COMMA'.
+    /// Whether the statement has `DECIMAL='COMMA'`.
     pub decimal_comma: bool,
-    /// Whether it has BLANK='ZERO'.
+    /// Whether the statement has `BLANK='ZERO'`.
     pub blank_zero: bool,
-    /// Whether it opens a text file at its start.
+    /// Whether the statement opens a text file at its start.
     pub is_text: bool,
     pub next: CodeNodeId,
 }
@@ -309,16 +312,18 @@ pub struct Open {
 pub enum CallKind {
     /// A call that may be inlined.
     Call,
-    /// A call that is not inlined: of a function inside an expression, of an ENTRY, or of one of several procedures.
+    /// A call that is never inlined: a function reference inside an expression, a call of an ENTRY, or a call with
+    /// several possible callees.
     Reference,
-    /// The procedure is only named, so that others can call it.
+    /// The procedure is not called here, but is passed as an argument or assigned to a pointer.
     Passed,
-    /// A call of a dummy procedure or a pointer, which may be any procedure that is named somewhere.
+    /// A call through a dummy procedure or a procedure pointer. The callee may be any procedure that is passed or
+    /// assigned somewhere.
     Indirect,
 }
 
 impl CallKind {
-    /// Returns the kind of the same call where it cannot be inlined.
+    /// Returns `Reference` in place of `Call`, for a call that cannot be inlined. Other kinds are unchanged.
     pub fn not_inlined(self) -> CallKind {
         if self == CallKind::Call { CallKind::Reference } else { self }
     }
@@ -327,24 +332,24 @@ impl CallKind {
 /// A call of a procedure, or another reference to it.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Invocation {
-    /// The file of the procedure; empty for an external one whose file is not known yet.
+    /// The file that defines the callee. It is empty for an external procedure whose file is not known yet.
     pub file: String,
     pub module: Option<String>,
-    /// Its name, or its key if it is in this file. Empty if the callee is unknown.
+    /// The callee's name, or its key if it is defined in the caller's file. Empty if the callee is unknown.
     pub name: String,
-    /// Its name as the call writes it, unless that is an intrinsic procedure's.
+    /// The callee's name as written in the call, unless that is the name of an intrinsic procedure.
     pub written: String,
     /// The actual arguments, by position.
     pub arguments: Vec<ActualArgument>,
-    /// The presence of each argument by position, and of all further arguments.
+    /// Whether each argument is present, by position, and one entry that applies to all further arguments.
     pub presence: (Vec<Presence>, Presence),
-    /// The variables that it may change if it is not inlined.
+    /// The variables that the call may change if it is not inlined.
     pub changes: Vec<DataVariableId>,
-    /// The subset that is passed only in part, or not passed as an argument of its own.
+    /// The variables in `changes` that the call does not pass whole, such as `a` in `call f(a(i))`.
     pub parts: Vec<DataVariableId>,
     /// The variable that is assigned the result of a function.
     pub result: Option<DataVariableId>,
-    /// The string that is passed to it, if any.
+    /// The string that is passed to the callee, if any. It serves as the message if the callee fails.
     pub message: String,
     /// Whether the callee takes arguments, and may be declared in a module or an included file that is missing.
     pub may_be_library: bool,
@@ -356,23 +361,23 @@ pub struct Invocation {
 /// Whether an argument is present.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Presence {
-    /// It is present.
+    /// The argument is present.
     Given,
-    /// It is omitted.
+    /// The argument is omitted.
     Absent,
-    /// It is present if the caller's dummy argument at this position is.
+    /// The argument is present if the caller's dummy argument at this position is.
     As(usize),
-    /// Its presence is unknown.
+    /// The argument's presence is unknown.
     Unknown,
 }
 
 #[derive(Clone, PartialEq, Debug)]
 pub enum ActualArgument {
-    /// A variable, with all its components: the owner and the path of its name.
+    /// A whole variable, including its components. Holds the variable's owner and its name within that owner.
     Variable(Owner, String),
-    /// A value, or an element that may be changed.
+    /// An expression, or an array element that the callee may change.
     Value(DataExpression),
-    /// Nothing, or something not represented.
+    /// An omitted argument, or an argument that cannot be represented.
     None,
 }
 

@@ -3,7 +3,7 @@
 use super::graph::InputItem;
 use crate::analysis::inputs::expression::{DataExpression, DataSubscript, DataType, DataVariable, DataVariableId};
 
-/// Returns whether two declarations of a variable number its elements alike.
+/// Returns whether an array element has the same position in array element order under both declarations.
 pub fn is_alike(one: &DataVariable, other: &DataVariable) -> bool {
     let is_bound_alike = |one: Option<i64>, other: Option<i64>| one == other || one.is_none() || other.is_none();
     let types = match (one.data_type, other.data_type) {
@@ -18,7 +18,7 @@ pub fn is_alike(one: &DataVariable, other: &DataVariable) -> bool {
             || one.bounds.iter().zip(&other.bounds).all(|(one, other)| is_bound_alike(one[1], other[1])))
 }
 
-/// Maps an expression to the variables of the program.
+/// Rewrites an expression of a procedure in terms of the variables of the inlined program.
 pub fn renamed(expression: &DataExpression, mapped: &[DataVariableId]) -> DataExpression {
     renamed_by(expression, &|it| mapped.get(it.index()).copied().unwrap_or(it))
 }

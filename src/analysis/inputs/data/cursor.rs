@@ -25,13 +25,13 @@ pub struct Cursor<'r> {
     at: usize,
     is_exhausted: bool,
     line: u32,
-    /// The offset in the window (perhaps before it) of the first byte of the line.
+    /// The offset in the window of the first byte of the current line. It is negative if that byte has been dropped.
     line_start: isize,
-    /// The same offset for the previous line, if it is known.
+    /// The offset in the window of the first byte of the previous line, if it is known.
     line_before: Option<isize>,
     /// Whether the previous line stays in the window.
     keeps_lines: bool,
-    /// The error that ended the file, if one did.
+    /// The I/O error that stopped the reading, if any.
     failure: Option<std::io::Error>,
 }
 
@@ -61,8 +61,8 @@ impl<'r> Cursor<'r> {
         self.keeps_lines
     }
 
-    /// Moves to the start of the previous line, or of the last line if that is unterminated. Returns false if it is
-    /// unknown.
+    /// Moves to the start of the previous line, or of the last line if that line has no line end. Returns false if the
+    /// position is unknown.
     pub fn back(&mut self) -> bool {
         let is_line_begun = self.at as isize != self.line_start;
         let start = match (is_line_begun, self.peek()) {
@@ -96,7 +96,7 @@ impl<'r> Cursor<'r> {
         }
     }
 
-    /// Returns the byte `count` positions after the next.
+    /// Returns the byte `count` positions after the next unconsumed byte.
     #[inline]
     pub fn ahead(&mut self, count: usize) -> Option<u8> {
         while self.at + count >= self.window.len() {
@@ -118,8 +118,8 @@ impl<'r> Cursor<'r> {
         }
     }
 
-    /// Consumes bytes while they satisfy a predicate, and passes them on in pieces. The predicate must reject line
-    /// ends.
+    /// Consumes bytes while they satisfy a predicate, and passes them to `take` in chunks. The predicate must reject
+    /// line ends.
     #[inline]
     pub fn consume_while(&mut self, is_of_kind: impl Fn(u8) -> bool, mut take: impl FnMut(&[u8])) {
         while self.peek().is_some_and(&is_of_kind) {
@@ -149,7 +149,7 @@ impl<'r> Cursor<'r> {
         DataPosition { line: self.line, column: (self.at as isize - self.line_start) as u32 + 1 }
     }
 
-    /// Returns the position of the byte `count` positions after the next.
+    /// Returns the position of the byte `count` positions after the next unconsumed byte.
     pub fn place_of(&mut self, count: usize) -> DataPosition {
         let DataPosition { mut line, mut column } = self.place();
         for offset in 0..count {

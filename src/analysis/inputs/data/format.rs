@@ -29,15 +29,15 @@ pub enum EditDescriptor {
     Left(u32),
     /// `Tn`: the column to go to.
     Tab(u32),
-    /// `/`.
+    /// `/`: moves to the next record.
     NextRecord,
-    /// `:`.
+    /// `:`: ends the format if no items remain.
     Colon,
     /// `BN` (false), `BZ` (true): whether blanks are zeros.
     BlankZero(bool),
-    /// `DC` (true), `DP` (false).
+    /// `DC` (true), `DP` (false): whether the decimal symbol is a comma.
     DecimalComma(bool),
-    /// `kP`.
+    /// `kP`: the scale factor.
     Scale(i32),
     /// A descriptor that affects only output: S, SP, SS, RU, …
     Ignored,
@@ -48,11 +48,11 @@ pub enum EditDescriptor {
 /// A data edit descriptor: its letter in lower case, its width and its number of decimal places.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct DataEdit {
-    /// `i b o z f e d g l a`; `EN`, `ES`, `EX` read as `e`.
+    /// The descriptor's letter, one of `i b o z f e d g l a`. `EN`, `ES` and `EX` are stored as `e`.
     pub letter: u8,
-    /// `w`, or `None` if it is omitted or zero.
+    /// The field width (`w` in `Fw.d`), or `None` if it is omitted or zero.
     pub width: Option<u32>,
-    /// `d`.
+    /// The number of decimal places (`d` in `Fw.d`).
     pub digits: u32,
 }
 

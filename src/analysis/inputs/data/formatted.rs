@@ -12,7 +12,7 @@ use crate::analysis::inputs::expression::{DataType, Value, trimmed};
 #[derive(Clone, PartialEq, Debug)]
 pub struct FormatSteps {
     steps: Vec<FormatAction>,
-    /// The step at which format reversion restarts, or `None` if no item could follow.
+    /// The step at which format reversion restarts, or `None` if reversion would reach no data edit descriptor.
     again: Option<usize>,
 }
 
@@ -63,11 +63,12 @@ pub struct FormattedReader {
     start: Option<DataPosition>,
     /// Whether the record is the file's last and is unterminated.
     is_open: bool,
-    /// Whether anything was read from it.
+    /// Whether anything was read from the current record.
     is_used: bool,
     /// The column of the next field, from 0.
     at: usize,
-    /// The number of fields in the record that a comma ended. The runtime does not count these commas as columns.
+    /// The number of fields in the record that were terminated by a comma. The runtime does not count these commas as
+    /// columns.
     commas: usize,
     step: usize,
     /// The remaining repetitions of each open group.
@@ -158,7 +159,7 @@ impl FormattedReader {
         self.has_record(cursor);
     }
 
-    /// Reads the record if it isn't there yet; false at the end of the file.
+    /// Loads the current record if it has not been loaded yet. Returns false at the end of the file.
     fn has_record(&mut self, cursor: &mut Cursor<'_>) -> bool {
         if self.start.is_some() {
             return true;
@@ -435,7 +436,7 @@ impl FormattedReader {
         number::real(&written, kind).map(with_loss)
     }
 
-    /// Converts the digits before the exponent to C's notation.
+    /// Converts the part of a real number before its exponent to C's notation.
     fn mantissa<'t>(&self, text: &'t [u8], written: &mut Vec<u8>) -> Number<Mantissa<'t>> {
         let mut has_point = false;
         let mut has_digits = false;
@@ -525,7 +526,7 @@ fn default_width(edit: DataEdit, item: DataType) -> usize {
     }
 }
 
-/// Returns whether a text consists of digits and one decimal point.
+/// Returns whether a field consists of digits and one decimal point.
 fn is_plain(text: &[u8]) -> bool {
     let mut points = 0;
     let is_number = text.iter().all(|byte| {

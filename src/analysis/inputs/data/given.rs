@@ -1,4 +1,4 @@
-//! The values that a namelist file gives, on which the program's conditions can be evaluated.
+//! The values that a namelist file assigns. The program's conditions are evaluated on these values.
 
 use std::ops::Range;
 
@@ -10,12 +10,12 @@ use crate::analysis::inputs::expression::Value;
 pub struct GivenGroup {
     /// The name, in lower case.
     pub name: String,
-    /// The position of its `&`.
+    /// The position of the `&` that opens the group.
     pub place: DataPosition,
     /// The valid values, in the order of the file. A repeated value has one entry for each element.
     pub values: Vec<GivenValue>,
-    /// Whether these are all its values. After a fault, or a value of unknown type, a variable without an entry need
-    /// not have its default.
+    /// Whether `values` lists every value that the group assigns. This is false after a fault or a value of unknown
+    /// type, and a variable without an entry may then differ from its default.
     pub is_complete: bool,
 }
 
@@ -24,14 +24,14 @@ pub struct GivenGroup {
 pub struct GivenValue {
     /// The lower-case name of the variable with its components, such as `grid%nx`.
     pub name: String,
-    /// The index of the element in array element order, from 0. It is absent if the bounds are not constant.
+    /// The index of the element in array element order, from 0. It is `None` if the bounds are not constant.
     pub number: Option<usize>,
     /// The first and last character that are set, from 1, if the name has a substring range.
     pub substring: Option<(usize, usize)>,
-    /// The value; it is absent for a kind that is not represented.
+    /// The value, or `None` if `Value` cannot represent its kind.
     pub value: Option<Value>,
-    /// The position of its first character.
+    /// The position of the value's first character.
     pub place: DataPosition,
-    /// Its text, as byte offsets into the file.
+    /// The range of the value's text, as byte offsets into the file.
     pub range: Range<usize>,
 }

@@ -23,16 +23,17 @@ pub struct ListReader {
     is_complete: bool,
     pub(super) met_line_end: bool,
     met_comma: bool,
-    /// Whether the character after the last separator was peeked at. The runtime loses it if the READ fails there.
+    /// Whether the character after the last separator was peeked at. The runtime discards that character if the READ
+    /// fails there.
     looked_ahead: bool,
-    /// The number of further items that take the last value. A repeated null has no value.
+    /// The number of further items that receive the last value, from a repeat count such as `3*1.0` or `3*`.
     pub(super) repeat: u32,
     saved: Option<(DataType, Field)>,
     /// The part of a bad value that remains to be skipped.
     pub(super) unread: Unread,
-    /// Whether a bad value cannot be the next name of a namelist.
+    /// Whether the invalid value certainly cannot be read as the next variable name of a namelist group.
     pub(super) is_no_name: bool,
-    /// The characters of the value so far, and where they began.
+    /// The characters of the current value that have been read so far.
     pub(super) token: Vec<u8>,
     pub(super) start: DataPosition,
 }
@@ -51,7 +52,7 @@ pub(super) enum Unread {
 pub(super) enum ReadEnd {
     /// A null value.
     Null,
-    /// At the end of the file.
+    /// The end of the file.
     End,
     /// An invalid value.
     Bad(FaultKind),
@@ -108,7 +109,7 @@ impl ListReader {
         self.is_complete
     }
 
-    /// Returns the number of further items that take the last value or null value.
+    /// Returns the number of further items that receive the last value or null value because of a repeat count.
     pub fn pending(&self) -> u32 {
         self.repeat
     }
@@ -356,7 +357,7 @@ impl ListReader {
         }
     }
 
-    /// Returns the fault for a value that ends before the next character.
+    /// Returns the fault for an invalid value whose text ends at the cursor.
     fn bad(&mut self, cursor: &mut Cursor<'_>, kind: FaultKind) -> Scanned {
         if self.unread != Unread::Nothing {
             let mut offset = 0;
@@ -423,7 +424,7 @@ impl ListReader {
     }
 }
 
-/// Fits a string into a variable of this length.
+/// Truncates a string to the length of its variable, and reports whether characters were lost.
 pub fn fitted(text: &[u8], length: Option<u32>) -> (Option<Value>, Option<Loss>) {
     match length {
         Some(length) if text.len() > length as usize => {

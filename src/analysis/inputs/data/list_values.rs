@@ -200,7 +200,7 @@ impl ListReader {
         }
     }
 
-    /// Reads a repeat count before a logical or complex value. Null values end here.
+    /// Reads a repeat count before a logical or complex value. A repeated null value such as `3*` ends the item.
     fn repeat_count(&mut self, cursor: &mut Cursor<'_>) -> PartResult<()> {
         match cursor.peek() {
             Some(b'0'..=b'9') => {
@@ -226,7 +226,7 @@ impl ListReader {
         }
     }
 
-    /// Reads digits until there are too many for a count.
+    /// Reads the digits of a repeat count, and stops if the count becomes too large.
     fn digits_of_count(&mut self, cursor: &mut Cursor<'_>) -> PartResult<()> {
         let mut count = 0;
         while let Some(byte @ b'0'..=b'9') = cursor.peek() {

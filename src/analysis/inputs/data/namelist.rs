@@ -7,7 +7,7 @@ use super::namelist_names::{NameAhead, NameFault, NameMeaning, NamelistVariable,
 use super::scanned::{Fault, FaultKind, Scanned, quoted};
 use crate::analysis::inputs::expression::DataType;
 
-/// The target of a value in a group.
+/// The variable, array element or substring to which a namelist value is assigned.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct NamelistElement {
     /// The index of the variable.
@@ -18,7 +18,7 @@ pub struct NamelistElement {
     pub substring: Option<(usize, usize)>,
 }
 
-/// An event while reading a group.
+/// A value or a fault that the reader encounters in a namelist group.
 #[derive(Clone, PartialEq, Debug)]
 pub enum NamelistEvent {
     /// The value for an element of a variable.
@@ -39,7 +39,7 @@ pub enum NamelistEvent {
 /// How reading a group ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum GroupEnd {
-    /// It was read to its end.
+    /// The group was read to its end.
     Complete,
     /// The file ended before the group began.
     Missing,
@@ -47,25 +47,25 @@ pub enum GroupEnd {
     Open,
 }
 
-/// The condition that the runtime raises for a faulty group.
+/// The I/O condition (error or end of file) that the runtime raises for an invalid group.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Fails {
     /// An error.
     Error,
-    /// End of file, because it searches for a name and finds none.
+    /// End of file, because the runtime searches for a name and finds none.
     End,
 }
 
-/// How a group was read.
+/// The result of reading a namelist group.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct GroupRead {
-    /// How it ended.
+    /// How the group ended.
     pub end: GroupEnd,
     /// The condition that the runtime raises at the first fault, if any.
     pub fails: Option<Fails>,
 }
 
-/// The maximum lookahead for a name after a value.
+/// The maximum number of bytes of lookahead for a name after a value.
 const MAX_NAME_LENGTH: usize = 200;
 
 /// Reads the next occurrence of a group.
@@ -139,13 +139,14 @@ impl GroupReader<'_, '_> {
         (self.meet)(event);
     }
 
-    /// Records whether the file ends in the next word, which the runtime reads as a name.
+    /// Records the I/O condition for the first fault. The runtime reads the next word as a name, so the condition is
+    /// end of file if the file ends inside that word, and an error otherwise.
     fn note_fault(&mut self) {
         let end = if name_ahead(self.cursor, 0).is_none() { Fails::End } else { Fails::Error };
         self.fails.get_or_insert(end);
     }
 
-    /// Reads names and values to the end of the group; false at the end of the file.
+    /// Reads names and values up to the end of the group. Returns false if the file ends first.
     fn objects(&mut self) -> bool {
         self.list.separator(self.cursor);
         while !self.list.is_complete() {
@@ -178,7 +179,7 @@ impl GroupReader<'_, '_> {
         true
     }
 
-    /// `&end` and `$end`.
+    /// Consumes the terminator `&end` or `$end`.
     fn end(&mut self) {
         let place = self.cursor.place();
         let is_end = (1..)
@@ -205,7 +206,7 @@ impl GroupReader<'_, '_> {
         quoted(&text)
     }
 
-    /// Reads a name and its values; false where the file ends in it.
+    /// Reads a name and its values. Returns false if the file ends first.
     fn object(&mut self) -> bool {
         let ahead = name_ahead(self.cursor, 0);
         let is_name = ahead.as_ref().is_some_and(|ahead| {
@@ -275,7 +276,7 @@ impl GroupReader<'_, '_> {
         self.behind = Behind::Fault;
     }
 
-    /// Skips a surplus value. Only the first is reported.
+    /// Skips a value for which the variable has no element left. Only the first such value is reported.
     fn surplus(&mut self, first: usize) {
         self.note_fault();
         self.cursor.skip(first);
@@ -412,8 +413,8 @@ impl GroupReader<'_, '_> {
         scanned
     }
 
-    /// Returns the condition that the runtime raises for the bad value read so far. There is none if a name of the
-    /// group, or its end, comes next.
+    /// Returns the I/O condition that the runtime raises for the invalid value just read. Returns `None` if a variable
+    /// name or the end of the group comes next.
     fn fails_behind(&mut self) -> Option<Fails> {
         let offset = self.separators_ahead();
         if matches!(self.cursor.ahead(offset), Some(b'/' | b'&' | b'$')) {
@@ -497,7 +498,7 @@ impl GroupReader<'_, '_> {
         matches!(first, Some(b'\'' | b'"' | b'0'..=b'9')) || is_separator(first)
     }
 
-    /// Returns the fault for a value that is not read as a string.
+    /// Returns the fault for an unquoted value of a character variable.
     fn unquoted(&mut self) -> Fault {
         self.note_fault();
         let place = self.cursor.place();

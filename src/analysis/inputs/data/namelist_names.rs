@@ -7,7 +7,7 @@ use crate::analysis::inputs::expression::DataType;
 
 /// The maximum number of elements that a name denotes.
 const MAX_ELEMENTS: usize = 1 << 22;
-/// The maximum lookahead for a name.
+/// The maximum number of bytes of lookahead for a name.
 const MAX_NAME_LENGTH: usize = 200;
 /// The maximum number of digits in a subscript.
 const MAX_DIGITS: usize = 18;
@@ -15,13 +15,13 @@ const MAX_DIGITS: usize = 18;
 /// A variable of a group: a scalar or an array of an intrinsic type.
 #[derive(Clone, PartialEq, Debug)]
 pub struct NamelistVariable {
-    /// Its name, with components: `grid%spacing`.
+    /// The variable's name, with components: `grid%spacing`.
     pub name: String,
-    /// Its type.
+    /// The variable's type.
     pub data_type: DataType,
-    /// The bounds of all its dimensions; `None` where they are not known.
+    /// The bounds of all the variable's dimensions; `None` where they are not known.
     pub bounds: Vec<Option<(i64, i64)>>,
-    /// How many of them belong to each part of the name.
+    /// The number of dimensions that belong to each part of the name: `[1, 1]` for `s(2)%v(3)`.
     pub dimensions: Vec<usize>,
 }
 
@@ -32,7 +32,7 @@ pub(super) struct Triplet {
     end: Option<(i64, DataPosition)>,
     step: Option<i64>,
     is_section: bool,
-    /// Whether it extends to the end of the dimension although it has no colon.
+    /// Whether the subscript extends to the end of the dimension although it has no colon.
     is_open: bool,
 }
 
@@ -49,47 +49,47 @@ struct Indices {
 pub(super) struct ElementRun {
     /// The index of the variable.
     pub variable: usize,
-    /// Their indices in array element order. An index is absent if the bounds are unknown, and the list is absent if
-    /// the number of elements is unknown too.
+    /// The elements' indices in array element order. An index is `None` if the bounds are unknown, and the whole list
+    /// is `None` if the number of elements is unknown too.
     pub elements: Option<Vec<Option<usize>>>,
 }
 
 /// The elements that a name denotes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct NameMeaning {
-    /// Elements, in order.
+    /// The runs of elements, in the order in which they receive values.
     pub runs: Vec<ElementRun>,
-    /// The substring range of each, if any: its first and last character, from 1.
+    /// The substring range of each element, if any: its first and last character, from 1.
     pub substring: Option<(usize, usize)>,
-    /// Whether the runs are those of one structure in an array of unknown size, and so may repeat.
+    /// Whether the runs describe one element of an array of structures whose size is unknown, so that they may repeat.
     pub is_endless: bool,
 }
 
 /// A fault in a name.
 #[derive(Clone, PartialEq, Debug)]
 pub(super) enum NameFault {
-    /// It is not in the group.
+    /// The name is not in the group.
     Unknown(String),
     /// An invalid subscript of a variable.
     Subscript(usize, DataPosition, String),
-    /// It is not a valid name.
+    /// The text is not a valid name.
     Malformed(DataPosition),
-    /// The file ends in it.
+    /// The file ends inside the name.
     End,
 }
 
-/// A name that was peeked at, without its parentheses.
+/// A name that was found by lookahead, without its subscripts.
 pub(super) struct NameAhead {
-    /// Its letters in lower case, without the separators between them.
+    /// The name's letters in lower case, without the separators between them.
     pub text: String,
-    /// The offset of its first letter.
+    /// The offset of the name's first letter.
     pub first: usize,
-    /// The offset of the text after it.
+    /// The offset of the first byte after the name.
     pub end: usize,
 }
 
 /// Peeks at the name that begins `from` bytes ahead, skipping separators in it as the runtime does. Returns `None` if
-/// the file ends in it.
+/// the file ends inside the name.
 pub(super) fn name_ahead(cursor: &mut Cursor<'_>, from: usize) -> Option<NameAhead> {
     let mut ahead = NameAhead { text: String::new(), first: from, end: from };
     loop {
@@ -161,11 +161,11 @@ pub(super) fn read_name(cursor: &mut Cursor<'_>, variables: &[NamelistVariable])
 
 /// A variable, or a structure whose components are variables.
 struct NamelistNode {
-    /// The first of its variables.
+    /// The index of the first variable that belongs to this node.
     variable: usize,
     is_leaf: bool,
     rank: usize,
-    /// The first of its dimensions.
+    /// The index of this node's first dimension among the dimensions of that variable.
     dimension: usize,
 }
 
@@ -178,12 +178,12 @@ impl NamelistNode {
         Some(NamelistNode { variable, is_leaf: of.name == path, rank, dimension })
     }
 
-    /// Returns the bounds of its dimensions.
+    /// Returns the bounds of the node's dimensions.
     fn bounds<'v>(&self, of: &'v NamelistVariable) -> &'v [Option<(i64, i64)>] {
         &of.bounds[self.dimension..self.dimension + self.rank]
     }
 
-    /// Returns the length of a character variable, or the greatest length if it is unknown.
+    /// Returns the length of a character variable (`u32::MAX` if unknown), or `None` for any other node.
     fn length(&self, variables: &[NamelistVariable]) -> Option<u32> {
         match variables[self.variable].data_type {
             DataType::Character(length) if self.is_leaf => Some(length.unwrap_or(u32::MAX)),
@@ -191,7 +191,7 @@ impl NamelistNode {
         }
     }
 
-    /// Reads the subscripts of all its dimensions.
+    /// Reads the subscripts of all the node's dimensions.
     fn triplets(&self, cursor: &mut Cursor<'_>, of: &NamelistVariable) -> Result<Vec<Triplet>, NameFault> {
         let bracket = cursor.place();
         cursor.advance();
@@ -214,7 +214,7 @@ impl NamelistNode {
     }
 }
 
-/// Returns whether a path of components leads to a variable.
+/// Returns whether `path` is the variable `name` or a structure that contains it, as `grid` contains `grid%nx`.
 fn is_part(name: &str, path: &str) -> bool {
     name.strip_prefix(path).is_some_and(|rest| rest.is_empty() || rest.starts_with('%'))
 }
@@ -296,8 +296,8 @@ impl Triplet {
         if is_wrong { Err((format!("{start}:{end}:{step}"), self.start.map(|it| it.1))) } else { Ok(()) }
     }
 
-    /// Returns the indices that it denotes. With `is_expanded`, further values after a single element go to the
-    /// following elements.
+    /// Returns the indices that the triplet denotes. With `is_expanded`, further values after a single element go to
+    /// the following elements.
     fn indices(&self, (lowest, highest): (i64, i64), is_expanded: bool) -> Indices {
         let start = self.start.map_or(lowest, |it| it.0);
         let end = match self.end {
@@ -308,7 +308,7 @@ impl Triplet {
         Indices { start, end, step: self.step.unwrap_or(1) }
     }
 
-    /// Returns the indices that it denotes, unless they depend on bounds that are unknown.
+    /// Returns the indices that the triplet denotes, unless they depend on bounds that are unknown.
     fn known_indices(&self, bounds: Option<(i64, i64)>, is_expanded: bool) -> Option<Indices> {
         let has_end = self.end.is_some() || !(self.is_section || self.is_open || is_expanded);
         let is_explicit = self.start.is_some() && has_end && self.step != Some(0);
@@ -391,7 +391,7 @@ impl NameExpansion<'_> {
         }
     }
 
-    /// Returns the paths of a structure's components: the named one, or all.
+    /// Returns the paths of a structure's components: only the component that the input names, or else all of them.
     fn components(&self, name: &str) -> Vec<String> {
         let mut found: Vec<String> = Vec::new();
         for variable in self.variables {

@@ -2,7 +2,7 @@
 
 use crate::analysis::inputs::expression::{DataType, Value};
 
-/// The reason why a text is not a valid number of a type.
+/// The reason why a string is not a valid number of a type.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum NumberFault {
     /// The syntax is wrong.
@@ -11,11 +11,11 @@ pub enum NumberFault {
     Overflow,
 }
 
-/// Converts digits to an integer of a kind.
+/// Converts digits to an integer of the given kind.
 ///
 /// # Errors
 ///
-/// When it does not fit.
+/// When the value does not fit into that kind.
 pub fn integer(digits: &[u8], is_negative: bool, kind: u8) -> Result<i128, NumberFault> {
     let largest = DataType::largest_integer(kind);
     let mut value: i128 = 0;
@@ -32,11 +32,12 @@ pub fn integer(digits: &[u8], is_negative: bool, kind: u8) -> Result<i128, Numbe
     Ok(value)
 }
 
-/// Converts a text in C's notation to a real of a kind. Returns `None` for a kind that is not represented here.
+/// Converts a number in C's notation to a real of the given kind. Returns `None` for a kind that `Value` cannot
+/// represent.
 ///
 /// # Errors
 ///
-/// When it is not a number.
+/// When the text is not a number.
 pub fn real(text: &[u8], kind: u8) -> Result<Option<f64>, NumberFault> {
     let text = std::str::from_utf8(text).map_err(|_| NumberFault::Malformed)?;
     let value = match kind {
@@ -47,12 +48,12 @@ pub fn real(text: &[u8], kind: u8) -> Result<Option<f64>, NumberFault> {
     Ok((kind == 4 || kind == 8).then_some(value))
 }
 
-/// Returns whether finite digits were converted to an infinite value.
+/// Returns whether a finite number in the text overflowed to infinity in the conversion.
 pub fn is_overflow(value: f64, text: &[u8]) -> bool {
     value.is_infinite() && text.iter().any(u8::is_ascii_digit)
 }
 
-/// Wraps a real of a kind in a value.
+/// Converts a real of the given kind to a `Value`.
 pub fn real_value(value: Option<f64>, kind: u8) -> Option<Value> {
     value.map(|value| Value::Real(value, kind))
 }

@@ -19,9 +19,9 @@ pub enum Scanned {
 /// A value and its position.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Field {
-    /// The value; `None` when its kind is not represented.
+    /// The value, or `None` if `Value` cannot represent its kind.
     pub value: Option<Value>,
-    /// The position of its first character, or of the first column if the field is blank.
+    /// The position of the value's first character, or of the first column if the field is blank.
     pub place: DataPosition,
     /// The information that is lost although the value is valid.
     pub loss: Option<Loss>,
@@ -39,9 +39,9 @@ pub enum Loss {
 /// A value that the runtime refuses.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Fault {
-    /// The position of its first character.
+    /// The position of the value's first character.
     pub place: DataPosition,
-    /// Its text, truncated if it is long.
+    /// The value's text, truncated if it is long.
     pub text: String,
     /// The kind of fault.
     pub kind: FaultKind,
@@ -50,20 +50,20 @@ pub struct Fault {
 /// A kind of fault in a value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FaultKind {
-    /// It is not written like a value of the type.
+    /// The text does not have the syntax of the item's type.
     Malformed,
     /// The integer is too large for its kind.
     Overflow,
     /// A repeat count that is zero, too large, or not a number.
     Repeat,
-    /// A repeated value of another type or kind than the item.
+    /// A repeated value whose type or kind differs from that of the item.
     RepeatedType(DataType),
 }
 
 /// The maximum number of characters of a value that a message quotes.
 const QUOTED: usize = 60;
 
-/// Returns the characters that a message quotes.
+/// Returns the text of a value for a message, truncated if it is long.
 pub fn quoted(bytes: &[u8]) -> String {
     let text = String::from_utf8_lossy(&bytes[..bytes.len().min(QUOTED)]);
     let text: String = text.chars().map(|it| if it.is_control() { '\u{fffd}' } else { it }).collect();

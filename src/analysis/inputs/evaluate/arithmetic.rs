@@ -47,7 +47,7 @@ fn real_kind(left: &Value, right: &Value) -> u8 {
     kind(left).max(kind(right))
 }
 
-/// Converts a number to a real of a kind.
+/// Converts a number to a real of the given kind.
 pub fn as_real(value: &Value, kind: u8) -> Option<f64> {
     match *value {
         Value::Integer(value) => Some(if kind == 4 { f64::from(value as f32) } else { value as f64 }),

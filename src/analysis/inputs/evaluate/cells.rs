@@ -10,22 +10,22 @@ const MAX_ELEMENTS: usize = 1 << 24;
 /// The location from which a value was read.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct ReadOrigin {
-    /// Its sequence number among the values read.
+    /// The value's sequence number among all values read.
     pub order: u64,
     /// The index of the data file.
     pub file: u32,
-    /// Its position in that file.
+    /// The value's position in that file.
     pub place: DataPosition,
 }
 
 /// The state of a scalar or an element.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Cell {
-    /// Its value, if it is known.
+    /// The value, if it is known.
     pub value: Option<Value>,
-    /// Where it was read, if it was.
+    /// The location from which the value was read, if it came from a data file.
     pub origin: Option<ReadOrigin>,
-    /// Whether it violated a condition. The intended value is then unknown.
+    /// Whether the value violated a condition. The intended value is then unknown.
     pub is_broken: bool,
 }
 
@@ -41,7 +41,7 @@ enum Storage {
 #[derive(Clone, Debug)]
 pub struct Store {
     storage: Vec<Storage>,
-    /// The bounds of the dimensions of each.
+    /// The lower and upper bounds of each variable's dimensions.
     bounds: Vec<Vec<[Option<i64>; 2]>>,
 }
 
@@ -70,7 +70,7 @@ impl Store {
         }
     }
 
-    /// Returns the scalar or element that was read from a location.
+    /// Returns the scalar or array element of a variable whose value was read at `origin`.
     pub fn find(&mut self, variable: DataVariableId, origin: ReadOrigin) -> Option<&mut Cell> {
         let cells = match self.storage.get_mut(variable.index())? {
             Storage::Scalar(cell) => std::slice::from_mut(cell),
@@ -87,7 +87,7 @@ impl Store {
         }
     }
 
-    /// Returns a scalar or element for modification, or `None` if its index exceeds the limit.
+    /// Returns a scalar or element for modification, or `None` if its index exceeds `MAX_ELEMENTS`.
     pub fn cell_mut(&mut self, variable: DataVariableId, number: usize) -> Option<&mut Cell> {
         match self.storage.get_mut(variable.index())? {
             Storage::Scalar(cell) => Some(cell),

@@ -23,9 +23,9 @@ const MAX_ELEMENTS: i128 = 1 << 22;
 pub struct DataEvaluator<'c> {
     /// The variables.
     pub variables: &'c [DataVariable],
-    /// Their values.
+    /// The known values of the variables.
     pub cells: &'c Store,
-    /// Whether a value that violated a condition is used. Otherwise it is unknown.
+    /// Whether to use values that have already violated a condition. If false, such values are treated as unknown.
     pub counts_broken: bool,
     /// The variables of the enclosing quantifiers.
     pub bound: Option<&'c BoundVariable<'c>>,
@@ -270,7 +270,8 @@ impl<'c> DataEvaluator<'c> {
         substring(&self.scalar(of)?, self.integer(from)?, to)
     }
 
-    /// Returns the most recently read of the values that make a condition false.
+    /// Returns the origin of the value to blame for a false condition: the most recently read value that makes it
+    /// false.
     pub fn witness(&self, condition: &DataExpression) -> Option<ReadOrigin> {
         match condition {
             // One false part makes the conjunction false.
@@ -291,7 +292,7 @@ impl<'c> DataEvaluator<'c> {
         }
     }
 
-    /// Returns the most recently read value in the first false element of a mask.
+    /// Returns the origin of the most recently read value in the first false element of a mask.
     fn element_witness(&self, mask: &DataExpression) -> Option<ReadOrigin> {
         let Data::Array(elements) = self.data(mask) else { return self.last_origin(mask) };
         let broken = elements.iter().position(|it| *it == Some(Value::Logical(false)))?;
@@ -323,7 +324,7 @@ impl<'c> DataEvaluator<'c> {
         (!subscripts.is_empty()).then_some(subscripts)
     }
 
-    /// Returns the most recently read value that an expression mentions.
+    /// Returns the origin of the most recently read value that an expression mentions.
     fn last_origin(&self, expression: &DataExpression) -> Option<ReadOrigin> {
         let own = match expression {
             DataExpression::Variable(variable)

@@ -38,7 +38,8 @@ pub fn call(name: &str, arguments: Vec<Data>) -> Data {
     }
 }
 
-/// Returns the generic name for a specific name of an intrinsic function whose result has the type of its arguments.
+/// Returns the generic name for a specific intrinsic name, such as `abs` for `dabs`. Only functions whose result has
+/// the type of their arguments are mapped.
 fn generic_name(name: &str) -> &str {
     match name {
         "iabs" | "dabs" => "abs",
@@ -85,8 +86,8 @@ fn count(mask: &Data) -> Option<Value> {
     Some(Value::Integer(count))
 }
 
-/// Returns whether real numbers have the same sum in any order: all are multiples of a power of two that is so large
-/// that no partial sum is rounded.
+/// Returns whether the sum of some reals is the same in any order. This holds if all are multiples of a power of two
+/// that is large enough that no partial sum is rounded.
 fn is_sum_exact(elements: &[Option<Value>]) -> bool {
     let real = |element: &Option<Value>| match element {
         Some(Value::Real(value, kind)) => Some((value.abs(), *kind)),
@@ -100,7 +101,8 @@ fn is_sum_exact(elements: &[Option<Value>]) -> bool {
     total == 0.0 || total.is_finite() && reals.iter().all(|&(size, _)| size % unit == 0.0)
 }
 
-/// Reduces an array. Sums and products of reals are unknown if they may depend on the order of the operations.
+/// Evaluates a reduction such as `sum` or `maxval`. Sums and products of reals are unknown if they may depend on the
+/// order of the operations.
 fn reduced(name: &str, of: &Data) -> Option<Value> {
     let Data::Array(elements) = of else { return None };
     let is_exact = name == "sum" && is_sum_exact(elements);
@@ -181,7 +183,7 @@ fn unary(name: &str, value: &Value) -> Option<Value> {
     })
 }
 
-/// Converts a number to a real of a kind.
+/// Converts a number to a real of the given kind.
 fn real(value: &Value, kind: u8) -> Option<Value> {
     if kind != 4 && kind != 8 {
         return None;
@@ -190,7 +192,8 @@ fn real(value: &Value, kind: u8) -> Option<Value> {
     Some(rounded(value, kind))
 }
 
-/// Converts a number to an integer of a kind. An integer wraps around, and a real that does not fit yields `None`.
+/// Converts a number to an integer of the given kind. An integer wraps around, and a real that does not fit yields
+/// `None`.
 fn integer_of_kind(value: &Value, kind: u8) -> Option<Value> {
     if !matches!(kind, 1 | 2 | 4 | 8) {
         return None;
@@ -202,7 +205,7 @@ fn integer_of_kind(value: &Value, kind: u8) -> Option<Value> {
     (DataType::integer_of_kind(value, kind) == value).then_some(Value::Integer(value))
 }
 
-/// Converts a whole real to an integer, if it is within the default integer range.
+/// Converts a real without a fractional part to an integer, if it is within the default integer range.
 fn integer(value: f64) -> Option<Value> {
     (value.abs() < 2_147_483_648.0).then_some(Value::Integer(value as i128))
 }

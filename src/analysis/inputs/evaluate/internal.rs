@@ -8,8 +8,8 @@ pub const END_OF_FILE: i64 = -1;
 /// A value of IOSTAT after an error.
 pub const READ_ERROR: i64 = 5010;
 
-/// Reads items from a text until one fails. Returns the index and the result of the last item that was tried, or `None`
-/// if the format is not supported.
+/// Reads items from a string until one fails. Returns the index and the result of the last item that was tried, or
+/// `None` if the format is not supported.
 pub fn scan_text(read: &InternalRead, text: &[u8]) -> Option<(usize, Scanned)> {
     let format = match &read.format {
         Some(format) => Some(FormatSteps::new(&FormatSpecification::parse(format)?)),
@@ -32,7 +32,8 @@ pub fn scan_text(read: &InternalRead, text: &[u8]) -> Option<(usize, Scanned)> {
     last
 }
 
-/// Returns the status of a READ from a text, or the value of its last item.
+/// Executes a READ from a string. Returns its IOSTAT if `read.is_status` is set, and otherwise the value of its last
+/// item.
 pub fn read_from_text(read: &InternalRead, text: &Value) -> Option<Value> {
     let Value::Character(text) = text else { return None };
     match (scan_text(read, text)?.1, read.is_status) {

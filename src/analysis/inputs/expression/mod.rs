@@ -1,4 +1,5 @@
-//! Values, types and expressions over the variables that a program reads, with their simplification and their text.
+//! Values, types and expressions over the variables that a program reads, and the code that simplifies and prints the
+//! expressions.
 
 mod simplify;
 mod text;

@@ -1,4 +1,4 @@
-//! Simplifies conditions for display: folds constants, and drops redundant alternatives on one integer.
+//! Simplifies conditions for display: folds constants, and drops redundant `.or.` operands that test the same integer.
 
 use super::tree::{DataExpression, DataOperator, DataVariable};
 use super::types::type_of;
@@ -122,7 +122,7 @@ impl Simplifier<'_> {
         Some((term, ranges))
     }
 
-    /// Removes redundant alternatives.
+    /// Builds the disjunction of `parts` without the redundant operands.
     fn alternatives(&self, parts: Vec<DataExpression>) -> DataExpression {
         let ranges: Vec<Option<(&DataExpression, Ranges)>> = parts.iter().map(|part| self.ranges(part)).collect();
         let mut kept: Vec<Option<DataExpression>> = parts.iter().cloned().map(Some).collect();
@@ -161,7 +161,8 @@ impl Simplifier<'_> {
     }
 }
 
-/// Returns whether `one`, an equality with a constant, implies `other`, an inequality with a different constant.
+/// Returns whether `one` is `x == 'a'` and `other` is `x /= 'b'` for two different strings, so that `one` implies
+/// `other`.
 fn is_other_value(one: &DataExpression, other: &DataExpression) -> bool {
     let (
         DataExpression::Binary(DataOperator::Equal, left, right),

@@ -142,7 +142,8 @@ impl Printer<'_> {
     }
 }
 
-/// Formats a name with subscripts. For an array of structures, they follow the structure's name.
+/// Formats a name with subscripts. For a component of an array of structures, the subscripts follow the structure's
+/// name: `s(i)%x`.
 fn subscripted(name: &str, subscripts: &[String]) -> String {
     let list = subscripts.join(", ");
     match name.split_once("()") {

@@ -15,7 +15,7 @@ use super::value::{DataType, Value};
 pub struct DataVariableId(pub u32);
 
 impl DataVariableId {
-    /// Its index.
+    /// Returns the index into the table of variables.
     pub fn index(self) -> usize {
         self.0 as usize
     }
@@ -172,7 +172,7 @@ impl DataOperator {
         })
     }
 
-    /// Returns its Fortran spelling.
+    /// Returns the operator's Fortran spelling.
     pub fn text(self) -> &'static str {
         match self {
             DataOperator::Add => "+",
@@ -203,7 +203,7 @@ impl DataExpression {
         DataExpression::Constant(Value::Logical(value))
     }
 
-    /// Returns whether it is this logical constant.
+    /// Returns whether the expression is this logical constant.
     pub fn is_logical(&self, value: bool) -> bool {
         *self == DataExpression::Constant(Value::Logical(value))
     }
@@ -285,7 +285,7 @@ impl DataExpression {
         }
     }
 
-    /// Returns whether another condition is its negation.
+    /// Returns whether `other` is the negation of this condition.
     fn negates(&self, other: &DataExpression) -> bool {
         match (self, other) {
             (DataExpression::Constant(_), DataExpression::Constant(_)) => self.clone().not() == *other,
@@ -308,7 +308,7 @@ impl DataExpression {
         }
     }
 
-    /// Splits it into its conjuncts.
+    /// Splits the expression into its conjuncts.
     pub fn conjuncts(self) -> Vec<DataExpression> {
         match self {
             DataExpression::And(parts) => parts,
@@ -317,7 +317,7 @@ impl DataExpression {
         }
     }
 
-    /// Visits its direct subexpressions, in order.
+    /// Visits the expression's direct subexpressions, in order.
     pub fn each_part<'e>(&'e self, visit: &mut dyn FnMut(&'e DataExpression)) {
         match self {
             DataExpression::Constant(_) | DataExpression::Variable(_) | DataExpression::Unknown => {}
@@ -376,17 +376,17 @@ impl DataExpression {
         found
     }
 
-    /// Returns whether it mentions one of the variables.
+    /// Returns whether the expression mentions one of the variables.
     pub fn mentions(&self, is_one: &dyn Fn(DataVariableId) -> bool) -> bool {
         self.any_node(&|node| node.own_variable().is_some_and(is_one))
     }
 
-    /// Returns whether a part of it is unknown.
+    /// Returns whether any part of the expression is unknown.
     pub fn has_unknown(&self) -> bool {
         self.any_node(&|node| matches!(node, DataExpression::Unknown))
     }
 
-    /// Returns its number of nodes.
+    /// Returns the number of nodes in the expression.
     pub fn size(&self) -> usize {
         let mut size = 1;
         self.each_part(&mut |part| size += part.size());
@@ -480,7 +480,7 @@ fn of_integers(operator: DataOperator, one: i128, other: i128) -> Option<Value> 
 }
 
 impl DataSubscript {
-    /// Visits the expressions in it.
+    /// Visits the expressions in the subscript.
     fn each_part<'e>(&'e self, visit: &mut dyn FnMut(&'e DataExpression)) {
         match self {
             DataSubscript::Index(index) => visit(index),

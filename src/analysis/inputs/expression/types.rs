@@ -84,7 +84,7 @@ pub fn converted(value: &DataExpression, to: Option<DataType>, variables: &[Data
     }
 }
 
-/// Returns whether an expression is a constant that fits into integers of a kind.
+/// Returns whether an expression is a constant that fits into an integer of the given kind.
 fn holds(kind: u8, value: &DataExpression) -> bool {
     let DataExpression::Constant(Value::Integer(value)) = value else { return false };
     DataType::integer_of_kind(*value, kind) == *value

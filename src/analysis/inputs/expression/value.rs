@@ -33,7 +33,7 @@ impl DataType {
         }
     }
 
-    /// Wraps an integer to a kind by keeping its low bits.
+    /// Wraps an integer to the given kind by keeping its low bits.
     pub fn integer_of_kind(value: i128, kind: u8) -> i128 {
         match kind {
             1 => i128::from(value as i8),
@@ -104,7 +104,7 @@ impl fmt::Display for Value {
     }
 }
 
-/// Writes a real constant with this exponent letter.
+/// Formats a real constant with the given exponent letter.
 fn exponent_of(text: String, letter: char) -> String {
     if text.contains('e') { text.replace('e', &letter.to_string()) } else { format!("{text}{letter}0") }
 }

@@ -5,9 +5,10 @@
 //! does not mention the first. A condition moves above a READ only if the READ assigns none of its variables and an
 //! error in the READ stops the program.
 //!
-//! A condition is propagated around a loop with READs a fixed number of times. This can only weaken it, so a reported
-//! violation is always real. A loop without READs yields a condition for all values of its variable, or only for the
-//! first iteration if the loop can exit early. Only paths from a READ to the failure point are visited.
+//! A condition is propagated only a fixed number of times around a loop that contains READs. This limit can only weaken
+//! the condition, so a reported violation is always real. A loop without READs yields a condition for all values of its
+//! variable, or only for the first iteration if the loop can exit early. Only paths from a READ to the failure point
+//! are visited.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -37,20 +38,20 @@ pub struct DataCondition {
     pub site: CodeLine,
     /// The message of the failure.
     pub message: String,
-    /// Whether unknown parts were dropped, so that the full condition may still hold.
+    /// Whether unknown parts were dropped from the condition, so that the program may continue even if it is false.
     pub is_approximate: bool,
 }
 
 /// The conditions after each READ.
 pub type Needs = FxHashMap<CodeNodeId, Vec<DataCondition>>;
 
-/// A program with the control-flow information that its conditions need.
+/// A program with the control-flow information that is needed to compute its conditions.
 pub struct Flow<'p> {
     /// The program.
     pub program: &'p InlinedProgram,
     /// The reachable nodes, in topological order apart from loops.
     pub order: Vec<CodeNodeId>,
-    /// The position of each node in that order.
+    /// The position of each node in `order`.
     pub position: Vec<usize>,
     /// The nodes from which every path leads to a failure without a READ.
     pub is_dead: Vec<bool>,
@@ -129,8 +130,8 @@ impl<'p> Flow<'p> {
         found
     }
 
-    /// Returns the nodes whose conditions depend on that of `node`: its predecessors, and the ends of their loop
-    /// bodies.
+    /// Returns the nodes whose conditions depend on the condition of `node`: its predecessors and, for a predecessor
+    /// that is a loop head, the ends of the loop's body.
     fn depending(&self, node: CodeNodeId) -> impl Iterator<Item = CodeNodeId> {
         self.predecessors[node].iter().flat_map(|&before| self.ends_of_rounds(before).chain([before]))
     }
@@ -246,13 +247,13 @@ struct FailurePropagation<'f, 'p> {
     conditions: FxHashMap<CodeNodeId, Rc<DataExpression>>,
     /// The conditions that are attached to READs.
     kept: BTreeMap<CodeNodeId, Vec<DataExpression>>,
-    /// The condition of nodes that are not visited.
+    /// The trivial condition, shared by all nodes that are not visited.
     nothing: Rc<DataExpression>,
 }
 
 impl<'f, 'p> FailurePropagation<'f, 'p> {
-    /// Returns the conditions that are attached to READs. Only the predecessors of changed nodes are visited, last
-    /// first, so the work stops where the condition does.
+    /// Returns the conditions that are attached to READs. Only the predecessors of changed nodes are visited, in
+    /// reverse order, so the work ends when no condition changes any more.
     fn conditions(
         flow: &'f Flow<'p>,
         targets: &'f [CodeNodeId],
@@ -439,8 +440,8 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         guarded(|| runs().not(), &body).and(guarded(runs, &after))
     }
 
-    /// Returns the condition before a READ: the conjuncts on variables that it does not define, provided that it cannot
-    /// continue without reading.
+    /// Returns the condition before a READ: the conjuncts whose variables the READ does not define. The other conjuncts
+    /// are attached to the READ, as are all conjuncts if the program handles a failure of the READ.
     fn read(&mut self, node: CodeNodeId, read: &ReadStatement) -> DataExpression {
         self.kept.remove(&node);
         let defined = defined_variables(read);
@@ -473,7 +474,7 @@ fn variable_count(condition: &DataExpression) -> usize {
     found.len()
 }
 
-/// Builds "guard or condition", conjunct by conjunct.
+/// Builds `guard .or. condition`, distributing the guard over the conjuncts of the condition.
 fn guarded(guard: impl FnOnce() -> DataExpression, condition: &DataExpression) -> DataExpression {
     if condition.is_logical(true) {
         return condition.clone();

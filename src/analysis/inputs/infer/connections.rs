@@ -14,7 +14,8 @@ use crate::analysis::inputs::inline::InlinedProgram;
 pub enum IoUnit {
     /// A unit with a known number.
     Number(i128),
-    /// The unit that a node assigned to a variable, by NEWUNIT or as an unknown number.
+    /// A unit whose number is unknown, identified by the node that assigned it (for example by NEWUNIT) and the
+    /// variable.
     Given(CodeNodeId, DataVariableId),
 }
 
@@ -59,11 +60,11 @@ impl FileNames {
     }
 }
 
-/// The OPENs that have used a file name with its current value.
+/// The OPEN statements that have used a `FILE=` expression since its value last changed.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 struct Opened {
     nodes: BTreeSet<CodeNodeId>,
-    /// Whether the name may have changed since an earlier one.
+    /// Whether the value of the expression may have changed since an earlier OPEN used it.
     has_changed: bool,
 }
 
@@ -111,7 +112,8 @@ impl Connections {
         }
     }
 
-    /// Returns the earlier OPENs with the same file name as this one, if the name has not changed since.
+    /// Returns the earlier OPEN statements with the same `FILE=` expression as `node`, or `None` if the expression's
+    /// value may have changed since then.
     pub fn earlier(&self, node: CodeNodeId, names: &FileNames) -> Option<BTreeSet<CodeNodeId>> {
         match self.opened.get(names.by_node.get(&node)?) {
             None => Some(BTreeSet::new()),

@@ -29,7 +29,8 @@ const MAX_VISITS: usize = 60;
 pub struct ConstantState {
     /// The values of scalars.
     pub values: Rc<ConstantValues>,
-    /// The variables that hold the value which a node assigned to a variable.
+    /// The variables that hold an unknown value. Each value is identified by the node and the variable of its first
+    /// assignment.
     symbols: Rc<FxHashMap<DataVariableId, (CodeNodeId, DataVariableId)>>,
     /// The connections of the units.
     pub connections: Connections,
@@ -69,7 +70,8 @@ impl ConstantState {
         self.connections.change(variable, names);
     }
 
-    /// Records that a node assigns an unknown value to a variable, which gets an identity of its own.
+    /// Records that a node assigns an unknown value to a variable. The value gets a new identity, so that copies of it
+    /// can be recognised.
     fn give(&mut self, node: CodeNodeId, variable: DataVariableId, flow: &ConstantFlow<'_>) {
         self.forget(variable, flow.names);
         if !flow.units[variable.index()] || !flow.is_followed(variable) {
@@ -100,7 +102,7 @@ struct ConstantFlow<'p> {
     names: &'p FileNames,
     /// The variables that are tracked.
     interesting: Vec<bool>,
-    /// The subset on which unit numbers depend.
+    /// The tracked variables on which unit numbers depend.
     units: Vec<bool>,
 }
 
@@ -214,8 +216,8 @@ pub fn states(graph: &Flow<'_>, names: &FileNames) -> Vec<Option<ConstantState>>
     before
 }
 
-/// Returns the variables on which units depend. With `with_values`, also includes those of file names and of the bounds
-/// of loops that read.
+/// Returns the variables on which unit numbers depend. With `with_values`, also includes the variables in file names
+/// and in the bounds of loops that contain READs.
 fn interesting(graph: &Flow<'_>, with_values: bool) -> Vec<bool> {
     let program = graph.program;
     let mut found = vec![false; program.variables.len()];
@@ -254,8 +256,8 @@ fn interesting(graph: &Flow<'_>, with_values: bool) -> Vec<bool> {
     found
 }
 
-/// Evaluates an expression with the known values. It uses a small table of its own, because a program has thousands of
-/// variables.
+/// Evaluates an expression with the known values. Only the expression's own variables are copied into the evaluator,
+/// because a program has thousands of variables.
 pub fn evaluated<R>(
     program: &InlinedProgram,
     expression: &DataExpression,

@@ -70,7 +70,7 @@ struct FileSearch<'s, 'p> {
     states: &'s [Option<ConstantState>],
     names: &'s FileNames,
     connections: Vec<Connection>,
-    /// A union-find structure over the connections to the same file.
+    /// A union-find structure that groups the connections which refer to the same file.
     joined: Vec<usize>,
     /// A union-find structure that joins only OPENs with the same name.
     same_name: Vec<usize>,
@@ -242,7 +242,8 @@ impl FileSearch<'_, '_> {
         files
     }
 
-    /// Returns the effect of an OPEN on its file. `is_one` says whether all its OPENs have the same name.
+    /// Returns the constructor of the plan step that an OPEN causes, if any. `is_one` is whether all OPENs of the file
+    /// use the same file name.
     fn opened(
         &self,
         node: CodeNodeId,

@@ -1,4 +1,5 @@
-//! Finds the point where the paths after a branch join, even if some bypass it, and whether they always fail.
+//! Finds the point where the paths after a branch join, even if some paths bypass that point, and decides whether a
+//! path may fail.
 
 use std::collections::VecDeque;
 
@@ -8,14 +9,15 @@ use rustc_hash::FxHashSet;
 use super::structure::{Common, MergePoint, Structure};
 use crate::analysis::inputs::code::{CodeNodeId, NodeKind, successors};
 
-/// The number of nodes after a READ that are tried before a full search.
+/// The depth of the short search from a READ that is tried before the whole graph is searched.
 const NEAR: usize = 200;
 
 /// The maximum number of non-reading nodes that are duplicated when both paths after a branch share them.
 const MAX_REPEATED: usize = 48;
 
 impl Structure<'_, '_> {
-    /// Returns the nodes that the paths after a node share, unless they are to be duplicated.
+    /// Returns the nodes that both paths after a branch reach before `join`. Returns `None` if there are none, or if
+    /// they are to be duplicated in the plan.
     pub(super) fn common(&self, node: CodeNodeId, ways: [CodeNodeId; 2], join: Option<CodeNodeId>) -> Option<Common> {
         if ways.iter().any(|&way| Some(way) == join || self.is_terminal[way]) {
             return None;
@@ -43,7 +45,8 @@ impl Structure<'_, '_> {
         Some(Common::Merge(MergePoint { at, before, behind: common, is_passed }))
     }
 
-    /// Returns the nodes that are reachable from a node before a join, the end or an enclosing loop.
+    /// Returns the nodes that are reachable from `from` without passing `join`, the end of the input, or the head or
+    /// exit of an enclosing loop.
     pub(super) fn reached(&self, from: CodeNodeId, join: Option<CodeNodeId>) -> FxHashSet<CodeNodeId> {
         let mut found = FxHashSet::default();
         let mut pending = vec![from];
@@ -82,7 +85,8 @@ impl Structure<'_, '_> {
         self.around.iter().any(|around| around.after == Some(node) || around.head == Some(node))
     }
 
-    /// Returns whether a path from a node may fail before it reaches the code after `next`, or the next READ.
+    /// Returns whether a path from `from` may fail before it reaches a READ, `next`, or a node that is reachable from
+    /// `next`.
     pub(super) fn may_fail(&self, from: CodeNodeId, next: CodeNodeId) -> bool {
         // Usually the paths join at once.
         [NEAR, usize::MAX].into_iter().all(|most| self.fails_outside(from, &self.behind(next, most)))

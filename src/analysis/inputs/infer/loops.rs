@@ -68,7 +68,7 @@ impl Structure<'_, '_> {
         }
     }
 
-    /// Adds the steps of a loop, up to a node after it.
+    /// Adds the steps of the loop at `head`, up to the node `after`.
     fn rounds(&mut self, head: CodeNodeId, after: Option<CodeNodeId>, steps: &mut Vec<Step>) {
         let nodes = Rc::clone(&self.loops[&head]);
         if !self.flow.has_reads(&nodes) {
@@ -105,7 +105,8 @@ impl Structure<'_, '_> {
         steps.push(repeat);
     }
 
-    /// Adds the steps for nodes that read nothing, up to a node after them. Any of their exits may be taken.
+    /// Adds the steps that summarise a set of nodes without READs, up to the node `after`. Any exit from the set may be
+    /// taken.
     pub(super) fn pass_over(&mut self, nodes: &FxHashSet<CodeNodeId>, after: CodeNodeId, steps: &mut Vec<Step>) {
         steps.push(self.forgotten(nodes));
         for exit in self.exits(nodes).into_iter().filter(|&exit| exit != after) {

@@ -65,8 +65,8 @@ impl Structure<'_, '_> {
         join
     }
 
-    /// Returns the step "unknown from here on". If the node leads only to unmodelled code, that code is named as the
-    /// cause.
+    /// Returns a `Step::Lost`, after which the input is unknown. If the node leads only to unmodelled code, the step
+    /// has the location of that code.
     pub(super) fn lost(&self, mut node: CodeNodeId) -> Step {
         let leads_there = |next: &CodeNodeId| !self.flow.is_end[*next];
         while self.is_terminal[node]
@@ -104,7 +104,7 @@ impl Structure<'_, '_> {
         if self.may_fail(target, next) { Caught::Perhaps(steps) } else { Caught::Steps(steps) }
     }
 
-    /// Returns the first of the failures to which all paths from a node lead.
+    /// Returns the first failure that is reached from a node whose paths all fail.
     fn failure(&self, from: CodeNodeId) -> FailurePoint {
         let mut node = from;
         for _ in 0..self.program.nodes.len() {

@@ -13,7 +13,7 @@ const MAX_COPIED: usize = 12;
 /// The maximum number of nodes that are visited to see whether all paths fail.
 const MAX_LOOKED_AT: usize = 2_000;
 
-/// Threads the paths after READs, on which IOSTAT is known, past the branches that it decides.
+/// Redirects each path after a READ, on which IOSTAT is known, past the branches that this value decides.
 pub fn thread_statuses(program: &mut InlinedProgram) {
     for node in 0..program.nodes.len() {
         let NodeKind::Read(read) = &program.nodes[node].kind else { continue };
@@ -37,8 +37,8 @@ pub fn thread_statuses(program: &mut InlinedProgram) {
     }
 }
 
-/// Returns the target of a path on which a variable's known value decides a branch, directly or indirectly. The nodes
-/// in between are copied.
+/// Follows a path from `from` past a branch that the known value of `variable` decides, directly or indirectly. Copies
+/// the nodes before the branch, and returns the new start of the path.
 fn threaded(
     program: &mut InlinedProgram,
     from: CodeNodeId,
@@ -106,8 +106,8 @@ fn execute(program: &InlinedProgram, node: CodeNodeId, known: &mut ConstantValue
     known.extend(given);
 }
 
-/// Returns the failure to which a status leads, if all paths from the node that sets it fail. The test may come long
-/// after the READ, where the reading process rejoins the others.
+/// Returns the failure to which an IOSTAT value leads, if all paths from the node that sets the value fail. The test
+/// may come long after the READ, for example where the MPI process that reads rejoins the other processes.
 fn certain_failure(program: &InlinedProgram, from: CodeNodeId) -> Option<CodeNodeId> {
     let mut met: FxHashMap<CodeNodeId, ConstantValues> = FxHashMap::default();
     // Each entry also records whether the last branch on its path was decided.

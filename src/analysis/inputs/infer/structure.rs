@@ -24,22 +24,22 @@ use crate::limits;
 /// The maximum number of steps in a plan.
 const MAX_STEPS: usize = 50_000;
 
-/// An enclosing loop, or a block of nodes from which some paths skip the following code.
+/// An enclosing loop, or an enclosing block that some paths leave early.
 #[derive(Clone, Debug)]
 pub(super) struct Enclosure {
     pub(super) nodes: Rc<FxHashSet<CodeNodeId>>,
-    /// The node at which its exits join.
+    /// The node at which the exits of the loop or block join.
     pub(super) join: CodeNodeId,
-    /// The head of a loop.
+    /// The loop's head, or `None` for a block.
     pub(super) head: Option<CodeNodeId>,
-    /// The target of its exits, if it has any.
+    /// The node to which an exit jumps, if there are exits.
     pub(super) after: Option<CodeNodeId>,
-    /// Whether it counts as a level for exits.
+    /// Whether the enclosure counts as a nesting level in `Step::Exit` and `Step::Cycle`.
     pub(super) is_level: bool,
 }
 
 impl Enclosure {
-    /// Confines a join node, or the absence of one, to this enclosure.
+    /// Returns `join` if that node is inside this enclosure, and otherwise the enclosure's own join node.
     pub(super) fn confined(&self, join: Option<CodeNodeId>) -> CodeNodeId {
         join.filter(|it| self.nodes.contains(it)).unwrap_or(self.join)
     }
@@ -49,9 +49,9 @@ impl Enclosure {
 pub(super) struct MergePoint {
     pub(super) at: CodeNodeId,
     pub(super) before: FxHashSet<CodeNodeId>,
-    /// The nodes from it to the join of all paths.
+    /// The nodes from the merge point up to the node where all paths join.
     pub(super) behind: FxHashSet<CodeNodeId>,
-    /// Whether one path leads directly to the join of all paths.
+    /// Whether some path bypasses the merge point and leads directly to the node where all paths join.
     pub(super) is_passed: bool,
 }
 
@@ -59,7 +59,7 @@ pub(super) struct MergePoint {
 pub(super) enum Common {
     /// The shared nodes read input.
     Merge(MergePoint),
-    /// These nodes read nothing, and too many of them would be duplicated.
+    /// The shared nodes read nothing, and are too many to duplicate.
     Tangle(FxHashSet<CodeNodeId>),
 }
 
@@ -112,7 +112,7 @@ fn in_order(files: Vec<PlanFile>, steps: &mut [Step]) -> Vec<PlanFile> {
     order.into_iter().map(|file| files[file].clone()).collect()
 }
 
-/// Visits the files that steps mention; `true` for those that are read.
+/// Calls `visit` for each file index in the steps. The second argument is `true` if the step reads the file.
 fn each_file(steps: &mut [Step], visit: &mut dyn FnMut(&mut usize, bool)) {
     for step in steps {
         match step {
@@ -136,8 +136,8 @@ fn terminal(flow: &Flow<'_>) -> Vec<bool> {
     is_terminal
 }
 
-/// Returns the node at which the paths after each node join. A loop whose exits all lead to the end of input ends at
-/// its head.
+/// Computes the postdominators, which give the node where the paths after each node join. The head of a loop counts as
+/// an end of the graph if no input is read after any of the loop's exits.
 fn postdominators(
     flow: &Flow<'_>,
     is_terminal: &[bool],
@@ -210,7 +210,8 @@ impl Structure<'_, '_> {
         }
     }
 
-    /// Returns the jump to a node that is the end of the program or belongs to an enclosing loop.
+    /// Returns the `Exit` or `Cycle` step for a jump to `node`, if `node` is the exit target or the head of an
+    /// enclosing loop or block.
     pub(super) fn jump(&self, node: CodeNodeId) -> Option<Step> {
         let always = DataExpression::logical(true);
         let mut level = 0;
@@ -398,7 +399,7 @@ impl Structure<'_, '_> {
         }
     }
 
-    /// Returns the condition without which the paths from a node fail.
+    /// Returns the condition of the branch at `node` if its false side always fails, and otherwise `.true.`.
     fn only_condition(&self, mut node: CodeNodeId) -> DataExpression {
         while let NodeKind::Pass(next) = &self.program.nodes[node].kind {
             node = *next;
@@ -410,12 +411,12 @@ impl Structure<'_, '_> {
     }
 }
 
-/// Returns whether steps are a single list of branches.
+/// Returns whether the steps consist of one `Step::Either`, like an IF/ELSE IF chain.
 fn is_chain(steps: &[Step]) -> bool {
     matches!(steps, [Step::Either(_)])
 }
 
-/// Builds the alternatives for two paths that both do more than jump.
+/// Builds the `Step::Either` for a branch whose two sides both contain steps other than jumps.
 fn alternatives(condition: &DataExpression, first: Vec<Step>, other: DataExpression, mut second: Vec<Step>) -> Step {
     let mut branches = vec![Branch { when: condition.clone(), of: first }];
     match second.as_mut_slice() {
@@ -426,7 +427,8 @@ fn alternatives(condition: &DataExpression, first: Vec<Step>, other: DataExpress
     Step::Either(branches)
 }
 
-/// Guards steps by a condition, if they consist only of jumps.
+/// Converts steps that consist only of jumps to jumps that are taken only if `condition` holds. Returns `None` for
+/// other steps.
 fn jumps_under(steps: &[Step], condition: &DataExpression) -> Option<Vec<Step>> {
     let under = |step: &Step| match step {
         Step::Exit(when, level) => Some(Step::Exit(condition.clone().and(when.clone()), *level)),

@@ -21,7 +21,7 @@ use crate::limits;
 
 /// The maximum number of nodes of a program. Further calls are not inlined.
 const MAX_NODES: usize = 20_000;
-/// The number of nodes after a READ, and at the start, within which procedures without input/output are inlined.
+/// Procedures without I/O are inlined only within this number of nodes after a READ or after the start of the program.
 const NEAR: usize = 3_000;
 /// The maximum depth of inlined calls.
 const MAX_DEPTH: usize = 24;
@@ -33,11 +33,11 @@ pub struct InlinedProgram {
     pub files: Vec<String>,
     /// The variables.
     pub variables: Vec<DataVariable>,
-    /// The graph, without calls. A failure in a procedure that reads nothing is located at its call.
+    /// The graph, without calls. A failure in a procedure that reads nothing has the location of the call.
     pub nodes: Vec<CodeNode>,
     /// The entry node.
     pub entry: CodeNodeId,
-    /// The procedures that it calls and that are not among the files.
+    /// The called procedures whose source is not among the analysed files.
     pub not_given: Vec<String>,
 }
 
@@ -84,16 +84,17 @@ pub fn assemble(main: &ProcedureCode, sources: &dyn Sources) -> InlinedProgram {
     assembly.program
 }
 
-/// The meaning of a dummy argument in an inlined call.
+/// The binding of a dummy argument in an inlined call.
 #[derive(Clone, Debug)]
 pub(super) enum DummyMeaning {
-    /// A variable of the caller, identified by the prefix of its key.
+    /// An alias of a variable of the caller. Holds the prefix of that variable's key.
     Alias(String),
-    /// A variable of its own.
+    /// A separate variable that is not an alias.
     Own,
 }
 
-/// The call to which a failure is attributed: its site, and the string that is passed to it.
+/// The call at which a failure inside the callee is reported: its location, and the string argument that serves as the
+/// message.
 #[derive(Clone, Debug)]
 struct Outer {
     site: CodeLine,
@@ -104,12 +105,12 @@ struct Outer {
 #[derive(Clone, Copy)]
 struct Activation<'a> {
     of: &'a ProcedureCode,
-    /// Its variables in the program.
+    /// The variable of the inlined program for each variable of the procedure.
     mapped: &'a [DataVariableId],
     bindings: &'a [DummyMeaning],
-    /// Which of its dummy arguments are present, where that is known.
+    /// Which of the procedure's dummy arguments are present, where that is known.
     presence: &'a [Option<bool>],
-    /// The index of its first node.
+    /// The index of the procedure's first node.
     first: CodeNodeId,
     /// The node after the call.
     after: CodeNodeId,
@@ -117,7 +118,7 @@ struct Activation<'a> {
 }
 
 impl Activation<'_> {
-    /// Simplifies a condition using the known presence of arguments.
+    /// Replaces each `present(x)` in a condition by its value in this call, or by an unknown value.
     fn decided(&self, condition: &DataExpression) -> DataExpression {
         condition.replaced(&|part| match part {
             DataExpression::Call(name, arguments) if name == "present" => Some(match arguments.as_slice() {
@@ -136,7 +137,7 @@ impl Activation<'_> {
         })
     }
 
-    /// Returns whether a dummy argument is present in a procedure that this one calls.
+    /// Returns whether the argument at `position` is present in a call that this procedure makes, if that is known.
     fn presence_of(&self, call: &Invocation, position: usize) -> Option<bool> {
         match call.presence.0.get(position).unwrap_or(&call.presence.1) {
             Presence::Given => Some(true),
@@ -151,7 +152,7 @@ impl Activation<'_> {
 #[derive(Clone, Debug)]
 pub(super) struct Unfollowed {
     pub(super) site: CodeLine,
-    /// The variables that it may change through its arguments.
+    /// The variables that the call may change through its arguments.
     pub(super) changes: Vec<DataVariableId>,
     pub(super) next: CodeNodeId,
 }
@@ -159,7 +160,7 @@ pub(super) struct Unfollowed {
 pub(super) struct Assembly<'f> {
     pub(super) sources: &'f dyn Sources,
     file_numbers: FxHashMap<String, u32>,
-    /// The number of nodes when the last READ was reached.
+    /// The size of the graph, in nodes, when the last READ was inlined.
     last_read: usize,
     pub(super) program: InlinedProgram,
     pub(super) known: FxHashMap<String, DataVariableId>,
@@ -169,9 +170,9 @@ pub(super) struct Assembly<'f> {
     pub(super) deeds: FxHashMap<TargetKey, Rc<SideEffects>>,
     /// The direct side effects of procedures, and their callees.
     pub(super) own_deeds: FxHashMap<TargetKey, Rc<(SideEffects, Vec<CallTarget>)>>,
-    /// The procedures that are named, so that others may call them.
+    /// The procedures that are passed as arguments or assigned to pointers, and so may be called indirectly.
     pub(super) passed: Vec<CallTarget>,
-    /// The indirect calls, which may call any of these.
+    /// The indirect calls, which may call any procedure in `passed`.
     pub(super) indirect: Vec<(CodeNodeId, Unfollowed)>,
     pub(super) unknown_calls: Vec<CodeNodeId>,
     /// The values that variables have when the program begins.
@@ -192,8 +193,8 @@ impl Assembly<'_> {
         entry
     }
 
-    /// Preserves the variables that hold unit numbers, because unknown procedures are assumed not to touch the
-    /// program's files.
+    /// Keeps the values of variables that hold unit numbers across unknown calls, because unknown procedures are
+    /// assumed not to touch the program's files.
     fn keep_units(&mut self) {
         let units = self.program.nodes.iter().filter_map(|node| match &node.kind {
             NodeKind::Read(read) => variable_of(read.unit.as_ref()?),
@@ -233,7 +234,7 @@ impl Assembly<'_> {
         CodeLine { file: self.file(path.unwrap_or(&of.path)), ..site }
     }
 
-    /// Returns the prefix of a variable's key.
+    /// Returns the prefix of the key that identifies a variable throughout the inlined program.
     fn key(path: &str, procedure: &str, owner: &Owner, bindings: &[DummyMeaning]) -> String {
         match owner {
             Owner::Unit(scope) => format!("{path}#{scope}#"),
@@ -489,8 +490,8 @@ impl Assembly<'_> {
         NodeKind::Pass(entry)
     }
 
-    /// Binds the arguments of a call. Returns the meanings of the dummy arguments, the assignments on entry, and those
-    /// on return.
+    /// Binds the arguments of a call. Returns the binding of each dummy argument, the copy-in assignments and the
+    /// copy-out assignments.
     #[allow(clippy::type_complexity, reason = "three lists")]
     fn bind(
         &mut self,

@@ -12,7 +12,7 @@ use crate::analysis::inputs::expression::DataVariableId;
 pub(super) struct CallTarget {
     code: Arc<FileCode>,
     index: usize,
-    /// Whether it is entered at one of its ENTRY statements.
+    /// Whether the callee is entered at one of its ENTRY statements.
     pub(super) is_entry: bool,
 }
 
@@ -24,8 +24,7 @@ impl CallTarget {
         &self.code.procedures[self.index]
     }
 
-    /// Returns its identity among the procedures of a program. It is stable because all files stay in memory during
-    /// inlining.
+    /// Returns a key that identifies the callee. The key is stable because all files stay in memory during inlining.
     pub(super) fn key(&self) -> TargetKey {
         (std::ptr::from_ref(self.procedure()).addr(), self.is_entry)
     }
@@ -34,13 +33,13 @@ impl CallTarget {
 /// The possible side effects of procedures.
 #[derive(Clone, Debug, Default)]
 pub(super) struct SideEffects {
-    /// Whether they read, or execute unmodelled code.
+    /// Whether the procedures read, or execute unmodelled code.
     pub(super) reads: bool,
-    /// Whether they end the program without a failure.
+    /// Whether the procedures end the program without a failure.
     pub(super) stops: bool,
-    /// Whether they call procedures that are not known.
+    /// Whether the procedures call procedures that are not known.
     pub(super) is_unknown: bool,
-    /// Whether they call some indirectly, through dummy procedures or pointers.
+    /// Whether the procedures make indirect calls, through dummy procedures or procedure pointers.
     pub(super) is_indirect: bool,
     /// Whether the procedure itself changes its arguments.
     pub(super) changes_arguments: bool,

@@ -87,7 +87,7 @@ impl Assembly<'_> {
         self.perhaps_stop(deeds.stops, node)
     }
 
-    /// Models a point at which the program may end or continue at `next`.
+    /// Models a point at which the program may end (if `stops` is set) or continue at `next`.
     fn perhaps_stop(&mut self, stops: bool, next: CodeNodeId) -> NodeKind {
         if !stops {
             return NodeKind::Pass(next);
@@ -103,7 +103,8 @@ impl Assembly<'_> {
         NodeKind::Pass(node)
     }
 
-    /// Applies the effects of all named procedures to the calls of dummy procedures and pointers.
+    /// Gives each indirect call the combined side effects of all procedures that are passed as arguments or assigned to
+    /// pointers.
     pub(super) fn call_passed(&mut self) {
         let mut deeds = SideEffects::default();
         let mut index = 0;
@@ -200,7 +201,7 @@ impl Assembly<'_> {
         Rc::clone(self.own_deeds.entry(target.key()).or_insert(Rc::new((deeds, called))))
     }
 
-    /// Extends each change of a structure to its components, and sorts the lists of forgotten variables.
+    /// Adds the components of each structure to the lists of variables that nodes make unknown, and sorts these lists.
     pub(super) fn forget_components(&mut self) {
         let by_key: BTreeMap<&String, DataVariableId> = self.known.iter().map(|(key, &id)| (key, id)).collect();
         let is_structure = |id: &DataVariableId| self.program.variables[id.index()].data_type.is_none();

@@ -13,9 +13,9 @@ pub struct CommonBlocks(BTreeMap<UnitId, Vec<CommonBlock>>);
 /// A COMMON block as a unit lays it out.
 #[derive(Debug)]
 pub struct CommonBlock {
-    /// Its name; empty for blank COMMON.
+    /// The block's name; empty for blank COMMON.
     pub name: String,
-    /// The types and shapes of its variables in order, and whether any is in an EQUIVALENCE.
+    /// The types and shapes of the block's variables in order, and whether any is in an EQUIVALENCE.
     pub layout: String,
     members: Vec<SymbolId>,
 }

@@ -15,15 +15,15 @@ use crate::syntax::{
     StatementKind, string_contents,
 };
 
-/// The maximum number of arguments of a call that are passed to an inlined procedure.
+/// The maximum number of actual arguments that are bound when a call is inlined.
 const MAX_ARGUMENTS: usize = 1000;
-/// The maximum number of dimensions of a grid of processes.
+/// The maximum number of dimensions of an MPI process grid.
 const MAX_GRID_RANK: i64 = 7;
 
 impl<'t> Lower<'t> {
-    /// Returns the call that makes up a whole statement, or its action, and can therefore be inlined: a CALL, a defined
+    /// Returns the principal call of a statement, which is the only call that can be inlined. It is a CALL, a defined
     /// assignment, or a function or defined operation whose result is assigned to a scalar, as in
-    /// `status = configure(name)`.
+    /// `status = configure(name)`. It may be the action of an IF statement.
     pub(super) fn principal_call(&self, id: StatementId) -> Option<&'t CallSite<'t>> {
         let (tree, resolved) = (self.tree(), self.resolved());
         let kind = tree.statements[id].kind.executed();
@@ -76,7 +76,8 @@ impl<'t> Lower<'t> {
         self.add(site, NodeKind::Branch(condition, fails, node))
     }
 
-    /// Lowers a call of a procedure whose effect is known by its name, unless the program has its own.
+    /// Lowers a call of a library procedure whose effect is known, such as `mpi_bcast`. Returns `None` for other
+    /// procedures, and if the program defines its own procedure of that name.
     fn well_known_call(
         &mut self,
         at: FlowPosition,
@@ -173,7 +174,8 @@ impl<'t> Lower<'t> {
         self.set_status(id, status, 0, next)
     }
 
-    /// Lowers MPI_DIMS_CREATE, which chooses only the extents that are not positive, for an array of constant size.
+    /// Lowers MPI_DIMS_CREATE for a `dims` array of constant size. The call changes only the elements that are not
+    /// positive.
     fn create_dimensions(
         &mut self,
         id: StatementId,
@@ -227,7 +229,8 @@ impl<'t> Lower<'t> {
         (arguments, (presence, others))
     }
 
-    /// Returns whether an argument is present. A pointer or allocatable may count as absent.
+    /// Returns whether an argument is present. A disassociated pointer or an unallocated allocatable counts as absent,
+    /// so their presence may be unknown.
     fn presence(&self, id: StatementId, value: Option<&Expression>) -> Presence {
         let Some(value) = value else { return Presence::Unknown };
         let ExpressionKind::Reference(reference) = &value.kind else { return Presence::Given };
@@ -242,7 +245,7 @@ impl<'t> Lower<'t> {
         }
     }
 
-    /// Returns the condition on an argument under which a call ends the program, if one is configured.
+    /// Returns the condition on an argument under which a configured error routine ends the program.
     fn fatal_argument(&mut self, call: &CallSite<'t>, only_if: &FatalArgument) -> Option<DataExpression> {
         let id = call.statement;
         let dummies = call.interface.map_or(&[][..], |interface| &interface.dummies);

@@ -22,11 +22,11 @@ const MAX_DECLARED_VALUE: usize = 20_000;
 /// Lowers the expressions of one unit, and collects its variables.
 pub struct Lowering<'t> {
     pub tree: &'t Tree,
-    /// Its names.
+    /// The resolved names of the tree.
     pub resolved: &'t Resolved,
     /// The key of the unit.
     pub key: String,
-    /// The dummy arguments by symbol.
+    /// The position of each dummy argument, by its symbol.
     pub dummies: FxHashMap<SymbolId, usize>,
     /// The initial values of variables and the values of named constants of this file.
     pub initial: &'t InitialValues<'t>,
@@ -34,17 +34,19 @@ pub struct Lowering<'t> {
     pub blocks: &'t [CommonBlock],
     pub variables: Vec<CodeVariable>,
     by_name: FxHashMap<(SymbolId, String), DataVariableId>,
-    /// The symbols that variables belong to.
+    /// The symbol to which each variable belongs, such as `grid` for `grid%nx`.
     pub roots: Vec<SymbolId>,
     /// A cache of lowered declared values. An entry is `None` during lowering, because a value may refer to its own
     /// shape.
     declared_values: FxHashMap<SymbolId, Option<DataExpression>>,
-    /// The last upper bounds of explicit-shape dummy arguments, whose actual arguments may be longer.
+    /// The declared upper bound of the last dimension of each explicit-shape dummy array. The actual argument may be
+    /// longer.
     ends: FxHashMap<SymbolId, (StatementId, &'t Syntax)>,
-    /// Whether the declared bounds of arrays may be wrong, because of a template or an unparsed statement.
+    /// Whether the declared bounds of arrays may be wrong, because of an include file in `templates` or an unparsed
+    /// statement.
     pub has_doubtful_bounds: bool,
-    /// The included texts that a build may replace: those that exist in several versions or have an unparsed statement.
-    /// The values of their constants are unknown.
+    /// The include files that a build may replace, because they exist in several versions or contain an unparsed
+    /// statement. The values of their constants are treated as unknown.
     templates: Vec<usize>,
 }
 
@@ -78,7 +80,8 @@ impl<'t> Lowering<'t> {
         }
     }
 
-    /// Records the last upper bounds of the dummy arrays that a statement declares, and whether it was parsed.
+    /// Records the upper bound of the last dimension of each dummy array that a statement declares, and whether the
+    /// statement was parsed.
     pub fn note_statement(&mut self, id: StatementId) {
         if let StatementKind::Unparsed(_) = self.tree.statements[id].kind {
             let text = self.tree.source.texts.index_at(self.tree.statements[id].span.start);
@@ -183,7 +186,7 @@ impl<'t> Lowering<'t> {
         })
     }
 
-    /// Lowers a declared value, unless it refers to itself or is too large.
+    /// Lowers the value in a symbol's declaration, unless that value refers to itself or is too large.
     fn value_of_declaration(&mut self, symbol: SymbolId) -> Option<DataExpression> {
         if let Some(known) = self.declared_values.get(&symbol) {
             return known.clone();
@@ -214,7 +217,7 @@ impl<'t> Lowering<'t> {
         of_root.map(|(index, _)| DataVariableId(index as u32)).collect()
     }
 
-    /// Creates a variable for a changed symbol that the unit may not otherwise mention. Other units may mention it or
+    /// Creates a variable for a symbol that the unit may change without naming it. Other units may use the symbol or
     /// its components.
     pub fn represent(&mut self, symbol: SymbolId) {
         let of = self.resolved.symbol(symbol);
@@ -468,7 +471,7 @@ impl<'t> Lowering<'t> {
         self.resolved.constant(self.tree, at, &expression)
     }
 
-    /// Returns the type of a reference to a structure.
+    /// Returns the derived type of a reference to a structure.
     pub fn structure(&self, at: StatementId, reference: &Reference) -> Option<TypeId> {
         match self.resolved.type_of(self.tree, at, reference)?.base {
             BaseType::Derived(id) | BaseType::Class(id) => Some(id),

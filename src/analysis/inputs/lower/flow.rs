@@ -10,7 +10,7 @@ use crate::syntax::{CaseRange, Construct, ConstructKind, DoControl, Name, Statem
 const MAX_DEPTH: usize = 100;
 
 impl<'t> Lower<'t> {
-    /// Lowers a construct, from one index of the unit's statements up to another.
+    /// Lowers the construct that spans the unit's statements from index `at` up to index `end`.
     pub(super) fn construct(
         &mut self,
         construct: &'t Construct,

@@ -50,7 +50,8 @@ impl<'t> Lower<'t> {
         self.add(site, NodeKind::Branch(status_is(READ_ERROR), error, other))
     }
 
-    /// Returns the status of a READ of scalars from one string, and its items. Returns `None` for any other READ.
+    /// Lowers a READ of scalars from one string. Returns the expression for its IOSTAT, and its input items. Returns
+    /// `None` for any other READ.
     fn scalar_read(
         &mut self,
         id: StatementId,

@@ -14,7 +14,7 @@ use crate::syntax::{
     StatementId, StatementKind,
 };
 
-/// The control list of a statement, by keyword.
+/// The control list of an I/O statement, by keyword.
 pub(super) struct Control<'t> {
     unit: Option<&'t Syntax>,
     pub(super) format: Option<&'t Syntax>,
@@ -33,7 +33,7 @@ impl<'t> Control<'t> {
     }
 }
 
-/// A format that is not a constant.
+/// The form of a READ whose format is not a constant.
 const UNKNOWN_FORMAT: ReadForm = ReadForm::Other("a format");
 
 impl<'t> Lower<'t> {
@@ -300,7 +300,8 @@ impl<'t> Lower<'t> {
         }
     }
 
-    /// Lowers FILE= of an OPEN. Concatenations have no value here, but can be compared with each other.
+    /// Lowers the `FILE=` expression of an OPEN. A concatenation is not evaluated, but keeps its structure so that two
+    /// OPENs can be compared.
     fn name_of_file(&mut self, id: StatementId, name: &'t Syntax) -> DataExpression {
         let ExpressionKind::Binary(operations) = &name.kind else { return self.lowering.expression(id, name) };
         let is_joined = |(operator, _): &(BinaryOperator, Syntax)| matches!(operator, BinaryOperator::Concatenate);

@@ -10,19 +10,18 @@ const MAX_DEPTH: usize = 6;
 /// A scalar or array of an intrinsic type that is part of a variable.
 #[derive(Clone, Debug)]
 pub struct Leaf {
-    /// The components after the variable's name.
+    /// The component names that follow the variable's name.
     pub path: String,
-    /// Its type.
     pub type_: Option<SymbolType>,
     /// The bounds of all dimensions.
     pub bounds: Vec<Bounds>,
-    /// How many of them belong to each part of the name.
+    /// The number of dimensions that belong to each part of the name: `[1, 1]` for `s(2)%v(3)`.
     pub dimensions: Vec<usize>,
 }
 
 impl Lowering<'_> {
     /// Splits a variable or component into its scalars and arrays of intrinsic type, in order, each with its path.
-    /// Returns `None` if some are unknown.
+    /// Returns `None` if any component is unknown.
     pub fn leaves(&mut self, symbol: SymbolId) -> Option<Vec<Leaf>> {
         let of = self.resolved.symbol(symbol);
         let bounds: Vec<Bounds> = of.shape.as_ref().map_or(Vec::new(), |shape| shape_bounds(shape).collect());

@@ -7,7 +7,7 @@ use crate::procedures::namelist_symbols;
 use crate::syntax::{Name, StatementId, StatementKind};
 
 impl Lower<'_> {
-    /// Returns the declarations of the module that is being lowered.
+    /// Returns the initial values and namelist groups of the module that is being lowered.
     #[expect(clippy::wildcard_enum_match_arm, reason = "a module exports only groups and initial values")]
     pub(super) fn module(mut self) -> Module {
         let mut module = Module::default();

@@ -42,7 +42,7 @@ impl<'t> Lower<'t> {
         next
     }
 
-    /// Returns the procedures that a call may invoke; none for a procedure that changes only its arguments.
+    /// Returns the procedures that a call may invoke. The list is empty if the callee changes only its arguments.
     pub(super) fn targets(&self, call: &CallSite<'t>) -> Vec<ProcedureUse> {
         if matches!(call.resolution, CallResolution::Library(_) | CallResolution::Intrinsic) {
             return Vec::new();

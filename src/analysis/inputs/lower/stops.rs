@@ -46,8 +46,8 @@ impl Lower<'_> {
         node
     }
 
-    /// Returns whether the statement with this index is the target of a READ's ERR=, but not of END=, and does not
-    /// continue the statement before it.
+    /// Returns whether the statement with this index is the target of a READ's ERR=, but not of END=, and cannot be
+    /// reached by falling through from the previous statement.
     fn is_error_handler(&self, at: usize) -> bool {
         let statement = |at: usize| &self.tree().statements[self.own[at]];
         let Some(label) = statement(at).label else { return false };
@@ -65,8 +65,8 @@ impl Lower<'_> {
         jumps && is_named("err") && !is_named("end")
     }
 
-    /// Records the message with which a block begins, for one side of the branch that leads to the block. The block
-    /// consists of the statements from one index up to another.
+    /// Records the message that is printed at the start of one side of a branch. That side consists of the statements
+    /// from index `from` up to index `to`.
     pub(super) fn note_message(&mut self, branch: CodeNodeId, side: bool, from: usize, to: usize) {
         let message = opening_message(self.tree(), self.own.get(from..to).unwrap_or_default());
         if !message.is_empty() {
@@ -74,7 +74,7 @@ impl Lower<'_> {
         }
     }
 
-    /// Treats the last statement of a main program, outside any construct, as its normal end.
+    /// Treats a STOP that is the last statement of a main program, outside any construct, as the program's normal end.
     pub(super) fn last_stop(&mut self) {
         let tree = self.tree();
         let is_last = |id: &&StatementId| !matches!(tree.statements[**id].kind, StatementKind::End { .. });

@@ -25,7 +25,7 @@ use crate::syntax::{
 };
 use crate::workspace::FileView;
 
-/// Lowers a file. `failures` specifies what ends a program in addition to the language's own statements.
+/// Lowers a file. `failures` specifies which calls and statements count as failures.
 pub fn lower_file(view: &FileView<'_>, program: &ProgramCalls, failures: &FailureOptions) -> FileCode {
     let (tree, resolved) = (view.tree(), view.names());
     let calls = FileCalls::new(view, program);
@@ -61,7 +61,7 @@ fn entries(tree: &Tree) -> FxHashMap<Name, UnitId> {
     found
 }
 
-/// Returns the module procedures that submodules define: the interface bodies with MODULE.
+/// Returns the separate module procedures of a file, which interface bodies declare with the MODULE prefix.
 fn separate(tree: &Tree) -> Vec<(String, String)> {
     let text = |name| tree.names.text(name).to_owned();
     let separate = |(id, unit): (UnitId, &Unit)| {
@@ -85,7 +85,7 @@ type OfFile<'t> = (&'t InitialValues<'t>, &'t CommonBlocks, &'t FxHashMap<Name, 
 
 /// Lowers one unit.
 pub struct Lower<'t> {
-    /// Its expressions and variables.
+    /// The state for lowering the unit's expressions and variables.
     pub lowering: Lowering<'t>,
     /// The graph so far.
     pub nodes: Vec<CodeNode>,
@@ -97,13 +97,14 @@ pub struct Lower<'t> {
     pub(super) calls: &'t FileCalls<'t>,
     labels: FxHashMap<u32, CodeNodeId>,
     pub(super) enclosing: Vec<Enclosing>,
-    /// The symbols that nodes forget. Their variables may be created later.
+    /// The symbols whose values each node makes unknown. They are resolved to variables at the end, because some of the
+    /// variables do not exist yet.
     pub(super) forgotten: Vec<(CodeNodeId, Vec<SymbolId>)>,
-    /// The symbols that each call receives as a whole.
+    /// The symbols that each call passes whole, as in `call f(a)` but not `call f(a(i))`.
     pub(super) wholes: FxHashMap<CodeNodeId, Vec<SymbolId>>,
     /// The ENTRYs of the file.
     pub(super) entries: &'t FxHashMap<Name, UnitId>,
-    /// The nodes of STOPs with a text.
+    /// The nodes of STOP statements that have a message.
     pub(super) text_stops: Vec<CodeNodeId>,
     /// The nodes of STOPs that may or may not be failures.
     pub(super) unclear_stops: Vec<CodeNodeId>,
@@ -231,8 +232,8 @@ impl<'t> Lower<'t> {
         unit.is_some_and(|unit| self.tree().units[unit].kind == UnitKind::MainProgram)
     }
 
-    /// Marks the saved local variables that nothing outside the unit can change: the variables of a main program, and
-    /// those that the unit never changes.
+    /// Clears `is_shared` for the saved local variables that nothing outside the unit can change: the variables of a
+    /// main program, and the variables that the unit never changes.
     fn keep_local(&mut self, unit: UnitId) {
         let is_main = self.tree().units[unit].kind == UnitKind::MainProgram;
         let may_change = !is_main && self.procedures.has_internal(unit);
@@ -359,7 +360,7 @@ impl<'t> Lower<'t> {
         changes.map(|&(symbol, _)| symbol).collect()
     }
 
-    /// Adds a node that makes the given variables unknown.
+    /// Adds a node that makes the values of the symbols unknown.
     pub fn forget_symbols(&mut self, site: CodeLine, symbols: Vec<SymbolId>, next: CodeNodeId) -> CodeNodeId {
         if symbols.is_empty() {
             return next;
@@ -374,7 +375,7 @@ impl<'t> Lower<'t> {
         self.forget_symbols(self.site(self.own[at]), symbols, next)
     }
 
-    /// Forgets the variables that a statement may change, except one symbol.
+    /// Adds a node that makes the variables that a statement may change unknown, except the symbol `but`.
     pub fn forget(
         &mut self,
         id: StatementId,
@@ -387,7 +388,8 @@ impl<'t> Lower<'t> {
         self.forget_symbols(self.site(id), symbols, next)
     }
 
-    /// Assigns unknown bounds to a whole array that has no declared bounds.
+    /// Adds a node that makes the bounds of an array unknown, if the reference is a whole array without declared
+    /// bounds.
     pub(super) fn reallocate(&mut self, id: StatementId, array: &Reference, next: CodeNodeId) -> CodeNodeId {
         let DataExpression::Variable(variable) = self.lowering.reference(id, array) else { return next };
         let bounds = &self.lowering.variables[variable.index()].variable.bounds;

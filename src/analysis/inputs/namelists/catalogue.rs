@@ -20,13 +20,13 @@ pub struct Catalogue {
     groups: Vec<NamelistGroup>,
     /// The names of the groups that are read although their NAMELIST statement was not found.
     undeclared: Vec<String>,
-    /// Whether some statement may select DECIMAL='COMMA'.
+    /// Whether any statement of the project may select DECIMAL='COMMA'.
     has_decimal_comma: bool,
     /// The conditions on the values of the groups.
     pub(super) conditions: StartupConditions,
 }
 
-/// The declarations of a project, by the two parts of their keys.
+/// The declarations of a project, by the file and the qualified name of their `EntityKey`.
 type DeclarationIndex<'f> = FxHashMap<(&'f Path, &'f str), &'f MemberDeclaration>;
 
 impl Catalogue {
@@ -51,7 +51,7 @@ impl Catalogue {
         &self.groups
     }
 
-    /// Returns the groups with a lower-case name.
+    /// Returns the groups with the given lower-case name.
     pub fn named(&self, name: &str) -> &[NamelistGroup] {
         let first = self.groups.partition_point(|group| group.name.as_str() < name);
         &self.groups[first..self.groups.partition_point(|group| group.name.as_str() <= name)]
@@ -134,7 +134,7 @@ fn describe(member: &mut GroupMember, declarations: &DeclarationIndex<'_>) {
     member.components.iter_mut().for_each(|component| describe(component, declarations));
 }
 
-/// Sets the conditions of a member, which has this name with all its parents, and those of its components.
+/// Sets the conditions of a member and of its components. `name` is the member's full name, such as `grid%nx`.
 fn add_conditions(member: &mut GroupMember, name: String, conditions: &dyn Fn(&str) -> Vec<String>) {
     member.conditions = conditions(&name);
     for component in &mut member.components {

@@ -26,7 +26,7 @@ pub struct NamelistCheck {
     pub failing_places: Vec<(DataPosition, String)>,
 }
 
-/// The parts of a namelist file that were checked. It is displayed as the closing line for the file.
+/// The parts of a namelist file that were checked. Its `Display` form is the summary line for the file.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct NamelistCoverage {
     /// The number of groups in the file.
@@ -126,8 +126,9 @@ fn add_once(names: &mut Vec<String>, name: &String) {
     }
 }
 
-/// Combines the readings with several NAMELIST statements of one name, or with both decimal signs. Returns the reading
-/// that fits best, with only the faults in assignments that are wrong in every reading.
+/// Combines the results of reading one group in several ways: with each NAMELIST statement of that name, and with each
+/// decimal symbol. Returns the result that fits best, keeping only the faults in assignments that are wrong in every
+/// result.
 fn common_faults(mut readings: Vec<GroupReading>) -> GroupReading {
     let best = (0..readings.len()).min_by_key(|&index| (readings[index].errors(), readings[index].faults.len()));
     let Some(mut best) = best.map(|index| readings.swap_remove(index)) else { return GroupReading::default() };

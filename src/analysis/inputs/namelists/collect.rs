@@ -15,7 +15,7 @@ use crate::names::{SymbolId, SymbolKind};
 use crate::syntax::{ExpressionKind, IoControl, IoOperation, StatementId, StatementKind, Tree};
 use crate::workspace::FileView;
 
-/// The facts about namelists in one configuration of one file.
+/// The facts about namelists in one preprocessor configuration of one file.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct FileNamelists {
     /// One entry for each group of each NAMELIST statement.
@@ -33,13 +33,14 @@ pub(super) struct GroupReadSite {
     pub group: EntityKey,
     pub range: CodeRange,
     pub assignments: Vec<PriorAssignment>,
-    /// The uses of variables that certainly follow it in its procedure.
+    /// The uses of variables that are certainly executed after the READ in the same procedure.
     pub uses: Vec<CertainUse>,
 }
 
 impl FileNamelists {
-    /// Extracts the facts of a file. The usual configurations of a file ignore the branches of headers with only
-    /// declarations. Those may declare variables of a group, so they are added for a file that has or reads one.
+    /// Extracts the namelist facts of a file. The usual preprocessor configurations skip the `#if` branches of headers
+    /// that contain only declarations. Such branches may declare variables of a group, so they are included if the file
+    /// declares or reads a group.
     pub fn collect(view: &FileView<'_>) -> Self {
         let mut facts = FileNamelists::of_configuration(view);
         if view.configuration().is_primary() && view.configurations().iter().any(mentions_group) {

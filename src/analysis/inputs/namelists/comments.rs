@@ -29,8 +29,8 @@ impl<'t> DeclarationComments<'t> {
         comments
     }
 
-    /// Returns the comment for a name, or an empty string. It is the first of these that exists: the comment on the
-    /// name's line; an entry `name :: text` in a comment; the comment directly above, if the name `is_alone` in its
+    /// Returns the comment for a name, or an empty string. The result is the first of these that exists: the comment on
+    /// the name's line; an entry `name :: text` in a comment; the comment directly above, if the name `is_alone` in its
     /// statement.
     pub fn describe(&self, name: &str, span: Span, is_alone: bool) -> String {
         let (text, line) = self.line_of(span);
@@ -60,8 +60,8 @@ impl<'t> DeclarationComments<'t> {
         self.by_line.get(&start).copied()
     }
 
-    /// Joins a comment with the comment lines that continue it. They begin in the same column or further right, and
-    /// their text is indented by at least `indentation` from the comment sign.
+    /// Joins a comment with the comment lines that continue it. Such a line begins in the same column or further right,
+    /// and its text is indented by at least `indentation` from the comment character.
     fn paragraph(&self, first: usize, indentation: usize) -> String {
         let comments = &self.tree.source.comments;
         let (text, line) = self.line_of(comments[first].span);
@@ -79,13 +79,13 @@ impl<'t> DeclarationComments<'t> {
         paragraph
     }
 
-    /// Returns the offset of a comment's text from its comment sign.
+    /// Returns the distance from the comment character (such as `!`) to the text of a comment.
     fn indentation(&self, index: usize) -> usize {
         let bytes = self.tree.source.texts.bytes(self.tree.source.comments[index].span);
         1 + bytes.iter().skip(1).take_while(|byte| byte.is_ascii_whitespace()).count()
     }
 
-    /// Returns the words of a comment, without the comment sign and the markers of documentation generators.
+    /// Returns the words of a comment, without the comment character and the markers of documentation generators.
     fn words(&self, index: usize) -> String {
         let bytes = self.tree.source.texts.bytes(self.tree.source.comments[index].span);
         let text = String::from_utf8_lossy(bytes.get(1..).unwrap_or_default());

@@ -20,7 +20,7 @@ use crate::workspace::FileView;
 /// The declaration of a variable or a component.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct MemberDeclaration {
-    /// The name of its [`EntityKey`].
+    /// The qualified name in the variable's or component's [`EntityKey`].
     pub key: String,
     range: CodeRange,
     spelling: String,
@@ -30,7 +30,7 @@ pub(super) struct MemberDeclaration {
     type_with_kind: Option<String>,
     /// The shape as it is written.
     shape: Option<String>,
-    /// Whether its bounds may come from a header that a build replaces.
+    /// Whether the bounds may come from a header that a build replaces.
     has_configured_bounds: bool,
 }
 
@@ -59,7 +59,8 @@ impl MemberDeclaration {
     }
 }
 
-/// Returns the declarations of a file that a group may need: those of `members`, of module variables and of components.
+/// Returns the declarations in a file that a namelist group may need: the declarations of `members`, of module
+/// variables and of derived-type components.
 pub(super) fn declarations(
     view: &FileView<'_>,
     members: &FxHashSet<SymbolId>,
@@ -103,8 +104,9 @@ pub(super) fn declarations(
     declarations
 }
 
-/// Returns whether a file takes constants from a header of which the project has other versions. Models keep such a
-/// header with the sizes of each experiment, and their builds prefer it to the one beside the source.
+/// Returns whether a file takes constants from a header that exists in several versions in the project. Simulation
+/// codes often keep one such header of array sizes for each experiment, and the build uses it in place of the header
+/// next to the source.
 fn includes_sizes(view: &FileView<'_>) -> bool {
     view.tree().statements.iter().any(|statement| {
         let defines_constants = matches!(statement.kind, StatementKind::Parameter(_))
@@ -147,7 +149,7 @@ fn has_kind_expression(declaration: &TypeDeclaration) -> bool {
     matches!(declaration.type_spec.kind, TypeSpecKind::Intrinsic { kind: Some(KindSelector::Kind(_)), .. })
 }
 
-/// Returns the first line of a span, which is all of it for any usual type or shape.
+/// Returns the source text of a span up to its first line end. A type or a shape rarely spans several lines.
 fn written(tree: &Tree, span: Span) -> String {
     let text = String::from_utf8_lossy(tree.source.texts.bytes(span));
     text.split_once('\n').map_or_else(|| text.to_string(), |(first, _)| format!("{}…", first.trim_end()))

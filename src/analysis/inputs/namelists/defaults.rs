@@ -21,7 +21,7 @@ pub(super) struct PriorAssignment {
 }
 
 impl PriorAssignment {
-    /// Replaces the default of the member that is assigned, if the group has it.
+    /// Makes the assigned value the default of the corresponding group member, if the group has that member.
     pub fn apply(&self, group: &mut NamelistGroup) {
         let mut member = group.members.iter_mut().find(|member| member.key.as_ref() == Some(&self.variable));
         for name in &self.components {

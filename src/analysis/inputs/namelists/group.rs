@@ -16,13 +16,13 @@ use crate::source::{LineColumn, SourceTexts, Span};
 pub struct NamelistGroup {
     /// The name, in lower case.
     pub name: String,
-    /// The name in its first NAMELIST statement.
+    /// The location of the group's name in its first NAMELIST statement.
     pub declaration: CodeRange,
-    /// The READ statements that use it.
+    /// The READ statements that use the group.
     pub reads: Vec<CodeRange>,
     /// The variables, in the order of the NAMELIST statements.
     pub members: Vec<GroupMember>,
-    /// Whether it may have further members, for example because a part of its declaration is in a missing file.
+    /// Whether the group may have further members, for example because a part of the declaration is in a missing file.
     pub is_open: bool,
 }
 
@@ -34,7 +34,7 @@ impl NamelistGroup {
         components.iter().try_fold(variable, |member, name| member.components.iter().find(|one| one.name == *name))
     }
 
-    /// Adds the members that the group has in another preprocessor branch, or in a scope that extends it.
+    /// Adds the members that this group has in another preprocessor branch, or in a scope that extends the group.
     pub(super) fn merge(&mut self, other: &NamelistGroup) {
         self.is_open |= other.is_open;
         for member in &other.members {
@@ -45,7 +45,7 @@ impl NamelistGroup {
         }
     }
 
-    /// Returns the scalars and arrays of intrinsic type that the group consists of, for the reader of namelists.
+    /// Flattens the group into scalars and arrays of intrinsic type, as the namelist reader needs them.
     pub(super) fn variables(&self) -> Vec<NamelistVariable> {
         let mut variables = Vec::new();
         self.members.iter().for_each(|member| member.add_variables("", &[], &[], &mut variables));
@@ -60,37 +60,39 @@ pub struct GroupMember {
     pub name: String,
     /// The name in the letter case of its declaration.
     pub spelling: String,
-    /// The intrinsic type. It is absent for a structure, and if the type is unknown. An unknown kind is represented by
-    /// kind 8.
+    /// The intrinsic type, or `None` for a structure or an unknown type. An unknown kind is represented by kind 8.
     pub data_type: Option<DataType>,
-    /// The components of a structure. They are absent if the type is unknown or defines its own input.
+    /// The components of a structure. The list is empty if the type is unknown or may have user-defined input.
     pub components: Vec<GroupMember>,
     /// The lower and upper bound of each dimension, where both are constant.
     pub bounds: Vec<Option<(i64, i64)>>,
-    /// Whether it is ALLOCATABLE or a POINTER, so that the program chooses its bounds.
+    /// Whether the member is ALLOCATABLE or a POINTER, so that the program chooses its bounds.
     pub is_allocatable: bool,
-    /// The type for a reader, such as `real(8)` or `type(grid)`.
+    /// The type as shown to the user, such as `real(8)` or `type(grid)`.
     pub type_text: String,
-    /// The shape for a reader, such as `(0:1, 3)` or `(nz)`; empty for a scalar.
+    /// The shape as shown to the user, such as `(0:1, 3)` or `(nz)`; empty for a scalar.
     pub shape_text: String,
-    /// The Fortran text of its value before the READ: the initial value, or a constant that the reading procedure
-    /// assigns.
+    /// The Fortran text of the member's value before the READ: the initial value, or a constant that the reading
+    /// procedure assigns.
     pub default: Option<String>,
-    /// The comment at its declaration; it may be empty.
+    /// The comment on the member's declaration, or an empty string.
     pub comment: String,
-    /// Its name in its declaration. It is absent if the type is implicit or the declaration was not found.
+    /// The location of the member's name in its declaration, or `None` if the type is implicit or the declaration was
+    /// not found.
     pub declaration: Option<CodeRange>,
-    /// A use that the program certainly reaches, if nothing but the READ of this group defines the variable.
+    /// The location of a use that makes the variable required. It is set if the program certainly reaches the use, and
+    /// only the READ of this group defines the variable.
     pub required_by: Option<CodeRange>,
-    /// The Fortran text of the conditions that the program places on its value.
+    /// The Fortran text of the conditions that the program places on the member's value.
     pub conditions: Vec<String>,
-    /// The identity of the variable or component, under which other files describe it.
+    /// The key that identifies the variable or component across files.
     pub(super) key: Option<EntityKey>,
-    /// Whether it is a number whose declaration has no kind, or one that could not be evaluated.
+    /// Whether the member has a numeric type whose kind is not declared or could not be evaluated.
     pub(super) lacks_kind: bool,
-    /// Whether its type is neither declared nor implicit.
+    /// Whether the member has neither a declared nor an implicit type.
     pub(super) is_undeclared: bool,
-    /// Whether it is a variable that can be defined only by naming it.
+    /// Whether the member is a variable of intrinsic type without aliases: it is not a pointer, a target, a dummy
+    /// argument, volatile, or in COMMON or EQUIVALENCE.
     pub(super) is_plain: bool,
 }
 
@@ -124,7 +126,8 @@ impl GroupMember {
         variables.extend(self.data_type.map(|data_type| NamelistVariable { name, data_type, bounds, dimensions }));
     }
 
-    /// Generalises the member so that it accepts the values that it accepts in another preprocessor branch.
+    /// Widens the member's type and bounds so that it also accepts the values of `other`, which is the same member in
+    /// another preprocessor branch.
     fn merge(&mut self, other: &GroupMember) {
         let names = |member: &GroupMember| member.components.iter().map(|one| one.name.clone()).collect::<Vec<_>>();
         // A branch without a declaration is one that cannot be compiled, or whose headers are missing.
@@ -145,7 +148,7 @@ impl GroupMember {
     }
 }
 
-/// Returns a type that has all values of two types, if they differ only in kind or length.
+/// Returns a type that can hold all values of both types, if the two differ only in kind or length.
 fn common_type(one: DataType, other: DataType) -> Option<DataType> {
     Some(match (one, other) {
         (DataType::Integer(one), DataType::Integer(other)) => DataType::Integer(one.max(other)),

@@ -12,7 +12,7 @@ use crate::analysis::inputs::rules;
 use crate::diagnostics::{Finding, Location, Severity};
 use crate::source::SourceText;
 
-/// The maximum number of other groups that are named for a misplaced variable.
+/// The maximum number of other groups that a message suggests for a variable that is in the wrong group.
 const MAX_OTHER_GROUPS: usize = 3;
 
 /// Builds the findings for one file. Ranges are byte offsets into its text.
@@ -86,7 +86,8 @@ impl FileMessages<'_> {
         with_read(finding, group)
     }
 
-    /// Reports a string without a closing quote. It is an error if the READ `fails`.
+    /// Reports a string without a closing quote. The finding is an error if `fails` is set, which means that the READ
+    /// fails.
     pub fn unclosed_string(self, entry: &OutlineAssignment, string: &Range<usize>, fails: bool) -> Finding {
         let message = format!("The string for '{}' has no closing quote", entry.path().join("%"));
         let mut finding = Finding::new(&rules::NOT_A_VALUE_OF_ITS_TYPE, self.location(string), message);
@@ -98,7 +99,7 @@ impl FileMessages<'_> {
         finding
     }
 
-    /// Reports a `/` that is meant as part of a value.
+    /// Reports a `/` that ends the group although it is meant as part of a value, as in `1/3`.
     pub fn slash_in_value(self, entry: &OutlineAssignment, slash: &Range<usize>) -> Finding {
         let message = format!("The '/' in the value of '{}' ends the group", entry.path().join("%"));
         let mut finding = Finding::new(&rules::NOT_A_VALUE_OF_ITS_TYPE, self.location(slash), message);

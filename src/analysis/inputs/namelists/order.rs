@@ -17,8 +17,8 @@ fn enclosing(tree: &Tree, id: StatementId) -> Option<ConstructId> {
     if construct.headers.first() == Some(&id) { construct.parent } else { Some(innermost) }
 }
 
-/// Returns `first` and the later statements of its unit that are executed whenever it is, unless the program stops with
-/// an error first. The list ends at the first statement that may jump.
+/// Returns `first` and the later statements of its unit that are executed whenever `first` is, unless the program stops
+/// with an error first. The list ends at the first statement that may jump.
 pub(super) fn certain_from(tree: &Tree, first: StatementId) -> Vec<StatementId> {
     let Some(unit) = tree.unit_of[first] else { return Vec::new() };
     let is_nested = enclosing(tree, first).is_some();

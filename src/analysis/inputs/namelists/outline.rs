@@ -1,6 +1,6 @@
 //! The outline of a namelist file: its groups and their assignments, found without knowing any declaration.
 //!
-//! The outline accepts any text, including a file that is being typed. It does not judge values; the reader in
+//! The outline accepts any text, including a file that is being typed. It does not validate values; the reader in
 //! [`data`](crate::analysis::inputs::data) does that. All ranges are byte offsets into the text.
 
 use std::ops::Range;
@@ -20,7 +20,7 @@ pub struct OutlineGroup {
     /// The text from the `&` to the end of the terminator. An unclosed group extends to the next group, or to the end
     /// of the file.
     pub range: Range<usize>,
-    /// The terminator: `/`, `&end`, `$end`, or a `&` or `$` on a line of its own. It is absent if the group is not
+    /// The terminator: `/`, `&end`, `$end`, or a `&` or `$` on a line of its own. It is `None` if the group is not
     /// closed.
     pub terminator: Option<Range<usize>>,
     /// The assignments, in order.
@@ -38,7 +38,7 @@ pub struct OutlineAssignment {
     pub range: Range<usize>,
     /// The values as they are written. `3*1.0` is one value, and null values are omitted.
     pub values: Vec<Range<usize>>,
-    /// The rest of the line from the opening quote of a string whose closing quote seems to be missing.
+    /// If a string seems to lack its closing quote, the range from its opening quote to the end of the line.
     pub unclosed_string: Option<Range<usize>>,
 }
 
@@ -54,13 +54,13 @@ impl OutlineAssignment {
 pub struct OutlineName {
     /// The name in lower case.
     pub text: String,
-    /// Its position.
+    /// The name's position.
     pub range: Range<usize>,
 }
 
 impl NamelistOutline {
-    /// Finds the groups of a text. A group begins with `&name` or `$name` at the start of a line, or directly after the
-    /// previous group. Other text between groups is ignored, as the runtime ignores it.
+    /// Finds the groups in the text of a namelist file. A group begins with `&name` or `$name` at the start of a line,
+    /// or directly after the previous group. Other text between groups is ignored, as the runtime ignores it.
     pub fn new(text: &[u8]) -> Self {
         let scanner = OutlineScanner { text };
         let mut groups = Vec::new();
@@ -189,7 +189,8 @@ impl OutlineScanner<'_> {
         }
     }
 
-    /// Returns the end of a value, which is at least one byte long, and its range if it is an unclosed string.
+    /// Returns the end of a value, which is at least one byte long. If the value is an unclosed string, also returns
+    /// its range.
     fn value(self, at: usize) -> (usize, Option<Range<usize>>) {
         let digits_end = self.skip(at, |byte| byte.is_ascii_digit());
         let start = if digits_end > at && self.byte(digits_end) == Some(b'*') { digits_end + 1 } else { at };

@@ -1,7 +1,8 @@
-//! Reads one group of a file with one declaration of it, and reports the faults.
+//! Reads one namelist group of a file according to one declaration of that group, and reports the faults.
 //!
 //! The reader in [`data`](crate::analysis::inputs::data) models gfortran's runtime, and decides what is a fault. It
-//! gets a copy of the group in which the text that it must not judge is replaced by blanks, so positions are unchanged.
+//! receives a copy of the group in which any text that must not be checked is replaced by blanks, so positions are
+//! unchanged.
 
 use std::ops::Range;
 
@@ -82,7 +83,8 @@ impl GroupMatch<'_> {
         read_group(&mut Cursor::new(copy), &self.written.name.text, variables, self.decimal_comma, meet)
     }
 
-    /// Returns the text of the group as a program that filters its input passes it to the runtime.
+    /// Returns a copy of the group's text for the reader. `#` comments are replaced by blanks, as in a program that
+    /// filters its input, and the group always ends with `/`.
     fn filtered_copy(&self) -> Vec<u8> {
         let OutlineGroup { range, terminator, hash_comments, .. } = self.written;
         let end = terminator.as_ref().map_or(range.end, |terminator| terminator.start);
@@ -100,7 +102,7 @@ impl GroupMatch<'_> {
             .for_each(|byte| *byte = b' ');
     }
 
-    /// Returns whether the declarations suffice to judge an assignment.
+    /// Returns whether the declarations suffice to check an assignment.
     fn is_checkable(&self, assignment: &OutlineAssignment) -> bool {
         let path = assignment.path();
         let known = (1..=path.len()).rev().find_map(|length| Some((length, self.declared.member(&path[..length])?)));

@@ -1,4 +1,4 @@
-//! The reference table of a catalogue as JSON Schema (draft 2020-12).
+//! Describes the namelist groups of a catalogue as JSON Schema (draft 2020-12).
 //!
 //! The schema describes an object with one property for each group. An array is a flat list in array element order, in
 //! which `null` leaves an element unchanged.

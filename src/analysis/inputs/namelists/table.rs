@@ -1,4 +1,4 @@
-//! The reference table of a catalogue, as plain text and as Markdown.
+//! Prints the namelist groups of a catalogue as a reference table, in plain text or Markdown.
 
 use std::fmt::Write;
 
@@ -10,7 +10,7 @@ const MAX_COLUMN_WIDTH: usize = 32;
 
 /// The row of a variable or a component.
 struct ReferenceRow<'m> {
-    /// The name with those of the enclosing structures, its type and its default.
+    /// The cells of the row: the full name (such as `grid%nx`), the type and the default value.
     cells: [String; 3],
     member: &'m GroupMember,
 }

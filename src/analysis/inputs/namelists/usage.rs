@@ -18,11 +18,11 @@ use crate::workspace::FileView;
 /// The name of a variable's [`EntityKey`], and a location at which its value is used.
 pub(super) type CertainUse = (String, CodeRange);
 
-/// The definitions and the certain uses in one file.
+/// The variables that one file may define, and the uses of variables that its procedures certainly execute.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(super) struct FileUsage {
-    /// The module variables and group members that may be defined, by the names of their keys. A name whose declaration
-    /// is unknown is not qualified.
+    /// The module variables and group members that the file may define, by their qualified names. A name is unqualified
+    /// if its declaration is unknown.
     pub defined: FxHashSet<String>,
     procedures: Vec<ProcedureUsage>,
 }
@@ -30,14 +30,14 @@ pub(super) struct FileUsage {
 /// The calls and the uses of module variables that every execution of a procedure reaches.
 #[derive(Debug, Serialize, Deserialize)]
 struct ProcedureUsage {
-    /// The name; it is absent for a main program.
+    /// The procedure's name, or `None` for a main program.
     name: Option<String>,
     calls: Vec<String>,
     uses: Vec<CertainUse>,
 }
 
 impl FileUsage {
-    /// Collects the facts of a file. `members` are the variables of the groups that it declares.
+    /// Collects the facts of a file. `members` are the variables of the groups that the file declares.
     pub fn collect(view: &FileView<'_>, members: &FxHashSet<SymbolId>) -> Self {
         let (tree, resolved) = (view.tree(), view.names());
         let mut usage = FileUsage::default();
@@ -73,7 +73,7 @@ impl FileUsage {
     }
 }
 
-/// The definitions and the certain uses in a project.
+/// The variables that a project may define, and the uses of variables that it certainly executes.
 pub(super) struct ProgramUsage<'f> {
     defined: FxHashSet<&'f str>,
     used: FxHashMap<&'f str, &'f CodeRange>,
@@ -100,8 +100,8 @@ impl<'f> ProgramUsage<'f> {
         ProgramUsage { defined: files.iter().flat_map(|file| &file.defined).map(String::as_str).collect(), used }
     }
 
-    /// Returns a certain use of a variable that no statement other than a namelist READ may define. `after_read` are
-    /// the uses that certainly follow that READ.
+    /// Returns a use of `variable` that is certainly executed, provided that only a namelist READ may define the
+    /// variable. `after_read` lists the uses that certainly follow that READ.
     pub fn undefined_use(&self, variable: &EntityKey, after_read: &[CertainUse]) -> Option<CodeRange> {
         if self.defined.contains(variable.name.as_str()) || self.defined.contains(variable.last_name()) {
             return None;

@@ -1,4 +1,4 @@
-//! The reading plan of a program as plain data, its slice and its text.
+//! The reading plan of a program as plain data, and the code that slices and prints it.
 
 mod slice;
 mod steps;

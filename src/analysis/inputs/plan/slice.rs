@@ -6,7 +6,7 @@ use super::steps::{Branch, PlanItem, PlannedForm, ReadStep, Repeat, Step};
 use crate::analysis::inputs::code::variable_of;
 use crate::analysis::inputs::expression::{DataExpression, DataVariableId};
 
-/// The relevant variables.
+/// The variables on which the input depends.
 type Wanted = FxHashSet<DataVariableId>;
 
 /// Removes the steps that do not affect the input.
@@ -23,7 +23,8 @@ fn mention(expression: &DataExpression, wanted: &mut Wanted) {
     });
 }
 
-/// Adds the variables that steps need to compute the wanted variables. Returns whether any step is relevant.
+/// Adds to `wanted` the variables that the steps need to compute the variables already in it. Returns whether any step
+/// is relevant.
 fn want_all(steps: &[Step], wanted: &mut Wanted) -> bool {
     let mut matters = false;
     for step in steps.iter().rev() {
@@ -100,7 +101,7 @@ fn keep(steps: &mut Vec<Step>, wanted: &mut Wanted) {
     steps.reverse();
 }
 
-/// Removes the forgetting of variables that are already unknown.
+/// Removes from each `Step::Forget` the variables that are already unknown.
 fn forget_once(steps: &mut Vec<Step>, known: &mut Wanted) {
     steps.retain_mut(|step| {
         if let Step::Forget(variables) = step {
@@ -113,7 +114,7 @@ fn forget_once(steps: &mut Vec<Step>, known: &mut Wanted) {
     });
 }
 
-/// Adds at least the variables that a step, or a nested step, defines.
+/// Adds the variables that a step or its nested steps may define. The result may include further variables.
 fn add_defined(step: &Step, found: &mut Wanted) {
     match step {
         Step::Set(place, _) => found.extend(variable_of(place)),
@@ -135,7 +136,8 @@ fn only_jump(step: &Step) -> Option<Step> {
     }
 }
 
-/// Removes trailing jumps that lead where the end of the steps leads anyway: out of a block, or to the next iteration.
+/// Removes a final jump that has no effect, because the end of the steps also leaves the block or starts the next
+/// iteration.
 fn drop_last_jump(steps: &mut Vec<Step>, is_idle: fn(&Step) -> bool) {
     while steps.pop_if(|last| is_idle(last)).is_some() {}
     if let Some(Step::Either(branches)) = steps.last_mut() {

@@ -248,7 +248,7 @@ pub enum Caught {
 }
 
 impl Caught {
-    /// Returns its steps, unless it certainly fails.
+    /// Returns the handler's steps, unless the handler certainly fails.
     pub fn steps(&self) -> Option<&[Step]> {
         match self {
             Caught::Fails(_) => None,
@@ -256,7 +256,7 @@ impl Caught {
         }
     }
 
-    /// Returns its steps for modification.
+    /// Returns the handler's steps for modification.
     pub fn steps_mut(&mut self) -> Option<&mut Vec<Step>> {
         match self {
             Caught::Fails(_) => None,

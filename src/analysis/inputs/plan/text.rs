@@ -42,10 +42,10 @@ pub fn plan_text(plan: &Plan) -> String {
     out
 }
 
-/// The maximum number of procedures that are named.
+/// The maximum number of missing procedures that the text lists by name.
 const MAX_NAMED: usize = 8;
 
-/// Names the procedures that are called and are not among the files.
+/// Lists the called procedures whose source is not among the analysed files.
 fn not_given(plan: &Plan, out: &mut String) {
     let (names, count) = (&plan.not_given, plan.not_given.len());
     if count == 0 {
@@ -60,8 +60,8 @@ fn any(steps: &[Step], is_so: &dyn Fn(&Step) -> bool) -> bool {
     steps.iter().any(|step| is_so(step) || step.parts().into_iter().any(|steps| any(steps, is_so)))
 }
 
-/// The maximum number of consecutive end conditions that are shown if none depends on the file's content. Longer runs
-/// are only counted.
+/// The maximum number of consecutive conditional exits that are printed if none depends on the file's content. For a
+/// longer sequence, only the count is printed.
 const MAX_ENDS: usize = 2;
 
 /// Adds the variables that are read from a file.
@@ -232,7 +232,8 @@ impl PlanWriter<'_> {
         }
     }
 
-    /// Counts the jumps and ends in a step that is otherwise irrelevant to the file. Returns `None` if it is relevant.
+    /// Counts the jumps and program exits in a step that has no other effect on the file being printed. Returns `None`
+    /// if the step has another effect.
     fn jumps_otherwise(&self, step: &Step) -> Option<usize> {
         if self.concerns(std::slice::from_ref(step)) || has_lost(std::slice::from_ref(step)) {
             return None;
@@ -434,7 +435,7 @@ fn jumps(step: &Step) -> bool {
     }
 }
 
-/// Formats a keyword, with the number of levels if it does not refer to the innermost loop.
+/// Formats the keyword of a jump, adding the number of levels if the jump does not refer to the innermost loop.
 fn levels(word: &str, level: usize) -> String {
     if level < 2 { word.to_owned() } else { format!("{word} {level}") }
 }

@@ -1,7 +1,8 @@
 //! Splits the test of an error flag or an error counter into the tests that set the flag or raised the counter.
 //!
-//! Many programs check all their values first and then stop once: `if (errors > 0) stop`. Each check is a condition of
-//! its own, with its own message, and one that is violated makes the program fail whatever the unknown others do.
+//! Many programs check all their values first and then stop once: `if (errors > 0) stop`. Each check becomes a separate
+//! condition with its own message. A violated check makes the program fail even if the outcomes of the other checks are
+//! unknown.
 
 use std::rc::Rc;
 
@@ -16,29 +17,29 @@ const MAX_DEPTH: usize = 600;
 /// The maximum number of causes of one test.
 const MAX_CAUSES: usize = 600;
 
-/// Alternative conjunctions, outermost test first, of which each implies a condition.
+/// The causes of a condition. Each cause is a conjunction of tests, outermost first, that implies the condition.
 type CauseList = Rc<Vec<Vec<SymbolicValue>>>;
 
-/// The property of a value whose causes are wanted.
+/// The state of an error flag or error counter whose causes are searched for.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum Alarm {
-    /// It is this logical value.
+    /// The flag has this logical value.
     Is(bool),
-    /// It is an integer that is positive. Such a counter must never be negative.
+    /// The counter is positive. This applies only to an integer that is never negative.
     Positive,
 }
 
 /// Finds the causes of conditions.
 #[derive(Default)]
 pub struct CauseFinder<'f> {
-    /// The messages that the program prints if conditions hold. The causes of a condition inherit its message.
+    /// The message that the program prints when each condition holds. The causes of a condition inherit its message.
     pub messages: FxHashMap<SymbolicValue, &'f str>,
     known: FxHashMap<(SymbolicValue, Alarm), Option<CauseList>>,
     depth: usize,
 }
 
 impl CauseFinder<'_> {
-    /// Returns alternative conjunctions of which each implies a condition.
+    /// Returns the causes of a condition. Each cause is a conjunction of tests that implies the condition.
     pub fn causes(&mut self, builder: &mut ValueBuilder, condition: SymbolicValue) -> Vec<Vec<SymbolicValue>> {
         self.split(builder, condition, Alarm::Is(true)).map_or_else(|| vec![vec![condition]], Rc::unwrap_or_clone)
     }
@@ -111,7 +112,8 @@ impl CauseFinder<'_> {
     }
 }
 
-/// Returns the causes of a choice. A cause that suffices on both sides does not depend on the choice.
+/// Combines the causes from the two sides of a `Choice` value. Each cause gets the condition of its side, unless the
+/// cause suffices on both sides.
 fn either(conditions: [SymbolicValue; 2], sides: [CauseList; 2]) -> CauseList {
     let mut causes: Vec<Vec<SymbolicValue>> = Vec::new();
     let is_shared =

@@ -1,7 +1,7 @@
 //! Evaluates the conditions of one program on the groups of a namelist file.
 //!
-//! The check is of a run that reads the groups of the file. An unknown condition on the path to their READs, such as
-//! `myid == 0`, is therefore true wherever it occurs.
+//! The check assumes that the program does read the groups of the file. An unknown condition on the path to their
+//! READs, such as `myid == 0`, is therefore treated as true wherever it occurs.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -19,9 +19,9 @@ const MAX_SUSPECTS: usize = 100;
 pub struct ViolatedCondition<'a> {
     /// The condition.
     pub condition: &'a StartupCondition,
-    /// The group that violates it.
+    /// The group that violates the condition.
     pub group: &'a GivenGroup,
-    /// The value that violates it, or `None` if a default value does.
+    /// The value that violates the condition, or `None` if a default value violates it.
     pub value: Option<&'a GivenValue>,
     /// The name of the variable.
     pub variable: &'a str,
@@ -35,7 +35,7 @@ pub struct ViolatedCondition<'a> {
 #[derive(Clone, Copy, Debug)]
 enum GroupSource<'a> {
     Given(&'a GivenGroup),
-    /// The READ is from this file, which does not have its group.
+    /// The READ reads this file, but the file does not contain the group.
     Absent,
     /// The READ may be from another file, or the file has the group more than once.
     Unseen,
@@ -44,7 +44,7 @@ enum GroupSource<'a> {
 /// The evaluation of a program's conditions on a file.
 pub struct FileEvaluation<'a> {
     program: &'a ProgramConditions,
-    /// The source of each READ.
+    /// The part of the file that each executed READ sees.
     sources: Vec<GroupSource<'a>>,
     /// The groups that one run reads from several files, such as a file of defaults and then the user's file.
     layered: FxHashSet<&'a str>,
@@ -97,7 +97,7 @@ impl<'a> FileEvaluation<'a> {
         self.known.clear();
     }
 
-    /// Gives an unknown condition a value, together with the parts that this decides.
+    /// Assumes a value for an unknown condition, and for the operands that this value determines.
     fn assume(&mut self, condition: SymbolicValue, value: bool) {
         let mut pending = vec![(condition, value)];
         while let Some((condition, value)) = pending.pop() {
@@ -130,7 +130,8 @@ impl<'a> FileEvaluation<'a> {
         result
     }
 
-    /// Adds a value and its dependencies to the known ones. The graph is too deep for recursion.
+    /// Evaluates a value and its dependencies, and caches the results. It uses a work list, because the graph is too
+    /// deep for recursion.
     fn evaluate(&mut self, value: SymbolicValue) {
         let graph = &self.program.graph;
         let mut pending = vec![value];
@@ -169,7 +170,8 @@ impl<'a> FileEvaluation<'a> {
         }
     }
 
-    /// Returns the group of an input and the values that it gives to the input, if the file has the group.
+    /// Returns the namelist group of an input variable, and the values that the group assigns to the variable. Returns
+    /// `None` if the file does not contain the group.
     fn given(&self, input: u32) -> Option<(&'a GivenGroup, impl DoubleEndedIterator<Item = &'a GivenValue> + use<'a>)> {
         let input = &self.program.inputs[input as usize];
         let GroupSource::Given(group) = self.sources[input.read as usize] else { return None };
@@ -199,12 +201,12 @@ impl<'a> FileEvaluation<'a> {
         Some(if variable.is_array { Data::Array(elements) } else { Data::Scalar(elements.pop().flatten()) })
     }
 
-    /// Returns whether a condition concerns the file, and the file decides it.
+    /// Returns whether a condition depends on the file, and can be evaluated with the file's values.
     pub fn is_checked(&mut self, condition: &StartupCondition) -> bool {
         condition.inputs.iter().any(|&input| self.given(input).is_some()) && self.all(&condition.tests).is_some()
     }
 
-    /// Returns whether the tests of a condition are true.
+    /// Returns whether all tests that lead to a condition's failure are true.
     pub fn fails(&mut self, condition: &StartupCondition) -> bool {
         self.all(&condition.tests) == Some(true)
     }
@@ -251,8 +253,8 @@ impl<'a> FileEvaluation<'a> {
         })
     }
 
-    /// Returns a value of the file without which a violation would be unknown. The variables that the text names are
-    /// tried first, and the inner tests before the outer ones.
+    /// Returns the value in the file to blame for a violation: without that value, the result would be unknown. The
+    /// variables in the condition's text are tried first, and inner tests before outer tests.
     fn culprit(&mut self, condition: &StartupCondition) -> Option<(u32, &'a GivenValue)> {
         let graph = &self.program.graph;
         let as_input =

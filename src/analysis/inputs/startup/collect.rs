@@ -14,7 +14,7 @@ use crate::limits;
 use crate::program::Collector;
 use crate::program::calls::ProgramCalls;
 
-/// The number of steps of all executions after which no further entry point is started.
+/// The total number of execution steps after which no further entry point is started.
 const MAX_STEPS: usize = 12_000_000;
 
 impl StartupConditions {
@@ -31,8 +31,8 @@ impl StartupConditions {
     }
 }
 
-/// Executes the main programs that read a namelist group. The READs that they do not reach, such as those of a library,
-/// are followed from their outermost callers, or else from their own procedures.
+/// Executes the main programs that read a namelist group. For a READ that they do not reach, such as a READ in a
+/// library, execution starts at its outermost callers, or else at the procedure that contains it.
 fn infer(files: &[LinkedFile]) -> StartupConditions {
     let _phase = tracing::info_span!("conditions").entered();
     let program = LinkedProgram::new(files);
@@ -73,7 +73,7 @@ fn reads_group(program: &LinkedProgram<'_>, procedure: ProcedureNumber) -> bool 
     program.code(procedure).nodes.iter().any(|node| matches!(&node.kind, NodeKind::Read(read) if is_group(&read.form)))
 }
 
-/// Returns some procedures and all that can be reached from them.
+/// Returns the given procedures and all procedures that are reachable from them through `neighbours`.
 fn closure(
     mut found: Vec<ProcedureNumber>,
     neighbours: &dyn Fn(ProcedureNumber) -> Vec<ProcedureNumber>,

@@ -11,8 +11,8 @@ pub struct StartupConditions {
 }
 
 impl StartupConditions {
-    /// Returns the Fortran text of each condition that mentions a variable of a group. Names are in lower case, and
-    /// that of the variable includes its components.
+    /// Returns the Fortran text of each condition that mentions a variable of a group. Both names must be in lower
+    /// case, and the variable's name includes its components, as in `grid%nx`.
     pub fn of_variable(&self, group: &str, variable: &str) -> Vec<String> {
         let mut texts = Vec::new();
         for program in self.programs.iter().filter(|program| program.reads.iter().any(|read| read.group == group)) {
@@ -35,7 +35,7 @@ pub struct ProgramConditions {
     pub graph: ValueGraph,
     /// The executions of namelist READ statements, in order.
     pub reads: Vec<ExecutedRead>,
-    /// The variables of their groups.
+    /// The variables of the groups that are read.
     pub inputs: Vec<InputVariable>,
     /// The conditions, in the order in which the program tests them.
     pub conditions: Vec<StartupCondition>,
@@ -46,11 +46,11 @@ pub struct ProgramConditions {
 pub struct ExecutedRead {
     /// The name of the group.
     pub group: String,
-    /// A number that is equal for two executions only if they certainly read the same file.
+    /// An identifier of the file. Two executions have the same identifier only if they certainly read the same file.
     pub file: u32,
     /// The statement, as `file:line`.
     pub place: String,
-    /// The conditions under which it is executed.
+    /// The conditions under which the READ is executed.
     pub path: Vec<SymbolicValue>,
 }
 
@@ -61,7 +61,7 @@ pub struct InputVariable {
     pub read: u32,
     /// The name, with its components.
     pub name: String,
-    /// Whether it is an array.
+    /// Whether the variable is an array.
     pub is_array: bool,
 }
 
@@ -78,10 +78,10 @@ pub enum Consequence {
     NegativeExtent,
 }
 
-/// A condition, given by the way in which the program fails without it.
+/// A condition on namelist variables, represented by the tests that lead to a failure when it is violated.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct StartupCondition {
-    /// The condition in Fortran, unless it is too long or has parts without a name.
+    /// The condition as Fortran text, or `None` if it is too long or uses values that have no variable name.
     pub text: Option<String>,
     /// The failing statement, as `file:line`.
     pub place: String,
@@ -89,25 +89,25 @@ pub struct StartupCondition {
     pub message: String,
     /// The kind of failure.
     pub consequence: Consequence,
-    /// The tests that the text describes, innermost first. The program fails only if all are true.
+    /// The tests that `text` describes, innermost first. The program fails only if all are true.
     pub tests: Vec<SymbolicValue>,
-    /// The other conditions of the path that must be true for any report.
+    /// The other conditions on the path to the failure. The failure is reported only if they are true.
     pub guards: Vec<SymbolicValue>,
     /// The conditions of the path that usually hold: a loop runs, or a procedure does not return early. The failure is
     /// approximate if one of them is unknown.
     pub likely: Vec<SymbolicValue>,
-    /// Whether the program may have ended normally before, or executed unknown code. The failure is approximate unless
-    /// this is false.
+    /// The condition under which the program may already have ended normally or executed unknown code. The failure is
+    /// approximate unless this condition is false.
     pub doubt: SymbolicValue,
-    /// Whether the program has ended before. The failure is not reported if this is true.
+    /// The condition under which the program has already ended. The failure is not reported if this condition is true.
     pub ended: SymbolicValue,
-    /// The indices of the inputs that the text names, or else of all on which the tests depend.
+    /// The indices of the input variables that `text` names, or else of all input variables on which the tests depend.
     pub inputs: Vec<u32>,
 }
 
 impl StartupCondition {
-    /// Returns whether it is listed and counted. A program has hundreds of conditions on its own allocations, and
-    /// nearly all of them hold for any sensible value.
+    /// Returns whether the condition is listed and counted in the output. A program has hundreds of conditions on its
+    /// own allocations, and nearly all of them hold for any sensible value.
     pub fn is_listed(&self) -> bool {
         matches!(self.consequence, Consequence::Stop | Consequence::FixedBound)
     }

@@ -70,15 +70,16 @@ fn compared(builder: &ValueBuilder, test: SymbolicValue) -> Option<SymbolicValue
     builder.graph.constant(right).map(|_| left)
 }
 
-/// Returns whether a test is a logical namelist variable, its negation, or the selection of one case.
+/// Returns whether a test has the form `flag`, `.not. flag` or `mode == constant` for a namelist variable.
 fn is_switch(builder: &ValueBuilder, test: SymbolicValue) -> bool {
     builder.is_input(builder.negated(test).or_else(|| compared(builder, test)).unwrap_or(test))
 }
 
-/// Sorts the tests on the path of a failure with one cause. Returns `None` if no namelist file can make them true.
+/// Builds the condition for one cause of a failure, by dividing the tests on its path into `tests`, `guards` and
+/// `likely`. Returns `None` if no namelist file can make the tests true.
 ///
-/// The text states the cause and the other tests of its procedure, and the switches of its callers, unless a READ is
-/// under the same test.
+/// `tests` holds the cause, the other tests in the same procedure, and the tests in callers that satisfy `is_switch`.
+/// Apart from the cause, it omits tests that also guard a READ.
 fn outline(
     builder: &ValueBuilder,
     failure: &ReachedFailure,
@@ -121,7 +122,7 @@ fn outline(
     })
 }
 
-/// Adds the text and the inputs to a condition.
+/// Fills in the `text` and `inputs` fields of a condition.
 fn describe(trace: &ExecutionTrace<'_>, condition: &mut StartupCondition) {
     // The other tests on the path to a subscript only say that its statement is executed.
     let stated = if condition.consequence == Consequence::Stop { condition.tests.len() } else { 1 };
@@ -140,7 +141,7 @@ fn describe(trace: &ExecutionTrace<'_>, condition: &mut StartupCondition) {
     (condition.text, condition.inputs) = (text.filter(|_| is_helpful), inputs);
 }
 
-/// Replaces the message of a STOP by the one that the program prints for the cause of the failing test, if there is
+/// Replaces the message of a STOP by the message that the program prints for the cause of the failing test, if there is
 /// one.
 fn choose_message(
     finder: &CauseFinder<'_>,

@@ -16,9 +16,10 @@ use crate::source::LineColumn;
 pub struct ConditionFindings {
     /// The findings.
     pub findings: Vec<Finding>,
-    /// The position of each reported value, with each statement that it makes fail as `file:line`.
+    /// The position of each reported value, paired with the `file:line` of each statement that fails because of the
+    /// value.
     pub places: Vec<(DataPosition, String)>,
-    /// The number of conditions that the file decides.
+    /// The number of conditions that could be evaluated with the file's values.
     pub checked: usize,
 }
 
@@ -27,15 +28,15 @@ struct ProgramVerdict<'a> {
     /// The groups of the file that the program reads.
     groups: FxHashSet<&'a str>,
     violations: Vec<ViolatedCondition<'a>>,
-    /// The place and the text of each condition that the file decides.
+    /// The location and the text of each condition that could be evaluated with the file's values.
     checked: FxHashSet<(&'a str, Option<&'a str>)>,
 }
 
 impl StartupConditions {
-    /// Checks the groups of the file with a path and a text.
+    /// Checks the groups of a namelist file against the conditions.
     ///
-    /// A group is meant for the program that reads most of the file's groups. If there are several such programs, a
-    /// value is wrong only if it is wrong for all of them.
+    /// Each group is checked against the program that reads most of the file's groups. If there are several such
+    /// programs, a value is wrong only if it is wrong for all of them.
     pub fn check(&self, groups: &[GivenGroup], path: &Path, text: &[u8]) -> ConditionFindings {
         let verdicts: Vec<ProgramVerdict<'_>> = self.programs.iter().filter_map(|it| verdict(it, groups)).collect();
         let (mut findings, mut reported, mut checked) = (Vec::new(), FxHashSet::default(), FxHashSet::default());

@@ -5,13 +5,13 @@ use super::values::{SymbolicValue, ValueOperation};
 use crate::analysis::inputs::evaluate::Data;
 use crate::analysis::inputs::expression::{DataExpression, DataSubscript, DataVariable, DataVariableId, text};
 
-/// The maximum number of operations of a test that are written.
+/// The maximum number of operations that are printed for one test.
 const MAX_WRITTEN: usize = 150;
-/// The maximum length of a text that helps a reader.
+/// The maximum length of the text of a condition. A longer text would not help the user.
 const MAX_LENGTH: usize = 320;
 
-/// Returns the text of the condition that not all of some tests are true, unless it is too long or incomplete. Also
-/// returns the names of the variables in it.
+/// Returns the Fortran text of the condition that at least one of `tests` is false, or `None` if the text is too long
+/// or incomplete. Also returns the names of the variables in the condition.
 pub fn violated_condition(trace: &ExecutionTrace<'_>, tests: &[SymbolicValue]) -> (Option<String>, Vec<String>) {
     let mut writer = ConditionWriter { trace, variables: Vec::new(), written: 0 };
     let mut condition = DataExpression::logical(false);
@@ -27,7 +27,7 @@ pub fn violated_condition(trace: &ExecutionTrace<'_>, tests: &[SymbolicValue]) -
 struct ConditionWriter<'a> {
     trace: &'a ExecutionTrace<'a>,
     variables: Vec<DataVariable>,
-    /// The number of operations of the current test so far.
+    /// The number of operations of the current test that have been printed so far.
     written: usize,
 }
 
@@ -59,7 +59,7 @@ impl ConditionWriter<'_> {
         expanded.or_else(|| self.variable(value).map(DataExpression::Variable)).unwrap_or(DataExpression::Unknown)
     }
 
-    /// Writes a value as an operation, unless Fortran has none for it.
+    /// Converts a value to the expression that computes it. Returns `None` if Fortran has no such operation.
     fn operation(&mut self, value: SymbolicValue) -> Option<DataExpression> {
         let graph = &self.trace.builder.graph;
         let (operation, operands) = graph.parts(value)?;

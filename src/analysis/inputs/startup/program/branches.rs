@@ -13,8 +13,8 @@ pub struct BuildBranch {
     pub directives: String,
 }
 
-/// Returns the branches of a file that depend on a macro about which the options say nothing. A compilation database
-/// describes the build completely.
+/// Returns the `#if` branches of a file that depend on a macro which the options neither define nor undefine. There are
+/// none with a compilation database, because it describes the build completely.
 pub fn open_branches(view: &FileView<'_>) -> Vec<BuildBranch> {
     let options = view.project().options();
     if !view.tree().source.is_preprocessed || !options.build.databases.is_empty() {

@@ -1,4 +1,4 @@
-//! The variables that nodes and procedures may change, for the code that is not executed.
+//! Computes the variables that nodes and procedures may change. This models the code that symbolic execution skips.
 
 use std::rc::Rc;
 
@@ -15,12 +15,12 @@ use crate::limits;
 /// The maximum length of a chain of calls through which an unchanged argument is followed.
 const MAX_DEPTH: usize = 32;
 
-/// The effects of code on other procedures.
+/// The side effects of some code that other procedures can observe.
 #[derive(Clone, Debug, Default)]
 pub struct ChangeSummary {
-    /// The non-local and saved variables that it may change.
+    /// The non-local and saved variables that the code may change.
     pub slots: Vec<SlotNumber>,
-    /// Whether it may end the program normally, or change any variable. Later failures are then not certain.
+    /// Whether the code may end the program normally, or change any variable. Later failures are then not certain.
     pub is_doubtful: bool,
 }
 
@@ -28,7 +28,7 @@ pub struct ChangeSummary {
 #[derive(Debug, Default)]
 struct DirectChanges {
     summary: ChangeSummary,
-    /// The positions of the dummy arguments that it may change.
+    /// The positions of the dummy arguments that the procedure may change.
     arguments: FxHashSet<usize>,
 }
 
@@ -37,7 +37,7 @@ pub struct EffectTable<'p, 'f> {
     program: &'p LinkedProgram<'f>,
     /// The slots of the program.
     pub slots: SlotTable<'f>,
-    /// `None` while the procedure's effects are being computed.
+    /// The direct effects of each procedure. An entry is `None` while it is being computed.
     own: FxHashMap<ProcedureNumber, Option<Rc<DirectChanges>>>,
     transitive: FxHashMap<ProcedureNumber, Rc<ChangeSummary>>,
     depth: usize,
@@ -86,7 +86,7 @@ impl<'p, 'f> EffectTable<'p, 'f> {
     }
 
     /// Returns the dummy arguments of a procedure that a call of one of its internal procedures may change. The
-    /// internal procedure has other slots for them.
+    /// internal procedure refers to them through different storage slots.
     pub fn changed_by_host_association(&self, procedure: ProcedureNumber, node: CodeNodeId) -> Vec<DataVariableId> {
         let code = self.program.code(procedure);
         let is_internal = self.program.callees(procedure, node).iter().any(|callee| {
@@ -124,7 +124,7 @@ impl<'p, 'f> EffectTable<'p, 'f> {
         of_modules.map(|(_, it)| self.slots.slot(SlotTable::key(program, procedure, &it.owner, &it.path), it)).collect()
     }
 
-    /// Returns the direct effects of a procedure, or `None` in a recursion.
+    /// Returns the direct effects of a procedure, or `None` if they are still being computed because of recursion.
     fn own(&mut self, procedure: ProcedureNumber) -> Option<Rc<DirectChanges>> {
         if let Some(known) = self.own.get(&procedure) {
             return known.clone();
@@ -177,7 +177,7 @@ impl<'p, 'f> EffectTable<'p, 'f> {
     }
 }
 
-/// Returns whether a procedure that is not in the project is named like a broadcast, which changes nothing in the
+/// Returns whether the name of a callee outside the project suggests a broadcast. A broadcast changes nothing in the
 /// process that has read the values.
 fn is_broadcast(call: &Invocation) -> bool {
     [&call.name, &call.written].iter().any(|name| name.contains("bcast") || name.contains("broadcast"))

@@ -19,7 +19,7 @@ pub struct LoopBody {
     members: FxHashSet<CodeNodeId>,
     /// The nodes at which execution continues after the loop, other than those that lead to a failure.
     pub exits: Vec<CodeNodeId>,
-    /// Whether it contains another loop.
+    /// Whether the loop contains another loop.
     pub has_loops: bool,
 }
 
@@ -37,7 +37,7 @@ pub struct ProcedureFlow {
     pub rank: Vec<usize>,
     /// Whether every path from a node ends in a failure.
     pub is_doomed: Vec<bool>,
-    /// Whether the procedure always fails, but another build may replace it by one that works.
+    /// Whether the procedure always fails, but another build may replace it by a working implementation.
     pub is_placeholder: bool,
     /// The loops by their heads.
     pub loops: FxHashMap<CodeNodeId, LoopBody>,
@@ -46,7 +46,7 @@ pub struct ProcedureFlow {
 /// The control flow of procedures, which is computed on first use.
 #[derive(Debug, Default)]
 pub struct FlowTable {
-    /// `None` while the procedure's flow is being computed.
+    /// The control flow of each procedure. An entry is `None` while it is being computed.
     known: FxHashMap<ProcedureNumber, Option<Rc<ProcedureFlow>>>,
     depth: usize,
 }

@@ -13,13 +13,13 @@ use crate::engines::backward::FailureOptions;
 use crate::program::calls::ProgramCalls;
 use crate::workspace::FileView;
 
-/// A lowered file, with the facts about it that need its tree.
+/// A lowered file, with the additional facts that can be computed only from its syntax tree.
 #[derive(Debug)]
 pub struct LinkedFile {
-    /// The files that it includes.
+    /// The files that the file includes.
     pub included: Vec<String>,
     code: FileCode,
-    /// The files that may define each procedure name that it calls, as an external procedure.
+    /// For each external procedure that this file calls, the files that may define it.
     externals: FxHashMap<String, Vec<String>>,
     branches: Vec<BuildBranch>,
 }
@@ -50,7 +50,7 @@ pub type ProcedureNumber = usize;
 pub struct LinkedCallee {
     /// The procedure.
     pub procedure: ProcedureNumber,
-    /// Whether it is entered at an ENTRY statement, which has dummy arguments of its own.
+    /// Whether the callee is entered at an ENTRY statement, which has dummy arguments of its own.
     pub is_entry: bool,
 }
 
@@ -58,7 +58,7 @@ pub struct LinkedCallee {
 pub struct LinkedProgram<'f> {
     files: &'f [LinkedFile],
     by_path: FxHashMap<&'f str, usize>,
-    /// The number of the first procedure of each file.
+    /// The index of the first procedure of each file.
     first: Vec<ProcedureNumber>,
     /// Each procedure with the index of its file.
     procedures: Vec<(usize, &'f ProcedureCode)>,
@@ -102,8 +102,8 @@ impl<'f> LinkedProgram<'f> {
         find(&call.file, call.module.as_deref()).map_or_else(externals, |callee| vec![callee])
     }
 
-    /// Returns whether a module procedure can fail, while its namesake in another copy of the module cannot. It is then
-    /// often a placeholder that some builds replace.
+    /// Returns whether a module procedure can fail, while the procedure of the same name in another copy of the module
+    /// cannot. Such a procedure is often a stub that some builds replace.
     pub fn is_placeholder(&self, procedure: ProcedureNumber) -> bool {
         let can_fail = |code: &ProcedureCode| code.nodes.iter().any(|node| matches!(node.kind, NodeKind::Fail(_)));
         let own = self.code(procedure);
@@ -132,7 +132,7 @@ impl<'f> LinkedProgram<'f> {
         self.callees.get(&(procedure, node)).map_or(&[], Vec::as_slice)
     }
 
-    /// Returns the callee of a node that certainly calls one procedure, with known arguments.
+    /// Returns the callee of a node, if there is exactly one possible callee and its arguments are known.
     pub fn only_callee(&self, procedure: ProcedureNumber, node: CodeNodeId) -> Option<ProcedureNumber> {
         let NodeKind::Call(call) = &self.code(procedure).nodes[node].kind else { return None };
         let &[callee] = self.callees(procedure, node) else { return None };
@@ -145,7 +145,7 @@ impl<'f> LinkedProgram<'f> {
         nodes.flat_map(move |node| self.callees(procedure, node)).map(|callee| callee.procedure)
     }
 
-    /// Returns the name and the variables of the namelist group that a procedure reads in this form.
+    /// Returns the name and the variables of the namelist group that a READ with this form reads, if any.
     pub fn group(
         &self,
         procedure: ProcedureNumber,

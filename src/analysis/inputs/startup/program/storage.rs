@@ -5,16 +5,18 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::linked::{LinkedProgram, ProcedureNumber};
 use crate::analysis::inputs::code::{CodeVariable, Owner};
 
-/// The index of a slot. The slot after it holds the bounds, if the variable is an allocatable array.
+/// The index of a storage slot, which holds one variable or component. For an allocatable array, the next slot holds
+/// the bounds.
 pub type SlotNumber = usize;
 
 /// A variable or a component.
 #[derive(Debug)]
 pub struct StorageSlot<'f> {
     key: String,
-    /// The first declaration that was seen, in which a variable that is passed as an argument has its true bounds.
+    /// The first declaration that was encountered. For a variable that is passed as an argument, this declaration has
+    /// the true bounds.
     pub declaration: &'f CodeVariable,
-    /// Whether it may change without being named.
+    /// Whether the variable may change without being named, for example through a pointer.
     pub is_opaque: bool,
 }
 
@@ -30,7 +32,7 @@ pub struct SlotTable<'f> {
 }
 
 impl<'f> SlotTable<'f> {
-    /// Creates the table for a program that consists of some procedures.
+    /// Creates the table for a program that consists of the given procedures.
     pub fn new(program: &LinkedProgram<'f>, procedures: &[ProcedureNumber]) -> Self {
         let (mut layouts, mut irregular) = (FxHashMap::default(), FxHashSet::default());
         for (block, layout) in procedures.iter().flat_map(|&procedure| &program.code(procedure).blocks) {
@@ -41,7 +43,8 @@ impl<'f> SlotTable<'f> {
         SlotTable { irregular, ..SlotTable::default() }
     }
 
-    /// Returns the key of a variable of a procedure, unless it is a dummy argument that stands for another variable.
+    /// Returns the program-wide key of a procedure's variable. Do not use it for a dummy argument that is an alias of
+    /// another variable.
     pub fn key(program: &LinkedProgram<'_>, procedure: ProcedureNumber, owner: &Owner, path: &str) -> String {
         match owner {
             // The first parenthesis of a key must be that of a component.
@@ -52,7 +55,7 @@ impl<'f> SlotTable<'f> {
         }
     }
 
-    /// Returns the slot with a key, for one of its declarations.
+    /// Returns the slot for a key. A new slot is created from `declaration` if there is none yet.
     pub fn slot(&mut self, key: String, declaration: &'f CodeVariable) -> SlotNumber {
         let is_irregular =
             matches!(&declaration.owner, Owner::Common(block) if self.irregular.contains(block.as_str()));

@@ -1,4 +1,4 @@
-//! Records the subscripts and extents that a namelist variable can take out of range.
+//! Records the array subscripts and extents that the value of a namelist variable can put out of range.
 
 use super::machine::Machine;
 use super::paths::{MergeContext, PathState};
@@ -7,12 +7,12 @@ use crate::analysis::inputs::expression::{DataExpression, DataOperator, DataVari
 use crate::analysis::inputs::startup::conditions::Consequence;
 use crate::analysis::inputs::startup::values::{SymbolicValue, ValueOperation};
 
-/// The maximum number of places at which one test of a subscript is recorded.
+/// The maximum number of source locations that are recorded for the same bounds test.
 const MAX_PLACES: usize = 4;
 
 impl Machine<'_, '_> {
-    /// Checks the array references of an assignment or a READ. Those in conditions are often guarded by another
-    /// operand.
+    /// Checks the array references of an assignment or a READ. References in conditions are not checked, because
+    /// another operand often guards them.
     pub(super) fn check_subscripts(&mut self, state: &PathState, kind: &NodeKind, site: CodeLine) {
         if let NodeKind::Assign(place, value, _) = kind {
             self.check_references(state, place, site);

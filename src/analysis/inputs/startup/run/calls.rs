@@ -9,11 +9,12 @@ use crate::analysis::inputs::startup::program::{ProcedureNumber, SlotNumber};
 use crate::analysis::inputs::startup::values::{SymbolicValue, ValueOperation};
 use crate::limits;
 
-/// The maximum number of active procedures.
+/// The maximum depth of the call stack.
 const MAX_DEPTH: usize = 32;
-/// The number of steps in a procedure and its callees after which it is not executed again.
+/// The number of steps that may be spent in a procedure and its callees. After that, further calls of it are not
+/// executed.
 const MAX_SPENT: usize = 20_000;
-/// The number of steps after a namelist READ within which procedures that read no group are executed.
+/// Procedures that read no namelist group are executed only within this number of steps after a namelist READ.
 const MAX_DISTANCE: usize = 600_000;
 
 /// An actual argument that is not a whole variable, and is therefore copied to its dummy argument.
@@ -119,7 +120,8 @@ impl<'f> Machine<'_, 'f> {
         copied
     }
 
-    /// Gives a dummy argument of the current procedure its value. Returns its slot, unless it is an array or unused.
+    /// Copies an actual argument into a dummy argument of the current procedure. Returns the dummy argument's slot,
+    /// unless the argument is an array or unused.
     fn copy_in(&mut self, state: &mut PathState, argument: &CopiedArgument<'_>) -> Option<SlotNumber> {
         let variables = &self.frame().code.variables;
         let index =
@@ -139,8 +141,8 @@ impl<'f> Machine<'_, 'f> {
         Some(slot)
     }
 
-    /// Restores the initial state of the variables that exist only during the current call, so that paths do not differ
-    /// in them.
+    /// Resets the variables that exist only during the current call, so that they do not make otherwise equal paths
+    /// differ.
     fn release_locals(&self, state: &mut PathState) {
         let frame = self.frame();
         for (variable, slot) in frame.code.variables.iter().zip(&frame.slots) {

@@ -18,12 +18,12 @@ const MAX_STEPS: usize = 4_000_000;
 /// The maximum number of live paths of a region.
 const MAX_PATHS: usize = 300;
 
-/// The node at which paths wait after they have returned.
+/// The pseudo-node at which paths wait after they have returned from the procedure.
 pub(super) const RETURNED: CodeNodeId = CodeNodeId::MAX;
 
 impl<'f> Machine<'_, 'f> {
-    /// Runs a function in a new region that a path enters. The paths that the function returns are made relative to the
-    /// current region again.
+    /// Enters a new region with the path `state`, and calls `run` to execute it. The conditions of the resulting paths
+    /// are then made relative to the enclosing region again.
     pub(super) fn in_region(
         &mut self,
         mut state: PathState,
@@ -65,8 +65,8 @@ impl<'f> Machine<'_, 'f> {
         }
     }
 
-    /// Adds the paths that leave a node to the live ones. A path that can only fail is executed at once, so that the
-    /// others do not depend on its condition.
+    /// Adds the paths that leave a node to the live paths. A path that can only fail is executed at once, so that the
+    /// other paths do not depend on its condition.
     pub(super) fn continue_from(
         &mut self,
         node: CodeNodeId,
@@ -85,7 +85,8 @@ impl<'f> Machine<'_, 'f> {
         }
     }
 
-    /// Executes a node. If another build may not compile its statement, the statement is under an unknown condition.
+    /// Executes a node. A statement in an `#if` branch that another build may omit is executed under an unknown
+    /// condition.
     pub(super) fn step(&mut self, node: CodeNodeId, state: PathState) -> Vec<(CodeNodeId, PathState)> {
         let (procedure, own) = (self.frame().procedure, &self.frame().code.nodes[node]);
         let has_effect =
@@ -161,7 +162,7 @@ impl<'f> Machine<'_, 'f> {
         targets.into_iter().zip(states).filter_map(|(target, state)| Some((target, state?))).collect()
     }
 
-    /// Makes everything unknown that some nodes of the current procedure may change.
+    /// Makes all variables unknown that the given nodes of the current procedure may change.
     pub(super) fn skip_nodes(&mut self, state: &mut PathState, nodes: &[CodeNodeId]) {
         let (program, procedure, code) = (self.program, self.frame().procedure, self.frame().code);
         self.trace.steps += nodes.len();

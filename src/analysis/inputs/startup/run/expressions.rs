@@ -89,7 +89,8 @@ impl Machine<'_, '_> {
         }
     }
 
-    /// Returns the operands of `Select` for a reference to an array, and the mask of its ranges.
+    /// Returns the arguments of `ValueOperation::Select` for an array reference: the bit mask of the subscripts that
+    /// are ranges, and the operands.
     pub(super) fn selection(
         &mut self,
         state: &PathState,
@@ -183,7 +184,7 @@ impl Machine<'_, '_> {
         }
     }
 
-    /// Converts a value for a variable of a type.
+    /// Converts a value to the type `to`, as an assignment does.
     fn converted(&mut self, value: SymbolicValue, to: DataType) -> SymbolicValue {
         match to {
             DataType::Logical(_) => value,

@@ -19,7 +19,7 @@ const MAX_UNROLLED: i128 = 128;
 const MAX_OUTER_TRIPS: i128 = 4;
 
 impl Machine<'_, '_> {
-    /// Executes the loop with a head, and returns the paths that leave it.
+    /// Executes the loop that begins at `head`, and returns the paths that leave it.
     pub(super) fn run_loop(&mut self, head: CodeNodeId, state: PathState) -> Vec<(CodeNodeId, PathState)> {
         let (flow, code) = (Rc::clone(&self.frame().flow), self.frame().code);
         let body = &flow.loops[&head];
@@ -43,7 +43,8 @@ impl Machine<'_, '_> {
         })
     }
 
-    /// Executes one iteration. Returns the path that reaches the head again, and leaves those that exit in `paths`.
+    /// Executes one iteration. Returns the path that reaches the head again, and adds the paths that exit the loop to
+    /// `paths`.
     fn iterate(
         &mut self,
         first: Vec<(CodeNodeId, PathState)>,
@@ -133,7 +134,8 @@ impl Machine<'_, '_> {
         }
     }
 
-    /// Applies any number of further iterations. An error counter or an error flag keeps the errors that it has.
+    /// Models an unknown number of further iterations. An error counter does not decrease, and an error flag that is
+    /// set stays set.
     fn skip_iterations(&mut self, state: &mut PathState, body: &LoopBody) {
         let mut kept = Vec::new();
         for (variable, change) in self.monotonic_variables(body) {
@@ -183,7 +185,7 @@ impl Machine<'_, '_> {
     }
 }
 
-/// An assignment whose repetition does not undo its effect.
+/// An assignment in a loop that changes a variable in one direction only.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum MonotonicChange {
     /// `n = n + 1`, with any positive constant.

@@ -24,11 +24,11 @@ pub struct ReachedFailure {
     pub message: String,
     /// The kind of failure.
     pub consequence: Consequence,
-    /// Whether the program may have ended or executed unknown code before.
+    /// The condition under which the program may already have ended or executed unknown code.
     pub doubt: SymbolicValue,
-    /// Whether the program has ended before.
+    /// The condition under which the program has already ended.
     pub ended: SymbolicValue,
-    /// The number of entries in [`ExecutionTrace::messages`] that precede it.
+    /// The number of entries in [`ExecutionTrace::messages`] that precede the failure.
     pub messages: usize,
 }
 
@@ -39,11 +39,11 @@ pub struct ExecutionTrace<'f> {
     pub builder: ValueBuilder,
     /// The namelist READs, in order.
     pub reads: Vec<ExecutedRead>,
-    /// The variables of their groups.
+    /// The variables of the groups that are read.
     pub inputs: Vec<InputVariable>,
     /// The failures, in order.
     pub failures: Vec<ReachedFailure>,
-    /// The first variable from which each value was read, for values that depend on an input.
+    /// For each value that depends on an input, the name of the first variable from which it was loaded.
     pub names: FxHashMap<SymbolicValue, &'f str>,
     /// The tested conditions that make the program print a message, in order.
     pub messages: Vec<(SymbolicValue, &'f str)>,
@@ -53,18 +53,18 @@ pub struct ExecutionTrace<'f> {
     pub steps: usize,
 }
 
-/// An active procedure.
+/// A procedure on the call stack.
 pub(super) struct CallFrame<'f> {
     pub procedure: ProcedureNumber,
     pub code: &'f ProcedureCode,
     pub flow: Rc<ProcedureFlow>,
-    /// The key of the variable that each dummy argument stands for. Other dummy arguments have slots of their own.
+    /// For each dummy argument, the key of the variable that it aliases, or `None` if the argument has its own slot.
     pub aliases: Vec<Option<String>>,
     /// Whether each dummy argument is present, where that is known.
     pub presence: Vec<Option<bool>>,
     /// The slots of the variables that have been used.
     pub slots: Vec<Option<SlotNumber>>,
-    /// The line of the call in the caller, and the strings that it passes.
+    /// The line of the call in the caller, and the string that the call passes as a message.
     pub call: (CodeLine, &'f str),
 }
 
@@ -80,18 +80,18 @@ pub struct Machine<'p, 'f> {
     /// The tests that lead to the current region.
     pub(super) outer: Vec<PathLiteral>,
     pub(super) initial_values: FxHashMap<SlotNumber, SymbolicValue>,
-    /// The file that was last connected to each unit, and the number of each file name.
+    /// The identifier of the file that was last connected to each unit.
     pub(super) connections: FxHashMap<SymbolicValue, u32>,
     pub(super) file_numbers: FxHashMap<SymbolicValue, u32>,
-    /// Whether each branch of the preprocessor is compiled, by its directives.
+    /// For each preprocessor branch, the symbolic condition that it is compiled. The key is the branch's directives.
     pub(super) build: FxHashMap<&'f str, SymbolicValue>,
     /// The number of steps that were spent in each procedure and its callees.
     pub(super) spent: FxHashMap<ProcedureNumber, usize>,
-    /// The number of steps when a procedure last read its first namelist group.
+    /// The step count at the most recent time that a procedure read a namelist group for the first time.
     pub(super) last_read: usize,
     /// The product of the trip counts of the enclosing loops that are unrolled.
     pub(super) unrolled: i128,
-    /// The number of places at which each test of a subscript was recorded.
+    /// The number of source locations that have been recorded for each bounds test.
     pub(super) subscript_tests: FxHashMap<SymbolicValue, usize>,
     /// Whether the current path can only fail, whatever it calls on the way.
     pub(super) is_failing: bool,
@@ -103,7 +103,7 @@ pub struct Machine<'p, 'f> {
 }
 
 impl<'p, 'f> Machine<'p, 'f> {
-    /// Creates a machine for the program that consists of some procedures.
+    /// Creates a machine for the program that consists of the given procedures.
     pub fn new(
         program: &'p LinkedProgram<'f>,
         procedures: &[ProcedureNumber],
@@ -165,8 +165,8 @@ impl<'p, 'f> Machine<'p, 'f> {
         })
     }
 
-    /// Makes the value of a slot and its components unknown. `may_allocate` is set for calls and allocations, and
-    /// makes their bounds unknown too.
+    /// Makes the values of a slot and its components unknown. `may_allocate` is set for calls and allocations, and
+    /// makes array bounds unknown too.
     pub(super) fn forget(&mut self, state: &mut PathState, slot: SlotNumber, may_allocate: bool) {
         if may_allocate && self.reader_selectors.contains(&slot) {
             return;
@@ -196,7 +196,7 @@ impl<'p, 'f> Machine<'p, 'f> {
         }
     }
 
-    /// Splits a path into the one on which a condition is true and the one on which it is false.
+    /// Splits a path in two: the path on which a condition is true, and the path on which it is false.
     pub(super) fn fork(
         &mut self,
         state: PathState,
@@ -222,8 +222,8 @@ impl<'p, 'f> Machine<'p, 'f> {
         self.outer.iter().chain(&state.path).map(|test| test.condition).collect()
     }
 
-    /// Records that no later failure is certain if this path is taken. Before the first namelist READ that does not
-    /// matter, because the check is of a run that reads the file.
+    /// Records that no later failure is certain if this path is taken. This has no effect before the first namelist
+    /// READ, because the check assumes that the program reads the file.
     pub(super) fn add_doubt(&mut self, state: &PathState) {
         if !self.is_failing {
             self.doubt = self.or_taken(self.doubt, state);
@@ -235,7 +235,8 @@ impl<'p, 'f> Machine<'p, 'f> {
         self.ended = self.or_taken(self.ended, state);
     }
 
-    /// Returns the condition that another one holds, or that a path is taken after a namelist READ.
+    /// Returns the disjunction of `other` and the path's condition. Before the first namelist READ, returns `other`
+    /// unchanged.
     fn or_taken(&mut self, other: SymbolicValue, state: &PathState) -> SymbolicValue {
         if self.trace.reads.is_empty() {
             return other;
@@ -245,7 +246,7 @@ impl<'p, 'f> Machine<'p, 'f> {
         self.trace.builder.or(other, taken)
     }
 
-    /// Records a failure at a line of the current procedure. It occurs on a path if a further condition holds.
+    /// Records a failure at a line of the current procedure. The failure occurs if the path is taken and `when` holds.
     pub(super) fn fail(
         &mut self,
         state: &PathState,

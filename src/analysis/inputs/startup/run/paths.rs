@@ -1,7 +1,8 @@
-//! The state of a path through a procedure, and the set of paths that are under way.
+//! The state of a path through a procedure, and the set of paths that are being executed.
 //!
-//! The condition of a path holds only the tests that distinguish it from other live paths. After `if (status /= 0)
-//! stop`, the continuing path does not depend on the unknown status: a later failure is certain either way.
+//! The condition of a path holds only the tests that distinguish it from other live paths. After
+//! `if (status /= 0) stop`, the continuing path does not depend on the unknown status: a later failure is certain
+//! either way.
 
 use std::rc::Rc;
 
@@ -11,13 +12,13 @@ use crate::analysis::inputs::code::CodeNodeId;
 use crate::analysis::inputs::startup::program::SlotNumber;
 use crate::analysis::inputs::startup::values::{SymbolicValue, ValueBuilder};
 
-/// The number of slots that paths share or copy together.
+/// The number of slots in a page. Paths share a page until one of them writes to it.
 const PAGE: usize = 64;
 
-/// The origin of a test on a path.
+/// The role of a test on a path.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LiteralRole {
-    /// Any test.
+    /// An ordinary test.
     Test,
     /// A test that usually holds: a loop runs, or a procedure does not return early.
     Likely,
@@ -28,16 +29,16 @@ pub enum LiteralRole {
 pub struct PathLiteral {
     /// The condition that holds on the path.
     pub condition: SymbolicValue,
-    /// Its origin.
+    /// The role of the test.
     pub role: LiteralRole,
-    /// The number of active procedures when it was tested.
+    /// The depth of the call stack when the test was executed.
     pub depth: usize,
-    /// The sides of executed branches that it covers. The two sides of a branch differ in the lowest bit.
+    /// The branch outcomes that this test stands for, each encoded as `2 * branch + side`. A merged test has several.
     sides: SmallVec<[u32; 2]>,
 }
 
 impl PathLiteral {
-    /// Creates the literal for one side of the executed branch with a number.
+    /// Creates the test for one side of an executed branch. `branch` is the sequence number of that branch.
     pub fn new(condition: SymbolicValue, role: LiteralRole, depth: usize, (branch, side): (u32, bool)) -> Self {
         PathLiteral { condition, role, depth, sides: smallvec![2 * branch + u32::from(side)] }
     }
@@ -50,19 +51,19 @@ impl PathLiteral {
 /// The values of the variables on a path, and the condition of the path within the current region.
 #[derive(Clone, Debug, Default)]
 pub struct PathState {
-    /// The values by slot. A slot without a value still has its initial one.
+    /// The values by slot. A slot without a value still has its initial value.
     pages: Vec<Option<Rc<[Option<SymbolicValue>; PAGE]>>>,
     /// The tests, outermost first.
     pub path: Vec<PathLiteral>,
 }
 
 impl PathState {
-    /// Returns the value of a slot, unless it is the initial one.
+    /// Returns the value of a slot, or `None` if the slot still has its initial value.
     pub fn get(&self, slot: SlotNumber) -> Option<SymbolicValue> {
         self.pages.get(slot / PAGE)?.as_ref()?[slot % PAGE]
     }
 
-    /// Sets the value of a slot, or restores the initial one.
+    /// Sets the value of a slot. `None` restores the initial value.
     pub fn set(&mut self, slot: SlotNumber, value: Option<SymbolicValue>) {
         if self.get(slot) != value {
             self.pages.resize(self.pages.len().max(slot / PAGE + 1), None);

@@ -13,7 +13,7 @@ use crate::analysis::inputs::startup::values::{SymbolicValue, ValueOperation};
 const STANDARD_INPUT: i128 = 5;
 
 impl<'f> Machine<'_, 'f> {
-    /// Returns the number of the file with a name.
+    /// Returns the identifier of the file with the given name.
     fn file_number(&mut self, name: SymbolicValue) -> u32 {
         let next = self.file_numbers.len() as u32;
         *self.file_numbers.entry(name).or_insert(next)
@@ -58,8 +58,9 @@ impl<'f> Machine<'_, 'f> {
         paths
     }
 
-    /// Finds the dummy arguments that select the reader of a group, as in `if (thread == 1) read (unit, group)`. Such a
-    /// number is passed to nearly every procedure, including those whose source is missing.
+    /// Finds the dummy arguments that select the thread or process which reads a group, as in
+    /// `if (thread == 1) read (unit, group)`. Such an argument is passed to nearly every procedure, including
+    /// procedures whose source is missing.
     fn find_reader_selectors(&mut self, node: CodeNodeId) {
         let code = self.frame().code;
         let is_assigned = |variable| code.nodes.iter().any(|node| changed_variables(&node.kind).contains(&variable));
@@ -79,7 +80,8 @@ impl<'f> Machine<'_, 'f> {
         }
     }
 
-    /// Makes the variables of a group inputs. Returns whether the group is found.
+    /// Turns the variables of a namelist group into symbolic inputs. Returns the condition that the READ finds the
+    /// group.
     fn read_group(
         &mut self,
         state: &mut PathState,

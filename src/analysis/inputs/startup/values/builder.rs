@@ -12,10 +12,10 @@ use crate::analysis::inputs::expression::{DataOperator, Value};
 struct Influence {
     /// Whether the value depends on a namelist variable.
     has_input: bool,
-    /// Whether the value is that of a namelist variable, at least on some path.
+    /// Whether the value is a copy of a namelist variable, on at least one path.
     is_input: bool,
-    /// Whether some file makes the value known to be false, and known to be true. For a value that is not logical, both
-    /// state whether it can be known.
+    /// Whether some namelist file can make the value certainly false (index 0) or certainly true (index 1). For a value
+    /// that is not logical, both entries state whether the value can be known.
     can_be: [bool; 2],
 }
 
@@ -95,12 +95,12 @@ impl ValueBuilder {
         self.influence(value).has_input
     }
 
-    /// Returns whether a value is that of a namelist variable, at least on some path.
+    /// Returns whether a value is a copy of a namelist variable, on at least one path.
     pub fn is_input(&self, value: SymbolicValue) -> bool {
         self.influence(value).is_input
     }
 
-    /// Returns whether a value is that of a namelist variable, or one operation on such values and constants.
+    /// Returns whether a value is a copy of a namelist variable, or a single operation on such copies and constants.
     pub fn is_near_input(&self, value: SymbolicValue) -> bool {
         let is_plain = |&operand: &SymbolicValue| self.is_input(operand) || self.graph.constant(operand).is_some();
         match self.graph.parts(value) {
@@ -109,7 +109,7 @@ impl ValueBuilder {
         }
     }
 
-    /// Returns whether some namelist file may make a condition known to be true.
+    /// Returns whether some namelist file may make a condition certainly true.
     pub fn can_hold(&self, value: SymbolicValue) -> bool {
         self.influence(value).can_be[1]
     }
@@ -185,7 +185,7 @@ impl ValueBuilder {
         }
     }
 
-    /// Returns any operation.
+    /// Returns the value that results from applying an operation to operands.
     pub fn operation(&mut self, operation: ValueOperation, operands: Vec<SymbolicValue>) -> SymbolicValue {
         if let Some(data) = self.folded(operation, &operands) {
             return self.constant(data);

@@ -20,7 +20,7 @@ impl SymbolicValue {
     /// The number of the first unknown value.
     pub(super) const FIRST_UNKNOWN: u32 = 1 << 31;
 
-    /// Returns whether nothing is known about it.
+    /// Returns whether this is an unknown value, which has no node.
     pub fn is_unknown(self) -> bool {
         self.0 >= Self::FIRST_UNKNOWN
     }
@@ -56,10 +56,11 @@ pub enum ValueOperation {
     Array,
     /// The characters of a string from one position to another, which may be omitted.
     Substring,
-    /// A part of an array. The operands are the array, its bounds and the subscripts, of which the whole array has
-    /// none. If bit `i` is set, subscript `i` is a range and takes three operands.
+    /// A part of an array. The operands are the array, its bounds and the subscripts. There are no subscripts if the
+    /// whole array is selected. If bit `i` is set, subscript `i` is a range and takes three operands.
     Select(u16),
-    /// An array after an assignment to a part. The operands are the assigned value, and then those of `Select`.
+    /// An array after an assignment to a part. The operands are the assigned value, followed by the operands of
+    /// `Select`.
     Store(u16),
     /// An unknown integer that is not less than the operand.
     AtLeast,
@@ -104,7 +105,7 @@ impl ValueGraph {
         &self.functions[index as usize]
     }
 
-    /// Returns the nodes on which some values depend, including their own. Operands precede their users.
+    /// Returns the nodes of the given values and all nodes on which they depend. Operands precede their users.
     pub fn dependencies(&self, values: &[SymbolicValue]) -> Vec<SymbolicValue> {
         let (mut found, mut pending) = (FxHashSet::default(), values.to_vec());
         while let Some(value) = pending.pop() {
@@ -117,7 +118,8 @@ impl ValueGraph {
         found.into_iter().map(SymbolicValue).collect()
     }
 
-    /// Returns the part of the graph on which some values depend, and renumbers these values for it.
+    /// Returns the part of the graph on which the given values depend, and updates these values to refer to the new
+    /// graph.
     pub fn restricted(&self, values: Vec<&mut SymbolicValue>) -> ValueGraph {
         let fixed = [SymbolicValue::FALSE, SymbolicValue::TRUE, SymbolicValue::OMITTED];
         let roots: Vec<SymbolicValue> = values.iter().map(|value| **value).chain(fixed).collect();

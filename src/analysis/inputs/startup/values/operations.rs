@@ -1,4 +1,4 @@
-//! The meaning of the operations on known and partly known data.
+//! Evaluates the operations of the value graph on known and partly known data.
 
 use super::graph::{ValueGraph, ValueOperation};
 use crate::analysis::inputs::evaluate::{
@@ -11,7 +11,7 @@ pub const MAX_ELEMENTS: usize = 1024;
 
 const UNKNOWN: Data = Data::Scalar(None);
 
-/// Applies an operation. The result of one that reads a namelist group is unknown here.
+/// Applies an operation. The result is unknown for `Input` and `Found`, which depend on a namelist file.
 pub fn apply(graph: &ValueGraph, applied: ValueOperation, operands: &[&Data]) -> Data {
     match (applied, operands) {
         (ValueOperation::Constant(index), _) => graph.constants[index as usize].clone(),
