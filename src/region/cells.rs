@@ -22,7 +22,7 @@ use std::collections::{BTreeMap, BTreeSet};
 struct SetId(u32);
 
 const EMPTY: SetId = SetId(0);
-/// The set that contains only the vector of rank 0.
+/// The non-empty set of rank 0, whose only element is the empty vector. It is the accepting leaf of the diagram.
 const UNIT: SetId = SetId(1);
 
 /// A node of the decision diagram. It has one child per block of the first dimension, and a last child for all other
@@ -42,7 +42,7 @@ struct CellAxis {
     intervals: Vec<Interval>,
 }
 
-/// Returns the least union of products of printable intervals that equals `union`.
+/// Returns the smallest list of products of region constants whose union equals `union`.
 pub(super) fn least_products(union: &Unf<IntegerSet>, budget: &mut Budget) -> Result<Vec<IntervalScheme>, Exhausted> {
     let (mut cells, whole) = Cells::new(union, budget)?;
     let products = maximal_products(&mut cells, &whole, union.rank(), budget)?;
@@ -51,7 +51,7 @@ pub(super) fn least_products(union: &Unf<IntegerSet>, budget: &mut Budget) -> Re
     least_cover(elements.len(), &products, holds, budget)
 }
 
-/// The decision diagrams over some dimensions.
+/// The interned nodes of the decision diagrams, with the blocks of each dimension.
 #[derive(Debug)]
 struct Cells {
     dimensions: Vec<CellAxis>,
@@ -183,9 +183,9 @@ impl Cells {
         Ok(self.number(CellNode { dimension, children }))
     }
 
-    /// Returns cells, as one block number per dimension, such that any cover of them covers the set. The values outside
-    /// all blocks represent every block that has the same elements. The unknown fixed index likewise represents the
-    /// fixed indices.
+    /// Returns a list of cells such that any products that cover these cells cover the whole set. Each cell has one
+    /// block number per dimension. A block is omitted where the values outside all blocks already require the same
+    /// elements. Likewise, the unknown fixed index represents the known fixed indices.
     fn elements(&mut self, set: SetId, budget: &mut Budget) -> Result<Vec<Vec<usize>>, Exhausted> {
         let Some(node) = self.node(set).cloned() else {
             return Ok(if set == UNIT { vec![Vec::new()] } else { Vec::new() });
@@ -262,7 +262,7 @@ struct IntegerRanges {
 }
 
 impl IntegerRanges {
-    /// Separates ranges of encoded indices by their band.
+    /// Separates ranges of encoded indices into the offsets along each direction and the fixed indices.
     fn new(ranges: impl Iterator<Item = (i64, i64)>, budget: &mut Budget) -> Result<Self, Exhausted> {
         let mut found = IntegerRanges { directions: BTreeMap::new(), fixed: BTreeSet::new() };
         for (first, last) in ranges {
@@ -308,7 +308,7 @@ fn blocks(ranges: Vec<(i64, i64)>) -> Vec<(i64, i64)> {
     between.filter(|(first, _)| members.contains(*first)).collect()
 }
 
-/// Returns the printable intervals along a direction that consist of these blocks.
+/// Returns the intervals along a direction that consist of whole blocks and that one region constant can denote.
 fn intervals(direction: Direction, blocks: &[(i64, i64)]) -> Vec<Interval> {
     let side = |is_above: bool| {
         blocks.iter().copied().filter(move |(first, _)| if is_above { *first > 0 } else { *first < 0 })

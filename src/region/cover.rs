@@ -16,7 +16,8 @@ use std::collections::BTreeSet;
 /// The step limit of the search, which takes a few tenths of a second. The best cover found so far is then used.
 const COVER_STEPS: u64 = 1_000_000;
 
-/// The cost of a cover, where less is better: products, constants, size, and then the indices of the products.
+/// The cost of a cover, where less is better. The fields are the number of products, the number of region constants,
+/// the total size (larger is better), and the indices of the products.
 type Cost = (usize, usize, Reverse<u128>, Vec<usize>);
 
 struct CoverSearch<'a> {
@@ -29,8 +30,8 @@ struct CoverSearch<'a> {
     budget: Budget,
 }
 
-/// Returns the best cover of some numbered elements by the sorted products. Each element must be in at least one
-/// product. `budget` applies only to the preparation of the search.
+/// Returns the best subset of the sorted products that covers all elements, which are identified by number. Each
+/// element must be in at least one product. `budget` applies only to the preparation of the search.
 pub(super) fn least_cover(
     elements: usize,
     products: &[IntervalScheme],
@@ -102,7 +103,7 @@ impl CoverSearch<'_> {
         self.cost(&chosen)
     }
 
-    /// Tries every candidate for the uncovered element that has the fewest.
+    /// Picks the uncovered element that is in the fewest products, and tries each of those products.
     fn branch(&mut self, open: &FixedBitSet, chosen: &mut Vec<usize>) {
         // The lower bound below visits each uncovered element and its candidates.
         if self.budget.spend(4 * (open.len() + self.products.len())).is_err() {

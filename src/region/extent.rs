@@ -14,7 +14,8 @@ pub trait Extent: Clone + Ord {
     fn holds(&self, value: i64) -> bool;
 }
 
-/// An encoded [`DecodedIndex`](super::DecodedIndex). The unknown fixed index represents all fixed indices.
+/// Treats an encoded [`DecodedIndex`](super::DecodedIndex) as a set with one element. The unknown fixed index instead
+/// represents all fixed indices.
 impl Extent for i64 {
     fn intersection(&self, other: &Self) -> Option<Self> {
         if self.is_subset(other) { Some(*self) } else { other.is_subset(self).then_some(*other) }

@@ -18,7 +18,8 @@ use super::staircase::{Corner, Staircase, Staircases, exact_part};
 use super::unf::Unf;
 use std::collections::BTreeSet;
 
-/// The regions that describe a set of reads. All schemes are products of printable intervals, in printing order.
+/// The regions that describe a set of reads. Each scheme is a product of intervals that region constants can denote,
+/// and the schemes are in printing order.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Inferred {
     /// The reads are exactly this set.
@@ -37,7 +38,7 @@ pub enum Inferred {
 /// The set of available region constants.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum RegionLanguage {
-    /// The constants of the paper. All reads are offsets along the usual direction.
+    /// The region constants of the paper. Every read must be an offset from the default loop variable.
     Paper,
     /// The paper's constants plus `shifted`, `fixed`, `along` and `free`. The reads are encoded indices.
     #[default]
@@ -75,8 +76,8 @@ pub fn infer_regions(reads: &[SubscriptScheme], language: RegionLanguage) -> Inf
     }
 }
 
-/// Returns the fewest products of region constants that denote the same set as these, or `None` if the set is empty or
-/// the search exceeds its budget.
+/// Returns the fewest products of region constants that denote the same set as `union`, or `None` if the set is empty
+/// or the search exceeds its budget.
 pub fn shortest(union: &Unf<Interval>) -> Option<Unf<Interval>> {
     let mut budget = Budget::new(SHAPE_STEPS);
     let components = || union.schemes().iter().flat_map(|scheme| &scheme.components);
@@ -97,7 +98,7 @@ pub fn shortest(union: &Unf<Interval>) -> Option<Unf<Interval>> {
     (!regions.is_empty()).then_some(regions)
 }
 
-/// Infers regions in the extended language. Reads that are too far away to encode are enclosed between bounds.
+/// Infers regions in the extended language. If an offset is too large to encode, the result is a pair of bounds.
 fn extended(rank: usize, corners: &[Corner], union: Unf<IntegerSet>) -> Inferred {
     let bounds = BoundingStaircases::new(corners);
     let has_integer = |component: &Component<DecodedIndex>| match component {
@@ -121,8 +122,8 @@ fn extended(rank: usize, corners: &[Corner], union: Unf<IntegerSet>) -> Inferred
     }
 }
 
-/// Shortens a bound that is too long by forgetting known fixed indices. The lower bound drops those reads, and the
-/// upper bound allows any fixed index for them.
+/// Shortens a bound that is too long by ignoring the values of fixed indices. The lower bound drops the reads that have
+/// such an index, and the upper bound allows any fixed index for them.
 fn without_fixed(rank: usize, corners: &[Corner], at_least: Option<Unf<Interval>>, at_most: Unf<Interval>) -> Inferred {
     let is_too_long = |regions: &Unf<Interval>| is_long(regions) && corners.iter().any(has_known_fixed);
     let at_least = if at_least.as_ref().is_some_and(is_too_long) {
@@ -160,7 +161,7 @@ fn is_long(regions: &Unf<Interval>) -> bool {
 struct BoundingStaircases {
     inside: Vec<Corner>,
     around: Vec<Corner>,
-    /// Whether the two are equal, and therefore equal to the union.
+    /// Whether the two staircases are equal, and therefore equal to the union of the reads.
     are_same: bool,
     budget: Budget,
 }
@@ -210,7 +211,7 @@ fn distinct(rank: usize, reads: &[SubscriptScheme]) -> Vec<&SubscriptScheme> {
     distinct.iter().copied().filter(is_outermost).collect()
 }
 
-/// Whether a read is its own elongation.
+/// Returns whether extending a read to the origin adds no elements to it.
 fn touches_origin(read: &Corner) -> bool {
     let is_near = |component: &Component<DecodedIndex>| match component {
         Component::Within(DecodedIndex::Offset(_, value)) => (-1..=1).contains(value),
@@ -245,7 +246,8 @@ fn extreme_corners(scheme: &IntervalScheme, budget: &mut Budget) -> Result<Vec<C
     Ok(corners)
 }
 
-/// Covers the set with these corners by the fewest products, or by more if the budget runs out.
+/// Covers the staircase with these corners by as few products as possible. If the budget runs out, the cover may have
+/// more products.
 fn regions(rank: usize, corners: &[Corner], budget: &mut Budget) -> Unf<Interval> {
     least_regions(rank, corners, budget).unwrap_or_else(|Exhausted| {
         let reaching = |component: &Component<DecodedIndex>| component.map(|place| Interval::reaching(*place));

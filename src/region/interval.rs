@@ -1,5 +1,5 @@
-//! The meaning of one region constant in its dimension: an interval that touches the origin, with or without the origin
-//! itself (the paper's holed intervals), a run away from the origin, or a fixed index.
+//! The set that one region constant denotes in its dimension. It is an interval that touches the origin, with or
+//! without the origin itself (the paper's holed intervals), an interval away from the origin, or a fixed index.
 
 use super::extent::Extent;
 use super::integers::IntegerSet;
@@ -7,7 +7,7 @@ use super::line::{ANY_FIXED, DecodedIndex, Direction, REACH, offsets_along};
 use std::cmp::Ordering;
 
 /// A non-empty set of offsets along one direction, contiguous except possibly at 0. It may instead be one fixed index,
-/// or all of them.
+/// or all fixed indices.
 ///
 /// Each set has a unique representation. In particular, `1..=k` is stored as beginning at the origin and excluding it.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -30,11 +30,12 @@ pub enum IntervalKind {
     Forward,
     /// `[-k..k]`.
     Centered,
-    /// `[-a..b]` with different `a` and `b`, both at least 1: no constant denotes it, it must be [split](super::split).
+    /// `[-a..b]` with different `a` and `b`, both at least 1: no region constant denotes this interval, so it must be
+    /// [split](super::split).
     Asymmetric,
     /// `[k..k+m]` or `[-k-m..-k]` with `k` at least 2.
     Shifted,
-    /// A fixed index, or any.
+    /// One fixed index, or all fixed indices.
     Fixed,
 }
 
@@ -46,8 +47,8 @@ impl Interval {
     /// Any fixed index.
     pub const ANY_FIXED: Interval = Interval { direction: None, lower: -REACH, upper: REACH, contains_zero: true };
 
-    /// Creates an interval along the usual direction. Returns `None` unless `lower <= 0 <= upper` and the interval is
-    /// non-empty.
+    /// Creates an interval relative to the default loop variable. Returns `None` unless `lower <= 0 <= upper` and the
+    /// interval is non-empty.
     pub fn new(lower: i64, upper: i64, contains_zero: bool) -> Option<Self> {
         let touches = lower <= 0 && 0 <= upper;
         (touches && (contains_zero || lower < upper)).then_some(Interval {
@@ -58,8 +59,8 @@ impl Interval {
         })
     }
 
-    /// Creates the interval of the offset `by` and the next `depth` offsets away from the origin, along the usual
-    /// direction. Returns `None` if `by` is 0 or out of range, or if `depth` is negative.
+    /// Creates the interval of the offset `by` and the next `depth` offsets away from the origin, relative to the
+    /// default loop variable. Returns `None` if `by` is 0 or out of range, or if `depth` is negative.
     pub fn shifted(by: i64, depth: i64) -> Option<Self> {
         let known = by != 0 && (-REACH..=REACH).contains(&by) && depth >= 0;
         let end = by.signum().saturating_mul(depth).saturating_add(by).clamp(-REACH, REACH);
@@ -149,12 +150,13 @@ impl Interval {
         }
     }
 
-    /// Whether one constant denotes it.
+    /// Returns whether a single region constant denotes the interval.
     pub fn is_printable(&self) -> bool {
         self.shape() != IntervalKind::Asymmetric
     }
 
-    /// Returns the distance of the farther bound from the origin or, for a shifted interval, from the nearer bound.
+    /// Returns the `depth` attribute of the interval: the distance from the origin to the farther bound. For a shifted
+    /// interval, it is the distance between the two bounds.
     pub fn depth(&self) -> u64 {
         match self.shape() {
             IntervalKind::Shifted => self.lower.abs_diff(self.upper),
@@ -167,19 +169,20 @@ impl Interval {
         }
     }
 
-    /// Returns the shift: the bound nearer to the origin, or 0 if the interval touches the origin.
+    /// Returns the `by` attribute of the interval: the bound nearer to the origin, or 0 if the interval touches the
+    /// origin.
     pub fn amount(&self) -> i64 {
         0i64.clamp(self.lower, self.upper)
     }
 
-    /// Returns the number of its elements.
+    /// Returns the number of elements in the interval.
     pub fn size(&self) -> u64 {
         let is_hole = self.lower <= 0 && 0 <= self.upper && !self.contains_zero;
         self.lower.abs_diff(self.upper).saturating_add(u64::from(!is_hole))
     }
 
-    /// Returns the union, if it is an interval: either one set contains the other, or both have the same direction and
-    /// leave no gap except 0.
+    /// Returns the union of two intervals if it is also an interval. That is the case if one contains the other, or if
+    /// both have the same direction and leave no gap except 0.
     pub fn hull(&self, other: &Self) -> Option<Self> {
         if self.is_subset(other) {
             return Some(*other);
@@ -196,7 +199,7 @@ impl Interval {
     }
 
     /// Returns the two ends, and the origin if it is included. Any union of fixed or origin-touching intervals that
-    /// contains these contains the whole interval.
+    /// contains these points also contains the whole interval.
     pub fn extremes(&self) -> impl Iterator<Item = DecodedIndex> {
         let ends = self.direction.map(|direction| {
             let ends = [(self.lower, self.lower < 0), (0, self.contains_zero), (self.upper, self.upper > 0)];
@@ -221,7 +224,8 @@ impl Interval {
         }
     }
 
-    /// Returns the encodings of the two bounds and of 0. No index has an offset beyond the encodable range.
+    /// Returns the integer encodings of the two bounds and of offset 0. The bounds are limited to the encodable range,
+    /// which contains every index.
     pub(super) fn integers(&self) -> (i64, i64, i64) {
         let (first, _) = match self.direction {
             None => ANY_FIXED,
@@ -246,8 +250,8 @@ impl Interval {
     }
 }
 
-/// The order of terms in a printed specification: by shape, amount or index, depth, inclusion of the origin (included
-/// first), and direction.
+/// The order of terms in a printed specification: by kind of constant, shift or fixed index, depth, inclusion of the
+/// origin (included first), and direction.
 impl Ord for Interval {
     fn cmp(&self, other: &Self) -> Ordering {
         self.key().cmp(&other.key())

@@ -1,10 +1,10 @@
 //! The *line*: an encoding of every kind of array index as one integer, so that a set of reads remains a set of
 //! integers whichever loop an index follows.
 //!
-//! The line is divided into bands of 2^56 integers. The band around 0 holds the offsets along the usual direction,
-//! unchanged. The next band holds the offsets along variables that are not on the left side, and the one after it the
-//! fixed indices. Then comes one band for each dimension of the left side. Sets and solvers are unaware of the
-//! encoding. Only the code that creates or prints indices uses it.
+//! The line is divided into bands of 2^56 integers. The band around 0 holds, unchanged, the offsets from the loop
+//! variable that is expected in a dimension (the *usual* direction). The next band holds the offsets along variables
+//! that are not on the left side, and the one after it the fixed indices. Then comes one band for each dimension of the
+//! left side. Sets and solvers are unaware of the encoding. Only the code that creates or prints indices uses it.
 
 /// The width of a band, as a power of two.
 const BAND_BITS: u32 = 56;
@@ -14,7 +14,7 @@ pub const REACH: i64 = (1 << (BAND_BITS - 1)) - 1;
 const FREE: i64 = 1;
 /// The band of the fixed indices.
 const FIXED: i64 = 2;
-/// The base for the bands of the left side's dimensions, which are numbered from 1.
+/// Dimension `d` of the left side, counted from 1, has the band `ALONG + d`.
 const ALONG: i64 = 2;
 /// The start of the part of the fixed band that encodes named constants with unknown values.
 const NAMES: i64 = 1 << (BAND_BITS - 2);

@@ -7,11 +7,11 @@ use rustc_hash::FxHashMap;
 use std::hash::Hash;
 use std::rc::Rc;
 
-/// A product of intervals, or the tail of one.
+/// A product of intervals over all dimensions, or over the trailing dimensions.
 type Product = Vec<Component<Interval>>;
 
-/// Sets of vectors that can be decomposed one dimension at a time. The *section* of a set at a value of the first
-/// dimension is the set of the remaining components of its vectors with that value.
+/// Sets of vectors that can be decomposed one dimension at a time. The *section* of a set at a value `x` contains each
+/// vector `v` for which `(x, v…)` is in the set.
 pub(super) trait Sections {
     /// A set of vectors. Equal values are the same set, but the same set may have unequal values.
     type Set: Clone + Eq + Hash;
@@ -22,7 +22,7 @@ pub(super) trait Sections {
     /// Returns the components that a maximal product inside a set can have in the first dimension, and perhaps more.
     fn first_components(&self, set: &Self::Set, budget: &mut Budget) -> Result<Vec<Component<Interval>>, Exhausted>;
 
-    /// Returns the intersection of a set's sections at all values of a component of the first dimension.
+    /// Returns the intersection of a set's sections at every value that a component allows in the first dimension.
     fn section_over(
         &mut self,
         set: &Self::Set,

@@ -57,18 +57,20 @@ impl<T> Component<T> {
     }
 }
 
-/// A product of components; its rank is their number.
+/// A Cartesian product with one component per dimension. Its rank is the number of components.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Scheme<T> {
     /// The components, in the order of the dimensions.
     pub components: Vec<Component<T>>,
 }
 
-/// A product of finite sets of integers or Z.
+/// A product in which each dimension is a finite set of integers or is unconstrained.
 pub type IndexScheme = Scheme<IntegerSet>;
-/// A product of intervals or Z, which is the meaning of a product of region constants.
+/// A product in which each dimension is an interval or is unconstrained. It is the meaning of a product of region
+/// constants.
 pub type IntervalScheme = Scheme<Interval>;
-/// The meaning of one read: a product whose components are Z or one encoded [`DecodedIndex`](super::DecodedIndex).
+/// The meaning of one read: a product in which each dimension is one encoded [`DecodedIndex`](super::DecodedIndex) or
+/// is unconstrained.
 pub type SubscriptScheme = Scheme<i64>;
 
 impl<T: Extent> Scheme<T> {
@@ -98,7 +100,7 @@ impl<T: Extent> Scheme<T> {
         pairs.map(|(left, right)| left.intersection(right)).collect::<Option<Vec<_>>>().map(Scheme::new)
     }
 
-    /// Whether there are common elements with a scheme of equal rank.
+    /// Returns whether this scheme overlaps another scheme of equal rank.
     pub fn meets(&self, other: &Self) -> bool {
         self.components.iter().zip(&other.components).all(|(left, right)| left.intersection(right).is_some())
     }
@@ -108,24 +110,25 @@ impl<T: Extent> Scheme<T> {
         self.components.iter().zip(&other.components).all(|(left, right)| left.is_subset(right))
     }
 
-    /// Whether the vector, of equal rank, is an element.
+    /// Returns whether the scheme contains a vector, which must have the same rank.
     pub fn holds(&self, point: &[i64]) -> bool {
         self.components.iter().zip(point).all(|(component, value)| component.holds(*value))
     }
 
-    /// Converts every set to another representation.
+    /// Converts the set in every constrained dimension to another representation.
     pub fn map<U: Extent>(&self, mut form: impl FnMut(&T) -> U) -> Scheme<U> {
         Scheme::new(self.components.iter().map(|component| component.map(&mut form)).collect())
     }
 }
 
 impl IntervalScheme {
-    /// Returns the number of dimensions that are constrained: the constants of the printed product.
+    /// Returns the number of constrained dimensions, which equals the number of region constants in the printed
+    /// product.
     pub fn constants(&self) -> usize {
         self.components.iter().filter(|component| !component.is_every()).count()
     }
 
-    /// Returns the number of its elements, unconstrained dimensions not counted.
+    /// Returns the number of elements in the scheme, ignoring unconstrained dimensions.
     pub fn size(&self) -> u128 {
         let factor = |component: &Component<Interval>| match component {
             Component::Every => 1,

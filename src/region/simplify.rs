@@ -1,4 +1,4 @@
-//! Rewrites unions: coalesce, join and split preserve the set, while elongate enlarges it.
+//! Transformations of unions of schemes. `coalesce`, `join` and `split` preserve the set, while `elongate` enlarges it.
 
 use super::extent::Extent;
 use super::integers::IntegerSet;
@@ -20,8 +20,8 @@ pub fn coalesce(union: Unf<IntegerSet>) -> Unf<IntegerSet> {
     merge(union, |one, other| Some(one.union(other)))
 }
 
-/// Merges interval schemes that differ in one dimension, if their two intervals form one, until none do. The set is
-/// unchanged.
+/// Repeatedly merges two interval schemes that differ in only one dimension, if the union of their intervals there is
+/// an interval. The set is unchanged.
 pub fn join(union: Unf<Interval>) -> Unf<Interval> {
     merge(union, Interval::hull)
 }
@@ -54,7 +54,7 @@ fn merge<T: Extent>(union: Unf<T>, unite: impl Fn(&T, &T) -> Option<T>) -> Unf<T
     }
 }
 
-/// Adds a set to a list of sets that cannot be merged with each other, merging it with every one that allows it.
+/// Adds a set to a list in which no two sets can be merged. The new set is merged with every set that `unite` accepts.
 fn add<T: Extent>(sets: &mut Vec<Component<T>>, mut new: Component<T>, unite: &impl Fn(&T, &T) -> Option<T>) {
     let united = |one: &Component<T>, other: &Component<T>| match (one, other) {
         (Component::Within(one), Component::Within(other)) => unite(one, other).map(Component::Within),
@@ -67,8 +67,8 @@ fn add<T: Extent>(sets: &mut Vec<Component<T>>, mut new: Component<T>, unite: &i
     sets.push(new);
 }
 
-/// Cuts every interval that no constant denotes at the origin: `[-2..1]` into `[-2..0]` and `[0..1]`. The union of the
-/// parts is the scheme; each is printable.
+/// Splits each asymmetric interval of a scheme at the origin, such as `[-2..1]` into `[-2..0]` and `[0..1]`. The union
+/// of the resulting schemes equals the original, and region constants can denote each of them.
 pub fn split(scheme: &IntervalScheme) -> Vec<IntervalScheme> {
     let mut parts = vec![Vec::with_capacity(scheme.rank())];
     for component in &scheme.components {

@@ -1,10 +1,11 @@
 //! Staircases: unions of products of printable intervals, represented by their corners.
 //!
 //! Here an interval is printable if it touches the origin or is fixed. Such an interval that contains 3 also contains 1
-//! and 2. So a union of such products contains the elongation of each of its vectors, and looks like a staircase that
-//! descends away from the origin. Its *corners* are the vectors that lie in no other vector's elongation. Printable
-//! products that cover the corners cover the whole set. An unconstrained dimension is the largest value of a corner,
-//! and an unknown fixed index covers all fixed indices. The cost does not depend on the depth.
+//! and 2. So a union of such products contains the *elongation* of each of its vectors (the vector extended to the
+//! origin in every dimension), and looks like a staircase that descends away from the origin. Its *corners* are the
+//! vectors that lie in no other vector's elongation. Printable products that cover the corners cover the whole set. An
+//! unconstrained dimension is the largest value of a corner, and an unknown fixed index covers all fixed indices. The
+//! cost does not depend on the depth.
 //!
 //! A set of reads has two important staircases: the greatest one inside it ([`exact_part`]), and the least one around
 //! it, whose corners are the outermost reads.
@@ -19,20 +20,20 @@ use super::scheme::Component;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A corner, or the tail of one: one component per dimension.
+/// A corner of a staircase, with one component per dimension. The leading dimensions may have been removed.
 pub(super) type Corner = Vec<Component<DecodedIndex>>;
 
 /// The cost of sorting and copying a vector, measured in comparisons.
 const BOOKKEEPING: usize = 16;
 
-/// A union of printable products, represented by its sorted corners. No corner reaches another, and the empty set has
-/// none.
+/// A union of printable products, represented by its sorted corners. No corner lies in the elongation of another, and
+/// the empty set has no corners.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Staircase {
     corners: Vec<Corner>,
 }
 
-/// Whether the elongation of `far` holds that of `near`, in one dimension.
+/// Returns whether, in one dimension, extending `far` to the origin covers `near` extended to the origin.
 fn reaches(far: &Component<DecodedIndex>, near: &Component<DecodedIndex>) -> bool {
     let (far, near) = match (far, near) {
         (Component::Every, _) => return true,
@@ -48,7 +49,8 @@ fn reaches(far: &Component<DecodedIndex>, near: &Component<DecodedIndex>) -> boo
     }
 }
 
-/// Returns the farthest value that both reach, or `None` if they are on opposite sides of the origin.
+/// Returns the component that is nearer to the origin, or `None` if neither component reaches the other, as on opposite
+/// sides of the origin.
 fn meet(left: &Component<DecodedIndex>, right: &Component<DecodedIndex>) -> Option<Component<DecodedIndex>> {
     if reaches(left, right) {
         Some(*right)
@@ -63,8 +65,8 @@ fn corner_reaches(far: &Corner, near: &Corner) -> bool {
     far.iter().zip(near).all(|(far, near)| reaches(far, near))
 }
 
-/// Returns a key that is greater for a vector that reaches another: the number of unconstrained dimensions, the number
-/// of unknown fixed indices, and the distance from the origin.
+/// Returns a sort key that is greater for a vector whose elongation contains another vector. The key consists of the
+/// number of unconstrained dimensions, the number of unknown fixed indices, and the distance from the origin.
 fn distance(vector: &Corner) -> (usize, usize, u128) {
     let along = |component: &Component<DecodedIndex>| match component {
         Component::Within(DecodedIndex::Offset(_, value)) => u128::from(value.unsigned_abs()),
@@ -79,7 +81,7 @@ fn distance(vector: &Corner) -> (usize, usize, u128) {
 /// The direction of a component and its side of the origin, or `None` for a fixed index.
 type HalfAxis = Option<(Direction, i64)>;
 
-/// Returns the sides of a vector's components, or none if one of them is unconstrained.
+/// Returns the half-axis on which each component of a vector lies, or `None` if a component is unconstrained.
 fn sides(vector: &Corner) -> Option<Vec<HalfAxis>> {
     let side = |component: &Component<DecodedIndex>| match component {
         Component::Within(DecodedIndex::Offset(direction, value)) => Some(Some((*direction, value.signum()))),
@@ -138,7 +140,7 @@ impl Staircase {
         Staircase::around(pairs.filter_map(common), budget)
     }
 
-    /// Returns the section of the staircase at one value of the first dimension.
+    /// Returns the section of the staircase at one value of the first dimension, which has one dimension fewer.
     fn section(&self, value: &Component<DecodedIndex>, budget: &mut Budget) -> Result<Self, Exhausted> {
         let tails = self.corners.iter().filter_map(|corner| {
             let (first, tail) = corner.split_first()?;
@@ -148,7 +150,7 @@ impl Staircase {
     }
 }
 
-/// The staircases of any rank.
+/// The implementation of `Sections` for staircases of any rank.
 pub(super) struct Staircases;
 
 impl Sections for Staircases {
@@ -176,7 +178,7 @@ impl Sections for Staircases {
         Ok(all.map(Component::Within).chain([Component::Every]).collect())
     }
 
-    /// Returns the section over the component's extremes.
+    /// Intersects the sections at the ends of the interval and, if the interval contains it, at the origin.
     fn section_over(
         &mut self,
         set: &Staircase,
@@ -196,8 +198,8 @@ impl Sections for Staircases {
     }
 }
 
-/// Returns the intervals along a direction that touch the origin and end at these values. If both sides have values,
-/// they may also end at their mirror images.
+/// Returns the intervals along a direction that touch the origin and end at these values. If both sides have values, an
+/// interval may also end at the negation of a value.
 fn touching_intervals(direction: Direction, values: &BTreeSet<i64>) -> Vec<Interval> {
     let (below, above) = (values.range(..0), values.range(1..));
     let mirror = |value: &i64| value.checked_neg();

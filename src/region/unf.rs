@@ -48,7 +48,7 @@ impl<T: Extent> Unf<T> {
         self.schemes.is_empty()
     }
 
-    /// Whether a vector is an element.
+    /// Returns whether the union contains a vector.
     pub fn holds(&self, point: &[i64]) -> bool {
         self.schemes.iter().any(|scheme| scheme.holds(point))
     }
@@ -73,7 +73,7 @@ impl<T: Extent> Unf<T> {
         Unf { rank: self.rank, schemes: all.iter().filter(maximal).cloned().collect() }
     }
 
-    /// Converts every set to another representation.
+    /// Converts the set in every constrained dimension to another representation.
     pub fn map<U: Extent>(&self, mut form: impl FnMut(&T) -> U) -> Unf<U> {
         Unf { rank: self.rank, schemes: self.schemes.iter().map(|scheme| scheme.map(&mut form)).collect() }
     }
@@ -121,7 +121,7 @@ impl Unf<IntegerSet> {
         Ok(found)
     }
 
-    /// Whether both are the same set.
+    /// Returns whether both unions denote the same set.
     pub fn is_same_set(&self, other: &Self, budget: &mut Budget) -> Result<bool, Exhausted> {
         Ok(self.uncovered(other, budget)?.is_none() && other.uncovered(self, budget)?.is_none())
     }

@@ -2,8 +2,8 @@
 //! the program.
 //!
 //! The search compares words, not statements, so it may find more files than necessary. It finds every file that
-//! mentions a name defined in a changed file, and every file that defines a procedure or module mentioned in one. It
-//! misses names that a macro assembles from parts, and fixed-form keywords that contain blanks.
+//! mentions a name defined in a changed file, and every file that defines a procedure or module mentioned in a changed
+//! file. It misses names that a macro assembles from parts, and fixed-form keywords that contain blanks.
 
 use std::hash::Hasher;
 use std::sync::Arc;
@@ -81,11 +81,11 @@ fn hash(word: &[u8]) -> u64 {
 pub enum Concern {
     /// The file can be ignored.
     None,
-    /// Only its modules are needed.
+    /// Only the modules that the file defines are needed.
     Modules,
-    /// It shares a name with a changed file, so its uses of the changed entities must be compared.
+    /// The file shares a name with a changed file, so its uses of the changed entities must be compared.
     Mentions,
-    /// It includes a changed file, so all its uses must be compared.
+    /// The file includes a changed file, so all its uses must be compared.
     Compared,
 }
 
@@ -129,8 +129,8 @@ pub fn concerns(of_changed: &Words, unchanged: &[Words]) -> Vec<Concern> {
 }
 
 /// Reduces the units of an unchanged file to the uses that another file's change can affect, with their enclosing
-/// loops. These are non-local arrays whose name occurs in a changed file, and arguments of procedures that a changed
-/// file defines. `of_changed` contains the words of both versions of all changed files.
+/// loops. The retained uses are those of non-local arrays whose name occurs in a changed file, and arguments of
+/// procedures that a changed file defines. `of_changed` contains the words of both versions of all changed files.
 pub fn keep_concerned(units: &mut [UnitSnapshot], of_changed: &Words) {
     let own: FxHashSet<String> = units.iter().map(|unit| top_name(&unit.name).to_owned()).collect();
     let is_concerned = |used: &ArrayUse| match &used.role {

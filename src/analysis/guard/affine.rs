@@ -84,18 +84,18 @@ pub fn shifted(sum: &TextualSum, by: i64) -> TextualSum {
     sum.clone().with_constant(sum.constant_term().saturating_add(by))
 }
 
-/// Whether a sum is this variable, perhaps shifted.
+/// Returns whether a sum is the given variable plus an optional constant.
 pub fn is_over(sum: &TextualSum, variable: &str) -> bool {
     sum.single_term().is_some_and(|(atom, coefficient)| atom == variable && coefficient == 1)
 }
 
-/// Renames the variables of a sum, all at once.
+/// Renames the variables of a sum simultaneously, so that two names can be swapped.
 pub fn renamed_sum(sum: &TextualSum, names: &BTreeMap<String, String>) -> TextualSum {
     let replaced = sum.map_atoms(|atom| Ok::<_, Infallible>(renamed(atom, names)));
     replaced.ok().flatten().unwrap_or_else(|| sum.clone())
 }
 
-/// Replaces whole names in a text, all at once.
+/// Replaces whole names in an expression's text simultaneously, so that two names can be swapped.
 pub fn renamed(text: &str, names: &BTreeMap<String, String>) -> String {
     if names.is_empty() {
         return text.to_owned();
@@ -201,13 +201,13 @@ fn outer_bytes(text: &str) -> impl Iterator<Item = (usize, u8)> {
     nested_bytes(text).filter(|(.., depth)| *depth == 0).map(|(at, byte, _)| (at, byte))
 }
 
-/// Returns whether one pair of parentheses encloses the whole text.
+/// Returns whether one pair of parentheses encloses the whole expression.
 fn is_in_brackets(text: &str) -> bool {
     let is_inside = |(at, byte, depth)| depth > 1 || depth == 1 && (byte != b')' || at + 1 == text.len());
     text.starts_with('(') && text.ends_with(')') && nested_bytes(text).all(is_inside)
 }
 
-/// Returns whether a text can follow a number and `*` without parentheses.
+/// Returns whether an expression can be written after `2*` without parentheses.
 fn is_factor(text: &str) -> bool {
     let is_power = |at: usize| text[at + 1..].starts_with('*') || text[..at].ends_with('*');
     !is_in_brackets(text)
@@ -238,13 +238,13 @@ fn signed_terms(text: &str) -> Option<Vec<&str>> {
     Some(terms)
 }
 
-/// Returns whether a text begins with the rest of a named operator, such as `and.`.
+/// Returns whether a string starts with a dotted operator whose first dot was removed, such as `and.`.
 fn is_named_operator(text: &str) -> bool {
     let letters = text.bytes().take_while(u8::is_ascii_alphabetic).count();
     letters > 0 && text[letters..].starts_with('.')
 }
 
-/// Returns whether a text ends with a complete operand, and not with an operator or an exponent letter.
+/// Returns whether a string ends with a complete operand, and not with an operator or an exponent letter.
 fn ends_operand(text: &str) -> bool {
     let is_part = |byte: &u8| byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'$' | b'.');
     let word = text.len() - text.bytes().rev().take_while(is_part).count();
@@ -261,7 +261,7 @@ fn ends_operand(text: &str) -> bool {
 /// One subscript, one dimension of an allocation, or one dimension of a declaration.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum SymbolicSubscript {
-    /// One index; in a declaration or allocation the upper bound.
+    /// A single index. In a declaration or allocation, it is the upper bound.
     Index(TextualSum),
     /// `lower:upper:stride`, where each part is optional.
     Section(Option<TextualSum>, Option<TextualSum>, Option<TextualSum>),
@@ -327,7 +327,7 @@ impl SymbolicSubscript {
         }
     }
 
-    /// Applies a function to each part.
+    /// Applies a function to each index, bound and stride of the subscript.
     #[must_use]
     pub fn map(&self, change: &dyn Fn(&TextualSum) -> TextualSum) -> Self {
         match self {
@@ -356,7 +356,7 @@ impl Display for SymbolicSubscript {
     }
 }
 
-/// Splits a text at the separators outside parentheses and character constants.
+/// Splits a string at the separators outside parentheses and character constants.
 pub fn split(text: &str, separator: char) -> Vec<&str> {
     let mut from = 0;
     let mut parts = Vec::new();

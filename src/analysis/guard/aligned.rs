@@ -10,7 +10,7 @@ use super::layout::Layout;
 use super::matching;
 use super::snapshot::{ArrayDeclaration, ArrayUse, Snapshot, StatementSnapshot, UnitSnapshot, list, own_name};
 
-/// One use with its statement and unit.
+/// One use of an array, with its statement and program unit.
 #[derive(Clone, Copy)]
 pub(super) struct UseSite<'s> {
     pub unit: &'s UnitSnapshot,
@@ -114,9 +114,9 @@ impl<'s> Aligned<'s> {
         aligned
     }
 
-    /// Aligns the statements. If the layouts are known, statements whose uses all follow the change are matched first.
-    /// This pairs statements that differ only in their subscripts correctly. Without layouts, subscripts would mislead,
-    /// because after a swap `a(1,j)` corresponds to the old `a(j,1)`.
+    /// Aligns the statements. If the layout changes are known, statements whose array uses were all updated correctly
+    /// are matched first. This distinguishes statements that differ only in their subscripts. Without layouts,
+    /// subscripts would mislead, because after a swap `a(1,j)` corresponds to the old `a(j,1)`.
     pub fn align(&mut self, layouts: Option<&BTreeMap<String, Layout>>) {
         for &(was, now) in &self.units {
             let (old_unit, new_unit) = (&self.old.units[was], &self.new.units[now]);
@@ -209,8 +209,8 @@ impl<'s> Aligned<'s> {
         moved
     }
 
-    /// Returns the matched uses as (old, new), grouped by array. Only the wanted arrays are included, because all of
-    /// them would need too much memory.
+    /// Returns the matched uses as (old, new), grouped by array. Only the wanted arrays are included, because the uses
+    /// of all arrays would need too much memory.
     pub fn uses(&self, is_wanted: &dyn Fn(&str) -> bool) -> HashMap<&'s str, Vec<(UseSite<'s>, UseSite<'s>)>> {
         let mut uses: HashMap<&str, Vec<(UseSite<'s>, UseSite<'s>)>> = HashMap::new();
         for matched in self.matched_units() {
@@ -248,7 +248,8 @@ impl<'s> Aligned<'s> {
     }
 }
 
-/// Hashes the text of a statement and its uses. `written` returns the array and the subscripts of a use.
+/// Hashes a statement with its loop bounds and array uses, for matching. `written` returns the array and the subscripts
+/// to hash for a use.
 fn token(statement: &StatementSnapshot, written: &dyn Fn(&ArrayUse) -> (String, Option<String>)) -> u64 {
     let mut hasher = DefaultHasher::new();
     (statement.hash, &statement.head).hash(&mut hasher);

@@ -1,4 +1,4 @@
-//! Merges the snapshots of all configurations of a file, so that a use in any branch is compared.
+//! Merges the snapshots of all preprocessor configurations of a file, so that a use in any branch is compared.
 
 use std::sync::Arc;
 
@@ -6,8 +6,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::snapshot::{StatementSnapshot, UnitSnapshot};
 
-/// Adds the units, arrays and statements that only a further configuration has. A declaration or a statement that
-/// several configurations have is kept in the form of the first.
+/// Adds the units, arrays and statements that occur only in another preprocessor configuration. If several
+/// configurations have a declaration or statement, the version from the first is retained.
 pub(super) fn add_configuration(units: &mut Vec<UnitSnapshot>, further: Vec<UnitSnapshot>) {
     for mut new in further {
         let Some(unit) = units.iter_mut().find(|unit| unit.name == new.name && unit.kind == new.kind) else {

@@ -11,7 +11,7 @@ use super::snapshot::{ArrayDeclaration, ArrayUse, Snapshot, UnitSnapshot, UseKin
 use super::verdict::UseVerdict;
 use crate::intrinsics::{self, ResultShape};
 
-/// The procedures of both programs by name.
+/// The procedures of the old and new program, by name.
 pub(super) struct ProceduresByName<'a, 's> {
     changes: &'a ChangedArrays<'s>,
     old: HashMap<&'s str, Vec<&'s UnitSnapshot>>,
@@ -72,14 +72,14 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         found
     }
 
-    /// Whether an array is the argument for a dummy argument whose layout changed.
+    /// Returns whether an array is passed to a dummy argument whose layout changed.
     pub fn is_for_changed(&self, unit: &UnitSnapshot, used: &ArrayUse) -> bool {
         let UseKind::Argument(procedure, position) = &used.role else { return false };
         let dummy = dummy(&self.new, unit, procedure, position);
         dummy.is_some_and(|dummy| self.changes.is_changed(&dummy.array))
     }
 
-    /// Returns the verdict on an actual argument, if it can be compared with its dummy argument.
+    /// Checks an actual argument against its dummy argument. Returns `None` if the two cannot be compared.
     pub fn verdict(
         &self,
         unit: &UnitSnapshot,
@@ -178,7 +178,8 @@ fn dummy<'s>(
     unit.arrays.iter().find(|declared| declared.array == wanted)
 }
 
-/// Returns the rank of a reference to an array of this rank, or `None` if it is unknown.
+/// Returns the rank of a reference, such as 1 for `a(:,j)`, or `None` if it is unknown. `rank` is the rank of the whole
+/// array.
 fn effective_rank(used: &ArrayUse, rank: usize) -> Option<usize> {
     let Some(subscripts) = &used.subscripts else { return Some(rank) };
     Some(subscripts.iter().filter(|subscript| matches!(subscript, SymbolicSubscript::Section(..))).count())

@@ -104,7 +104,8 @@ impl<'s> ChangedArrays<'s> {
 }
 
 impl<'s> DeclarationPair<'s> {
-    /// Returns a current declaration that the old version does not have.
+    /// Returns a current declaration whose bounds do not occur in the old version, or else the first current
+    /// declaration.
     fn changed_now(&self) -> Option<&'s ArrayDeclaration> {
         let is_new = |now: &&&'s ArrayDeclaration| self.before.all.iter().all(|before| before.bounds != now.bounds);
         self.now.all.iter().find(is_new).or(self.now.all.first()).copied()
@@ -158,14 +159,15 @@ fn add_declarations<'s>(
 }
 
 impl<'s> ProgramDeclarations<'s> {
-    /// Returns the bounds of the allocations that fit a deferred-shape declaration.
+    /// Returns the bounds from the ALLOCATE statements that have the declared rank. There are none unless the declared
+    /// shape is deferred.
     fn allocations_of(&self, declared: &[SymbolicSubscript]) -> impl Iterator<Item = &'s [SymbolicSubscript]> {
         let (rank, is_deferred) = (declared.len(), is_deferred(declared));
         self.allocated.iter().copied().filter(move |bounds| is_deferred && bounds.len() == rank)
     }
 }
 
-/// Whether bounds are left to an allocation.
+/// Returns whether a declaration has a deferred shape, such as `(:,:)`.
 fn is_deferred(bounds: &[SymbolicSubscript]) -> bool {
     bounds.iter().all(|bound| matches!(bound, SymbolicSubscript::Section(None, None, None)))
 }
@@ -176,7 +178,7 @@ fn allocations(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &[SymbolicSub
         .filter_map(|used| Some((&*used.array, used.subscripts.as_deref()?)))
 }
 
-/// Counts the uses that agree with a layout.
+/// Counts the uses whose subscripts changed as a candidate layout predicts.
 fn votes(layout: &Layout, uses: &[(UseSite<'_>, UseSite<'_>)]) -> usize {
     let no_loops = LoopChange::default();
     let follows = |(before, now): &&(UseSite<'_>, UseSite<'_>)| {

@@ -28,11 +28,12 @@ pub(super) struct UseCollector<'r, 't> {
     pub id: StatementId,
     pub uses: Vec<ArrayUse>,
     pub loops: Vec<LoopBounds>,
-    /// The spans of subscript lists and loop bounds.
+    /// The spans of subscript lists and loop bounds, which are ignored when statements are matched.
     pub masked: Vec<Span>,
-    /// The kind of use for a value that is read here: an index, an I/O item, or a plain read.
+    /// The kind of use to record for an array that is read at the current position: an index, an I/O item, or a plain
+    /// read.
     reading: UseKind,
-    /// The kind of use for an actual argument here.
+    /// The kind of use to record for an actual argument at the current position.
     argument: UseKind,
 }
 
@@ -100,11 +101,11 @@ impl<'t> Visitor<'t> for UseCollector<'_, 't> {
     }
 }
 
-/// The meaning of the last list in a reference.
+/// The meaning of the last parenthesised list in a reference.
 #[derive(Clone, Copy, PartialEq)]
 enum Lists {
     AreSubscripts,
-    /// The new bounds of a pointer, which is used as a whole.
+    /// The list holds the new bounds in a pointer assignment. The pointer is used as a whole.
     AreBounds,
 }
 
@@ -240,7 +241,7 @@ impl<'r, 't> UseCollector<'r, 't> {
         self.reading = before;
     }
 
-    /// Records a use of each array along a reference. `role` applies to the last part.
+    /// Records a use of each array in a reference, such as `a` and `b` in `a(i)%b(j)`. `role` applies to the last part.
     fn used(&mut self, reference: &'t Reference, role: &UseKind, lists: Lists) {
         let FileRecorder { tree, resolved, .. } = *self.recorder;
         let classes = resolved.classify(tree, self.id, reference);

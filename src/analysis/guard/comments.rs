@@ -24,7 +24,7 @@ pub struct FileComments {
     pub path: PathBuf,
     /// The specifications that are attached to a statement.
     pub comments: Vec<SpecificationComment>,
-    /// The region variables that it declares.
+    /// The region variables that the file declares.
     pub regions: Vec<RecordedRegion>,
 }
 
@@ -34,11 +34,11 @@ pub struct SpecificationComment {
     pub specification: Specification,
     /// The location of the comment.
     pub place: CommentPlace,
-    /// The region variables that it names.
+    /// The region variables that the specification mentions.
     pub names: BTreeSet<RegionVariableId>,
-    /// The meaning of its region in the highest rank, if it is valid.
+    /// The specified region, evaluated for an array of the maximum rank, or `None` if it is invalid.
     pub meaning: Option<Unf<Interval>>,
-    /// Its claim about each of its arrays.
+    /// The specification's claim about each array that it names.
     pub claims: Vec<CommentClaim>,
 }
 
@@ -51,16 +51,16 @@ pub struct RecordedRegion {
     pub declaration: RegionDeclaration,
     /// The location of the comment.
     pub place: CommentPlace,
-    /// The region variables that it names.
+    /// The other region variables that the declaration mentions.
     pub names: BTreeSet<RegionVariableId>,
 }
 
 /// The location of a comment, and whether it can be edited.
 #[derive(Clone, Debug)]
 pub struct CommentPlace {
-    /// The location of its text.
+    /// The location of the comment's text.
     pub location: Location,
-    /// Its lines, if it has lines of its own.
+    /// The lines of the comment, if it does not share them with other text.
     pub lines: Option<CommentLines>,
     /// Whether both the comment and its statement are in the input file itself.
     pub is_editable: bool,
@@ -70,9 +70,9 @@ pub struct CommentPlace {
 /// name.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct RegionVariableId {
-    /// The unit.
+    /// The program unit that declares the variable.
     pub unit: String,
-    /// The file, if the unit exports nothing.
+    /// The declaring file, or `None` if the unit is a module.
     pub file: Option<PathBuf>,
     /// The name.
     pub name: String,
@@ -87,31 +87,31 @@ pub struct CommentClaim {
     pub holds: bool,
 }
 
-/// The dimension of the left side that the reads follow in one dimension of an array.
+/// For one dimension of an array, the dimension of the left side whose loop variable the reads use.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FollowedDimension {
     /// The default dimension, or none.
     Usual,
     /// The dimension with this number, from 1.
     Along(usize),
-    /// Different reads follow different dimensions.
+    /// Different reads use the loop variables of different dimensions.
     Several,
 }
 
 /// An array as a computation reads it.
 #[derive(Clone, Debug)]
 pub struct ReadArray {
-    /// Its name as in the source, in lower case.
+    /// The array's name as written in the source, in lower case.
     pub name: String,
     /// The statement of the computation.
     pub root: Location,
-    /// Each read: its statement, and the reference.
+    /// For each read, the locations of its statement and of the reference.
     pub reads: Vec<(Location, Location)>,
     /// The offsets of each read, ignoring their directions.
     pub offsets: Vec<Offsets>,
-    /// The dimension of the left side that the reads follow, for each dimension of the array.
+    /// For each dimension of the array, the dimension of the left side whose loop variable the reads use.
     pub followed: Vec<FollowedDimension>,
-    /// Whether no read is repeated.
+    /// Whether no element is read twice.
     pub read_once: bool,
 }
 
@@ -196,7 +196,8 @@ fn followed(access: &ArrayAccess) -> Vec<FollowedDimension> {
     (0..access.usual.len()).map(in_dimension).collect()
 }
 
-/// Resolves the region variables that a region names at a position in a unit.
+/// Resolves the region variables in a region expression, given its unit and the number of specification comments before
+/// it.
 fn names(scopes: &RegionScopes<'_>, region: &Region, unit: Option<UnitId>, order: usize) -> BTreeSet<RegionVariableId> {
     let of = |(name, source): (String, RegionSource<'_>)| match source {
         RegionSource::Here(declared) => id(scopes, declared),

@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use super::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, list, top_name};
 
-/// The kind of a unit that only declares a procedure.
+/// The `kind` string of a unit that is an interface body.
 pub const INTERFACE_BODY: &str = "interface body";
 
 /// Returns the name of a unit without its hosts and without the disambiguating suffix.
@@ -20,7 +20,7 @@ pub fn plain_name(unit: &str) -> &str {
     own.split_once(" (").map_or(own, |(name, _)| name)
 }
 
-/// Returns the file that shares the most directories with `to`. The first one wins a tie.
+/// Returns the file whose path shares the most directories with `to`. In a tie, the first file wins.
 pub fn nearest<'f, F: AsRef<str>>(files: impl IntoIterator<Item = &'f F>, to: &str) -> Option<&'f F> {
     let common = |file: &str| {
         let (one, other) = (Path::new(file).components(), Path::new(to).components());
@@ -84,7 +84,8 @@ enum ProgramVersion {
 /// Returns the new name of an array in a unit of one program version, if it is renamed.
 type NewName<'n> = &'n dyn Fn(ProgramVersion, &UnitSnapshot, &str) -> Option<String>;
 
-/// Renames arrays throughout both snapshots. Statements that the two share stay shared if both rename them alike.
+/// Renames arrays throughout both snapshots. Statement lists that the snapshots share in memory stay shared if the same
+/// renamings apply to both.
 fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: NewName<'_>) {
     let names = |side: ProgramVersion, snapshot: &Snapshot| -> Vec<ArrayRenamings> {
         snapshot.units.iter().map(|unit| names_in(unit, side, new_name)).collect()

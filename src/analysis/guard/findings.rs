@@ -91,11 +91,11 @@ impl UseRecord<'_> {
 /// The findings about one array: its change, followed by its uses.
 #[derive(Clone, Debug)]
 pub struct ArrayFindings {
-    /// G001, unless a comment allows it.
+    /// The G001 finding that describes the change of the array, unless an `allow` comment suppresses it.
     pub heading: Option<Finding>,
-    /// The uses, the most suspicious first.
+    /// The findings about the array's uses, the most suspicious first.
     pub uses: Vec<Finding>,
-    /// Whether nothing has to be done.
+    /// Whether the change requires no edits to the program.
     pub is_harmless: bool,
 }
 

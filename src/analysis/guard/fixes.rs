@@ -1,8 +1,9 @@
 //! Finds the comments that a change of layout makes out of date, and computes their new text.
 //!
-//! A region variable gets a new declaration if everything connected to it has the same change ([`renewals`]) and all
-//! specifications hold afterwards. Any other specification whose uses are up to date is replaced by the inferred one,
-//! as `check` would do. Comments on code from an included file or a macro are reported but not edited.
+//! The declaration of a region variable is rewritten if all arrays that depend on it changed in the same way
+//! ([`renewals`]) and all specifications hold afterwards. Any other specification whose uses are up to date is replaced
+//! by the inferred one, as `check` would do. Comments on code from an included file or a macro are reported but not
+//! edited.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
@@ -28,13 +29,13 @@ pub struct Comments<'c> {
     pub driver: &'c Driver,
     /// The current version of the program.
     pub program: &'c Program,
-    /// How comments are checked.
+    /// The options for checking specification comments.
     pub options: CheckOptions,
 }
 
 impl Comments<'_> {
-    /// Returns G007 for the comments that are out of date although their uses were updated. `project` contains the
-    /// recorded files.
+    /// Returns a G007 finding for each specification comment that is out of date although the code below it was
+    /// updated. `project` contains the recorded files.
     pub fn out_of_date(&self, project: &Project, now: &Snapshot, comparison: &ProgramComparison) -> Vec<Finding> {
         let session = Session::new(project, self.options.clone());
         let judgement = UseOutcomes::new(comparison);
@@ -67,7 +68,7 @@ impl Comments<'_> {
         found
     }
 
-    /// Returns the files of the units that have a compared use.
+    /// Returns the files that contain an array use listed in the comparison.
     fn listed(&self, now: &Snapshot, comparison: &ProgramComparison) -> Vec<PathBuf> {
         let uses = comparison.arrays.iter().flat_map(|array| &array.uses);
         let paths: HashSet<PathBuf> = uses.filter_map(|used| Some(used.statement.location()?.path)).collect();
@@ -129,7 +130,8 @@ impl Comments<'_> {
         }
     }
 
-    /// Partitions the renewals by whether all their comments hold in the edited text.
+    /// Splits the proposed updates of region variables into those whose specifications all hold after the edit, and the
+    /// rest.
     fn verified(&self, files: &[FileComments], renewals: Vec<Renewal>) -> (Vec<Renewal>, Vec<Renewal>) {
         let (possible, not_made): (Vec<Renewal>, Vec<Renewal>) = renewals.into_iter().partition(|renewal| {
             renewal.vanishing.is_empty() && renewal.texts.iter().all(|text| text.place.lines.is_some())
@@ -177,8 +179,8 @@ impl Comments<'_> {
 const NOT_EDITABLE: &str =
     "No automatic fix: the comment is in an included file, or above code from an included file or a macro";
 
-/// Returns the findings for the comments that change with a region variable. If one of them cannot be edited, none gets
-/// a fix.
+/// Returns the findings for the comments that must be updated together with a region variable. If any of these comments
+/// cannot be edited, no finding gets a fix.
 fn of_renewal(renewal: &Renewal) -> Vec<Finding> {
     let is_editable = |text: &NewText| text.place.is_editable;
     let is_edited = renewal.texts.iter().all(is_editable);

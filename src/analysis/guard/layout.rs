@@ -14,9 +14,9 @@ const EVERY_ORDER: usize = 4;
 /// The change of an array's dimensions.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Layout {
-    /// The old dimension of each current dimension, or `None` if it is new.
+    /// For each current dimension, its index in the old array, or `None` if the dimension is new.
     pub from: Vec<Option<usize>>,
-    /// The increase of the indices in each current dimension.
+    /// The amount by which the indices increased in each current dimension.
     pub shift: Vec<i64>,
     /// The number of elements that each current dimension gained because only its lower bound moved. Indices are
     /// unaffected, but a use of the whole dimension has a different extent.
@@ -29,7 +29,7 @@ pub struct Layout {
 }
 
 impl Layout {
-    /// Returns the unchanged layout.
+    /// Returns the layout of an unchanged array with the given rank.
     pub fn same(rank: usize) -> Self {
         Layout {
             from: (0..rank).map(Some).collect(),
@@ -52,7 +52,7 @@ impl Layout {
             && self.shift.iter().chain(&self.grown).all(|&number| number == 0)
     }
 
-    /// Whether rank or order of dimensions changed.
+    /// Returns whether the rank or the order of the dimensions changed.
     pub fn moves_dimensions(&self) -> bool {
         self.rank() != self.old_rank || self.from.iter().enumerate().any(|(at, from)| *from != Some(at))
     }
@@ -158,7 +158,8 @@ pub fn deduce(old: &[SymbolicSubscript], new: &[SymbolicSubscript], votes: &dyn 
     best
 }
 
-/// Returns the possible mappings between dimensions. Each dimension of the lower rank maps to one of the higher rank.
+/// Returns the possible mappings between old and new dimensions, given both ranks. Every dimension of the version with
+/// the lower rank has a counterpart in the other version.
 fn candidates(old: usize, new: usize) -> Vec<Vec<Option<usize>>> {
     let kept = old.min(new);
     if old.max(new) <= EVERY_ORDER {
@@ -197,7 +198,8 @@ fn by_extents(old: &[SymbolicSubscript], new: &[SymbolicSubscript]) -> Vec<Optio
     from
 }
 
-/// Fills dimensions from `at` on with `left` old ones.
+/// Appends to `found` every way to complete the mapping `from`, by placing `left` more old dimensions at positions from
+/// `at` onward.
 fn extend(
     from: &mut Vec<Option<usize>>,
     at: usize,
@@ -227,7 +229,7 @@ fn extend(
     extend(from, at + 1, left, old, in_any_order, found);
 }
 
-/// Returns the increase of the indices in a dimension.
+/// Returns the amount by which the indices of a dimension increased, such as -1 for a change from `1:n` to `0:n-1`.
 pub fn shift(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
     let Some(lower) = new.lower().distance_from(&old.lower()) else { return 0 };
     match (old.upper(), new.upper()) {
@@ -245,7 +247,7 @@ fn grown(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
     }
 }
 
-/// Whether two dimensions have the same extent, as far as it is written.
+/// Returns whether two dimensions have the same extent, judging by the text of their bounds.
 fn has_same_extent(old: &SymbolicSubscript, new: &SymbolicSubscript) -> bool {
     match (old.upper(), new.upper()) {
         (Some(before), Some(now)) => {
@@ -256,7 +258,7 @@ fn has_same_extent(old: &SymbolicSubscript, new: &SymbolicSubscript) -> bool {
     }
 }
 
-/// Returns the number of elements minus one, or `None` on overflow.
+/// Returns `upper - lower`, which is the extent minus one, or `None` on overflow.
 fn extent(lower: &TextualSum, upper: &TextualSum) -> Option<TextualSum> {
     upper.clone().checked_add_multiple(lower, -1)
 }

@@ -23,11 +23,11 @@ pub enum LockError {
     Version(u32),
 }
 
-/// Writes a snapshot.
+/// Writes a snapshot as a lock file.
 ///
 /// # Errors
 ///
-/// When it can't be written.
+/// If writing fails.
 pub fn write(snapshot: &Snapshot, to: &mut impl Write) -> std::io::Result<()> {
     write!(to, "{{\"camfort-rs lock\": {VERSION},\n\"units\": [")?;
     for (at, unit) in snapshot.units.iter().enumerate() {
@@ -60,7 +60,7 @@ fn lines(to: &mut impl Write, items: &[impl Serialize]) -> std::io::Result<()> {
     Ok(())
 }
 
-/// Whether a text is meant to be a lock file.
+/// Returns whether the contents of a file look like a lock file.
 pub fn is_lock(text: &str) -> bool {
     text.trim_start().starts_with("{\"camfort-rs lock\"")
 }

@@ -2,8 +2,8 @@
 //!
 //! Units match if their name, kind and file are equal. The remaining units are matched by name, and then by the share
 //! of statements that they have in common. Statements are aligned by their text without subscripts, which a refactoring
-//! leaves unchanged. Statements between two aligned ones are matched by their actions, and moved statements by their
-//! text.
+//! leaves unchanged. Statements between two aligned ones are matched by a short description such as `call step`, and
+//! moved statements by their text.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet, VecDeque};
 use std::hash::Hash;
@@ -53,7 +53,7 @@ impl UnitMatching<'_> {
         self.pairs.push((old, new));
     }
 
-    /// Pairs the units with equal keys in order, if both sides have the same number of them.
+    /// Pairs the units with equal keys in order, if both versions have the same number of units with that key.
     fn by_key(&mut self, key: impl Fn(&UnitSnapshot) -> (String, String, String)) {
         let by_key = |units: &[UnitSnapshot], free: &[bool]| {
             let mut by_key: BTreeMap<_, Vec<usize>> = BTreeMap::new();
@@ -116,8 +116,8 @@ impl UnitMatching<'_> {
     }
 }
 
-/// Returns whether two units mostly declare arrays with the same names. This is needed because short units share their
-/// statements with many others.
+/// Returns whether at least half of the array names in each of two units also occur in the other. This test is needed
+/// because a short unit shares its statements with many unrelated units.
 fn has_arrays_of(old: &UnitSnapshot, new: &UnitSnapshot) -> bool {
     let names = |unit: &UnitSnapshot| -> BTreeSet<String> {
         unit.arrays.iter().map(|declared| own_name(&declared.array).to_owned()).collect()
@@ -130,7 +130,8 @@ fn has_arrays_of(old: &UnitSnapshot, new: &UnitSnapshot) -> bool {
 struct StatementMatching<'s> {
     old: &'s [StatementSnapshot],
     new: &'s [StatementSnapshot],
-    /// The tokens of the old and new statements. Two are equal if every use follows the change.
+    /// The hashes of the old and new statements. Two hashes are equal if every array use in the statement was updated
+    /// correctly.
     tokens: (&'s [u64], &'s [u64]),
     /// The arrays that were renamed.
     names: &'s BTreeMap<String, String>,
@@ -139,8 +140,9 @@ struct StatementMatching<'s> {
     new_left: Vec<usize>,
 }
 
-/// The key by which statements are aligned. Each level fills the gaps of the previous one: tokens, then text without
-/// subscripts, then actions.
+/// The key by which statements are aligned. Each level matches statements that the previous level left unmatched. The
+/// first compares hashes that include the subscripts, the second the text without subscripts, and the third a short
+/// description such as `call step`.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum AlignmentLevel {
     Token,
@@ -148,8 +150,8 @@ enum AlignmentLevel {
     Head,
 }
 
-/// Returns the indices of the matching statements of two units as (old, new), in the order of the new ones. Two tokens
-/// are equal if every use follows the change. `names` lists the renamed arrays.
+/// Returns the indices of the matching statements of two units as (old, new), in the order of the new ones. The tokens
+/// are statement hashes, which are equal if every array use was updated correctly. `names` lists the renamed arrays.
 pub fn statements(
     (old, old_tokens): (&[StatementSnapshot], &[u64]),
     (new, new_tokens): (&[StatementSnapshot], &[u64]),
@@ -170,7 +172,8 @@ pub fn statements(
 }
 
 impl<'s> StatementMatching<'s> {
-    /// Pairs the statements of a gap that are equal at a level or at one below it.
+    /// Pairs the statements in two unmatched ranges by their keys at `level`, and then pairs the rest at the less
+    /// strict levels.
     fn align(&mut self, level: AlignmentLevel, olds: Range<usize>, news: Range<usize>) {
         let no_names = BTreeMap::new();
         let keys =

@@ -1,7 +1,7 @@
 //! Decides whether a change of layout has made a specification out of date.
 //!
-//! A claim is *out of date* if it is wrong now, all its uses follow the change, and it would be right without the
-//! change. A claim that was already wrong is not reported.
+//! A specification's claim about an array is *out of date* if it is wrong now, all uses of the array were updated
+//! correctly, and the claim would be right without the change. A claim that was already wrong is not reported.
 
 use std::collections::HashMap;
 use std::path::PathBuf;
@@ -26,16 +26,16 @@ fn position(location: &Location) -> SourcePosition {
 /// The results of a comparison, indexed by the statements and references of the new program.
 pub struct UseOutcomes<'c> {
     statements: HashMap<SourcePosition, StatementOutcome>,
-    /// The layout of the array of a reference.
+    /// The layout change of the array in each reference, by the reference's position.
     references: HashMap<SourcePosition, &'c Layout>,
 }
 
 /// The result for one statement.
 #[derive(Clone, Copy)]
 struct StatementOutcome {
-    /// Whether all its uses follow.
+    /// Whether all array uses in the statement were updated correctly.
     follow: bool,
-    /// Whether the indices of one of its arrays moved.
+    /// Whether the indices of an array in the statement were shifted.
     shift: bool,
 }
 
@@ -51,7 +51,7 @@ pub enum ReadChange {
         /// Whether shifted indices may have changed the offsets relative to the left side.
         shift: bool,
     },
-    /// Not every use follows.
+    /// At least one use was not updated correctly.
     Otherwise,
 }
 

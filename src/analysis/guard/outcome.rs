@@ -1,4 +1,4 @@
-//! Computes everything that is reported about two recorded programs.
+//! Compares two recorded versions of a program and computes all findings.
 
 use super::compare::{ProgramComparison, compare};
 use super::findings::{ArrayFindings, groups};

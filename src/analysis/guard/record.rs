@@ -62,7 +62,7 @@ pub fn units(tree: &Tree, resolved: &Resolved, inference: &Inference, file: &str
     units.into_iter().collect()
 }
 
-/// Returns the paths of the texts of a file.
+/// Returns the paths of a file and of its included files, each with the base offset of its text.
 fn paths(tree: &Tree) -> Vec<(u32, Arc<PathBuf>)> {
     tree.source.texts.all().iter().map(|text| (text.base, Arc::new(text.path.clone()))).collect()
 }
@@ -90,7 +90,7 @@ fn dummies(tree: &Tree, unit: UnitId) -> Vec<String> {
     subprogram.dummies.iter().map(name).collect()
 }
 
-/// Maps each unit and COMMON variable to the name of its block.
+/// Maps each COMMON variable, identified by its unit and name, to the name of its block.
 fn common_blocks(tree: &Tree) -> HashMap<(UnitId, Name), String> {
     let mut blocks = HashMap::new();
     for (id, statement) in tree.statements.iter_enumerated() {
@@ -159,8 +159,8 @@ impl FileRecorder<'_> {
         name.to_owned()
     }
 
-    /// Returns the unit that declares a symbol of a unit: the dummy arguments of a separate module procedure are
-    /// declared in the module (15.6.2.5).
+    /// Returns the name of the unit that declares a symbol. This may differ from `unit`: the dummy arguments of a
+    /// separate module procedure are declared in the module (15.6.2.5).
     fn declaring_unit(&self, unit: UnitId, symbol: &Symbol) -> String {
         let of = &self.tree.units[unit];
         if of.kind != UnitKind::ModuleProcedure || symbol.declared.is_some() {
@@ -281,7 +281,7 @@ impl FileRecorder<'_> {
         })
     }
 
-    /// Returns the cooked text of a statement without the masked spans.
+    /// Returns the normalised text of a statement without the spans in `masked`.
     fn unmasked(&self, id: StatementId, mut masked: Vec<Span>) -> Vec<u8> {
         let source = &self.tree.source;
         let Some(logical) = source.statements.get(id.index()) else { return Vec::new() };
@@ -309,7 +309,7 @@ impl FileRecorder<'_> {
     }
 }
 
-/// Returns the kind of the declaration of a variable.
+/// Returns the kind of an array's declaration, such as `explicit shape` or `allocatable`.
 fn kind_of(symbol: &Symbol, shape: &ArraySpec) -> &'static str {
     if shape.assumed_rank {
         return "assumed rank";
@@ -325,7 +325,7 @@ fn kind_of(symbol: &Symbol, shape: &ArraySpec) -> &'static str {
     }
 }
 
-/// Returns a short description of a statement's action.
+/// Returns a short description of a statement, such as `b=`, `call step` or `do`.
 #[expect(clippy::wildcard_enum_match_arm, reason = "heads only help to match statements, and lock files hold them")]
 fn head(kind: &StatementKind, names: &NameTable) -> String {
     let path = |reference: &Reference| {

@@ -23,20 +23,20 @@ use crate::workspace::{Coverage, Driver, FileView, OtherFiles, Project, SummaryL
 /// The options of `guard`.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct GuardOptions {
-    /// Whether to infer as the paper and CamFort do.
+    /// Whether to infer specifications as the paper and CamFort do.
     pub paper: bool,
-    /// The rules that comments can name.
+    /// The rules that `allow` comments can name.
     pub rules: Registry,
 }
 
 /// The recorded data of one file.
 #[derive(Debug)]
 pub struct RecordedFile {
-    /// Its units.
+    /// The program units of the file.
     pub units: Vec<UnitSnapshot>,
-    /// The spellings of its names.
+    /// The letter case of the names in the file.
     pub spellings: Vec<NameSpelling>,
-    /// Its `allow` comments.
+    /// The file's `allow` comments.
     pub allowances: Allowances,
 }
 
@@ -87,18 +87,18 @@ impl Analysis for Guard {
     }
 }
 
-/// A snapshot, with the errors that excluded files from it.
+/// The snapshot of one program version, with the errors for any files that could not be recorded.
 #[derive(Debug, Default)]
 pub struct Recorded {
     /// The units.
     pub snapshot: Snapshot,
-    /// The spellings of its names. A lock file has none.
+    /// The letter case of the program's names. It is empty for a lock file.
     pub spellings: ProgramSpellings,
-    /// The `allow` comments of its files.
+    /// The `allow` comments in the program's files.
     pub allowances: Allowances,
     /// An error message for each file that is missing from the snapshot.
     pub failures: Vec<String>,
-    /// How much of its files was analysed; not known from a lock file.
+    /// How much of the program was analysed. A lock file does not record this.
     pub coverage: Coverage,
 }
 
@@ -115,7 +115,7 @@ pub struct Sides {
 }
 
 impl Sides {
-    /// Returns the speller for the names of both versions.
+    /// Returns the speller that restores the letter case of names from both versions.
     pub fn speller(&self) -> Speller<'_> {
         Speller { now: &self.now.spellings, before: &self.before.spellings }
     }
@@ -127,7 +127,7 @@ pub struct ProgramRecorder<'r> {
     pub driver: &'r Driver,
     /// The options of the analysis.
     pub options: GuardOptions,
-    /// A callback that receives the number of additional files visited.
+    /// A progress callback, which receives the number of files visited since the last call.
     pub progress: &'r mut dyn FnMut(usize),
 }
 

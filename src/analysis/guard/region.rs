@@ -9,19 +9,20 @@ use crate::region::{Budget, Component, IntegerSet, Scheme, Unf};
 /// The step limit for comparing two regions.
 pub const STEPS: u64 = 1 << 20;
 
-/// The specification of one array: whether each element is read once, and one region per bound.
+/// The specification of one array: whether it has `readOnce`, and its exact region or bounds.
 #[derive(Clone, Debug)]
 pub struct Specified {
-    /// Whether no subscript is read twice.
+    /// Whether no element is read twice.
     pub read_once: bool,
-    /// The set, or one of its bounds.
+    /// The exact region, or the lower and upper bounds that are specified.
     pub regions: Vec<(Approximation, Unf<IntegerSet>)>,
-    /// The text, without the names.
+    /// The text of the specification, without the array names.
     pub text: String,
 }
 
 impl Specified {
-    /// Whether a dimension is constrained wherever the array is read: then every index there is relative.
+    /// Returns whether every term of every region constrains a dimension. If so, all reads have a relative index in
+    /// that dimension.
     pub fn is_constrained(&self, dimension: usize) -> bool {
         let mut schemes = self.regions.iter().flat_map(|(_, region)| region.schemes());
         schemes.all(|scheme| scheme.components.get(dimension).is_some_and(|component| !component.is_every()))

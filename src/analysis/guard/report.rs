@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::layout::Layout;
 use super::snapshot::{ArrayDeclaration, ArrayUse, Provenance, list};
 
-/// The classes of uses, the most suspicious first.
+/// The possible verdicts on an array use, the most suspicious first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum UseClass {
     /// The use changed in a way that the layout does not explain.
@@ -21,7 +21,7 @@ pub enum UseClass {
 }
 
 impl UseClass {
-    /// Returns the name of the class in JSON.
+    /// Returns the name of the verdict in JSON output.
     pub fn name(self) -> &'static str {
         match self {
             UseClass::DiffersOtherwise => "differs-otherwise",
@@ -33,14 +33,14 @@ impl UseClass {
     }
 }
 
-/// A use with its class.
+/// An array use with its verdict.
 #[derive(Clone, Debug)]
 pub struct ComparedUse {
-    /// The class.
+    /// The verdict on the use.
     pub class: UseClass,
     /// The unit that contains the use.
     pub unit: String,
-    /// The message, which is empty if the use follows the change.
+    /// The message, which is empty if the use was updated correctly.
     pub why: String,
     /// Additional remarks.
     pub notes: Vec<String>,
@@ -76,16 +76,16 @@ pub struct ArrayReport {
     pub before: Option<ArrayDeclaration>,
     /// The new declaration.
     pub now: Option<ArrayDeclaration>,
-    /// The change of its dimensions.
+    /// The change of the array's dimensions.
     pub layout: Layout,
-    /// Its uses in the new program, sorted by class and then by location.
+    /// The array's uses in the new program, sorted by verdict and then by location.
     pub uses: Vec<ComparedUse>,
     /// The number of uses in statements that were removed.
     pub gone: usize,
 }
 
 impl ArrayReport {
-    /// Returns the number of uses in a class.
+    /// Returns the number of uses with the given verdict.
     pub fn count(&self, class: UseClass) -> usize {
         self.uses.iter().filter(|used| used.class == class).count()
     }
@@ -95,12 +95,12 @@ impl ArrayReport {
         !self.is_changed() && self.uses.iter().all(|used| used.class >= UseClass::NotCompared)
     }
 
-    /// Whether its uses have to change.
+    /// Returns whether the uses of the array have to change.
     pub fn is_changed(&self) -> bool {
         !self.layout.is_same()
     }
 
-    /// Returns the report for the array of a use, creating an unchanged one if necessary.
+    /// Returns the report for the array of a use. If there is no report yet, creates one that records no change.
     pub(super) fn of_use<'a>(arrays: &'a mut BTreeMap<String, ArrayReport>, used: &ArrayUse) -> &'a mut ArrayReport {
         arrays.entry(used.array.to_string()).or_insert_with(|| ArrayReport::unknown(&used.array))
     }

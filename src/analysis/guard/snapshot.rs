@@ -21,26 +21,26 @@ use crate::source::LineColumn;
 /// The recorded form of a program.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
 pub struct Snapshot {
-    /// The units, by name, kind and file.
+    /// The program units, sorted by name, kind and file.
     pub units: Vec<UnitSnapshot>,
 }
 
 /// A program unit, subprogram or interface body.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct UnitSnapshot {
-    /// Its name with those of its hosts, lower case: `module::procedure`.
+    /// The unit's lower-case name, qualified by its hosts: `module::procedure`.
     #[serde(rename = "unit")]
     pub name: String,
-    /// `subroutine`, `module`, …
+    /// The kind of unit: `subroutine`, `module`, …
     pub kind: String,
     /// The path of the file, relative to the root of the comparison and with slashes.
     pub file: String,
     /// The dummy arguments in order.
     pub dummies: Vec<String>,
-    /// The arrays that it declares, in source order.
+    /// The arrays that the unit declares, in source order.
     pub arrays: Vec<ArrayDeclaration>,
-    /// The statements that use an array or open a loop, in source order. Two identical versions of a unit share them,
-    /// with the locations of the new one.
+    /// The statements that use an array or open a loop, in source order. If the old and new versions of a unit are
+    /// identical, they share this list, which then has the new locations.
     #[serde(deserialize_with = "shared::deserialize")]
     pub statements: Arc<Vec<StatementSnapshot>>,
     /// The number of unparsed statements. A lock file does not record it.
@@ -72,13 +72,13 @@ impl Provenance {
 pub struct ArrayDeclaration {
     /// The qualified name: `unit::name`, `module::name`, `type%component` or `/block/name`.
     pub array: String,
-    /// Its type: `real(8)`.
+    /// The element type, such as `real(8)`.
     #[serde(rename = "type", with = "shared")]
     pub type_: Arc<str>,
     /// The kind of declaration: `explicit shape`, `allocatable`, …
     #[serde(with = "shared")]
     pub kind: Arc<str>,
-    /// Its bounds as written, one per dimension.
+    /// The bounds as written, one entry per dimension.
     #[serde(flatten, with = "bounds")]
     pub bounds: Arc<[SymbolicSubscript]>,
     /// The location of the declaration.
@@ -89,21 +89,21 @@ pub struct ArrayDeclaration {
 /// A statement that uses arrays or opens a loop.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct StatementSnapshot {
-    /// A short description of its action: `b=`, `call step`, `do`.
+    /// A short description of the statement: `b=`, `call step`, `do`.
     #[serde(rename = "statement", with = "shared")]
     pub head: Arc<str>,
-    /// A hash of its text, excluding array subscripts and loop bounds.
+    /// A hash of the statement's text, excluding array subscripts and loop bounds.
     #[serde(with = "hexadecimal")]
     pub hash: u64,
     /// The number of enclosing loops.
     pub depth: u32,
-    /// The loops that it opens. Those of a one-line FORALL enclose the statement itself.
+    /// The loops that the statement opens. For a one-line FORALL, these loops enclose the statement itself.
     #[serde(default, skip_serializing_if = "ThinVec::is_empty")]
     pub loops: ThinVec<LoopBounds>,
-    /// The arrays that it uses, as written from left to right.
+    /// The array uses in the statement, from left to right.
     #[serde(default, skip_serializing_if = "ThinVec::is_empty")]
     pub uses: ThinVec<ArrayUse>,
-    /// Its inferred specifications.
+    /// The specifications that are inferred for the statement.
     #[serde(default, skip_serializing_if = "ThinVec::is_empty")]
     pub specifications: ThinVec<String>,
     /// The name of each array without a specification, and the reason.
@@ -118,9 +118,9 @@ pub struct StatementSnapshot {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
 pub struct LoopBounds {
-    /// Its variable.
+    /// The loop variable.
     pub variable: Arc<str>,
-    /// Its bounds, as `lower:upper:step`.
+    /// The loop bounds, as `lower:upper:step`.
     pub bounds: Arc<SymbolicSubscript>,
 }
 
@@ -147,9 +147,9 @@ pub struct ArrayUse {
     pub role: UseKind,
     /// The qualified name of the array.
     pub array: Arc<str>,
-    /// Its name as written, with the components that lead to it: `d%y`.
+    /// The array's name as written, with the components that lead to it: `d%y`.
     pub name: Arc<str>,
-    /// The subscripts; `None` if it is used as a whole.
+    /// The subscripts, or `None` if the whole array is used.
     pub subscripts: Option<Arc<[SymbolicSubscript]>>,
     /// The location of the reference.
     pub place: Provenance,
@@ -189,27 +189,28 @@ pub(super) fn exact<T>(items: impl ExactSizeIterator<Item = T>) -> ThinVec<T> {
 /// The ways in which an array can be used.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum UseKind {
-    /// Its value is read, element by element if the reference is an array.
+    /// The array's value is read, element by element if the reference is an array.
     Read,
-    /// It appears in a subscript.
+    /// The array appears in a subscript.
     Index,
-    /// It is assigned to.
+    /// The array is assigned to.
     Write,
-    /// It is allocated with these bounds.
+    /// The array is allocated with these bounds.
     Allocate,
-    /// It is the argument of a procedure: name, and position from 1 or keyword.
+    /// The array is an actual argument. The fields are the procedure's name, and the argument's keyword or position
+    /// (from 1).
     Argument(Arc<str>, Arc<str>),
-    /// An intrinsic function refers to one of its dimensions, from 1: `size(a, 2)`, `sum(a, dim=1)`.
+    /// An intrinsic function refers to one dimension of the array, counted from 1: `size(a, 2)`, `sum(a, dim=1)`.
     Inquiry(Arc<str>, u32),
-    /// It is an item of an I/O statement.
+    /// The array is an item of an I/O statement.
     InputOutput,
-    /// It appears in a DATA statement.
+    /// The array appears in a DATA statement.
     Data,
-    /// It appears in an EQUIVALENCE statement.
+    /// The array appears in an EQUIVALENCE statement.
     Equivalence,
-    /// It is assigned the result of RESHAPE with this shape.
+    /// The array is assigned the result of RESHAPE with this shape.
     Reshape,
-    /// It is named in an unparsed statement.
+    /// The array is named in an unparsed statement.
     NotUnderstood,
 }
 
@@ -280,7 +281,8 @@ impl ArrayUse {
 }
 
 impl Display for ArrayUse {
-    /// `read heat::temp(i,j) as t`, the last part where it has another name here.
+    /// Formats the use as `read heat::temp(i,j) as t`. The `as` part appears only if the array has a different local
+    /// name.
     fn fmt(&self, f: &mut Formatter<'_>) -> std::fmt::Result {
         write!(f, "{} {}{}", self.role, self.array, list(self.subscripts.as_deref()))?;
         if *self.name != *own_name(&self.array) { write!(f, " as {}", self.name) } else { Ok(()) }
@@ -347,7 +349,7 @@ mod bounds {
     }
 }
 
-/// Serialises a shared value as a plain one.
+/// Serialises a reference-counted value as the value itself.
 mod shared {
     use std::sync::Arc;
 

@@ -15,7 +15,7 @@ use crate::source::{LineColumn, is_name_byte};
 use crate::syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
 use crate::syntax::{Expression, Identifier, Name, NameTable, Reference, Statement, StatementId, Tree};
 
-/// The spelling of a name in a file, from some position on.
+/// The letter case of a name in a file, from a given position until the next different spelling.
 #[derive(PartialEq, Eq, Debug)]
 pub struct NameSpelling {
     text: Box<str>,
@@ -43,9 +43,9 @@ struct SpellingCollector<'t> {
     tree: &'t Tree,
     /// The current statement.
     statement: StatementId,
-    /// The path of each text, by its base.
+    /// The path of each source text, keyed by its base offset.
     paths: FxHashMap<u32, Arc<PathBuf>>,
-    /// The latest spelling of each name, by the base of the text.
+    /// The latest spelling of each name, keyed by the base offset of the source text and the name.
     latest: FxHashMap<(u32, Name), &'t [u8]>,
     found: Vec<NameSpelling>,
 }
@@ -102,8 +102,8 @@ impl ProgramSpellings {
         ProgramSpellings(all)
     }
 
-    /// Returns the last spelling of a name up to the end of a location. Falls back to a later one in that file, and
-    /// then to another file.
+    /// Returns the last spelling of a name up to the end of a location. Falls back to a later spelling in that file,
+    /// and then to a spelling in another file.
     fn nearest(&self, name: &str, place: &Location) -> Option<&str> {
         let rest = &self.0[self.0.partition_point(|one| caseless_order(&one.text, name).is_lt())..];
         let of_name = &rest[..rest.partition_point(|one| one.text.eq_ignore_ascii_case(name))];
@@ -119,7 +119,7 @@ fn caseless_order(one: &str, other: &str) -> Ordering {
     one.bytes().map(lower).cmp(other.bytes().map(lower))
 }
 
-/// Spells names for a finding.
+/// Restores the letter case of the names in a finding.
 #[derive(Clone, Copy)]
 pub struct Speller<'s> {
     /// The spellings of the new version.
@@ -129,18 +129,19 @@ pub struct Speller<'s> {
 }
 
 impl Speller<'_> {
-    /// Respells the names inside the quotes and parentheses of a sentence, using the spellings nearest to a location.
+    /// Restores the letter case of the names inside the quotes and parentheses of a sentence, using the spellings
+    /// nearest to a location.
     pub fn sentence(self, sentence: &str, place: &Location) -> String {
         respelt(sentence, |name| self.now.nearest(name, place).or_else(|| self.before.nearest(name, place)))
     }
 
-    /// Respells a qualified name such as `module::name`.
+    /// Restores the letter case of a qualified name such as `module::name`.
     pub fn identity(self, identity: &str, place: &Location) -> String {
         self.sentence(&format!("'{identity}'"), place).trim_matches('\'').to_owned()
     }
 }
 
-/// Respells the names inside the quotes and parentheses of a sentence.
+/// Restores the letter case of the names inside the quotes and parentheses of a sentence.
 fn respelt<'s>(sentence: &str, spelling: impl Fn(&str) -> Option<&'s str>) -> String {
     let mut result = String::with_capacity(sentence.len());
     let (mut is_quoted, mut depth) = (false, 0);

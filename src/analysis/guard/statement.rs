@@ -52,7 +52,7 @@ pub(super) struct ComparedStatement<'a, 's> {
     pub unit: &'s UnitSnapshot,
     /// The index of the statement in its unit.
     pub at: usize,
-    /// The old version of its unit, and its index in that unit.
+    /// The old version of the statement's unit, and the statement's index in that unit.
     pub before: Option<(&'s UnitSnapshot, usize)>,
     /// The loops of the old unit and of the new one.
     pub loops: (&'a UnitLoops<'s>, &'a UnitLoops<'s>),
@@ -62,7 +62,7 @@ pub(super) struct ComparedStatement<'a, 's> {
 struct UseContext<'a> {
     /// The loops around the old statement.
     old: &'a [&'a LoopBounds],
-    /// The loops around the new one.
+    /// The loops around the new statement.
     new: &'a [&'a LoopBounds],
     /// The change of these loops.
     change: &'a LoopChange,
@@ -177,7 +177,7 @@ impl<'s> ComparedStatement<'_, 's> {
         }
     }
 
-    /// Classifies a whole-array use that was also one before.
+    /// Classifies a use of a whole array whose old counterpart also used the whole array.
     fn whole(&self, new: &ArrayUse) -> UseVerdict {
         let layout = self.changes.layout(&new.array, 0);
         let is_grown = layout.grown.iter().any(|&grown| grown != 0);
@@ -213,8 +213,8 @@ impl<'s> ComparedStatement<'_, 's> {
         UseVerdict::new(UseClass::NotCompared, why)
     }
 
-    /// Checks that element-wise operands still conform in each dimension. `a = b` does not if the dimensions of only
-    /// one were swapped.
+    /// Checks that the operands of an array expression still conform in each dimension. For example, `a = b` no longer
+    /// conforms if the dimensions of `a` were swapped but those of `b` were not.
     fn conformity(&self, old: &'s StatementSnapshot, pairs: &HashMap<usize, usize>, verdicts: &mut [UseVerdict]) {
         let uses = &self.statement().uses;
         let is_elementwise = |used: &ArrayUse| match used.role {
@@ -250,7 +250,7 @@ impl<'s> ComparedStatement<'_, 's> {
         }
     }
 
-    /// Returns the dimensions that a use runs over.
+    /// Returns how the dimensions that a section or whole-array use spans have changed.
     fn run(&self, old: &ArrayUse, new: &ArrayUse) -> Option<ElementwiseShape> {
         let rank = new
             .subscripts
@@ -278,8 +278,8 @@ impl<'s> ComparedStatement<'_, 's> {
         Some(ElementwiseShape { now: now.collect(), grown, before: before.len() })
     }
 
-    /// Compares the old and new specifications. They decide for subscripts that were rewritten, and may reveal a change
-    /// where the subscripts look right.
+    /// Compares the old and new specifications. The comparison determines the verdict for subscripts that were
+    /// rewritten, and may reveal a change where the subscripts look right.
     fn by_regions(&self, verdicts: &mut [UseVerdict]) -> Vec<Suspicion> {
         let mut suspicions = Vec::new();
         let Some((old_unit, old_at)) = self.before else { return suspicions };
@@ -312,8 +312,8 @@ impl<'s> ComparedStatement<'_, 's> {
         suspicions
     }
 
-    /// Builds the report for a specification that is not the transformed old one. It blames the uses whose index in a
-    /// new dimension differs from most uses in the unit, or else the whole statement.
+    /// Builds the report for a new specification that the layout change does not explain. The report blames the uses
+    /// whose index in a new dimension differs from most uses in the unit, or else the whole statement.
     fn suspicion(&self, used: &ArrayUse, before: &Specified, now: &Specified, layout: &Layout) -> Suspicion {
         let notes = vec![format!("old specification: '{}'", before.text), format!("new specification: '{}'", now.text)];
         let mut reported: Vec<ComparedUse> = Vec::new();
@@ -338,8 +338,8 @@ impl<'s> ComparedStatement<'_, 's> {
         Suspicion { used: used.clone(), unit: self.unit.name.clone(), reported }
     }
 
-    /// Returns the uses of an array in this unit whose index in a new dimension has the majority's variable but a
-    /// different offset.
+    /// Returns the uses of an array in this unit whose index in a new dimension differs by a constant from the most
+    /// common index there, such as `k+1` among many `k`.
     fn odd_ones(&self, array: &str, layout: &Layout) -> Vec<(&'s ArrayUse, usize)> {
         let uses =
             || self.unit.statements.iter().flat_map(|statement| &statement.uses).filter(|used| *used.array == *array);
@@ -396,14 +396,14 @@ impl<'s> ComparedStatement<'_, 's> {
     }
 }
 
-/// The dimensions that a use runs over, as a section or a whole array.
+/// The dimensions that a section or whole-array use spans, before and after the change.
 #[derive(PartialEq, Eq)]
 struct ElementwiseShape {
-    /// For each dimension in order, its index among the dimensions that the old use ran over.
+    /// For each dimension that the new use spans, its index among the dimensions that the old use spanned.
     now: Vec<Option<usize>>,
     /// The number of elements that each dimension gained.
     grown: Vec<i64>,
-    /// The number of dimensions that the old use ran over.
+    /// The number of dimensions that the old use spanned.
     before: usize,
 }
 
@@ -415,7 +415,7 @@ pub(super) struct Suspicion {
 }
 
 impl Suspicion {
-    /// Reports the array, unless an already reported use that flows to the statement may be the cause.
+    /// Reports the array, unless the same unit already has a suspicious use of the array that may be the cause.
     pub fn report(self, arrays: &mut BTreeMap<String, ArrayReport>) {
         let array = ArrayReport::of_use(arrays, &self.used);
         let is_suspicious = |used: &ComparedUse| used.class < UseClass::NotCompared && used.unit == self.unit;

@@ -60,7 +60,7 @@ fn compared(before: &str, now: &str) -> ProgramComparison {
     compare(snapshot(&[("a.f90", before)]), snapshot(&[("a.f90", now)]))
 }
 
-/// The suspicious and the doubtful uses: line, class and sentence.
+/// Returns the line, verdict and message of each use that is suspicious or cannot be compared.
 fn reported(comparison: &ProgramComparison) -> Vec<(u32, UseClass, String)> {
     let uses = comparison.arrays.iter().flat_map(|array| &array.uses).filter(|used| used.class < UseClass::Follows);
     let mut reported: Vec<_> = uses

@@ -16,21 +16,21 @@ use crate::analysis::stencil::spec::{Region, RegionConstant, RegionDeclaration, 
 use crate::region::{Direction, Interval};
 use crate::source::LineColumn;
 
-/// The replacement for a comment.
+/// The new text for a specification comment.
 #[derive(Clone, Debug)]
 pub struct NewText {
     /// The location of the comment.
     pub place: CommentPlace,
-    /// The text, from its keyword on.
+    /// The new text, from the keyword onward.
     pub text: String,
-    /// The region variable that it declares, if it declares one.
+    /// The region variable that the comment declares, if any.
     pub declared: Option<String>,
 }
 
-/// A connected group of region variables and comments, with their changes.
+/// An update to a group of region variables and specification comments that depend on each other.
 #[derive(Clone, Debug)]
 pub struct Renewal {
-    /// The replacements.
+    /// The new texts of the comments that change.
     pub texts: Vec<NewText>,
     /// The comments that must hold afterwards, as indices (file, comment).
     pub comments: Vec<(usize, usize)>,
@@ -38,7 +38,7 @@ pub struct Renewal {
     pub vanishing: Vec<(CommentPlace, String)>,
 }
 
-/// Returns the region variables that may change, each with its connected group.
+/// Returns an update for each connected group of comments whose region variables may have to change.
 pub fn renewals(files: &[FileComments], judgement: &UseOutcomes<'_>) -> Vec<Renewal> {
     let network = Network::new(files);
     let mut seen: BTreeSet<usize> = BTreeSet::new();
@@ -59,9 +59,9 @@ struct Network<'f> {
     /// Each comment, with the index of its file and its index in that file.
     comments: Vec<(usize, usize, &'f SpecificationComment)>,
     regions: BTreeMap<&'f RegionVariableId, Vec<&'f RecordedRegion>>,
-    /// The comments and the region variables that name a region variable.
+    /// For each region variable, the comments and the other region variables that mention it.
     naming: BTreeMap<&'f RegionVariableId, (Vec<usize>, Vec<&'f RegionVariableId>)>,
-    /// The comments on an array of a computation.
+    /// For each array of each computation, the comments that describe it.
     on: BTreeMap<(usize, (LineColumn, &'f str)), Vec<usize>>,
 }
 
@@ -174,18 +174,19 @@ fn key(file: usize, read: &ReadArray) -> (usize, (LineColumn, &str)) {
 /// A renumbering of the dimensions in regions.
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct Renumbering {
-    /// For each old dimension, its current number from 0 and the dimension that it follows, or `None` if it was
-    /// removed.
+    /// For each old dimension, its current number from 0 and the corresponding dimension of the left side. A removed
+    /// dimension has `None`.
     now: Vec<Option<(usize, FollowedDimension)>>,
-    /// The new dimensions, from 0, in which every read has offset 0, each with the dimension that it follows.
+    /// The new dimensions, from 0, in which every read has offset 0, each with the corresponding dimension of the left
+    /// side.
     pointed: Vec<(usize, FollowedDimension)>,
 }
 
-/// A region names a dimension that its array never had.
+/// The error for a region that names a dimension that the old array did not have.
 struct NoSuchDimension;
 
 impl Renumbering {
-    /// Derives the renumbering from a change of layout and the reads of the array. Returns `None` if no constant
+    /// Derives the renumbering from a change of layout and the reads of the array. Returns `None` if no region constant
     /// describes a new dimension, or if the reads in one dimension follow several dimensions of the left side.
     fn new(layout: &Layout, read: &ReadArray) -> Option<Self> {
         if read.followed.contains(&FollowedDimension::Several) {
@@ -257,7 +258,8 @@ impl Renumbering {
     }
 }
 
-/// Sets the `along` attribute of a constant to the followed dimension, unless its offsets are free.
+/// Sets the `along` attribute of a region constant to the dimension of the left side that the reads use, unless the
+/// constant is `free`.
 fn following(constant: RegionConstant, followed: FollowedDimension) -> RegionConstant {
     let direction = match followed {
         FollowedDimension::Along(dimension) => Direction::Along(dimension),
@@ -269,7 +271,8 @@ fn following(constant: RegionConstant, followed: FollowedDimension) -> RegionCon
     }
 }
 
-/// Returns whether a region is pointed in the new dimensions through a region variable whose declaration changes too.
+/// Returns whether every term of a region has a region variable as a factor. The updated declarations of those
+/// variables then supply `pointed` for the new dimensions.
 fn is_pointed(region: &Region) -> bool {
     match region {
         Region::Variable(_) => true,
@@ -279,7 +282,8 @@ fn is_pointed(region: &Region) -> bool {
     }
 }
 
-/// Returns the lowest dimension of a factor, by which factors are ordered; region variables come first.
+/// Returns the lowest dimension that a region constrains, as the key for sorting the factors of a product. Region
+/// variables sort first.
 fn lowest_dimension(region: &Region) -> usize {
     match region {
         Region::Variable(_) => 0,

@@ -1,4 +1,4 @@
-//! Decides whether one use follows the change of its array.
+//! Decides whether one use of an array was updated correctly for the array's new layout.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +12,7 @@ use crate::diagnostics::counts::counted;
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct UseVerdict {
     pub class: UseClass,
-    /// The message, which is empty if the use follows the change.
+    /// The message, which is empty if the use was updated correctly.
     pub why: String,
     /// The index of each wrong subscript, from 0, with a label that gives the expected subscript.
     pub subscripts: Vec<(usize, String)>,
@@ -93,7 +93,7 @@ pub struct Pair<'s> {
     pub layout: &'s Layout,
     /// The old and new bounds of the array's declaration or allocations, where they are known.
     pub bounds: (&'s [SymbolicSubscript], &'s [SymbolicSubscript]),
-    /// How the loops around it changed.
+    /// How the loops around the use changed.
     pub loops: &'s LoopChange,
     /// The changed arrays that appear in the subscripts. Their uses are classified separately.
     pub in_subscripts: &'s [&'s str],

@@ -23,9 +23,9 @@ use crate::workspace::{FileView, SummaryLookup, analyse_branches};
 /// The options of the analysis for editors.
 #[derive(Clone, Debug)]
 pub struct AssistOptions {
-    /// The options of `check`.
+    /// The options for checking specifications, as in the `check` command.
     pub check: CheckOptions,
-    /// The marker of comments that are to be inserted.
+    /// The marker character of inserted specification comments, such as the `=` in `!= stencil`.
     pub marker: char,
     /// The maximum length of an inserted line.
     pub line_length: Option<usize>,
@@ -40,7 +40,7 @@ pub struct AssistOutcome {
     pub computations: Vec<AssistedComputation>,
     /// The attached specifications of the input file, in source order.
     pub specifications: Vec<WrittenSpecification>,
-    /// Every mention of a region variable in the named file.
+    /// Every mention of a region variable in the input file.
     pub regions: Vec<RegionMention>,
     /// The first and last line of each multi-line statement and specification, in source order.
     pub blocks: Vec<(u32, u32)>,
@@ -49,8 +49,9 @@ pub struct AssistOutcome {
 }
 
 impl AssistOutcome {
-    /// Adds the items that only a further configuration has. An insertion is withdrawn if that configuration compiles
-    /// its statement and proposes another one.
+    /// Merges in the results for another preprocessor configuration, adding the items that only that configuration has.
+    /// A proposed insertion is withdrawn if that configuration compiles the statement but does not propose the same
+    /// lines.
     fn add_configuration(&mut self, view: &FileView<'_>, further: AssistOutcome) {
         for known in self.computations.iter_mut().filter(|one| view.is_active(view.path(), one.location.start.line)) {
             let counterpart = further.computations.iter().find(|other| other.location.start == known.location.start);
@@ -79,11 +80,11 @@ fn add_new<T>(known: &mut Vec<T>, further: Vec<T>, position: fn(&T) -> LineColum
 /// An array computation.
 #[derive(Clone, Debug)]
 pub struct AssistedComputation {
-    /// The statement.
+    /// The location of the assignment.
     pub location: Location,
     /// The enclosing unit, as `module::procedure`.
     pub unit: String,
-    /// The arrays that it reads, in the order of their first reads.
+    /// The arrays that the computation reads, in the order of their first reads.
     pub arrays: Vec<AssistedArray>,
     /// The comments that can be inserted for the arrays without a specification.
     pub insertions: Vec<LineInsertion>,
@@ -92,22 +93,22 @@ pub struct AssistedComputation {
 /// An array that a computation reads.
 #[derive(Clone, Debug)]
 pub struct AssistedArray {
-    /// Its name as spelt in the first read.
+    /// The array's name as spelt in the first read.
     pub name: String,
-    /// Its reads, or none if they cannot be described.
+    /// The reads of the array. The list is empty if no specification can describe them.
     pub reads: Vec<AssistedRead>,
     /// Whether no element is read twice.
     pub read_once: bool,
     /// The inferred specifications, one per line.
     pub specifications: Vec<String>,
-    /// The reason why nothing is inferred.
+    /// The reason why no specification is inferred for the array.
     pub reason: Option<&'static str>,
 }
 
 /// A read of an array, relative to the element that is written.
 #[derive(Clone, Debug)]
 pub struct AssistedRead {
-    /// The reference.
+    /// The location of the array reference.
     pub location: Location,
     /// The offset in each dimension, or `None` if the index is not an offset.
     pub offsets: Vec<Option<i64>>,
@@ -118,35 +119,35 @@ pub struct AssistedRead {
 /// A specification in a comment.
 #[derive(Clone, Debug)]
 pub struct WrittenSpecification {
-    /// The location, from its keyword to its end.
+    /// The location of the specification, from its keyword to its end.
     pub location: Location,
-    /// Its text, on one line.
+    /// The text of the specification, joined into one line.
     pub text: String,
-    /// The statement below it.
+    /// The location of the statement below the specification.
     pub statement: Location,
-    /// The lower-case names of its arrays.
+    /// The lower-case names of the arrays that the specification describes.
     pub arrays: Vec<String>,
 }
 
-/// A region variable where it is declared or used.
+/// One occurrence of a region variable: its declaration or a use.
 #[derive(Clone, Debug)]
 pub struct RegionMention {
     /// The variable.
     pub variable: RegionVariable,
-    /// The location of its name.
+    /// The location of the variable's name.
     pub location: Location,
-    /// Whether it is declared here.
+    /// Whether this occurrence is the declaration.
     pub is_declaration: bool,
-    /// The file in which it is declared.
+    /// The file that declares the variable.
     pub file: PathBuf,
 }
 
-/// A region variable, the same for all of its mentions.
+/// The identity of a region variable, which is equal for all occurrences of that variable.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct RegionVariable {
-    /// Its name in lower case.
+    /// The variable's name, in lower case.
     pub name: String,
-    /// Its scope: the module that exports it, or the location of its declaration.
+    /// The variable's scope: the module that exports it, or the location of its declaration.
     pub scope: String,
 }
 
@@ -161,7 +162,7 @@ pub struct Assist {
 
 impl Analysis for Assist {
     const NAME: &'static str = "server";
-    /// Its rules are those of `check`.
+    /// Empty, because this analysis reports the same rules as `check`.
     const RULES: &'static [&'static Rule] = &[];
     type Options = AssistOptions;
     type Summary = FileFunctions;
@@ -213,7 +214,7 @@ impl Analysis for Assist {
 }
 
 impl Assist {
-    /// Returns the options that it shares with the other analyses of stencils.
+    /// Returns the options that this analysis shares with the other stencil analyses.
     pub fn options(&self) -> &StencilOptions {
         &self.stencils.options
     }
@@ -227,7 +228,7 @@ impl Assist {
     }
 }
 
-/// Returns the computations of the named file, with the `lines` that can be inserted for each.
+/// Returns the computations of the input file, with the `lines` that can be inserted for each.
 fn computations(input: CheckInput<'_>, lines: impl Fn(&Inference) -> Vec<LineInsertion>) -> Vec<AssistedComputation> {
     let tree = input.scopes.tree;
     let inferred: HashMap<_, &InferredComputation> =
@@ -248,7 +249,7 @@ fn computations(input: CheckInput<'_>, lines: impl Fn(&Inference) -> Vec<LineIns
     found
 }
 
-/// Decodes an index as an offset, if it is one.
+/// Decodes an encoded index as an offset from a loop variable, or returns `None` for a fixed index.
 fn offset(index: i64) -> Option<i64> {
     match DecodedIndex::decode(index) {
         DecodedIndex::Offset(_, offset) => Some(offset),
@@ -300,7 +301,7 @@ fn arrays(
     computation.arrays.iter().map(assisted).collect()
 }
 
-/// Returns a specification of the named file.
+/// Converts an attached specification for display, or returns `None` if it is not in the input file.
 fn written(input: CheckInput<'_>, attached: &Attached) -> Option<WrittenSpecification> {
     let texts = &input.scopes.tree.source.texts;
     let span = whole_span(&attached.text);
@@ -312,7 +313,7 @@ fn written(input: CheckInput<'_>, attached: &Attached) -> Option<WrittenSpecific
     })
 }
 
-/// Returns the text of a specification with single blanks.
+/// Returns the text of a specification on one line, with each run of blanks reduced to one blank.
 fn one_line(text: &SpecificationText) -> String {
     let words: Vec<String> = String::from_utf8_lossy(&text.text).split_whitespace().map(str::to_owned).collect();
     words.join(" ")
@@ -338,8 +339,8 @@ fn region_mentions(scopes: &RegionScopes<'_>, specifications: &Specifications) -
     found
 }
 
-/// Collects the uses of region variables in a region, given its text, its unit and the number of specifications before
-/// it.
+/// Collects the uses of region variables in a region expression. The expression is located by its comment text, its
+/// program unit, and the number of specification comments before it.
 fn uses(
     scopes: &RegionScopes<'_>,
     region: &Region,

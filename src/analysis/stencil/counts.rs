@@ -22,7 +22,7 @@ impl Additive for CheckCounts {
 }
 
 impl CheckCounts {
-    /// `12 specifications, 9 hold`.
+    /// Returns a summary such as `12 specifications, 9 hold`.
     pub fn sentence(&self) -> String {
         let specifications = counted(self.checked, "specification");
         match self.checked {
@@ -40,7 +40,7 @@ pub struct InferenceCounts {
     computations: usize,
     /// Computations with at least one specification.
     specified_computations: usize,
-    /// Computations with a specification for every array that has a stencil shape.
+    /// Computations with a specification for every array, except arrays that are read only at fixed indices.
     fully_specified: usize,
     /// Computations without an index that is non-linear, read from an array or computed by a function.
     linear_computations: usize,
@@ -67,7 +67,7 @@ impl Additive for InferenceCounts {
 }
 
 impl InferenceCounts {
-    /// Returns the counts of one file, without those of the edit.
+    /// Returns the counts for one file, except the number of inserted lines.
     pub fn new(inference: &Inference) -> Self {
         let computations = &inference.computations;
         let mut unspecified = BTreeMap::new();
@@ -85,7 +85,7 @@ impl InferenceCounts {
         }
     }
 
-    /// `12 specifications for 9 of 10 array computations, 2 arrays without one`.
+    /// Returns a summary such as `12 specifications for 9 of 10 array computations, 2 arrays without one`.
     pub fn sentence(&self) -> String {
         let text = format!(
             "{} for {} of {}",

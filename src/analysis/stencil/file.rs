@@ -16,11 +16,12 @@ use crate::workspace::{FileView, SummaryLookup};
 /// The options that all stencil analyses share.
 #[derive(Clone, Debug)]
 pub struct StencilOptions {
-    /// Whether to do as the paper and CamFort do, without section 6 of docs/semantics.md.
+    /// Whether to reproduce the behaviour of the paper and of CamFort, without the extensions in section 6 of
+    /// docs/semantics.md.
     pub paper: bool,
     /// Whether to omit inferred specifications that consist only of `pointed`.
     pub nontrivial: bool,
-    /// Whether to specify fixed indices even in a dimension where every read has one.
+    /// Whether to infer `fixed` regions even for a dimension in which every read has a fixed index.
     pub fixed: bool,
     /// Whether to infer an upper bound when the index of one dimension is unknown.
     pub partial_dimensions: bool,
@@ -28,7 +29,7 @@ pub struct StencilOptions {
     pub lists_reads: bool,
     /// The solver that compares code with specifications.
     pub solver: DecisionProcedure,
-    /// The rules that comments can name.
+    /// The rules that `allow` comments can name.
     pub rules: Registry,
     /// The severities of the rules.
     pub levels: Levels,
@@ -81,14 +82,14 @@ pub struct Stencils {
     regions: RegionsByFile,
 }
 
-/// The summary of a file for other files is the reads of its functions.
+/// Supplies the read summaries of the procedures in other files.
 impl Library for SummaryLookup<'_, FileFunctions> {
     fn functions_of(&self, file: &Path) -> Option<std::sync::Arc<FileFunctions>> {
         self.of_file(file)
     }
 }
 
-/// Returns the summary of a file.
+/// Returns the read summaries of a file's procedures, for use by other files.
 pub fn summarise(view: &FileView<'_>, others: &SummaryLookup<'_, FileFunctions>) -> FileFunctions {
     computations::file_functions(view.tree(), view.names(), others)
 }
@@ -104,7 +105,7 @@ impl Stencils {
         self.decided.before(self.options.solver.solver())
     }
 
-    /// Finds the requested computations of a file, and its comments.
+    /// Finds the specification comments of a file and the requested computations.
     pub fn file<'v>(
         &'v self,
         view: &'v FileView<'v>,
@@ -129,7 +130,7 @@ impl Stencils {
         StencilFile { view, modules, specifications, computations, inference, paper: self.options.paper }
     }
 
-    /// Finds only the comments of a file.
+    /// Finds the specification comments of a file, without analysing its computations.
     pub fn comments<'v>(&'v self, view: &'v FileView<'v>, context: &'v Context<'_, FileFunctions>) -> StencilFile<'v> {
         let modules = ModuleRegions::new(context.project, &self.regions);
         let specifications = attach::specifications(view.tree(), view.names(), modules);
@@ -150,7 +151,7 @@ pub struct StencilFile<'v> {
 }
 
 impl StencilFile<'_> {
-    /// Returns the resolver for its region variables.
+    /// Returns the resolver for the file's region variables.
     pub fn scopes(&self) -> RegionScopes<'_> {
         RegionScopes {
             tree: self.view.tree(),

@@ -81,7 +81,7 @@ fn fixed_record(dimension: usize, code: i64, names: &ConstantNames) -> FixedReco
     }
 }
 
-/// Returns the ranges of a product of intervals.
+/// Converts a product of intervals to JSON records, one per dimension.
 pub fn range_records(scheme: &IntervalScheme, names: &ConstantNames) -> Vec<RangeRecord> {
     let record = |(dimension, component): (usize, &Component<Interval>)| match component {
         Component::Every => RangeRecord::Every(()),

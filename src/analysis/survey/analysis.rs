@@ -43,7 +43,8 @@ impl Analysis for Survey {
         survey(tree, view.bytes(), &computations, self.options.paper)
     }
 
-    /// An assignment is classified once, in the first configuration that has it.
+    /// Merges the results of all preprocessor configurations. Each assignment is counted once, in the first
+    /// configuration that contains it.
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> FileSurvey) -> FileSurvey {
         let mut merged = analyse(view);
         let place = |assignment: &Assignment| (assignment.unit.clone(), assignment.line, assignment.column);

@@ -1,8 +1,9 @@
-//! The classes of the study (paper, section 2.1). `docs/survey.md` defines each with an example.
+//! The classes into which the survey sorts array computations (paper, section 2.1). `docs/survey.md` defines each class
+//! with an example.
 
 use serde::{Deserialize, Serialize};
 
-/// Defines an enum of classes. Each has a name for reports, data and partial results, and a description.
+/// Defines an enum of classes. Each class has a name for reports, data and partial results, and a description.
 macro_rules! classes {
     ($(#[$about:meta])* $name:ident { $($variant:ident = $text:literal: $phrase:literal,)+ }) => {
         $(#[$about])*
@@ -16,10 +17,10 @@ macro_rules! classes {
         }
 
         impl $name {
-            /// Every class, in the order of tables.
+            /// Every class, in the order in which tables list them.
             pub const ALL: &'static [$name] = &[$($name::$variant),+];
 
-            /// Returns the name in reports and data.
+            /// Returns the name that reports and machine-readable output use.
             pub fn name(self) -> &'static str {
                 match self {
                     $($name::$variant => $text,)+
@@ -99,7 +100,7 @@ classes! {
 }
 
 classes! {
-    /// The class of a specification, by its constants other than `pointed` (paper, section 7).
+    /// The class of a specification, by its region constants other than `pointed` (paper, section 7).
     Action {
         AllPointed = "all-pointed": "pointed only",
         Single = "single-action": "one region other than pointed, such as forward",
@@ -137,48 +138,50 @@ impl RightClass {
     }
 }
 
-/// The classes of one array in one computation. Every table of section 2 is a sum over categories.
+/// The classes of one array in one computation. Every table in section 2 of the paper is computed from the counts of
+/// these categories.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct Category {
-    /// The left side.
+    /// The class of the left side.
     pub left: LeftClass,
-    /// The reads.
+    /// The class of the array's reads.
     pub right: RightClass,
-    /// The contiguity, if the pattern is static.
+    /// Whether the offsets are contiguous. It is `None` unless all offsets are constant.
     pub contiguity: Option<Contiguity>,
-    /// The position, if the pattern is static.
+    /// The position of the reads relative to the origin. It is `None` unless all offsets are constant.
     pub position: Option<Position>,
-    /// The reuse of elements, if the pattern is static.
+    /// Whether an element is read twice. It is `None` unless all offsets are constant.
     pub reuse: Option<Reuse>,
-    /// The relation between the sides, if the pattern is static and the left side has a known form.
+    /// The relation between the induction variables of the two sides. It is `None` unless all offsets are constant and
+    /// the left side has a known form.
     pub relation: Option<Relation>,
     /// Whether the offsets differ from the written ones, because the left side has an offset too.
     pub relativised: bool,
 }
 
 impl Category {
-    /// Hypothesis 1: the pattern is static.
+    /// Tests the paper's hypothesis 1: the reads are static, meaning that their offsets are constant.
     pub fn is_static(&self) -> bool {
         self.right.is_static()
     }
 
-    /// Hypothesis 2: static and contiguous.
+    /// Tests the paper's hypothesis 2: the offsets are constant and contiguous.
     pub fn is_contiguous(&self) -> bool {
         self.is_static() && self.contiguity == Some(Contiguity::Contiguous)
     }
 
-    /// Tests hypothesis 3: the pattern is static and contiguous, and touches or adjoins the origin.
+    /// Tests the paper's hypothesis 3: the offsets are constant and contiguous, and include or adjoin the origin.
     pub fn is_near(&self) -> bool {
         self.is_contiguous() && self.position != Some(Position::Away)
     }
 
-    /// Hypothesis 4: neighbourhood indices on both sides, which agree.
+    /// Tests the paper's hypothesis 4: both sides have neighbourhood indices, and their induction variables agree.
     pub fn is_stencil(&self) -> bool {
         let agree = self.relation.is_some_and(|relation| relation != Relation::Inconsistent);
         self.left.is_neighbourhood() && self.right.is_neighbourhood() && agree
     }
 
-    /// Hypothesis 5: static, and no subscripts are repeated.
+    /// Tests the paper's hypothesis 5: the offsets are constant, and no element is read twice.
     pub fn is_read_once(&self) -> bool {
         self.is_static() && self.reuse == Some(Reuse::Once)
     }

@@ -15,8 +15,8 @@ type Scan = (Axis, i64);
 pub struct ReadClasses {
     /// The classes.
     pub category: Category,
-    /// The canonical text of the offsets, for a neighbourhood pattern whose reads agree on the direction of each
-    /// dimension.
+    /// The canonical text of the offsets, such as `(-1) (0) (1)`. It is present only for neighbourhood reads that agree
+    /// on the loop variable of each dimension.
     pub shape: Option<String>,
 }
 
@@ -47,8 +47,8 @@ pub fn right_class(reads: &[FormedRead]) -> RightClass {
     }
 }
 
-/// Classifies the reads of one array relative to the left side. If the name may not be an array, only that fact is
-/// recorded.
+/// Classifies the reads of one array relative to the left side. If the name is not known to be an array, only that fact
+/// is recorded.
 pub fn classify(left: Option<&[IndexForm]>, reads: &[FormedRead], is_array: bool) -> ReadClasses {
     let right = if is_array { right_class(reads) } else { RightClass::Other };
     let left_class = left_class(left);
@@ -85,12 +85,13 @@ pub fn classify(left: Option<&[IndexForm]>, reads: &[FormedRead], is_array: bool
     ReadClasses { category, shape }
 }
 
-/// Returns the number of references to the array, as they are written.
+/// Returns the number of distinct references to the array. A reference counts once even if its subscripts have several
+/// values.
 pub fn references(reads: &[FormedRead]) -> usize {
     reads.iter().map(|read| (read.span.start, read.span.end, read.ordinal)).collect::<BTreeSet<_>>().len()
 }
 
-/// The index forms that occur.
+/// The index forms that occur in the reads of one array.
 struct Forms {
     neighbour: bool,
     affine: bool,

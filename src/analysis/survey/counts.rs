@@ -1,5 +1,5 @@
-//! Exact counts for a file, a package or a study. Addition is associative and commutative, and the empty counts are its
-//! identity.
+//! Exact counts for a file, a package or several packages. Addition is associative and commutative, and the empty
+//! counts are its identity.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ pub type Histogram<K> = BTreeMap<K, u64>;
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Counts {
-    /// Their sizes, and the share that was parsed.
+    /// The sizes of the files, and how much of them was parsed.
     #[serde(flatten)]
     pub sizes: Sizes,
     /// Assignments to which arrays flow.
@@ -25,7 +25,7 @@ pub struct Counts {
     /// Array computations by their classes.
     #[serde(with = "pairs")]
     pub categories: Histogram<Category>,
-    /// Array computations by their specification outcome.
+    /// Array computations by the kind of specification inferred, or the reason why there is none.
     #[serde(with = "pairs")]
     pub outcomes: Histogram<SpecificationOutcome>,
     /// Array computations by the number of dimensions.
@@ -135,7 +135,7 @@ fn add<K: Ord + Clone>(sum: &mut Histogram<K>, other: &Histogram<K>) {
     }
 }
 
-/// The counts of packages by their names.
+/// The results of a survey: the counts of each package, keyed by package name.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Study {
     /// The packages.
@@ -148,7 +148,7 @@ impl Study {
         self.packages.entry(package.to_owned()).or_default().add(counts);
     }
 
-    /// Adds another study.
+    /// Adds the counts of another set of packages.
     pub fn merge(&mut self, other: &Study) {
         other.packages.iter().for_each(|(package, counts)| self.add(package, counts));
     }
@@ -160,8 +160,8 @@ impl Study {
         total
     }
 
-    /// Returns the mean of all packages with equal weights, so its percentages are the means of theirs. Empty packages
-    /// are excluded.
+    /// Returns the mean of all packages with equal weights, so that each percentage is the mean of the packages'
+    /// percentages. Empty packages are excluded.
     pub fn mean(&self) -> Counts {
         let mut mean = Counts::default();
         self.packages.values().for_each(|counts| mean.add(&counts.normalized()));

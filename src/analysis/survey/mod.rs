@@ -2,7 +2,8 @@
 //!
 //! - *assignment*: an assignment that receives array reads, and is in a loop or assigns a whole array or section;
 //! - *array computation*: an assignment paired with one array that flows to it. This is the unit that is counted;
-//! - *category*: the classes of one computation. Every table of section 2 is a sum over categories;
+//! - *category*: the classes of one computation. Every table in section 2 of the paper is computed from the counts of
+//!   categories;
 //! - *package*: files that are analysed together and share their modules;
 //! - *study*: the counts of some packages.
 //!
@@ -38,49 +39,49 @@ use crate::syntax::Tree;
 /// The survey's results for one file.
 #[derive(Clone, Debug, Default)]
 pub struct FileSurvey {
-    /// Its size.
+    /// The size of the file.
     pub sizes: Sizes,
-    /// Its assignments in source order.
+    /// The file's assignments, in source order.
     pub assignments: Vec<Assignment>,
 }
 
 /// One assignment with the arrays that flow to it.
 #[derive(Clone, Debug)]
 pub struct Assignment {
-    /// Its line, from 1.
+    /// The line of the assignment, from 1.
     pub line: u32,
-    /// Its column, from 1.
+    /// The column of the assignment, from 1.
     pub column: u32,
     /// The program unit, as `module::procedure`.
     pub unit: String,
-    /// Whether `infer` treats it as a root, because an index on the right has an induction variable.
+    /// Whether `infer` treats the assignment as a root, because an index on the right has an induction variable.
     pub is_root: bool,
-    /// Number of further assignments that flow to it.
+    /// Number of other assignments whose values flow to this assignment.
     pub flow_length: u32,
     /// One computation per array, in the order of their first reads.
     pub arrays: Vec<ArrayRow>,
 }
 
-/// One array computation.
+/// One array computation: one of the arrays that an assignment reads.
 #[derive(Clone, Debug)]
 pub struct ArrayRow {
-    /// The array as spelt.
+    /// The array's name as spelt in the source.
     pub array: String,
-    /// Its classes.
+    /// The classes of the computation.
     pub category: Category,
-    /// Number of dimensions (of the longest list of indices).
+    /// Number of dimensions, taken from the read with the most subscripts.
     pub dimensionality: u32,
-    /// Number of references to it.
+    /// Number of references to the array.
     pub subscripts: u32,
     /// The canonical text of the offsets of a neighbourhood pattern. [`points`] parses it.
     pub shape: Option<String>,
-    /// The specification outcome.
+    /// The kind of specification that is inferred, or the reason why there is none.
     pub outcome: SpecificationOutcome,
     /// The specifications: none, one, or two bounds.
     pub specifications: Vec<SpecificationClass>,
 }
 
-/// Classifies the computations of one file. `paper` is whether they were found as in the paper and CamFort.
+/// Classifies the computations of one file. `paper` is whether the computations were found as in the paper and CamFort.
 pub fn survey(tree: &Tree, bytes: &[u8], computations: &[FormedComputation], paper: bool) -> FileSurvey {
     let places = InsertionPoints::new(tree, computations.iter().map(|formed| &formed.computation));
     FileSurvey {

@@ -25,7 +25,7 @@ pub enum SpecificationOutcome {
 }
 
 impl SpecificationOutcome {
-    /// Returns every outcome, in the order of tables.
+    /// Returns every outcome, in the order in which tables list them.
     pub fn all() -> impl Iterator<Item = SpecificationOutcome> {
         let specified = [
             SpecificationOutcome::Exact,
@@ -36,7 +36,7 @@ impl SpecificationOutcome {
         specified.into_iter().chain(Reason::ALL.into_iter().map(SpecificationOutcome::Nothing))
     }
 
-    /// Returns the name in reports and data.
+    /// Returns the name that reports and machine-readable output use.
     pub fn name(self) -> &'static str {
         match self {
             SpecificationOutcome::Exact => "exact",
@@ -73,22 +73,22 @@ impl TryFrom<String> for SpecificationOutcome {
     }
 }
 
-/// One specification of one array: an exact one or a bound.
+/// The classification of one specification of one array.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct SpecificationClass {
-    /// Whether it is a `stencil`, as opposed to an `access`.
+    /// Whether the specification is a `stencil`, as opposed to an `access`.
     pub is_stencil: bool,
-    /// Exact or a bound.
+    /// Whether the specification is exact, an upper bound or a lower bound.
     pub bound: Bound,
     /// Whether nothing is read twice.
     pub read_once: bool,
-    /// Its constants.
+    /// The class of the specification by the region constants that it uses.
     pub action: Action,
-    /// Whether one of them is `nonpointed`.
+    /// Whether any region constant is `nonpointed`.
     pub has_hole: bool,
-    /// How often `*` occurs.
+    /// The number of `*` operators in the region.
     pub products: u32,
-    /// How often `+` occurs.
+    /// The number of `+` operators in the region.
     pub sums: u32,
 }
 
@@ -132,7 +132,7 @@ pub fn outcome(specifications: &[SpecificationClass]) -> SpecificationOutcome {
 struct Operators {
     products: u32,
     sums: u32,
-    /// Constants other than `pointed` and `fixed`.
+    /// The number of region constants other than `pointed` and `fixed`.
     actions: u32,
     has_hole: bool,
 }

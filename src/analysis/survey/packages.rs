@@ -12,16 +12,17 @@ use crate::workspace::discovery::{self, DiscoveredFiles, Exclusions};
 /// Files that are analysed together.
 #[derive(Debug)]
 pub struct Package {
-    /// The name of its directory, or the whole path if that name is ambiguous.
+    /// The name of the package's directory, or the whole path if that name is ambiguous.
     pub name: String,
-    /// Its directory.
+    /// The package's directory.
     pub directory: PathBuf,
-    /// Its files by path.
+    /// The package's files, sorted by path.
     pub files: Vec<PathBuf>,
 }
 
 impl Package {
-    /// Returns the name of one of its files in results, which does not depend on the package's location.
+    /// Returns the name that identifies a file of the package in results. The name does not depend on the package's
+    /// location.
     pub fn name_of(&self, file: &Path) -> FileName {
         let below = file.strip_prefix(&self.directory).unwrap_or(file);
         let parts = below.components().map(|part| part.as_os_str().to_string_lossy());
@@ -38,8 +39,9 @@ pub struct Packages {
     pub unreadable: Vec<(PathBuf, String)>,
 }
 
-/// Finds the packages. Each named directory is a package or, with `split`, each of its subdirectories. A named file
-/// belongs to the package of its directory. If directories are nested, a file belongs to the inner one.
+/// Finds the packages. Each directory in `paths` is a package; with `split`, each of its subdirectories is a package
+/// instead. A file in `paths` belongs to the package of its directory. If directories are nested, a file belongs to the
+/// inner one.
 pub fn find(paths: &[PathBuf], split: bool, exclusions: &Exclusions) -> anyhow::Result<Packages> {
     let mut found = Packages::default();
     // The paths to search for each package.

@@ -20,7 +20,7 @@ pub struct PartialHeader {
     /// The version of the records.
     #[serde(rename = "camfort-rs survey")]
     version: u32,
-    /// The version of the program, because another version may classify differently.
+    /// The version of camfort-rs that wrote the file, because another version may classify differently.
     program: String,
     /// The options that affect classification.
     options: String,
@@ -49,13 +49,13 @@ pub struct FileName {
 pub struct FileCounts {
     /// The file.
     pub file: FileName,
-    /// The digest of its text.
+    /// The digest of the file's contents.
     pub digest: Digest,
-    /// Its counts.
+    /// The survey counts for the file.
     pub counts: Counts,
 }
 
-/// The 128-bit FNV-1a digest of a text. It detects accidental differences, not malicious ones.
+/// The 128-bit FNV-1a digest of a file's contents. It detects accidental differences, not malicious ones.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
 pub struct Digest(u128);
@@ -109,7 +109,7 @@ pub fn line<T: Serialize>(of: &T) -> String {
     text.expect("records of texts and numbers can always be written") + "\n"
 }
 
-/// The records of a partial result, one at a time.
+/// A reader that yields the records of a partial result file one at a time.
 pub struct PartialReader<R> {
     input: R,
     header: PartialHeader,
@@ -173,7 +173,7 @@ impl<R: BufRead> PartialReader<R> {
 pub struct PartialMerge {
     /// The counts merged so far.
     pub study: Study,
-    /// The number of duplicate files.
+    /// The number of records that were skipped because their file was already merged.
     pub met_again: u64,
     header: Option<PartialHeader>,
     known: BTreeMap<FileName, Digest>,
@@ -184,7 +184,7 @@ impl PartialMerge {
     ///
     /// # Errors
     ///
-    /// If it differs from an earlier one.
+    /// If the header differs from an earlier header.
     pub fn header(&mut self, header: &PartialHeader) -> Result<(), PartialError> {
         match &self.header {
             Some(known) if known != header => {

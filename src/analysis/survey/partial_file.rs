@@ -10,11 +10,11 @@ use super::partial::{Digest, FileCounts, FileName, PartialHeader, PartialMerge, 
 use crate::diagnostics::edit::{NewFile, refuse_escaping_links};
 use crate::workspace::files;
 
-/// A partial result that is being added to.
+/// A partial result file that is open for appending.
 pub struct PartialFile {
     path: PathBuf,
     file: File,
-    /// Its contents when it was opened.
+    /// The records that the file already held when it was opened.
     before: PartialMerge,
 }
 
@@ -44,7 +44,8 @@ impl PartialFile {
         Ok(PartialFile { path: path.to_path_buf(), file, before })
     }
 
-    /// Returns whether there is a record for a file with this digest. Fails if its record has another digest.
+    /// Returns whether a source file with this digest already has a record. Fails if the file was recorded with a
+    /// different digest.
     pub fn is_done(&self, file: &FileName, digest: Digest) -> anyhow::Result<bool> {
         match self.before.known().get(file) {
             Some(known) if *known != digest => Err(anyhow!(
@@ -64,14 +65,14 @@ impl PartialFile {
         written.with_context(|| format!("'{}' could not be written", self.path.display()))
     }
 
-    /// Makes sure that everything is on the disk.
+    /// Flushes all records to the disk.
     pub fn close(&mut self) -> anyhow::Result<()> {
         self.file.sync_all().with_context(|| format!("'{}' could not be written", self.path.display()))
     }
 }
 
-/// Adds the records of a partial result to a merge, and passes each new one on. Returns the number of bytes up to the
-/// end of the last complete line.
+/// Adds the records of a partial result to a merge, and passes each new record to a callback. Returns the number of
+/// bytes up to the end of the last complete line.
 fn read(
     input: impl BufRead,
     merge: &mut PartialMerge,
@@ -89,7 +90,7 @@ fn read(
 
 /// Merges partial results. If `into` is given, each distinct record is also written there.
 ///
-/// The returned notes name the results that are incomplete.
+/// The returned messages name the partial result files that are incomplete.
 pub fn merge(paths: &[PathBuf], into: Option<&Path>) -> anyhow::Result<(PartialMerge, Vec<String>)> {
     let mut merged = PartialMerge::default();
     let mut notes = Vec::new();
@@ -116,7 +117,7 @@ pub fn merge(paths: &[PathBuf], into: Option<&Path>) -> anyhow::Result<(PartialM
     Ok((merged, notes))
 }
 
-/// A new partial result, which appears only once it is complete.
+/// A partial result file that is being created. It appears at its path only once it is complete.
 struct NewPartial {
     path: PathBuf,
     file: NewFile,

@@ -8,12 +8,12 @@ use super::{ArrayRow, Assignment, Category, Counts, FileSurvey, SpecificationCla
 /// The number of sample computations per class.
 const KEPT: usize = 3;
 
-/// One array computation with its location, by which occurrences are ordered.
+/// One array computation with its source location. Occurrences are ordered by location.
 #[derive(Clone, Debug)]
 pub struct Occurrence {
     /// The file.
     pub file: FileName,
-    /// The assignment, with this array alone.
+    /// The assignment, with every array except this computation's array removed.
     pub assignment: Assignment,
     /// Number of arrays that flow to the assignment.
     pub arrays: u32,
@@ -25,13 +25,13 @@ impl Occurrence {
         &self.assignment.arrays[0]
     }
 
-    /// Returns the counts of a study of this computation alone.
+    /// Returns the survey counts for this computation alone.
     pub fn counts(&self) -> Counts {
         let file = FileSurvey { assignments: vec![self.assignment.clone()], ..FileSurvey::default() };
         Counts { arrays: BTreeMap::from([(self.arrays, 1)]), ..Counts::of_file(&file) }
     }
 
-    /// Returns the classes in which it is counted.
+    /// Returns the classes in which the computation is counted.
     fn classes(&self) -> Vec<CountClass> {
         let array = self.array();
         let mut classes = vec![

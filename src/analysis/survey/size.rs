@@ -101,7 +101,7 @@ fn is_trouble(note: &SourceNote) -> bool {
     }
 }
 
-/// Returns the lines of a text, which end in a line feed, a carriage return, or both.
+/// Splits a file's contents into lines, which end in a line feed, a carriage return, or both.
 fn lines(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
     let mut rest = bytes;
     std::iter::from_fn(move || {

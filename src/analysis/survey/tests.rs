@@ -181,7 +181,7 @@ proptest! {
         prop_assert_eq!(read(cut).expect("the last line may be cut off"), &records[..whole_lines]);
     }
 
-    /// The rows of every table add up to its whole.
+    /// The rows of every table add up to its total.
     #[test]
     fn rows_add_up(records in records(), some in subsequence((0..8_usize).collect::<Vec<_>>(), 0..8)) {
         let mut counts = Counts::default();

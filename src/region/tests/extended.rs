@@ -175,7 +175,7 @@ fn same<A: Extent, B: Extent>(left: &Unf<A>, right: &Unf<B>) -> bool {
     window(left.rank()).iter().all(|point| left.holds(point) == right.holds(point))
 }
 
-/// All intervals that a constant denotes and these tests can give rise to.
+/// Returns all intervals that these tests can produce and that one region constant denotes.
 fn printable_intervals() -> Vec<Interval> {
     let touching = (0..=3i64).flat_map(|depth| [(-depth, 0), (0, depth), (-depth, depth)]);
     let touching = touching.flat_map(|(lower, upper)| [true, false].map(|zero| Interval::new(lower, upper, zero)));
@@ -197,7 +197,7 @@ fn specification(rank: usize, terms: usize) -> impl Strategy<Value = Unf<Interva
     prop::collection::vec(product, 1..=terms).prop_map(move |terms| Unf::new(rank, terms))
 }
 
-/// The products of printable intervals inside a set of which none is inside another.
+/// Returns the maximal products of printable intervals inside a set.
 fn products_inside(union: &Unf<Interval>) -> Vec<IntervalScheme> {
     let components: Vec<_> =
         printable_intervals().into_iter().map(Component::Within).chain([Component::Every]).collect();

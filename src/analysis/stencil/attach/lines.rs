@@ -8,20 +8,20 @@ use crate::analysis::stencil::spec::SpecificationText;
 use crate::diagnostics::edit::LineChange;
 use crate::syntax::Tree;
 
-/// The lines of one comment.
+/// The source lines that one specification comment occupies.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct CommentLines {
-    /// The file that contains them.
+    /// The file that contains the comment.
     pub path: PathBuf,
-    /// Whether that is the input file itself, and not an included one.
+    /// Whether the comment is in the input file itself, and not in an included file.
     pub is_in_root: bool,
     /// The number of the first line, from 1.
     first: u32,
     /// The number of lines.
     count: u32,
-    /// The prefix of the text: blanks, comment sign and marker.
+    /// The bytes before the specification on the first line: blanks, comment sign and marker.
     sign: Vec<u8>,
-    /// The trailing comment on the last line, from its `!` on.
+    /// The trailing comment on the last line, including its `!`.
     note: Vec<u8>,
 }
 
@@ -55,8 +55,8 @@ impl CommentLines {
         self.first + self.count..later.first
     }
 
-    /// Returns the change that replaces the comment with one line per text, using the prefix of its first line. The
-    /// first new line keeps the trailing comment.
+    /// Returns the change that replaces the comment with one line for each of `texts`. Each new line has the prefix of
+    /// the old first line, and the first new line keeps the trailing comment.
     pub fn instead(&self, texts: &[String]) -> LineChange {
         let line = |text: &String| [self.sign.as_slice(), text.as_bytes()].concat();
         let mut lines: Vec<Vec<u8>> = texts.iter().map(line).collect();

@@ -34,17 +34,17 @@ use regions::RegionDeclarations;
 pub struct Attached {
     /// The parsed specification.
     pub specification: Specification,
-    /// Its text, with the map back to the source.
+    /// The text of the comment, with a map from its offsets to source positions.
     pub text: SpecificationText,
-    /// The statement below it.
+    /// The statement below the specification.
     pub statement: StatementId,
-    /// The last statement of the construct, if it is above a construct.
+    /// The last statement of the construct, if the specification is above a DO, FORALL or WHERE construct.
     pub last: Option<StatementId>,
-    /// The unit that contains it.
+    /// The program unit that contains the specification.
     pub unit: Option<UnitId>,
-    /// The number of specification comments before it in the file.
+    /// The number of specification comments before this one in the file.
     pub order: usize,
-    /// The obsolete keywords in it.
+    /// The obsolete keywords in the specification.
     pub old_spellings: Vec<OldSpelling>,
 }
 
@@ -53,11 +53,11 @@ pub struct Attached {
 pub struct Specifications {
     /// The specifications that are attached to a suitable statement.
     pub attached: Vec<Attached>,
-    /// Region variables.
+    /// The declarations of region variables.
     pub regions: RegionDeclarations,
     /// The findings about malformed and unattached comments.
     pub findings: Vec<Finding>,
-    /// The number of stencil and access specifications among those comments.
+    /// The number of `stencil` and `access` specifications that are malformed or unattached.
     pub lost: usize,
 }
 
@@ -129,7 +129,7 @@ fn read(
 }
 
 /// Checks that a specification can be attached to a statement. Returns `None` for an assignment, or the last statement
-/// of a DO, FORALL or WHERE construct. The error is the message.
+/// of a DO, FORALL or WHERE construct. For any other statement, returns an error message.
 fn target(tree: &Tree, next: StatementId) -> Result<Option<StatementId>, &'static str> {
     let Some(statement) = tree.statements.get(next) else { return Err("No statement follows this specification") };
     if crate::flow::assignment_of(&statement.kind).is_some() {

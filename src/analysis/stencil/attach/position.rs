@@ -11,7 +11,7 @@ pub fn span_of(text: &SpecificationText, offset: usize, length: usize) -> Span {
     Span::new(text.source_offset(offset), text.source_offset(offset + length))
 }
 
-/// Returns the source span of a specification, from its keyword on.
+/// Returns the source span of a specification, from its keyword to its end.
 pub fn whole_span(text: &SpecificationText) -> Span {
     span_of(text, 0, text.text.len())
 }
@@ -47,7 +47,7 @@ pub fn unit_at(tree: &Tree, next: StatementId) -> Option<UnitId> {
     if of.opening == Some(next) { of.parent } else { Some(unit) }
 }
 
-/// Returns the finding for a region that cannot be interpreted.
+/// Returns the finding for a region expression that cannot be evaluated, such as one with an unknown region variable.
 pub fn denote_finding(tree: &Tree, text: &SpecificationText, error: &DenoteError) -> Finding {
     let (rule, at) = match error {
         DenoteError::UnknownVariable(name) => {

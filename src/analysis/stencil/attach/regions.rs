@@ -21,25 +21,25 @@ use crate::workspace::{PerFile, Project};
 pub struct DeclaredRegion {
     /// The declaration.
     pub declaration: RegionDeclaration,
-    /// Its text, with the map back to the source.
+    /// The text of the comment, with a map from its offsets to source positions.
     pub text: SpecificationText,
-    /// The unit that contains it.
+    /// The program unit that contains the declaration.
     pub unit: Option<UnitId>,
-    /// The number of specification comments before it in the file.
+    /// The number of specification comments before this one in the file.
     pub order: usize,
-    /// The obsolete keywords in it.
+    /// The obsolete keywords in the declaration.
     pub old_spellings: Vec<OldSpelling>,
 }
 
 impl DeclaredRegion {
-    /// Returns the span of its name.
+    /// Returns the span of the variable's name in the declaration.
     pub fn name_span(&self) -> Span {
         let name = &self.declaration.name;
         span_of(&self.text, name.offset, name.text.len())
     }
 }
 
-/// The region variables of a file, with their meanings.
+/// The region variables that a file declares, each with the region that it denotes.
 #[derive(Clone, Debug, Default)]
 pub struct RegionDeclarations {
     declared: Vec<(DeclaredRegion, Denotation)>,
@@ -47,14 +47,14 @@ pub struct RegionDeclarations {
 }
 
 impl RegionDeclarations {
-    /// Adds a declaration, which must be the first with its name in its unit.
+    /// Adds a declaration. Its program unit must not already declare the same name.
     pub(super) fn push(&mut self, region: DeclaredRegion, meaning: Denotation) {
         let at = self.declared.len();
         self.by_scope.entry(region.unit).or_default().insert(region.declaration.name.key(), at);
         self.declared.push((region, meaning));
     }
 
-    /// Returns all declarations in source order, with their meaning for the highest rank.
+    /// Returns all declarations in source order, each with the region that it denotes for an array of the maximum rank.
     pub fn all(&self) -> &[(DeclaredRegion, Denotation)] {
         &self.declared
     }
@@ -67,9 +67,9 @@ impl RegionDeclarations {
 /// The declaration site of a region variable.
 #[derive(Clone, Copy, Debug)]
 pub enum RegionSource<'t> {
-    /// In this file or an included one.
+    /// The variable is declared in this file or in an included file.
     Here(&'t DeclaredRegion),
-    /// In the specification part of a module, by its name.
+    /// The variable is declared in the specification part of the module with this name.
     Module(&'t str),
 }
 
@@ -86,9 +86,9 @@ pub fn mentioned<'r>(region: &'r Region, found: &mut dyn FnMut(&'r SpelledName))
 
 /// Resolves region variables at any position in a file.
 pub struct RegionScopes<'t> {
-    /// The tree.
+    /// The syntax tree of the file.
     pub tree: &'t Tree,
-    /// Its names.
+    /// The resolved names of the file.
     pub resolved: &'t Resolved,
     /// The region variables of the project's modules.
     pub modules: ModuleRegions<'t>,
@@ -97,8 +97,8 @@ pub struct RegionScopes<'t> {
 }
 
 impl<'t> RegionScopes<'t> {
-    /// Returns the meaning of a region in a unit, after a given number of specification comments. `usual` is as in
-    /// [`Meanings`].
+    /// Evaluates a region expression for an array of the given rank. Variables are looked up in `unit`, among the
+    /// declarations in the first `order` specification comments. `usual` is as in [`Meanings`].
     ///
     /// # Errors
     ///
@@ -123,7 +123,7 @@ impl<'t> RegionScopes<'t> {
         if let SymbolKind::Parameter(value) = self.resolved.symbol(symbol).kind { value } else { None }
     }
 
-    /// Returns the meaning of a declaration, for the highest rank.
+    /// Returns the region that a declaration denotes for an array of the maximum rank.
     ///
     /// # Errors
     ///
@@ -166,7 +166,8 @@ impl<'t> RegionScopes<'t> {
         unused.map(|(_, (region, _))| region).collect()
     }
 
-    /// Finds the innermost declaration in a unit or its hosts that precedes a position.
+    /// Finds the innermost declaration of `name` in a unit or its hosts, among the first `order` specification
+    /// comments.
     fn own_declaration(&self, name: &str, unit: Option<UnitId>, order: usize) -> Option<usize> {
         let parent = |unit: &UnitId| self.tree.units[*unit].parent;
         std::iter::successors(unit, parent)
@@ -220,17 +221,17 @@ impl<'t> RegionScopes<'t> {
 
 /// A cache of the region variables that modules export.
 struct Exports<'t> {
-    /// The names of the file that uses the modules.
+    /// The resolved names of the file that uses the modules.
     resolved: &'t Resolved,
     modules: ModuleRegions<'t>,
-    /// The meaning of each name that a module declares. It is `None` during its own lookup, and if the declaration is
-    /// invalid.
+    /// The region for each pair of module and variable name. It is `None` if the declaration is invalid, and while the
+    /// declaration is being evaluated.
     known: BTreeMap<(String, String), Option<Denotation>>,
 }
 
 impl<'t> Exports<'t> {
-    /// Returns the region that the given modules export under a name, directly or indirectly. It is unknown if two
-    /// export different regions.
+    /// Returns the region that the given modules export under a name, directly or indirectly. Returns `None` if two
+    /// modules export different regions under that name.
     fn of_modules<'m>(&mut self, modules: impl Iterator<Item = &'m str>, name: &str, depth: usize) -> Option<Denotation>
     where
         't: 'm,
@@ -242,7 +243,7 @@ impl<'t> Exports<'t> {
         meanings.iter().all(|other| other.union == first.union).then(|| first.clone())
     }
 
-    /// Returns the modules that declare a name for some used modules.
+    /// Returns the modules whose declaration of `name` is visible through the given used modules.
     fn declaring<'m>(&self, modules: impl Iterator<Item = &'m str>, name: &str) -> BTreeSet<&'m str>
     where
         't: 'm,
@@ -253,7 +254,8 @@ impl<'t> Exports<'t> {
         declaring
     }
 
-    /// Finds the modules that declare a name for one module: the module itself, or else the modules that it uses.
+    /// Finds the modules whose declaration of `name` is visible through one module. This is the module itself if it
+    /// declares the name. Otherwise the search continues in the modules that it uses.
     fn find_declaring<'m>(
         &self,
         module: &'m str,
@@ -275,7 +277,7 @@ impl<'t> Exports<'t> {
         }
     }
 
-    /// Returns the meaning of a module's own declaration of a name.
+    /// Returns the region that a module's own declaration of `name` denotes.
     fn of_declaration(&mut self, module: &str, name: &str, depth: usize) -> Option<Denotation> {
         let key = (module.to_owned(), name.to_owned());
         if let Some(known) = self.known.get(&key) {
@@ -317,7 +319,7 @@ const VARIABLES_DEEP: usize = 100;
 #[derive(Debug)]
 struct ModuleRegion {
     module: String,
-    /// Its name, in lower case.
+    /// The variable's name, in lower case.
     name: String,
     /// The text of the declaration, after the marker.
     text: Vec<u8>,

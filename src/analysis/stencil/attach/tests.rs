@@ -6,7 +6,7 @@ use super::*;
 use crate::analysis::stencil::spec::Region;
 use crate::workspace::{Project, SourceOptions};
 
-/// Calls `look` with the specifications of a text and their scopes.
+/// Calls `look` with the specifications in a Fortran source text and the scopes of their region variables.
 fn with_scopes<T>(file: &str, text: &str, look: impl FnOnce(&Specifications, &RegionScopes<'_>) -> T) -> T {
     let project = Project::load(&[], SourceOptions::default());
     let view = project.view(Path::new(file), text.to_owned());
@@ -18,15 +18,15 @@ fn with_scopes<T>(file: &str, text: &str, look: impl FnOnce(&Specifications, &Re
     look(&found, &scopes)
 }
 
-/// The code of a finding and the source that it is about.
+/// Returns the rule code of a finding and the source text that the finding points to.
 fn finding_text(scopes: &RegionScopes<'_>, finding: &Finding) -> (&'static str, String) {
     let line = scopes.tree.source.texts.root().line(finding.location.start.line);
     let columns = finding.location.start.column as usize - 1..finding.location.end.column as usize - 1;
     (finding.rule.code, String::from_utf8_lossy(&line[columns]).into_owned())
 }
 
-/// The source of each statement that a specification is attached to (for a construct with that of its last one), and
-/// the findings.
+/// Returns the source text of each statement that has a specification, and the findings. For a construct, the text of
+/// its last statement is included.
 fn attached_in(file: &str, text: &str) -> (Vec<String>, Vec<(&'static str, String)>) {
     with_scopes(file, text, |found, scopes| {
         let source = |id: StatementId| {

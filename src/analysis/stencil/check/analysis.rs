@@ -27,15 +27,15 @@ pub struct CheckOutcome {
     pub findings: Vec<Finding>,
     /// Number of stencil and access specifications among the comments.
     pub specifications: usize,
-    /// Number of them that were verified and hold.
+    /// Number of specifications that were verified and hold.
     pub holding: usize,
     /// The location of each attached specification, and whether it holds.
     pub verdicts: Vec<(Location, bool)>,
 }
 
 impl CheckOutcome {
-    /// Adds the verdicts of a further configuration to the outcome of a file's primary configuration. A specification
-    /// holds if it does so in every configuration that has it.
+    /// Merges the verdicts of another preprocessor configuration into this outcome. A specification holds if it holds
+    /// in every configuration that contains it.
     pub fn add_verdicts(&mut self, view: &FileView<'_>, further: Vec<(Location, bool)>) {
         let mut holds: FxHashMap<Location, bool> = further.iter().cloned().collect();
         for (location, verdict) in &mut self.verdicts {
@@ -60,7 +60,7 @@ pub struct Check {
 
 impl Analysis for Check {
     const NAME: &'static str = "check";
-    /// The rules of `check` are listed with those of `infer`.
+    /// Empty, because `infer` lists the rules of all stencil analyses.
     const RULES: &'static [&'static Rule] = &[];
     type Options = CheckOptions;
     type Summary = FileFunctions;

@@ -9,18 +9,18 @@ use crate::syntax::StatementId;
 /// The edits to one comment.
 #[derive(Clone, Debug, Default)]
 pub struct CommentEdit {
-    /// The offsets of the variables to remove from it.
+    /// The arrays to remove from the comment, identified by the offsets of their names in its text.
     pub dropped: BTreeSet<usize>,
-    /// The specifications to add next to it.
+    /// The specifications to add next to the comment.
     pub added: Vec<String>,
-    /// A shorter region for the remaining variables.
+    /// A shorter region expression for the arrays that remain in the comment.
     pub region: Option<Region>,
     /// The offsets of the obsolete keywords to replace.
     pub old_words: BTreeSet<usize>,
 }
 
 impl CommentEdit {
-    /// Whether there is nothing to be done.
+    /// Returns whether the edit leaves the comment unchanged.
     pub fn is_empty(&self) -> bool {
         self.dropped.is_empty() && self.added.is_empty() && self.region.is_none() && self.old_words.is_empty()
     }
@@ -38,13 +38,13 @@ impl CommentEdit {
     }
 }
 
-/// The edits, by the number of the attached specification.
+/// The edit for each comment, keyed by the comment's index among the attached specifications.
 pub type CommentEdits = BTreeMap<usize, CommentEdit>;
 
 /// A finding with its statement, array and edits.
 pub struct AttributedFinding {
     pub finding: Finding,
-    /// The statement that the specifications in question are attached to.
+    /// The statement below the specifications that the finding concerns.
     pub anchor: Option<StatementId>,
     /// The statement of the computation, and the name of the array concerned.
     pub array: Option<(StatementId, String)>,
@@ -53,7 +53,7 @@ pub struct AttributedFinding {
 }
 
 impl AttributedFinding {
-    /// Attributes a finding to the given comments above a statement.
+    /// Creates a finding that concerns the given comments above the statement `anchor`, and proposes no edits yet.
     pub fn at_statement(finding: Finding, anchor: StatementId, comments: impl IntoIterator<Item = usize>) -> Self {
         let edits = comments.into_iter().map(|number| (number, CommentEdit::default())).collect();
         AttributedFinding { finding, anchor: Some(anchor), array: None, edits }

@@ -11,13 +11,13 @@ use crate::solve::Solver;
 /// A claim of one specification about one array, with its verdict.
 #[derive(Clone, Copy, Debug)]
 pub struct CheckedClaim<'s> {
-    /// The computation, and how it reads the array; `None` if there is no such array.
+    /// The computation and its reads of the array, or `None` if no computation reads an array with this name.
     pub read: Option<(&'s Computation, Result<&'s ArrayAccess, &'s Undescribed>)>,
-    /// Whether the claim holds on its own.
+    /// Whether the claim holds, regardless of other claims on the same array.
     pub holds: bool,
 }
 
-/// Returns the claims of one specification, one for each of its names.
+/// Returns the claims of one specification, one for each array that it names.
 pub fn claims<'s>(
     input: CheckInput<'s>,
     number: usize,

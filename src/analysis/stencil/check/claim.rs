@@ -10,28 +10,28 @@ use crate::values::ArrayKey;
 /// The part of a specification that describes one array.
 #[derive(Clone, Copy, Debug)]
 pub struct Claim<'s> {
-    /// The index of the specification among the attached ones of the file.
+    /// The index of the specification among the attached specifications of the file.
     pub number: usize,
     /// The specification.
     pub attached: &'s Attached,
-    /// The name in it.
+    /// The array's name as written in the specification.
     pub variable: &'s SpelledName,
     pub computation: &'s Computation,
     /// The array that the name refers to.
     pub array: ComputationArray<'s>,
 }
 
-/// A claim with the meaning of its region for the rank of the array.
+/// A claim together with its region, evaluated for the rank of the array.
 #[derive(Clone, Debug)]
 pub struct DenotedClaim<'s> {
     pub claim: Claim<'s>,
-    /// The set that its region denotes.
+    /// The set of offsets that the claim's region denotes.
     pub meaning: Denotation,
 }
 
 impl<'s> Claim<'s> {
-    /// Returns the reads of the array as this claim sees them. An upper bound may leave a dimension with an unknown
-    /// index unconstrained.
+    /// Returns the reads of the array that this claim is compared with. For an `atMost` claim, a dimension with an
+    /// unknown index may be left unconstrained.
     pub fn access(&self) -> Result<&'s ArrayAccess, &'s Undescribed> {
         let is_upper = self.attached.specification.approximation == Approximation::AtMost;
         self.array.described.or_else(|undescribed| undescribed.at_most().filter(|_| is_upper).ok_or(undescribed))
@@ -40,7 +40,7 @@ impl<'s> Claim<'s> {
 
 #[derive(Clone, Copy, Debug)]
 pub struct ComputationArray<'s> {
-    /// How it is read.
+    /// The reads of the array, or the reason why they cannot be described.
     pub described: Result<&'s ArrayAccess, &'s Undescribed>,
 }
 
@@ -53,7 +53,7 @@ impl<'s> ComputationArray<'s> {
         }
     }
 
-    /// Its name as spelt in the first read.
+    /// The array's name as spelt in the first read.
     pub fn spelling(&self) -> &str {
         match self.described {
             Ok(access) => &access.spelling,
@@ -61,7 +61,8 @@ impl<'s> ComputationArray<'s> {
         }
     }
 
-    /// Its name in lower case. Two arrays of a computation may share it: one of a BLOCK construct and one of its host.
+    /// Returns the array's name in lower case. Two arrays of a computation may have the same name, if one is declared
+    /// in a BLOCK construct and the other outside it.
     pub fn name(&self) -> String {
         self.spelling().to_ascii_lowercase()
     }
@@ -71,11 +72,11 @@ pub fn arrays(computation: &Computation) -> impl Iterator<Item = ComputationArra
     computation.arrays.iter().map(|array| ComputationArray { described: array.as_ref() })
 }
 
-/// Interprets a claim for its array.
+/// Evaluates the region of a claim for the claim's array.
 ///
 /// # Errors
 ///
-/// The finding S002 or S005, if it cannot be interpreted.
+/// The finding S002 or S005, if the region has an unknown variable or an invalid dimension.
 pub fn denote<'s>(input: CheckInput<'s>, claim: Claim<'s>) -> Result<DenotedClaim<'s>, Box<Finding>> {
     let (rank, usual) = match claim.access() {
         Ok(access) => (access.usual.len(), access.usual.as_slice()),
@@ -87,8 +88,8 @@ pub fn denote<'s>(input: CheckInput<'s>, claim: Claim<'s>) -> Result<DenotedClai
     }
 }
 
-/// Interprets a specification for an array of this rank, given the dimension of the left side that each dimension
-/// follows by default.
+/// Evaluates the region of a specification for an array of the given rank. For each array dimension, `usual` has the
+/// dimension of the left side whose loop variable is expected there.
 ///
 /// # Errors
 ///

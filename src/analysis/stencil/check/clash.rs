@@ -1,4 +1,4 @@
-//! Finds duplicate and contradictory claims on one array within a group.
+//! Finds duplicate and contradictory claims on one array among the specifications above one statement.
 
 use super::claim::DenotedClaim;
 use super::input::CheckInput;
@@ -8,8 +8,8 @@ use crate::analysis::stencil::spec::Approximation;
 use crate::diagnostics::{Finding, Location, Mark};
 use crate::solve::{Answer, Comparison, Solver, compare};
 
-/// Returns the finding for a claim that repeats (S007) or contradicts (S008) an earlier one, and identifies that claim.
-/// If the solver cannot decide, each claim is left to its own verdict.
+/// Returns the finding for a claim that repeats (S007) or contradicts (S008) an earlier claim, and identifies the
+/// earlier claim. If the solver cannot decide, no clash is reported and each claim is checked separately.
 pub fn clash(
     input: CheckInput<'_>,
     earlier: &[DenotedClaim<'_>],

@@ -14,7 +14,8 @@ use crate::diagnostics::{Finding, Note};
 use crate::source::Span;
 use crate::syntax::Tree;
 
-/// Returns S004, S017 and the findings from parsing the comments.
+/// Returns the findings from parsing the comments, and those for unused region variables (S004) and obsolete keywords
+/// (S017).
 pub fn findings(input: CheckInput<'_>) -> Vec<AttributedFinding> {
     let tree = input.scopes.tree;
     let mut found: Vec<AttributedFinding> =
@@ -46,7 +47,8 @@ pub fn findings(input: CheckInput<'_>) -> Vec<AttributedFinding> {
     found
 }
 
-/// Returns the S009 findings, and the number of them on stencil and access specifications.
+/// Returns the findings for specifications in inactive preprocessor branches (S009). The number counts the `stencil`
+/// and `access` specifications among them.
 pub fn in_inactive_branches(tree: &Tree, request: CheckRequest<'_>) -> (Vec<AttributedFinding>, usize) {
     let message = "The specification is not checked, because no configuration compiles its branch";
     let texts = &tree.source.texts;
@@ -79,7 +81,8 @@ pub fn overlong(input: CheckInput<'_>, claim: &DenotedClaim<'_>) -> Option<(Find
     Some((finding(input.scopes.tree, &rules::OVERLONG_SPECIFICATION, span, message), region))
 }
 
-/// Returns S020 for computations that lack a required specification. `others` has the findings so far.
+/// Returns an S020 finding for each computation that lacks a required specification. `others` holds the findings so
+/// far, so that fixes can avoid the comments that those findings edit.
 pub fn missing(
     input: CheckInput<'_>,
     covered: &Covered,

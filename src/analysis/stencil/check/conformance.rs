@@ -1,4 +1,4 @@
-//! Decides whether the code satisfies the claims of one group on one array.
+//! Decides whether the reads of one array satisfy the claims that the comments above the statement make about it.
 
 use super::claim::DenotedClaim;
 use super::sets::ComparedSets;
@@ -10,11 +10,11 @@ use crate::solve::{Answer, Solver};
 /// The properties of an array's reads that claims describe.
 #[derive(Clone, Copy, Debug)]
 pub struct ArrayReads<'r> {
-    /// Stencil or access.
+    /// Whether the reads form a `stencil` or an `access`.
     pub kind: ComputationKind,
-    /// The reads, at least one.
+    /// The reads of the array. There is at least one.
     pub reads: &'r [RelativeRead],
-    /// Whether none is repeated.
+    /// Whether no element is read twice.
     pub read_once: bool,
 }
 
@@ -33,32 +33,32 @@ impl<'r> From<&'r RelativeReads> for ArrayReads<'r> {
 /// The way in which the code violates a claim.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Violation {
-    /// S013.
+    /// A `stencil` is specified as an `access`, or the reverse (S013).
     Kind,
-    /// S024.
+    /// A subscript uses a different loop variable from the specified one (S024).
     Direction {
         /// The first dimension, from 0, in which the code follows different loop variables than specified.
         dimension: usize,
     },
-    /// S012.
+    /// The claim has `readOnce`, but an element is read twice (S012).
     Repeated,
-    /// S010, with a witness in one or both directions.
+    /// The offsets that are read differ from the specified region (S010). At least one example offset is present.
     Region {
-        /// Read and not allowed.
+        /// An index vector that the code reads but the specification does not allow.
         not_allowed: Option<Vec<i64>>,
-        /// Specified and not read.
+        /// An index vector that the specification requires but the code does not read.
         not_read: Option<Vec<i64>>,
     },
-    /// S016, with the solver's reason.
+    /// The solver could not decide, for the given reason (S016).
     Undecided(String),
-    /// S025: like S010, but the sets differ only in their fixed indices.
+    /// The reads differ from the specified region only in their fixed indices (S025).
     FixedIndex {
-        /// Read and not allowed.
+        /// An index vector that the code reads but the specification does not allow.
         not_allowed: Option<Vec<i64>>,
-        /// Specified and not read.
+        /// An index vector that the specification requires but the code does not read.
         not_read: Option<Vec<i64>>,
     },
-    /// S011.
+    /// No element is read twice, but the claim lacks `readOnce` (S011).
     NotReadOnce,
 }
 
@@ -74,7 +74,7 @@ impl Violation {
         }
     }
 
-    /// Returns the priority of the violation. Only the lowest one is reported for an array.
+    /// Returns the priority of the violation. For each array, only the violation with the lowest number is reported.
     fn rank(&self) -> u8 {
         match self {
             Violation::Kind => 0,
@@ -109,7 +109,8 @@ pub fn violation_of(reading: ArrayReads<'_>, claim: &DenotedClaim<'_>, solver: &
     violation(reading, &claim.claim.attached.specification, &claim.meaning.union, solver)
 }
 
-/// Returns the violation of a specification with the given meaning, or `None` if it holds.
+/// Returns how the reads violate a specification whose region is already evaluated, or `None` if the specification
+/// holds.
 pub fn violation(
     reading: ArrayReads<'_>,
     said: &Specification,
@@ -140,7 +141,7 @@ pub fn violation(
     }
 }
 
-/// Finds a difference between the sets that the approximation does not allow.
+/// Finds a difference between the set that is read and the specified set, unless `atMost` or `atLeast` allows it.
 fn difference(sets: &ComparedSets, approximation: Approximation, solver: &mut dyn Solver) -> Option<Violation> {
     let ComparedSets { code, specified, .. } = sets;
     let mut not_allowed = None;

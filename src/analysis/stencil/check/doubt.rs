@@ -1,4 +1,5 @@
-//! Finds unknown names that a claim depends on. Such a claim is reported as not checked (S018), and never as wrong.
+//! Finds names with an unknown meaning on which a claim's verdict depends. Such a claim is reported as not checked
+//! (S018), and never as wrong.
 
 use super::claim::{Claim, arrays};
 use super::input::CheckInput;
@@ -10,8 +11,8 @@ use crate::source::Span;
 use crate::syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
 use crate::syntax::{Expression, Identifier, NameTable, Reference, Statement, StatementId};
 
-/// Describes the unknown name on which a describable array depends, if any. `of_kind` is whether the violation concerns
-/// the kind of the computation.
+/// For an array whose reads can be described, returns a sentence about an unknown name in those reads, if any.
+/// `of_kind` is whether the violation confuses `stencil` and `access`; the left side is then searched too.
 pub fn of_described(input: CheckInput<'_>, claim: &Claim<'_>, access: &ArrayAccess, of_kind: bool) -> Option<String> {
     let in_reads = access.reads.iter().find_map(|read| {
         let is_in_read = |span: Span| read.span.encloses(span);
@@ -26,7 +27,8 @@ pub fn of_described(input: CheckInput<'_>, claim: &Claim<'_>, access: &ArrayAcce
     in_reads.or_else(|| of_kind.then(on_left).flatten()).map(sentence)
 }
 
-/// Describes the unknown name on which an undescribable array depends, if any.
+/// For an array whose reads cannot be described, returns a sentence about the unknown name that may be the cause, if
+/// any.
 pub fn of_undescribed(input: CheckInput<'_>, computation: &Computation, undescribed: &Undescribed) -> Option<String> {
     let blamed = undescribed.span;
     // The reference to a procedure encloses the array that is passed to it.

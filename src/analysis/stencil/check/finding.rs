@@ -106,7 +106,7 @@ fn at_computation(input: CheckInput<'_>, computation: &Computation, rule: &'stat
     finding(input.scopes.tree, rule, input.statement_span(computation.statement), message)
 }
 
-/// Returns the kind with its article.
+/// Returns the kind with its indefinite article: "a stencil" or "an access".
 fn a(kind: ComputationKind) -> String {
     match kind {
         ComputationKind::Stencil => format!("a {kind}"),
@@ -133,7 +133,7 @@ fn mark(input: CheckInput<'_>, finding: &mut Finding, span: Span, label: &str, i
     }
 }
 
-/// S010: marks the reads that are not allowed, names an offset that is not read.
+/// Completes an S010 finding: marks the reads that are not allowed, and names a specified offset that is not read.
 fn explain_region(
     input: CheckInput<'_>,
     finding: &mut Finding,
@@ -171,7 +171,7 @@ fn explain_region(
     }
 }
 
-/// Returns the plural ending for "offset" before a set.
+/// Returns the plural ending, if any, of the word "offset" when it introduces this set in a message.
 fn plural(union: &Unf<IntegerSet>) -> &'static str {
     let is_one = |component: &Component<IntegerSet>| match component {
         Component::Within(set) => matches!(set.ranges(), [(first, last)] if first == last),
@@ -181,7 +181,8 @@ fn plural(union: &Unf<IntegerSet>) -> &'static str {
     if is_single { "" } else { "s" }
 }
 
-/// S024: marks the reads that follow an unspecified variable in a dimension, or else all reads.
+/// Completes an S024 finding: marks the reads that use an unspecified loop variable in a dimension, or all reads if
+/// none does.
 fn explain_direction(
     input: CheckInput<'_>,
     finding: &mut Finding,
@@ -212,7 +213,7 @@ fn explain_direction(
     mark_specification(input, finding, &claim.claim, &says);
 }
 
-/// Describes the variable that an index follows in a dimension.
+/// Returns the words for the loop variable that a subscript uses in a dimension.
 fn direction_text(
     input: CheckInput<'_>,
     left: &LeftSide,
@@ -268,7 +269,7 @@ fn mark_not_allowed(input: CheckInput<'_>, finding: &mut Finding, claim: &Denote
     }
 }
 
-/// S012: marks the reads that are the same.
+/// Completes an S012 finding: marks the references that read the same element.
 fn mark_repeated(input: CheckInput<'_>, finding: &mut Finding, access: &ArrayAccess) {
     for spans in sets::repeated(&access.classified).into_iter().take(MAX_MARKED) {
         for (number, span) in spans.into_iter().enumerate().take(MAX_MARKED) {

@@ -69,7 +69,7 @@ fn joined(found: &[AttributedFinding], is_wanted: impl Fn(&Rule) -> bool) -> Com
     joined
 }
 
-/// Returns a fix that is safe by itself.
+/// Returns a fix that is safe to apply without any other fix.
 fn safe_fix(description: &'static str, change: LineChange) -> Fix {
     Fix { description, safe_changes: Some(vec![change.clone()]), changes: vec![change] }
 }
@@ -81,8 +81,8 @@ pub fn declaration_fix(tree: &Tree, declared: &DeclaredRegion) -> Option<Fix> {
     Some(safe_fix(rules::OLD_SPELLING.fix?, change))
 }
 
-/// S020: inserts the missing specifications directly above the statement. It is used when they cannot be sorted into a
-/// group.
+/// Returns the fix for S020 that inserts the missing specifications directly above the statement. It is used when they
+/// cannot be merged into the existing comments.
 pub fn insertion(input: CheckInput<'_>, computation: &InferredComputation, texts: &[String]) -> Option<Fix> {
     let place = insertion_point(input.scopes.tree, computation, '=');
     let lines = texts.iter().map(|text| [place.start.as_slice(), text.as_bytes()].concat()).collect();

@@ -34,8 +34,8 @@ pub struct CheckRequest<'d> {
     pub registry: Registry,
     /// The levels of the rules. A rule that is off is neither reported nor fixed.
     pub levels: &'d Levels,
-    /// Whether a file is also checked on its own. Its inactive branches are then not reported for the files that
-    /// include it.
+    /// Returns whether an included file is also checked as an input. If so, its inactive branches are not reported
+    /// again for the files that include it.
     pub is_checked_itself: &'d dyn Fn(&Path) -> bool,
     /// If given, the only claims to report on.
     pub only: Option<&'d ClaimFilter<'d>>,
@@ -45,7 +45,7 @@ pub struct CheckRequest<'d> {
 /// statement that has a specification.
 #[derive(Clone, Copy)]
 pub struct CheckInput<'s> {
-    /// The tree, the names and the region variables.
+    /// The syntax tree, the resolved names and the region variables.
     pub scopes: &'s RegionScopes<'s>,
     /// The specifications in the comments.
     pub specifications: &'s Specifications,
@@ -53,7 +53,8 @@ pub struct CheckInput<'s> {
     pub computations: &'s [Computation],
     /// The inferred specifications.
     pub inference: &'s Inference,
-    /// Whether to do as CamFort does.
+    /// Whether to reproduce the behaviour of the paper and of CamFort, without the extensions in section 6 of
+    /// docs/semantics.md.
     pub paper: bool,
 }
 
@@ -76,11 +77,11 @@ pub struct Checked {
     pub findings: Vec<Finding>,
     /// The arrays that have a specification, whether or not it holds.
     pub covered: Covered,
-    /// The rules with an unsuppressed error in the input file, ignoring the configured levels.
+    /// The rules that have an unsuppressed error in the input file, regardless of the configured severity levels.
     pub broken: BTreeSet<&'static Rule>,
     /// Number of stencil and access specifications among the comments, malformed ones included.
     pub specifications: usize,
-    /// Number of them that were verified and hold for each of their arrays.
+    /// Number of specifications that were verified and hold for all their arrays.
     pub holding: usize,
     /// The location of each attached specification, and whether it holds.
     pub verdicts: Vec<(Location, bool)>,

@@ -16,7 +16,7 @@ use crate::syntax::StatementId;
 ///
 /// # Errors
 ///
-/// The finding S014 or S006, if there is none.
+/// The finding S014 or S006, if there is no such array.
 pub fn locate<'s>(
     input: CheckInput<'s>,
     number: usize,
@@ -48,7 +48,7 @@ fn above_assignment<'s>(
     }
 }
 
-/// Returns the computation for an assignment that is a root or was requested explicitly.
+/// Returns the computation of an assignment, if the assignment is a computation root or has a specification.
 pub fn computation_of(input: CheckInput<'_>, statement: StatementId) -> Option<&Computation> {
     let computations = input.computations;
     let at = computations.binary_search_by_key(&statement, |computation| computation.statement).ok()?;
@@ -95,8 +95,9 @@ fn unattached(input: CheckInput<'_>, attached: &Attached, variable: &SpelledName
     Box::new(finding(input.scopes.tree, &rules::UNATTACHED_SPECIFICATION, span, message))
 }
 
-/// Returns the arrays that a name above a statement can refer to. An array with exactly this path is preferred, and
-/// among two such the visible one. Otherwise the name may match part of a path.
+/// Returns the arrays that a name in a specification can refer to. An array with exactly this designator, such as
+/// `grid%t`, is preferred; if there are two, the one in scope wins. Otherwise the name may match one part of a
+/// designator.
 fn find<'s>(
     input: CheckInput<'s>,
     computation: &'s Computation,

@@ -108,7 +108,7 @@ pub fn check(
     }
 }
 
-/// Adds repair hints that would remove all findings of a statement.
+/// Adds hints to the findings of a statement. Each hint is a code change that would remove all of those findings.
 fn add_hints<'s, 'j>(
     input: CheckInput<'_>,
     judged: impl Iterator<Item = &'j JudgedStatement<'s>> + Clone,
@@ -183,19 +183,19 @@ struct Checking<'s, 'c> {
     found: Vec<AttributedFinding>,
     /// The checked claims so far, by the statement of their computation.
     judged: BTreeMap<StatementId, JudgedStatement<'s>>,
-    /// The specifications for which a shorter one has been reported.
+    /// The specifications that were already reported as overlong (S021).
     shortened: BTreeSet<usize>,
 }
 
-/// The claims of one group on one array.
+/// The claims on one array from all the comments above one statement.
 struct ClaimGroup<'s> {
-    /// The claims that do not clash with an earlier one.
+    /// The claims that neither repeat nor contradict an earlier claim.
     standing: Vec<DenotedClaim<'s>>,
-    /// The claims that clash with an earlier one.
+    /// The claims that repeat or contradict an earlier claim.
     clashing: Vec<DenotedClaim<'s>>,
     /// The claims that cannot be interpreted for the array, each with its finding.
     meaningless: Vec<(Claim<'s>, Finding)>,
-    /// Whether the only faults are duplicates.
+    /// Whether every claim can be interpreted and none contradicts another. Duplicates are allowed.
     all_stand: bool,
 }
 
@@ -208,7 +208,8 @@ impl<'s> ClaimGroup<'s> {
 }
 
 impl<'s> Checking<'s, '_> {
-    /// Records that a specified array is not read. The next finding will report it.
+    /// Records, for repair hints, that a specified array is not read. The caller must add `finding` to the findings
+    /// next.
     fn note_missing(&mut self, attached: &'s Attached, variable: &'s SpelledName, finding: &Finding) {
         let computation = locate::computation_of(self.input, attached.statement);
         if let (Some(computation), true) = (computation, finding.rule == &rules::ARRAY_NOT_READ) {
@@ -218,7 +219,8 @@ impl<'s> Checking<'s, '_> {
         }
     }
 
-    /// Records the result for a group of claims. `has_finding` is whether the last finding belongs to it.
+    /// Records the result for a group of claims, for repair hints. `has_finding` is whether the most recent finding
+    /// concerns this group.
     fn note_judged(&mut self, claims: &[Claim<'s>], has_finding: bool) {
         let Some(first) = claims.first() else { return };
         let array = first.computation.arrays.iter().position(|array| match array {
@@ -244,7 +246,7 @@ impl<'s> Checking<'s, '_> {
         self.found.push(AttributedFinding { finding, anchor: Some(claim.attached.statement), array, edits });
     }
 
-    /// Checks all claims of one group on one array, and returns whether they hold.
+    /// Checks all claims on one array above one statement, and returns whether they hold.
     fn check_claims(&mut self, claims: Vec<Claim<'s>>) -> bool {
         let Some(first) = claims.first().copied() else { return true };
         let access = match claims.iter().map(Claim::access).find(Result::is_err).unwrap_or(first.access()) {
@@ -335,7 +337,8 @@ impl<'s> Checking<'s, '_> {
         group
     }
 
-    /// Returns the one of two contradictory claims that the code violates, or the later one if it violates both.
+    /// Chooses which of two contradictory claims to blame: the claim that the code violates, or the later claim if the
+    /// code violates both.
     fn contradicted<'d>(
         &mut self,
         earlier: &'d DenotedClaim<'s>,
@@ -366,7 +369,8 @@ impl<'s> Checking<'s, '_> {
         edits
     }
 
-    /// Returns the language for the inferred replacement of a group. It has fixed indices if the group's claims do.
+    /// Returns the language features to use when inferring a replacement for a group of claims. Fixed indices are
+    /// enabled if the claims use them.
     fn language(&self, group: &ClaimGroup<'_>) -> Language {
         let have_fixed = group.standing.iter().any(|denoted| {
             let components = denoted.meaning.union.schemes().iter().flat_map(|scheme| &scheme.components);

@@ -8,7 +8,7 @@ use crate::region::{Component, DecodedIndex, Direction, IndexScheme, IntegerSet,
 use crate::source::Span;
 use crate::syntax::Tree;
 
-/// The maximum number of boxes of a set that are printed.
+/// The maximum number of products, such as `(-1..1, 0)`, that are printed for one set.
 const MAX_BOXES: usize = 4;
 
 /// The words that introduce an index that is not an offset.
@@ -89,7 +89,7 @@ fn range_text(first: i64, last: i64) -> String {
     }
 }
 
-/// Formats one encoded index.
+/// Formats one index, given its integer encoding.
 pub fn index(code: i64) -> String {
     match DecodedIndex::decode(code) {
         DecodedIndex::Offset(direction, offset) => format!("{offset}{}", along(direction)),
@@ -136,9 +136,9 @@ pub fn compact(tree: &Tree, span: Span) -> Option<String> {
     Some(source.chars().filter(|character| !character.is_whitespace() && !character.is_control()).collect())
 }
 
-/// Builds the reference that reads an array at a vector of indices, modelled on an existing read: `a(i+1,j)`. A
-/// dimension that is absolute in every read keeps the model's subscript. Returns `None` for sections and for reads
-/// inside functions.
+/// Builds the text of a reference, such as `a(i+1,j)`, that reads an array at the given indices. An existing read
+/// serves as the model. A dimension that is absolute in every read keeps the model's subscript. Returns `None` for
+/// sections and for reads inside functions.
 pub fn reference_at(input: CheckInput<'_>, left: &LeftSide, access: &ArrayAccess, at: &[i64]) -> Option<String> {
     let reads = &access.classified;
     let has_section = |read: &ClassifiedRead| {
@@ -183,7 +183,7 @@ pub fn reference_at(input: CheckInput<'_>, left: &LeftSide, access: &ArrayAccess
     reference_with(input.scopes.tree, pattern.span, &pattern.subscripts, &subscripts)
 }
 
-/// Formats an index over an axis, such as `i+1`, with the variable spelt as in another index.
+/// Formats a loop variable plus a constant, such as `i+1`. The variable is spelt as in the source at `spelt_in`.
 pub fn over_axis(input: CheckInput<'_>, axis: Axis, spelt_in: Option<Span>, constant: i64) -> String {
     let variable = match axis {
         Axis::Section(_) => return ":".to_owned(),

@@ -21,10 +21,10 @@ pub struct RewrittenGroup {
     pub is_joined: bool,
 }
 
-/// Groups by the statement that they are attached to.
+/// The rewritten groups of comments, keyed by the statement below each group.
 pub type RewrittenGroups = BTreeMap<StatementId, RewrittenGroup>;
 
-/// Carries the edits out, group by group.
+/// Converts the edits to changes of source lines, for each group of comments.
 pub fn rewritten(input: CheckInput<'_>, edits: &CommentEdits) -> RewrittenGroups {
     let tree = input.scopes.tree;
     let mut groups: BTreeMap<StatementId, Vec<usize>> = BTreeMap::new();
@@ -47,8 +47,8 @@ pub fn rewritten(input: CheckInput<'_>, edits: &CommentEdits) -> RewrittenGroups
 }
 
 /// Returns the index of the last comment above a statement, if new specifications can safely be sorted into its group.
-/// The comments must be adjacent and in the form that `infer` writes. None may be `in_question`, because its edits
-/// would be applied too.
+/// The comments must be adjacent and in the form that `infer` writes. No comment of the group may be in `in_question`,
+/// because the edits to that comment would be applied too.
 pub fn last_of_inferred_group(
     input: CheckInput<'_>,
     statement: StatementId,
@@ -68,12 +68,12 @@ pub fn last_of_inferred_group(
 struct GroupComment<'s> {
     number: usize,
     attached: &'s Attached,
-    /// Its lines after the edit.
+    /// The lines of the comment after the edit.
     texts: Vec<String>,
     is_edited: bool,
-    /// Whether the edit changes the arrays that it describes.
+    /// Whether the edit changes which arrays the comment describes.
     is_of_other_arrays: bool,
-    /// Whether its text is replaced completely.
+    /// Whether the comment's text is replaced completely.
     is_replaced: bool,
 }
 
@@ -104,8 +104,8 @@ impl<'s> GroupComment<'s> {
     }
 }
 
-/// Returns the other lines between the comments of a group. Returns `None` unless all comments are in the input file,
-/// are in the form that `infer` writes, and have the same prefix and no trailing comment.
+/// Returns the source lines that lie between the comments of a group. Returns `None` unless all comments are in the
+/// input file, are in the form that `infer` writes, and have the same prefix and no trailing comment.
 fn lines_between_inferred<'t>(tree: &'t Tree, comments: &[GroupComment<'_>]) -> Option<Vec<&'t [u8]>> {
     let lines = |comment: &GroupComment<'_>| {
         CommentLines::from_text(tree, &comment.attached.text).filter(|it| it.is_in_root && comment.is_as_inferred())
@@ -116,7 +116,7 @@ fn lines_between_inferred<'t>(tree: &'t Tree, comments: &[GroupComment<'_>]) -> 
     all.iter().all(|lines| lines.is_like(&all[0])).then(|| between.collect())
 }
 
-/// Rebuilds the comments of a group, or returns `None` if each should be edited separately.
+/// Rebuilds the comments of a group, or returns `None` if each comment should be edited separately.
 fn joined(tree: &Tree, comments: &[GroupComment<'_>]) -> Option<BTreeMap<usize, LineChange>> {
     // Nothing may move into a branch of the preprocessor, or out of one.
     let is_directive = |line: &&[u8]| line.trim_ascii_start().starts_with(b"#");
@@ -176,7 +176,7 @@ fn texts(attached: &Attached, edit: &CommentEdit) -> Vec<String> {
     texts
 }
 
-/// Returns the text up to an offset, with obsolete keywords replaced.
+/// Returns the text of a specification up to the offset `end`, with obsolete keywords replaced by current ones.
 pub fn todays_words<'w>(text: &SpecificationText, words: impl Iterator<Item = &'w OldSpelling>, end: usize) -> String {
     let mut result = Vec::new();
     let mut from = 0;
@@ -189,7 +189,7 @@ pub fn todays_words<'w>(text: &SpecificationText, words: impl Iterator<Item = &'
     String::from_utf8_lossy(&result).into_owned()
 }
 
-/// Returns the change that replaces a comment of the named file with one line for each text.
+/// Returns the change that replaces a comment of the input file with one line for each of `texts`.
 pub fn lines_instead(tree: &Tree, text: &SpecificationText, texts: &[String]) -> Option<LineChange> {
     CommentLines::from_text(tree, text).filter(|lines| lines.is_in_root).map(|lines| lines.instead(texts))
 }

@@ -26,7 +26,8 @@ pub struct ComparedSets {
 
 impl ComparedSets {
     /// Builds the sets for the given reads and a region. A dimension in which every read is fixed is compared only if
-    /// the region has fixed indices there. If the region allows any fixed index, all are treated as equal.
+    /// the region has fixed indices there. If the region allows any fixed index in a dimension, all fixed indices there
+    /// are treated as equal.
     pub fn new(reads: &[RelativeRead], meaning: &Unf<Interval>) -> Self {
         let specified = meaning.to_index();
         let components = |dimension: usize| specified.schemes().iter().map(move |scheme| &scheme.components[dimension]);
@@ -64,7 +65,8 @@ impl ComparedSets {
         (0..self.spoken.len()).filter(is_outside).collect()
     }
 
-    /// Prepares a witness for reporting. Where all fixed indices are treated as equal, it uses the unknown fixed index.
+    /// Prepares an index vector on which the sets differ for use in a message. In each dimension whose fixed indices
+    /// are treated as equal, a fixed index is replaced by the unknown fixed index.
     pub fn reported_witness(&self, mut vector: Vec<i64>) -> Vec<i64> {
         for (place, alike) in vector.iter_mut().zip(&self.alike) {
             if *alike && (ANY_FIXED.0..=ANY_FIXED.1).contains(place) {
@@ -74,7 +76,7 @@ impl ComparedSets {
         vector
     }
 
-    /// Whether a fixed index occurs in either.
+    /// Returns whether either set contains a fixed index.
     pub fn have_fixed(&self) -> bool {
         let schemes = self.code.schemes().iter().chain(self.specified.schemes());
         schemes.flat_map(|scheme| &scheme.components).any(has_fixed)
@@ -97,7 +99,7 @@ impl ComparedSets {
     }
 }
 
-/// Returns the directions of the offsets in a dimension of a union.
+/// Returns the directions (the loop variables) of the offsets in one dimension of a union.
 pub fn directions(union: &Unf<IntegerSet>, dimension: usize) -> BTreeSet<Direction> {
     let mut found = BTreeSet::new();
     for scheme in union.schemes() {
@@ -110,7 +112,7 @@ pub fn directions(union: &Unf<IntegerSet>, dimension: usize) -> BTreeSet<Directi
     found
 }
 
-/// Returns the set that reads denote.
+/// Returns the set of all index vectors that the given reads access.
 pub fn union_of<'r>(reads: impl Iterator<Item = &'r Offsets>, rank: usize) -> Unf<IntegerSet> {
     Unf::new(rank, reads.map(scheme)).to_index()
 }

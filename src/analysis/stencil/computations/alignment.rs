@@ -1,7 +1,7 @@
 //! The alignment of an expression's dimensions, and its transformation by intrinsic functions.
 //!
-//! The *alignment* of a dimension is the axis of the left side that it corresponds to, or the fact that a function
-//! reduces over all of it.
+//! The *alignment* of a dimension records which section (axis) of the left side it corresponds to. In
+//! `b(:) = sum(a, dim=2)`, dimension 1 of `a` is aligned with the section of `b`, and dimension 2 is reduced.
 
 use super::Reason;
 use super::reader::Reader;
@@ -103,7 +103,7 @@ impl Reader<'_, '_> {
     }
 
     /// Collects the reads of a matrix product, which reads a row of the first factor and a column of the second for
-    /// each element.
+    /// each element of the result.
     fn factors(&mut self, factors: [Option<&Expression>; 2], alignments: &Alignments) {
         let context = self.context();
         let ranks = factors.map(|factor| context.resolved.rank(context.tree, context.statement, factor?));
@@ -161,7 +161,7 @@ pub(super) fn through_operator(alignments: &Alignments, is_defined: bool) -> Ali
     }
 }
 
-/// Returns the alignments of an array whose elements a function moves by a constant along one dimension.
+/// Returns the alignments of the array argument of a shift such as `cshift(a, by, dimension)`.
 fn shifted(alignments: &Alignments, dimension: Option<i64>, by: Option<i64>) -> Alignments {
     let along = dimension.and_then(|dimension| usize::try_from(dimension.checked_sub(1)?).ok());
     let (Some(along), Alignments::Each(each)) = (along, alignments) else {
@@ -182,7 +182,7 @@ fn shifted(alignments: &Alignments, dimension: Option<i64>, by: Option<i64>) -> 
     Alignments::Each(each)
 }
 
-/// Returns the alignments of an array that a function reduces: along one dimension, or all of it.
+/// Returns the alignments of the array argument of a reduction such as SUM, over one dimension or over the whole array.
 fn reduced(alignments: &Alignments, dimension: Option<Option<i64>>) -> Alignments {
     match (dimension, alignments) {
         (None, _) | (_, Alignments::All(Alignment::Reduced)) => Alignments::All(Alignment::Reduced),

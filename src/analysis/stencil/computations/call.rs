@@ -48,7 +48,8 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Collects the reads of a reference to a type-bound procedure. An unknown procedure is assumed to read its object.
+    /// Collects the reads of a reference to a type-bound procedure. An unknown procedure is assumed to read the object
+    /// that it is invoked on.
     fn bound_call(&mut self, reference: &Reference, span: Span, alignments: &Alignments) -> bool {
         let context = self.evaluator.context;
         let Some(bound) = context.resolved.binding_of(context.tree, context.statement, reference) else { return false };
@@ -157,8 +158,8 @@ impl Reader<'_, '_> {
         self.take(found, span);
     }
 
-    /// Returns whether a function's reads can be expressed in this unit. Its names must mean the same here, and this
-    /// unit must not change a non-local scalar that it uses.
+    /// Returns whether a function's reads can be expressed in this unit. The function's non-local names must mean the
+    /// same here, and this unit must not change a non-local scalar that the function uses.
     pub(super) fn is_closed(&self, summary: &FunctionReads) -> bool {
         let context = self.evaluator.context;
         let symbol_of = |name: &String| context.resolved.symbol_at(context.statement, context.tree.names.get(name)?);
@@ -170,7 +171,8 @@ impl Reader<'_, '_> {
             && !summary.scalars.iter().filter_map(symbol_of).any(|symbol| self.values().changes_in_unit(symbol))
     }
 
-    /// Returns this unit's symbol for a variable that a function of this file sees under the same name.
+    /// Returns this unit's symbol for a non-local variable of a function in this file, if both see the variable under
+    /// the same name.
     fn seen_as(&self, symbol: SymbolId) -> Option<SymbolId> {
         let context = self.evaluator.context;
         let of = context.resolved.symbol(symbol);
@@ -186,7 +188,8 @@ impl Reader<'_, '_> {
         (origin.module == text(module) && origin.name == text(of.name)).then_some(here)
     }
 
-    /// Collects the reads of an actual argument. For an array that is passed, only its subscripts are read.
+    /// Collects the reads of an actual argument. If the argument is passed as an array, only the reads in its
+    /// subscripts are collected.
     fn actual(&mut self, item: &Argument, is_array: bool) {
         let scalar = Alignments::scalar();
         let Some(expression) = item.expression() else { return };
@@ -307,8 +310,8 @@ impl Reader<'_, '_> {
     }
 }
 
-/// Instantiates a subscript of a function's read with the scalar arguments. Returns its form if it does not depend on
-/// them.
+/// Substitutes the actual scalar arguments into a subscript from a function's summary. If the subscript does not depend
+/// on the arguments, returns its normal form as `Err`.
 fn kind_of<'s>(subscript: &'s FunctionSubscript, scalars: &[Option<Vec<Index>>]) -> Result<SubscriptKind, &'s str> {
     match subscript {
         FunctionSubscript::Fixed(form) => Err(form),
@@ -324,7 +327,7 @@ fn kind_of<'s>(subscript: &'s FunctionSubscript, scalars: &[Option<Vec<Index>>])
     }
 }
 
-/// Returns the values of a function's index for these scalar arguments.
+/// Returns the possible values of an index from a function's summary, given the actual scalar arguments.
 fn bound(index: &FunctionIndex, scalars: &[Option<Vec<Index>>]) -> Option<Vec<Index>> {
     let mut sum = vec![Index::constant(index.form.constant_term())];
     for (&dummy, factor) in index.form.terms() {
@@ -334,8 +337,8 @@ fn bound(index: &FunctionIndex, scalars: &[Option<Vec<Index>>]) -> Option<Vec<In
     Some(computed(sum, index.at_border))
 }
 
-/// Shifts a subscript of a dummy argument with this lower bound to the actual argument, whose section begins at
-/// `start`.
+/// Converts a subscript of a dummy array to the corresponding subscript of the actual argument. `lower` is the dummy
+/// array's lower bound, and `start` is the start of the section that is passed.
 fn moved(kind: SubscriptKind, lower: Option<i64>, start: &Start, is_deferred: bool) -> SubscriptKind {
     let shift = match (lower, start.lower.as_deref()) {
         // An unknown lower bound of a whole dimension is assumed to be 1.

@@ -29,9 +29,9 @@ pub(super) struct CallReads {
     pub taken: BTreeSet<VariableId>,
 }
 
-/// Returns the arguments that the functions of a statement define. An argument counts if its INTENT says so, or if
-/// nothing else defines the variable. Any impure function may change any argument, but few do, and assuming so would
-/// lose about one specification in a hundred.
+/// Returns the variables that the functions in a statement assign through their arguments. An argument counts if its
+/// INTENT declares it as an output, or if nothing else defines the variable. Any impure function may change any
+/// argument, but few do, and assuming so would lose about one specification in a hundred.
 pub(super) fn defined_by_functions(unit: &UnitContext<'_>, position: FlowPosition) -> Vec<SymbolId> {
     let ValueContext { tree, resolved, flow, .. } = unit.values;
     let statement = flow.statements[position];
@@ -54,7 +54,7 @@ pub(super) fn defined_by_functions(unit: &UnitContext<'_>, position: FlowPositio
     found
 }
 
-/// Returns the references to functions of the program in the statement at a position.
+/// Returns the references to user-defined functions in the statement at a position.
 fn function_references<'t>(unit: &UnitContext<'t>, position: FlowPosition) -> Vec<&'t Reference> {
     let ExpressionContext { tree, resolved, statement, .. } = unit.values.expression_context(position);
     let mut found = Vec::new();
@@ -66,7 +66,7 @@ fn function_references<'t>(unit: &UnitContext<'t>, position: FlowPosition) -> Ve
     found
 }
 
-/// Returns everything that the callees of a statement may read. They are the subroutine of a CALL, or else the
+/// Returns everything that the callees of a statement may read. The callees are the subroutine of a CALL, or else the
 /// statement's functions.
 pub(super) fn handed_reads(
     unit: &UnitContext<'_>,
@@ -159,7 +159,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         call
     }
 
-    /// Returns whether a variable is a whole argument and is not a structure.
+    /// Returns whether a variable is passed on its own as an actual argument, and is not of a derived type.
     fn is_scalar_argument(&self, variable: VariableId) -> bool {
         let ExpressionContext { tree, resolved, statement, .. } = self.unit.values.expression_context(self.position);
         self.list.items.iter().filter_map(Argument::expression).any(|argument| {
@@ -208,8 +208,8 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         values.flow.effects.variables.get(symbol, components)
     }
 
-    /// Returns the procedure's reads for one result. They are unknown if an element or section is passed to a dummy
-    /// array.
+    /// Returns the array reads on which one result of the callee depends, or `None` if an element or section is passed
+    /// to a dummy array.
     fn reads(&self, summary: &FunctionReads) -> Option<Vec<ArrayReference>> {
         let mut reader = Reader::new(self.unit, self.position);
         if !reader.is_closed(summary) {

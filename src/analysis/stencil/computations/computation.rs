@@ -11,46 +11,47 @@ use crate::source::Span;
 use crate::syntax::{StatementId, UnitId};
 use crate::values::ArrayKey;
 
-/// The subscript scheme of one read. Each dimension has an encoded index (see [`crate::region::DecodedIndex`]), or
-/// `None` if it is unconstrained.
+/// The indices of one read, which the paper calls a subscript scheme. Each dimension has an encoded index (see
+/// [`crate::region::DecodedIndex`]), or `None` if it is unconstrained.
 pub type Offsets = Vec<Option<i64>>;
 
 /// The spellings of named constants that form whole subscripts, keyed by dimension (from 0) and encoded index.
 pub type ConstantNames = BTreeMap<(usize, i64), Box<str>>;
 
-/// One read of an array, relative to the root.
+/// One read of an array, relative to the element that the computation assigns.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct RelativeRead {
     /// The offsets.
     pub offsets: Offsets,
-    /// The reference.
+    /// The span of the array reference.
     pub span: Span,
-    /// The statement that contains it: the root, or a statement that flows to the root.
+    /// The statement that contains the read: the root assignment, or a statement whose value flows to the root.
     pub statement: StatementId,
 }
 
-/// The reads of one array by a root.
+/// The reads of one array that flow to one root assignment.
 #[derive(Clone, Debug)]
 pub struct ArrayAccess {
     /// The array.
     pub array: ArrayKey,
-    /// Its name as spelt in the first read.
+    /// The array's name as spelt in the first read.
     pub spelling: String,
-    /// The kind of the specification it gets.
+    /// Whether the array's specification is a `stencil` or an `access`.
     pub kind: ComputationKind,
     /// The reads.
     pub reads: Vec<RelativeRead>,
-    /// Whether no two of them have the same subscripts.
+    /// Whether no two reads have the same subscripts.
     pub read_once: bool,
-    /// For each dimension, the dimension of the left side (from 1) that it follows by default.
+    /// For each array dimension, the dimension of the left side (from 1) whose loop variable is expected there.
     pub usual: Vec<Option<usize>>,
     /// Whether the index of one dimension is unknown, so that only an upper bound can be inferred.
     pub is_partial: bool,
-    /// The names of its fixed indices.
+    /// The names of the constants that are used as fixed indices.
     pub constant_names: ConstantNames,
-    /// The subscript whose boundary values are ignored, if there is one.
+    /// The span of a subscript, such as `min(i+1, n)`, whose special value at the array boundary is ignored.
     pub border: Option<Span>,
-    /// The reads before relativisation. It is empty unless some statement was requested.
+    /// The reads before they are made relative to the left side. The list is empty unless the caller asked for specific
+    /// statements, as `check` does.
     pub classified: Vec<ClassifiedRead>,
 }
 
@@ -59,24 +60,25 @@ pub struct ArrayAccess {
 pub struct Undescribed {
     /// The array.
     pub array: ArrayKey,
-    /// Its name as spelt in the first read.
+    /// The array's name as spelt in the first read.
     pub spelling: String,
     /// The reason why the reads cannot be described.
     pub reason: Reason,
-    /// The subscript or reference to blame.
+    /// The span of the subscript or reference that prevents a description.
     pub span: Span,
-    /// The classified reads, if some statement was requested and the reason is not in the subscripts. Otherwise it is
-    /// empty.
+    /// The classified reads. The list is empty unless the caller asked for specific statements and every subscript
+    /// could be classified.
     pub classified: Vec<ClassifiedRead>,
-    /// The classified reads with the offending subscripts unconstrained. It is empty unless those subscripts are in one
-    /// dimension, the others give no bound, and some statement was requested.
+    /// The classified reads, with the offending subscripts left unconstrained. The list is filled only if those
+    /// subscripts are all in one dimension, the other subscripts yield no upper bound, and the caller asked for
+    /// specific statements.
     pub partly_classified: Box<[ClassifiedRead]>,
     /// The description with one dimension left unconstrained, if the reason lies only in that dimension.
     pub partial: Option<Box<ArrayAccess>>,
 }
 
 impl Undescribed {
-    /// Returns the description that is valid as an upper bound.
+    /// Returns the partial description of the reads, which is valid only as an upper bound (`atMost`).
     pub fn at_most(&self) -> Option<&ArrayAccess> {
         self.partial.as_deref()
     }
@@ -92,14 +94,15 @@ impl Undescribed {
 pub struct Computation {
     /// The assignment that is the root of the computation.
     pub statement: StatementId,
-    /// The unit that contains it.
+    /// The program unit that contains the assignment.
     pub unit: UnitId,
-    /// Its left side, which determines the kind.
+    /// The left side of the assignment, which determines whether the computation is a `stencil` or an `access`.
     pub left: LeftSide,
-    /// Whether it is a root, as opposed to an assignment that was only requested.
+    /// Whether the assignment is a computation root. Other assignments are described only because the caller asked for
+    /// them.
     pub is_root: bool,
-    /// The enclosing induction variables, innermost first, each with the statements of its loop. It is empty unless
-    /// some statement was requested.
+    /// The enclosing induction variables, innermost first, each with the statements of its loop. The list is empty
+    /// unless the caller asked for specific statements, as `check` does.
     pub loops: Vec<(SymbolId, RangeInclusive<StatementId>)>,
     /// The arrays, in the order of their first reads.
     pub arrays: Vec<Result<ArrayAccess, Undescribed>>,

@@ -16,7 +16,7 @@ use crate::names::SymbolId;
 use crate::syntax::{Argument, Expression, ExpressionKind, ImpliedDo, Section};
 use crate::values::{Bindings, Evaluator, Index, OpaqueDependencies};
 
-/// The axis that a constructor is aligned with, and its shift.
+/// The axis of the left side that an array constructor is aligned with, and the constructor's shift along that axis.
 #[derive(Clone, Copy)]
 struct Along {
     axis: usize,
@@ -40,8 +40,8 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Collects the reads of a value whose first element is at `position`, if that is known. Returns the position after
-    /// the value.
+    /// Collects the reads of one item of an array constructor. `position` is the position of the item's first element,
+    /// if known. Returns the position after the item.
     fn constructor_value(&mut self, value: &Expression, along: Along, position: Option<Index>) -> Option<Index> {
         let context = self.context();
         if let ExpressionKind::ImpliedDo(implied) = &value.kind {
@@ -114,7 +114,7 @@ impl Reader<'_, '_> {
         begin.plus(position, -step)?.plus(&moved, 1)?.plus(&first, -1)?.plus(&axis_index(along.axis, symbol), 1)
     }
 
-    /// Returns the step of an implied DO, if that is the stride of the section on the left.
+    /// Returns the step of an implied DO if it is a constant equal to the stride of the section on the left side.
     fn step_along(&self, implied: &ImpliedDo, left: &Start) -> Option<i64> {
         let step = match &implied.step {
             Some(step) => single(&self.evaluator.evaluate(step))?.form.as_constant()?,
@@ -208,7 +208,7 @@ impl Reader<'_, '_> {
         upper.plus(&lower, -1)?.plus(&Index::constant(1), 1)
     }
 
-    /// Aligns a subscript in which the variable of an implied DO occurs.
+    /// Converts a subscript that contains the implied DO variable `symbol` to an offset along an axis of the left side.
     fn align(&self, subscript: &mut Subscript, axis: usize, symbol: SymbolId) {
         let (SubscriptKind::Index(values) | SubscriptKind::Window(values)) = &subscript.kind else { return };
         if !values.iter().any(|value| value.inside.variables.contains(&symbol)) {

@@ -14,7 +14,7 @@ pub struct Contribution {
     pub read: Rc<ArrayReference>,
     /// The position of the statement that contains the read.
     pub position: FlowPosition,
-    /// The number of iterations by which the read precedes the root.
+    /// For each loop, the number of iterations by which the read precedes the root.
     pub distance: SharedDistance,
     /// Whether the read, or a value derived from it, is passed to a procedure with unknown behaviour.
     pub is_handed_over: bool,
@@ -25,9 +25,11 @@ pub struct Contribution {
 pub struct Root {
     /// Position of the assignment.
     pub position: FlowPosition,
-    /// Whether it is a root, as opposed to an assignment that was only requested.
+    /// Whether the assignment is a computation root. Other assignments are described only because the caller asked for
+    /// them.
     pub is_root: bool,
-    /// The left side, if it is an array; in paper mode one for each part with a list.
+    /// The left side, if it is an array. In paper mode there is one entry for each subscripted part, so two for
+    /// `a(i)%b(j)`.
     pub written: Vec<Rc<ArrayReference>>,
     /// The reads in source order.
     pub contributions: Vec<Contribution>,
@@ -35,11 +37,11 @@ pub struct Root {
     pub unparsed: Vec<FlowPosition>,
     /// Whether reads are missing, because a statement flows in from too many iterations or the unit's budget ran out.
     pub is_incomplete: bool,
-    /// Number of assignments that flow to it.
+    /// Number of other assignments whose values flow to this assignment.
     pub flowing: usize,
     /// Whether a call with unknown reads flows to the root.
     pub has_unknown_call: bool,
-    /// When a procedure is summarised, the variables whose values on entry may flow to the root.
+    /// The variables whose values on entry to the procedure may flow to the root. It is used for procedure summaries.
     pub entered: Vec<VariableId>,
 }
 

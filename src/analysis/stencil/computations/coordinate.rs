@@ -26,22 +26,22 @@ use crate::values::{
     ArrayKey, ExpressionContext, Index, IndexAtom, IndexSelection, IndexSum, ValueContext, are_paired,
 };
 
-/// The variable or section along which a dimension of a read or of a left side varies.
+/// The loop variable or array section along which a subscript varies.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Axis {
     /// An induction variable.
     Variable(SymbolId),
-    /// The positions of the sections of an array-valued assignment, by their number on the left side (paper mode: `:`
-    /// counts as offset 0 of one and the same axis).
+    /// A section of an array assignment, identified by its position among the sections of the left side. In paper mode,
+    /// every `:` counts as offset 0 along a single shared axis.
     Section(u32),
 }
 
 /// One dimension of a read, once it is classified.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Coordinate {
-    /// A neighbourhood index: the axis and the offset.
+    /// A neighbourhood index such as `i+1`: the axis and the offset.
     Relative(Axis, i64),
-    /// An absolute index.
+    /// An absolute index such as `1` or `n`, which does not vary with the loops.
     Absolute(AbsoluteIndex),
 }
 
@@ -58,14 +58,14 @@ impl Coordinate {
 /// An index without an induction variable of the loops around its computation.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct AbsoluteIndex {
-    /// Its normal form.
+    /// The index expression in normal form.
     pub form: IndexSum,
     /// The encoded index, or `None` if it covers several indices, as a section does.
     pub place: Option<i64>,
 }
 
 impl AbsoluteIndex {
-    /// Returns a number.
+    /// Returns the absolute index with a constant value.
     pub fn constant(value: i64) -> Self {
         let form = IndexSum::constant(value);
         AbsoluteIndex { place: Some(fixed_place(&form, None)), form }
@@ -75,17 +75,17 @@ impl AbsoluteIndex {
 /// The left side of a computation.
 #[derive(Clone, Debug)]
 pub struct LeftSide {
-    /// Stencil if it has a relative index, else access.
+    /// `Stencil` if the left side has an index relative to a loop variable or section, and `Access` otherwise.
     pub kind: ComputationKind,
     /// Each axis on the left with its offset.
     pub axes: BTreeMap<Axis, i64>,
-    /// The axis of each subscript; `None` where it is absolute or something else.
+    /// The axis of each subscript, or `None` for a subscript that is not a neighbourhood index.
     pub subscripts: Vec<Option<Axis>>,
-    /// The array; `None` if it is a scalar.
+    /// The array that is assigned, or `None` if the left side is a scalar.
     pub array: Option<ArrayKey>,
-    /// The reference as written; `None` if it is a scalar.
+    /// The reference as written, or `None` if the left side is a scalar.
     pub written: Option<WrittenReference>,
-    /// Whether it has no subscripts and no known declaration, so that it may be an array.
+    /// Whether the left side has no subscripts and no known declaration, so that it may be an array or a scalar.
     pub is_doubtful: bool,
     /// The reason why no array of the computation can be described, with its location.
     pub problem: Option<(Reason, Span)>,
@@ -105,26 +105,26 @@ pub struct ClassifiedRead {
     pub coordinates: Vec<Coordinate>,
     /// The subscripts as written.
     pub subscripts: Vec<WrittenSubscript>,
-    /// The reference.
+    /// The span of the array reference.
     pub span: Span,
-    /// The number of the read within one function reference, or 0 for a direct read.
+    /// A number that distinguishes the reads made by one function reference, or 0 for a direct read.
     pub ordinal: u32,
-    /// The statement that contains it: the root, or a statement that flows to the root.
+    /// The statement that contains the read: the root assignment, or a statement whose value flows to the root.
     pub statement: StatementId,
-    /// Whether every coordinate is written directly as a variable and a constant.
+    /// Whether every subscript is written directly, as in `i+1`, and not computed by another statement.
     pub is_plain: bool,
-    /// Whether it is a factor of a matrix product.
+    /// Whether the array is a factor of a matrix product.
     pub is_factor: bool,
-    /// The subscript whose boundary values are ignored, if there is one.
+    /// The span of a subscript, such as `min(i+1, n)`, whose special value at the array boundary is ignored.
     pub border: Option<Span>,
 }
 
 /// A reference as written.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct WrittenReference {
-    /// The reference.
+    /// The span of the array reference.
     pub span: Span,
-    /// Its subscripts.
+    /// The subscripts of the reference.
     pub subscripts: Vec<WrittenSubscript>,
 }
 
@@ -133,11 +133,11 @@ pub struct WrittenReference {
 pub struct WrittenSubscript {
     /// The span of the subscript.
     pub span: Span,
-    /// Its constant part; 0 for a section.
+    /// The constant term of the subscript, such as 1 for `i+1`. It is 0 for a section.
     pub constant: i64,
-    /// The spelling of the named constant, if the subscript is one.
+    /// The spelling of the subscript, if it is a named constant.
     pub constant_name: Option<Box<str>>,
-    /// The written form.
+    /// Whether the subscript is written directly, is computed, or selects several indices.
     pub form: WrittenForm,
 }
 
@@ -172,7 +172,8 @@ impl WrittenSubscript {
 /// The maximum number of reads for one reference.
 const READS: usize = 4096;
 
-/// One value of a subscript: its coordinate, or `None` for a boundary value, and the block that set it.
+/// One possible value of a subscript: its coordinate (`None` for a boundary value), and the basic block that assigns
+/// the value.
 type Possible = (Option<Coordinate>, Option<BlockId>);
 
 /// The combinations of subscript values that occur together. There is usually one short combination.
@@ -284,8 +285,8 @@ fn any_index(subscript: &Subscript) -> AbsoluteIndex {
     AbsoluteIndex { form: form.unwrap_or_else(by_place), place: None }
 }
 
-/// Extends the combinations by one dimension. Values that were set together stay together. Returns `None` if several
-/// dimensions have several values and their pairing is unknown.
+/// Extends the combinations of subscript values by one dimension. Values that are assigned in the same basic block stay
+/// paired. Returns `None` if several dimensions have several values and their pairing is unknown.
 fn together(ways: &mut Combinations, before: &[Subscripted], possible: &Subscripted) -> Option<()> {
     if let [(coordinate, origin)] = possible.all.as_slice() {
         // A single value is combined with all values of the other subscripts.
@@ -401,17 +402,17 @@ pub(super) struct Subscripted {
     are_all_read: bool,
     /// Whether the value is written directly.
     is_plain: bool,
-    /// Whether it has a different value at the boundary.
+    /// Whether the subscript has a special value at the array boundary, which is ignored.
     leaves_out: bool,
 }
 
 impl Subscripted {
-    /// Returns the number of interior values.
+    /// Returns the number of values, not counting boundary values.
     fn kept(&self) -> usize {
         self.all.iter().filter(|(coordinate, _)| coordinate.is_some()).count()
     }
 
-    /// Returns the first interior value.
+    /// Returns the first value that is not a boundary value.
     pub(super) fn first(&self) -> Option<&Coordinate> {
         self.all.iter().find_map(|(coordinate, _)| coordinate.as_ref())
     }
@@ -523,8 +524,9 @@ fn coordinate(
     Ok(Coordinate::Relative(Axis::Variable(variable.symbol), offset))
 }
 
-/// Classifies an index that has no induction variable of the common loops. It is absolute if it is invariant in them.
-/// The counter of an inner loop around only the read is absolute for the root.
+/// Classifies an index that has no induction variable of the loops around both the read and the root. The index is
+/// absolute if it is invariant in those loops. The counter of an inner loop around only the read also counts as
+/// absolute.
 fn absolute(
     values: &ValueContext<'_>,
     read: FlowPosition,

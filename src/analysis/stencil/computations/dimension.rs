@@ -11,7 +11,7 @@ pub(super) struct Start {
     pub lower: Option<Vec<Index>>,
     /// Whether no lower bound is written.
     pub is_whole: bool,
-    /// Whether the lower bound of the dimension is unknown, so that it may be 1.
+    /// Whether the lower bound of the dimension is unknown, and so may or may not be 1.
     pub is_open: bool,
     /// The stride, if it is not 1.
     pub stride: Option<Vec<Index>>,
@@ -28,7 +28,7 @@ pub(super) struct ReferenceDimension<'e> {
 /// The kinds of subscripts in a dimension.
 #[derive(Debug)]
 pub(super) enum DimensionKind<'e> {
-    /// A section, with its syntax. A dimension of a whole array has none.
+    /// A section, with its syntax. The syntax is `None` for a dimension of a whole array.
     Section(Start, Option<&'e Section>),
     /// A vector subscript (R923): an array of indices.
     Vector(&'e Expression),
@@ -38,7 +38,7 @@ pub(super) enum DimensionKind<'e> {
 }
 
 impl ReferenceDimension<'_> {
-    /// Whether it runs over several elements.
+    /// Returns whether the subscript selects several elements.
     pub fn is_section(&self) -> bool {
         matches!(self.kind, DimensionKind::Section(..) | DimensionKind::Vector(_))
     }

@@ -1,8 +1,8 @@
 //! Classifies the form of every index of a computation, for the survey (paper, section 2.1).
 //!
 //! [`super::relate`] stops at the first index that cannot be described, whereas this module gives every index a form.
-//! The two agree: the reads of an array can be classified exactly if all their indices are neighbourhood or absolute
-//! indices.
+//! The two agree: the reads of an array can be classified if and only if all their indices are neighbourhood or
+//! absolute indices.
 
 use super::Computation;
 use super::Reason;
@@ -32,25 +32,25 @@ pub enum IndexForm {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct FormedRead {
     /// One form per dimension. If some index is neither a neighbourhood index nor absolute, each index with several
-    /// values uses its first.
+    /// values is represented by its first value.
     pub indices: Vec<IndexForm>,
-    /// The reference.
+    /// The span of the array reference.
     pub span: Span,
-    /// The number of the read within one function reference, or 0 for a direct read.
+    /// A number that distinguishes the reads made by one function reference, or 0 for a direct read.
     pub ordinal: u32,
 }
 
 /// A computation with the forms of all its indices.
 #[derive(Clone, Debug)]
 pub struct FormedComputation {
-    /// The description of the computation. It is a root, or an assignment in a loop or to a whole array that reads only
-    /// at absolute indices.
+    /// The description of the computation. The assignment is a root, or an assignment in a loop or to a whole array
+    /// that reads only at absolute indices.
     pub computation: Computation,
-    /// The indices of the left side; none for a scalar.
+    /// The forms of the indices on the left side, or `None` if the left side is a scalar.
     pub left: Option<Vec<IndexForm>>,
     /// The reads of each array, in the order of the arrays.
     pub reads: Vec<Vec<FormedRead>>,
-    /// Number of further assignments that flow to it.
+    /// Number of other assignments whose values flow to this assignment.
     pub flowing: usize,
 }
 

@@ -6,7 +6,7 @@
 //! ([`SubroutineReads`]).
 //!
 //! Summaries are built from the summaries of callees. Recursive procedures have no summary, nor do procedures whose
-//! result depends on their own arrays. Summaries from other files come from a [`Library`].
+//! result depends on their local arrays. Summaries from other files come from a [`Library`].
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -22,15 +22,15 @@ use crate::symbolic::Affine;
 use crate::syntax::{Argument, ArgumentList, ArgumentValue, Expression, ExpressionKind, Intent, Reference, UnitId};
 use crate::values::LowerBounds;
 
-/// The array reads of a procedure for one result.
+/// The array reads on which one result of a procedure depends.
 #[derive(Clone, Debug, Default)]
 pub struct FunctionReads {
-    /// Its dummy arguments in order.
+    /// The procedure's dummy arguments, in order.
     pub dummies: Vec<FunctionDummy>,
     /// The reads in source order.
     pub reads: Vec<FunctionRead>,
-    /// The lower-case names of the host and module scalars that the result depends on. Their own dependencies are
-    /// unknown here.
+    /// The lower-case names of the host and module scalars that the result depends on. The summary does not record how
+    /// these scalars were computed.
     pub scalars: Vec<String>,
     /// The scalar dummy arguments on whose values the result depends, by their positions.
     pub depends_on: BTreeSet<usize>,
@@ -51,9 +51,9 @@ impl FunctionReads {
 /// The reads of a subroutine for each scalar that it assigns.
 #[derive(Clone, Debug)]
 pub struct SubroutineReads {
-    /// Its dummy arguments in order.
+    /// The procedure's dummy arguments, in order.
     pub dummies: Vec<FunctionDummy>,
-    /// The output for each dummy argument.
+    /// The value that each dummy argument has on return.
     pub given: Vec<OutputArgument>,
 }
 
@@ -73,14 +73,14 @@ pub enum OutputArgument {
 pub struct FunctionDummy {
     /// The lower-case name.
     pub name: String,
-    /// The lower bounds of its dimensions, as far as they are known; none for a scalar.
+    /// The lower bound of each dimension, where known. The list is empty for a scalar.
     pub lower_bounds: Vec<Option<i64>>,
-    /// The known extents of all dimensions but the last, if it is declared with extents. Subscripts correspond only for
-    /// an actual argument with the same leading extents (clause 15.5.2.12).
+    /// The known extents of all dimensions but the last, if the dummy array is declared with extents. Subscripts
+    /// correspond only for an actual argument with the same leading extents (clause 15.5.2.12).
     pub leading_extents: Option<Vec<Option<i64>>>,
-    /// Whether its lower bounds are those of the actual argument: it is a pointer or allocatable.
+    /// Whether the dummy argument is a pointer or allocatable, and so takes its lower bounds from the actual argument.
     pub is_deferred: bool,
-    /// Its intent, if it is declared; one with VALUE has INTENT(IN).
+    /// The declared intent, if any. An argument with VALUE counts as INTENT(IN).
     pub intent: Option<Intent>,
 }
 
@@ -91,7 +91,7 @@ pub struct FunctionRead {
     pub base: FunctionArray,
     /// The lower-case names of the components that lead to the array.
     pub components: Vec<String>,
-    /// The subscripts of all parts in order.
+    /// The subscripts of all parts of the reference, in order: `i`, `j` for `a(i)%b(j)`.
     pub subscripts: Vec<FunctionSubscript>,
 }
 
@@ -107,14 +107,14 @@ pub enum FunctionArray {
 /// A subscript of a function's read.
 #[derive(Clone, Debug)]
 pub enum FunctionSubscript {
-    /// One of these values, or all of them.
+    /// A subscript with a list of possible values. The function reads either one of them or all of them.
     Values {
         /// The values.
         values: Vec<FunctionIndex>,
-        /// Whether all are read.
+        /// Whether the function reads all the values, and not just one.
         are_all_read: bool,
     },
-    /// An index that does not depend on the arguments, or all indices: by its normal form.
+    /// An index that does not depend on the arguments, or a whole dimension. The string is its normal form.
     Fixed(String),
     /// The subscript cannot be described.
     Unclear(Reason),
@@ -123,21 +123,21 @@ pub enum FunctionSubscript {
 /// An index that depends on scalar dummy arguments.
 #[derive(Clone, Debug)]
 pub struct FunctionIndex {
-    /// A sum of dummy arguments by their positions.
+    /// The index as an affine expression in the dummy arguments, which are identified by position.
     pub form: Affine<usize>,
-    /// Whether it is the interior value of a periodic or clamped index.
+    /// Whether the index is periodic or clamped, as in `min(i+1, n)`. `form` is then its value away from the boundary.
     pub at_border: bool,
 }
 
-/// A module (none for external procedures) and the name of a procedure, both lower case.
+/// The lower-case names of a module and of a procedure. The module is `None` for an external procedure.
 pub type ProcedureName = (Option<String>, String);
 
-/// The procedures of one file.
+/// The read summaries of the procedures in one file.
 #[derive(Clone, Debug, Default)]
 pub struct FileFunctions {
-    /// Its functions.
+    /// The summaries of the file's functions.
     pub functions: FxHashMap<ProcedureName, Arc<FunctionReads>>,
-    /// Its subroutines.
+    /// The summaries of the file's subroutines.
     pub subroutines: FxHashMap<ProcedureName, Arc<SubroutineReads>>,
 }
 
@@ -161,7 +161,7 @@ pub struct Functions<'t> {
     pub procedures: &'t FileProcedures<'t>,
     /// The procedures of other files.
     pub(super) library: &'t dyn Library,
-    /// The lower bounds that are not constants.
+    /// The array lower bounds that are not constants.
     pub bounds: LowerBounds<'t>,
     /// The summaries of this file's functions.
     pub(super) summaries: Summaries<UnitId, Option<Arc<FunctionReads>>>,
@@ -208,7 +208,8 @@ impl<'t> Functions<'t> {
     }
 }
 
-/// Inserts the passed object into the arguments of a type-bound call. Returns `None` if it has no valid position.
+/// Inserts the passed object into the arguments of a type-bound call. Returns `None` if the object has no valid
+/// position in the list.
 pub(super) fn with_object(
     bound: &BoundProcedure<'_>,
     list: &ArgumentList,

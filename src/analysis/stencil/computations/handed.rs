@@ -63,7 +63,8 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Marks the array of an actual argument as passed to a procedure, among the reads from index `from` onward.
+    /// Marks the read of an actual argument as passed to a procedure with unknown reads. Only the collected reads from
+    /// index `from` onward are searched.
     pub(super) fn hand_over(&mut self, from: usize, argument: &Expression) {
         let Some(handed) = self.array_handed(argument) else { return };
         let of_argument = self.found[from..].iter_mut().filter(|read| read.span == handed.span);

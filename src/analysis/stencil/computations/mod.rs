@@ -1,6 +1,6 @@
 //! Array computations: the elements of each array that an assignment reads, relative to its left side.
 //!
-//! - *root*: an assignment in a loop that receives array reads with an induction variable;
+//! - *root*: an assignment in a loop whose value depends on an array read with an induction variable in its subscripts;
 //! - *neighbourhood index*: `i + c` for an induction variable `i`;
 //! - *absolute index*: an index that has no induction variable and is invariant in the loops;
 //! - *relativisation*: if the left side has `i + c`, every read index over `i` is shifted by `-c`;
@@ -65,8 +65,8 @@ use crate::procedures::FileProcedures;
 use crate::syntax::{StatementId, StatementKind, Tree};
 use crate::values::{ExpressionContext, ScalarMemo, ValueContext};
 
-/// Returns all computations of a file in source order: the roots, and the `wanted` assignments, which have a
-/// specification. `library` supplies the summaries of functions in other files.
+/// Returns all computations of a file in source order: the roots, and the assignments in `wanted`, which are those with
+/// a specification. `library` supplies the summaries of functions in other files.
 pub fn computations(
     tree: &Tree,
     resolved: &Resolved,
@@ -131,7 +131,7 @@ pub fn formed_computations(
     found
 }
 
-/// Analyses the units whose statements satisfy `is_needed`.
+/// Analyses each program unit whose statements satisfy `is_needed`.
 fn each_unit(
     tree: &Tree,
     resolved: &Resolved,

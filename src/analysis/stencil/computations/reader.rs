@@ -11,12 +11,12 @@ use crate::values::{Evaluator, ExpressionContext, ValueContext};
 pub struct Reader<'a, 't> {
     /// The unit that contains the assignment.
     pub(super) unit: &'a UnitContext<'t>,
-    /// Finds the values of its subscripts.
+    /// The evaluator for the subscripts of the assignment.
     pub(super) evaluator: Evaluator<'a, 't>,
-    /// The sections of the left side.
+    /// The start of each section on the left side.
     pub(super) axes: Vec<Start>,
     pub(super) found: Vec<ArrayReference>,
-    /// The nesting depth in statement functions.
+    /// The number of statement functions that are currently being inlined.
     pub(super) depth: usize,
 }
 

@@ -3,7 +3,8 @@
 //! - *section*: a subscript with bounds, or a dimension of a whole array;
 //! - *axis* of an array assignment: a dimension of its left side that is a section. The sections of the right side are
 //!   *aligned* with these axes in order, following Fortran's conformance rule (clause 10.2.1.2);
-//! - *alignment* of a dimension of an expression: its axis, or the fact that a function such as SUM reduces over it.
+//! - *alignment* of a dimension of an expression: the axis that the dimension corresponds to, unless a function such as
+//!   SUM reduces that dimension.
 //!
 //! Entry points: [`references`] for an assignment, [`Reader`] for any expression.
 
@@ -25,7 +26,7 @@ use crate::syntax::{
 use crate::values::{ArrayKey, Evaluator, ExpressionContext, Index, OpaqueDependencies};
 
 /// Returns the array references of an assignment. The first list has the array that it writes, if any; in paper mode,
-/// it has one entry per part with a list. The second has the reads in the right side and in the subscripts of both
+/// it has one entry per subscripted part. The second has the reads in the right side and in the subscripts of both
 /// sides.
 pub fn references(
     unit: &UnitContext<'_>,
@@ -171,7 +172,8 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Whether a reference is the name of a scalar variable, as most are: it reads no array.
+    /// Returns whether a reference is just the name of a scalar variable, and so reads no array. This is the most
+    /// common case.
     fn is_plain_scalar(&self, reference: &Reference) -> bool {
         let ExpressionContext { resolved, statement, .. } = self.context();
         let symbol = reference.as_name().and_then(|name| resolved.symbol_at(statement, name.name));
@@ -196,7 +198,8 @@ impl Reader<'_, '_> {
         bounds.for_each(|bound| self.expression(bound, &Alignments::scalar()));
     }
 
-    /// Whether a function of the program is elemental, so that its arguments are aligned as its result.
+    /// Returns whether a user-defined function is elemental, so that its arguments have the same alignments as its
+    /// result.
     pub(super) fn is_elemental(&self, reference: &Reference) -> bool {
         let context = self.context();
         let [part] = reference.parts.as_slice() else { return false };
@@ -315,8 +318,8 @@ impl Reader<'_, '_> {
         true
     }
 
-    /// Moves the reads from index `from` on to another position. An index whose meaning differs there becomes an
-    /// unknown fixed index, if no loop encloses both positions.
+    /// Re-expresses the collected reads from index `from` onward at another flow position. A subscript whose value may
+    /// differ there becomes an unknown fixed index, or a loop-varying index if a loop encloses both positions.
     fn settle(&mut self, from: usize, used: FlowPosition, position: FlowPosition) {
         let values = self.values();
         let no_loop = values.common_loop(used, position).is_none();
@@ -334,7 +337,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Attributes the reads from index `from` on to the reference at `span`.
+    /// Attributes the collected reads from index `from` onward to the reference at `span`.
     pub(super) fn rename(&mut self, from: usize, span: Span) {
         let statement = self.context().statement;
         for (read, ordinal) in self.found[from..].iter_mut().zip(1..) {
@@ -342,7 +345,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Returns the subscripts of all parts of a reference to an array, whose sections have these alignments.
+    /// Returns the subscripts of all parts of a reference to an array, given the alignments of its sections.
     fn subscripts(&mut self, reference: &Reference, classes: &[PartClass], alignments: &Alignments) -> Vec<Subscript> {
         let dimensions = self.dimensions(reference, classes);
         let rank = dimensions.iter().filter(|dimension| dimension.is_section()).count();
@@ -398,7 +401,7 @@ impl Reader<'_, '_> {
     }
 }
 
-/// Returns the subscripts of a part as CamFort interprets them.
+/// Returns the subscripts of one part of a reference, as CamFort interprets them.
 fn subscripts_on_paper(evaluator: &Evaluator<'_, '_>, part: &Part, class: &PartClass) -> Vec<Subscript> {
     let rank = match class {
         PartClass::Array { rank } => *rank,

@@ -9,15 +9,15 @@ pub enum Reason {
     NonNeighbourIndex,
     /// `i + n` with `n` not a compile-time constant.
     SymbolicOffset,
-    /// `a(idx(i))`.
+    /// A subscript is read from another array: `a(idx(i))`.
     IndirectIndex,
     /// The reads of the array, or the reads and the left side, do not agree on their induction variables.
     InconsistentInductionVariables,
-    /// `a(i,i+1)` on the left.
+    /// The left side uses one loop variable with different offsets: `a(i,i+1)`.
     SeveralOffsetsOnLeft,
-    /// `b(2*i)` or `b(idx(i))` on the left.
+    /// A subscript on the left side is not a neighbourhood index: `b(2*i)` or `b(idx(i))`.
     LeftSideNotNeighbour,
-    /// An index without an induction variable, such as a scalar, that the loop changes.
+    /// A subscript changes in the loop but has no induction variable, such as a scalar that the loop assigns.
     LoopVaryingIndex,
     /// It is unknown whether the name is an array or a function.
     UndeclaredArray,
@@ -31,8 +31,8 @@ pub enum Reason {
     SeveralStatementsOnLine,
     /// The statement begins in a macro expansion.
     InsideMacro,
-    /// The statement is in an included file that cannot be annotated: the file is not an input, or its includers read
-    /// it differently.
+    /// The statement is in an included file that cannot be annotated: the file is not an input, or the files that
+    /// include it infer different specifications.
     InsideInclude,
     /// The configurations of the preprocessor that compile the statement give it different specifications.
     ConfigurationsDiffer,

@@ -1,4 +1,5 @@
-//! Relativisation, consistency and multiplicity of the reads of one root.
+//! Makes the reads of one root relative to its left side, checks that they use the loop variables consistently, and
+//! detects repeated reads.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -140,13 +141,13 @@ fn related(
 /// The reads of one array in relation to a left side.
 #[derive(Clone, Debug)]
 pub struct RelativeReads {
-    /// The kind of the specification that the array gets.
+    /// Whether the array's specification is a `stencil` or an `access`.
     pub kind: ComputationKind,
     /// The reads, relative to the left side if the array is consistent with it.
     pub reads: Vec<RelativeRead>,
-    /// Whether no two of them have the same subscripts.
+    /// Whether no two reads have the same subscripts.
     pub read_once: bool,
-    /// For each dimension, the dimension of the left side (from 1) that it follows by default.
+    /// For each array dimension, the dimension of the left side (from 1) whose loop variable is expected there.
     pub usual: Vec<Option<usize>>,
 }
 
@@ -183,16 +184,18 @@ pub fn relate(left: &LeftSide, classified: &[ClassifiedRead], paper: bool) -> Re
     Ok(RelativeReads { kind: left.kind, reads, read_once: !is_repeated(classified), usual: frame.usual })
 }
 
-/// The frame of reference for one array's reads: the left side, and the dimension of it that each dimension follows.
+/// The frame of reference for one array's reads: the left side, and the mapping from the array's dimensions to those of
+/// the left side.
 struct ReferenceFrame<'l> {
     left: &'l LeftSide,
-    /// For each dimension, the dimension of the left side (from 1) that it follows by default.
+    /// For each array dimension, the dimension of the left side (from 1) whose loop variable is expected there.
     usual: Vec<Option<usize>>,
     paper: bool,
 }
 
 impl<'l> ReferenceFrame<'l> {
-    /// Builds the frame for these reads. By default, their relative dimensions follow those of the left side in order.
+    /// Builds the frame for these reads. By default, the array dimensions with a neighbourhood index are matched, in
+    /// order, with such dimensions of the left side.
     ///
     /// # Errors
     ///
@@ -247,7 +250,7 @@ impl<'l> ReferenceFrame<'l> {
         }
     }
 
-    /// Returns the direction of an axis in a dimension.
+    /// Returns the direction with which an offset along `axis` is encoded in a dimension of the array.
     fn direction(&self, dimension: usize, axis: Axis) -> Direction {
         if self.paper || self.left.kind == ComputationKind::Access {
             return Direction::Usual;
@@ -261,7 +264,8 @@ impl<'l> ReferenceFrame<'l> {
     }
 }
 
-/// Returns the default directions for a factor of a matrix product, which are its actual directions.
+/// For each dimension of a factor of a matrix product, returns the dimension of the left side (from 1) with the same
+/// axis. These serve as the default directions.
 fn of_factor(left: &LeftSide, classified: &[ClassifiedRead], rank: usize) -> Vec<Option<usize>> {
     let axis_in = |dimension: usize| classified.iter().find_map(|read| read.coordinates[dimension].axis());
     let followed = |axis: Axis| left.subscripts.iter().position(|one| *one == Some(axis)).map(|at| at + 1);
@@ -289,8 +293,8 @@ fn axes_of(classified: &[ClassifiedRead], counts: impl Fn(Axis) -> bool) -> Resu
     Ok(axes)
 }
 
-/// Returns the reads as specifications see them. A dimension in which every read is fixed becomes unconstrained, unless
-/// `keeps` accepts its zero-based number.
+/// Returns the indices of the reads in the form that specifications describe. A dimension in which every read has a
+/// fixed index becomes unconstrained, unless `keeps` accepts its zero-based number.
 pub fn spoken(reads: &[RelativeRead], keeps: impl Fn(usize) -> bool) -> Vec<Offsets> {
     let is_fixed = |code: i64| (ANY_FIXED.0..=ANY_FIXED.1).contains(&code);
     let rank = reads.first().map_or(0, |read| read.offsets.len());

@@ -14,7 +14,7 @@ use crate::syntax::visit::walk_indices;
 use crate::syntax::{Expression, ExpressionKind, Reference};
 use crate::values::{Index, ValueContext};
 
-/// Which assignments are described with the roots.
+/// The assignments to describe in addition to the computation roots.
 #[derive(Clone, Copy, Debug)]
 pub enum Further<'a> {
     /// The assignments at these positions, whether or not arrays flow to them.
@@ -24,8 +24,8 @@ pub enum Further<'a> {
 }
 
 impl UnitContext<'_> {
-    /// Applies `describe` to all roots and further assignments of the unit, in source order. Roots are not retained,
-    /// because they can be large.
+    /// Applies `describe` to all roots and the assignments that `further` selects, in source order. Roots are not
+    /// retained, because they can be large.
     pub fn roots<T>(&self, further: Further<'_>, mut describe: impl FnMut(&Root) -> T) -> Vec<T> {
         let flow = self.values.flow;
         let may_be_root = |&position: &FlowPosition| {
@@ -109,8 +109,8 @@ impl UnitContext<'_> {
                 .is_some_and(|(target, _)| is_array_valued(self.values.expression_context(position), target))
     }
 
-    /// Whether an induction variable of a loop around both the read and the root occurs in an index of the read, or a
-    /// section of it is aligned with one on the left.
+    /// Returns whether a read varies with the root's loops. It does if a subscript has an induction variable of a loop
+    /// around both statements, or if a section is aligned with a section on the left side.
     pub fn is_relative(&self, root: FlowPosition, position: FlowPosition, read: &ArrayReference) -> bool {
         let common = self.values.common_loop(root, position);
         let is_counted =

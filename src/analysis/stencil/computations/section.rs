@@ -20,7 +20,7 @@ use crate::values::{
 const WINDOW: i64 = 64;
 
 impl Reader<'_, '_> {
-    /// Returns the dimensions of the arrays in a reference whose parts are of these classes, in order.
+    /// Returns the array dimensions of all parts of a reference, in order. The parts must already be classified.
     pub(super) fn dimensions<'e>(
         &self,
         reference: &'e Reference,
@@ -99,7 +99,8 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Returns the start of a whole dimension in the part of a reference at index `at`.
+    /// Returns the lower bound of a dimension for which no lower bound is written, as in `a` or `a(:)`. `at` is the
+    /// index of the array among the parts of the reference.
     fn whole(&self, reference: &Reference, at: usize, shape: Option<&Shape>, dimension: usize) -> Start {
         let bounds = self.evaluator.values.bounds;
         let start = |lower, is_whole, is_open| Start { lower: Some(vec![lower]), is_whole, is_open, stride: None };
@@ -130,8 +131,8 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Returns the value of a declared bound on entry to the declaring unit. Its variables keep their values from that
-    /// time, even if they change later or belong to another unit.
+    /// Returns the value of a declared bound on entry to the declaring unit. The variables in the bound keep their
+    /// values from that time, even if they change later or belong to another unit.
     fn at_entry(&self, statement: StatementId, bound: &Expression) -> Option<Index> {
         let context = ExpressionContext { statement, ..self.context() };
         let values = self.evaluator.values;
@@ -159,7 +160,7 @@ impl Reader<'_, '_> {
         one.form.atoms().all(is_known).then(|| one.clone())
     }
 
-    /// Classifies a section with a given alignment.
+    /// Converts an array section to a subscript, given its alignment with the left side.
     pub(super) fn section(
         &self,
         written: Option<&Section>,
@@ -227,8 +228,8 @@ impl Reader<'_, '_> {
         })
     }
 
-    /// Classifies a section whose elements are all read. A short known section is expanded, and any other becomes an
-    /// unknown fixed index.
+    /// Classifies a section whose elements are all read. A short section of known length is expanded into its indices,
+    /// and any other section becomes an unknown fixed index.
     fn run_over(&self, written: Option<&Section>, start: &Start, span: Span) -> SubscriptKind {
         let context = self.context();
         let lower = start.lower.as_deref().filter(|_| !start.is_whole);
@@ -250,12 +251,12 @@ impl Reader<'_, '_> {
     }
 }
 
-/// Whether an index is 1.
+/// Returns whether the only possible value of an index is 1.
 pub(super) fn is_one(values: &[Index]) -> bool {
     matches!(values, [one] if one.form.as_constant() == Some(1))
 }
 
-/// Returns all of the elements between two indices that differ by a constant.
+/// Returns every index from `lower` to `upper`, if the two differ by a constant.
 fn elements(lower: &Index, upper: &Index) -> Option<Vec<Index>> {
     let last = upper.plus(lower, -1)?.form.as_constant()?;
     if !(0..WINDOW).contains(&last) {

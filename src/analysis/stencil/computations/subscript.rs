@@ -14,7 +14,7 @@ pub struct Subscript {
     pub kind: SubscriptKind,
     /// The span of the subscript.
     pub span: Span,
-    /// The spelling of the named constant, if the subscript is one.
+    /// The spelling of the subscript, if it is a named constant.
     pub constant_name: Option<Box<str>>,
 }
 
@@ -32,7 +32,7 @@ pub enum SubscriptKind {
     Index(Vec<Index>),
     /// Several indices that are all read: a short section that a function such as SUM reduces.
     Window(Vec<Index>),
-    /// A section that is aligned with an axis of the left side, or is one.
+    /// A section on the left side, or a section that corresponds to one.
     Aligned {
         /// The number of the axis.
         axis: u32,
@@ -50,21 +50,22 @@ pub enum SubscriptKind {
 pub struct ArrayReference {
     /// The array.
     pub array: ArrayKey,
-    /// Its name as spelt here.
+    /// The array's name as spelt in this reference.
     pub spelling: String,
     /// The whole reference.
     pub span: Span,
-    /// The number of the read within one function reference, or 0 for a direct read.
+    /// A number that distinguishes the reads made by one function reference, or 0 for a direct read.
     pub ordinal: u32,
-    /// The statement that contains it.
+    /// The statement that contains the reference.
     pub statement: StatementId,
-    /// The subscripts of all parts in order.
+    /// The subscripts of all parts of the reference, in order: `i`, `j` for `a(i)%b(j)`.
     pub subscripts: Vec<Subscript>,
-    /// Whether it is known to be an array, and cannot be a function.
+    /// Whether the name is known to be an array, and so cannot be a function.
     pub declared: bool,
-    /// Whether it is passed to a procedure that may read any of its elements.
+    /// Whether the array is passed to a procedure that may read any of its elements.
     pub is_handed_over: bool,
-    /// Whether it is a factor of a matrix product, whose dimensions correspond to those of the result by position.
+    /// Whether the array is a factor of a matrix product, whose dimensions correspond to those of the result by
+    /// position.
     pub is_factor: bool,
 }
 

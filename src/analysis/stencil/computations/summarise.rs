@@ -85,8 +85,8 @@ impl<'t> Functions<'t> {
         self.procedures.with_nonlocal_effects(unit, self.procedures.effects_knowing(unit, &known))
     }
 
-    /// Returns the effects of a subroutine of this file on its arguments, unless its declarations specify them for all
-    /// scalars.
+    /// Returns the effects of a subroutine of this file on its arguments, unless its declarations already specify the
+    /// effect on every scalar argument.
     fn argument_effects(&self, symbol: SymbolId) -> Option<ArgumentEffects> {
         let ProcedureLocation::Here(unit) = self.procedures.location(symbol)? else { return None };
         let is_open = |&(_, symbol): &(Name, Option<SymbolId>)| {
@@ -146,7 +146,8 @@ impl<'t> Functions<'t> {
         Some(SubroutineReads { dummies: self.described_dummies(&dummies), given })
     }
 
-    /// Returns the output of a subroutine for a dummy argument, if the declaration determines it.
+    /// Returns the value that a subroutine leaves in a dummy argument, if the argument's declaration alone determines
+    /// it.
     fn given_as_declared(&self, symbol: Option<SymbolId>) -> Option<OutputArgument> {
         let Some(symbol) = symbol else { return Some(OutputArgument::Unknown) };
         let of = self.procedures.resolved.symbol(symbol);
@@ -157,7 +158,8 @@ impl<'t> Functions<'t> {
         (of.intent == Some(Intent::In)).then_some(OutputArgument::Nothing)
     }
 
-    /// Returns the output of a subroutine for each dummy argument. Some outputs are already known.
+    /// Returns the value that a subroutine leaves in each dummy argument. Only the values that the declarations leave
+    /// open are computed.
     fn given(
         &self,
         unit: UnitId,
@@ -215,7 +217,8 @@ impl<'t> Functions<'t> {
         summary.map(|reads| FunctionReads { depends_on: (0..dummies.len()).collect(), ..reads })
     }
 
-    /// Returns the reads of a procedure for one result, which has a root at each return.
+    /// Returns the reads on which one result of a procedure depends. The result has one root for each point at which
+    /// the procedure returns.
     fn reads_for(
         &self,
         unit: UnitId,
@@ -257,8 +260,8 @@ impl<'t> Functions<'t> {
         })
     }
 
-    /// Returns the scalar components of dummy structures that the procedure uses: the actual argument may be an element
-    /// of an array.
+    /// Returns a read for each scalar component of a derived-type dummy argument that the procedure uses. These count
+    /// as array reads, because the actual argument may be an array element.
     fn scalar_components(
         &self,
         variables: &Variables,
@@ -276,7 +279,7 @@ impl<'t> Functions<'t> {
         of_dummy.collect()
     }
 
-    /// Returns whether a read is from one of the function's own arrays, whose contents are not modelled.
+    /// Returns whether a read is from one of the function's local arrays, whose contents are not modelled.
     fn is_own_array(&self, unit: UnitId, contribution: &Contribution) -> bool {
         let of = self.procedures.resolved.symbol(contribution.read.array.symbol);
         self.procedures.is_local(unit, of) && !of.is_dummy

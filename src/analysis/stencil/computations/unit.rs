@@ -18,7 +18,7 @@ const INLINED: usize = 1 << 14;
 
 /// The context of the search for roots in one unit.
 pub struct UnitContext<'t> {
-    /// The unit with the values of its scalars.
+    /// The program unit, with the values of its scalar variables.
     pub values: ValueContext<'t>,
     /// The symbols of the names in each unparsed statement, by its position.
     pub names_in_unparsed: &'t BTreeMap<FlowPosition, Vec<SymbolId>>,
@@ -26,7 +26,7 @@ pub struct UnitContext<'t> {
     pub functions: &'t Functions<'t>,
     /// The number of references that were inlined.
     inlined: Cell<usize>,
-    /// The variables that are defined other than as function arguments. It is computed on first use.
+    /// The variables that get a value other than by being passed to a function. The set is computed on first use.
     with_source: OnceCell<FxHashSet<SymbolId>>,
 }
 
@@ -40,7 +40,7 @@ impl<'t> UnitContext<'t> {
         UnitContext { values, names_in_unparsed, functions, inlined: Cell::new(0), with_source: OnceCell::new() }
     }
 
-    /// Returns whether a variable is undefined unless a function defines it through an argument.
+    /// Returns whether a local variable can get a value only by being passed as an argument to a function.
     pub fn has_no_source(&self, symbol: SymbolId) -> bool {
         let ValueContext { resolved, flow, .. } = self.values;
         let of = resolved.symbol(symbol);
@@ -52,7 +52,7 @@ impl<'t> UnitContext<'t> {
             && !self.with_source.get_or_init(|| self.variables_with_source()).contains(&symbol)
     }
 
-    /// Returns the variables that statements define, or give an initial value.
+    /// Returns the variables that a statement defines or initialises.
     fn variables_with_source(&self) -> FxHashSet<SymbolId> {
         let ValueContext { tree, resolved, flow, .. } = self.values;
         let definitions = flow.effects.definitions.iter().filter(|one| one.kind != DefinitionKind::Passed);

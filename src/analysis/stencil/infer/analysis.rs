@@ -24,7 +24,7 @@ pub struct InferOptions {
     pub marker: char,
     /// The maximum length of an inserted line.
     pub line_length: Option<usize>,
-    /// The part of a file to infer for.
+    /// The filter that restricts inference to a procedure, a range of lines or an array.
     pub narrowing: InferenceFilter,
 }
 
@@ -108,7 +108,8 @@ impl Infer {
         (file.inference, checked)
     }
 
-    /// Returns the inclusions in all configurations of a file; `None` if errors forbid insertions.
+    /// Returns the lines that a file infers for itself and for its included files, in all preprocessor configurations.
+    /// Returns `None` if errors in the file prevent insertions.
     fn inclusions_of(&self, view: &FileView<'_>, context: &Context<'_, FileFunctions>) -> Option<Vec<Inclusion>> {
         let mut all = Vec::new();
         for view in view.configurations() {
@@ -159,13 +160,14 @@ impl Infer {
     }
 }
 
-/// Removes the findings that matter only for `check`. A specification in an inactive branch contradicts nothing.
+/// Removes the findings that matter only for `check`. For example, a specification in an inactive preprocessor branch
+/// cannot conflict with an inferred one.
 fn leave_checking_out(checked: &mut Checked) {
     checked.findings.retain(|finding| finding.rule.is_reported_by(Infer::NAME));
     checked.broken.retain(|rule| rule.is_reported_by(Infer::NAME));
 }
 
-/// Raises F005 to a warning, because the sign of an inserted comment depends on the guessed source form.
+/// Raises F005 to a warning, because the comment character of an inserted line depends on the guessed source form.
 fn warn_of_form(tree: &Tree, findings: &mut [Finding]) {
     let is_guessed = tree.source.notes.iter().any(|(_, note)| matches!(note, SourceNote::FormGuessed { .. }));
     let of_form = findings.iter_mut().filter(|finding| finding.rule == &diagnostics::rules::SOURCE_FORM_GUESSED);

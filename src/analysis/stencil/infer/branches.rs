@@ -1,4 +1,5 @@
-//! Merges the inference of all configurations of a file. A statement is annotated if they agree on its comments.
+//! Merges the inference results of all preprocessor configurations of a file. A statement is annotated if the
+//! configurations agree on its comments.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -8,7 +9,7 @@ use crate::source::Span;
 use crate::syntax::StatementId;
 use crate::workspace::FileView;
 
-/// Merges the outcomes of the further configurations into that of the primary one.
+/// Merges the outcomes of the other preprocessor configurations into the outcome of the primary configuration.
 ///
 /// Spans then refer to [`FileView::all_texts`]. The statements of each further configuration are numbered after those
 /// of the one before it.
@@ -45,7 +46,8 @@ pub(super) fn merge(view: &FileView<'_>, mut merged: InferOutcome, further: Vec<
     merged
 }
 
-/// Returns the insertions on which all configurations that compile their line agree, and the other lines.
+/// Returns the agreed insertions and the numbers of the disputed lines. An insertion is agreed if every configuration
+/// that compiles its line proposes it.
 fn agreed_insertions(views: &[FileView<'_>], outcomes: &[&InferOutcome]) -> (Vec<LineInsertion>, FxHashSet<u32>) {
     fn by_line(outcome: &InferOutcome) -> FxHashMap<u32, &[LineInsertion]> {
         let groups = outcome.insertions.chunk_by(|one, next| one.before_line == next.before_line);

@@ -34,7 +34,7 @@ pub struct InferenceOptions {
 pub struct Language {
     /// Whether to use only the paper's language, without `along`, `free`, `fixed` and `shifted`.
     pub paper: bool,
-    /// Whether to specify fixed indices even in a dimension where every read has one.
+    /// Whether to infer `fixed` regions even for a dimension in which every read has a fixed index.
     pub fixed: bool,
 }
 
@@ -45,10 +45,10 @@ pub fn infer(tree: &Tree, computations: &[Computation], options: InferenceOption
     Inference { computations: roots.map(|computation| infer_one(tree, computation, &places, options, known)).collect() }
 }
 
-/// A specification line without its variables.
+/// A specification line without its list of arrays.
 #[derive(Clone, Debug)]
 struct SpecificationDraft {
-    /// The text before the variables. Arrays with the same text share a line, whatever their ranks.
+    /// The text before the array names. Arrays with the same text share a line, whatever their ranks.
     head: String,
     kind: ComputationKind,
     read_once: bool,
@@ -86,7 +86,7 @@ impl ReadPattern {
         }
     }
 
-    /// Returns one exact region, one or two bounds, or nothing.
+    /// Returns the regions for these reads: one exact region, one or two bounds, or nothing.
     fn regions(&self) -> Vec<(Approximation, Unf<Interval>)> {
         let language = if self.paper { RegionLanguage::Paper } else { RegionLanguage::Extended };
         said(infer_regions(&self.reads, language), self.is_partial)
@@ -200,7 +200,8 @@ pub fn regions_of(access: &ArrayAccess, language: Language) -> Vec<(Approximatio
     ReadPattern::new(access, language).regions()
 }
 
-/// Converts inferred regions to specified ones. `is_partial` is whether some indices of the array are unknown.
+/// Selects the inferred regions to write, each marked as exact, `atMost` or `atLeast`. If `is_partial` is set, some
+/// indices of the array are unknown, so only an upper bound is returned.
 fn said(inferred: Inferred, is_partial: bool) -> Vec<(Approximation, Unf<Interval>)> {
     match inferred {
         Inferred::Exact(region) if is_partial => vec![(Approximation::AtMost, region)],

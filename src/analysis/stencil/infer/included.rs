@@ -1,5 +1,5 @@
 //! Computations in included files. Their comments are inserted only if all including files infer the same
-//! specifications. If the included file is also an input, its own result must agree too.
+//! specifications. If the included file is also an input, the specifications inferred for it directly must agree too.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -15,7 +15,7 @@ use crate::workspace::Project;
 /// One inclusion of a file, with the lines to insert above each line on which a statement begins.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Inclusion {
-    /// The path of the included file, as its text records it.
+    /// The path of the included file, as recorded when it was read.
     path: PathBuf,
     /// The same path with links resolved.
     real_path: PathBuf,
@@ -25,7 +25,8 @@ pub struct Inclusion {
 /// The inclusions in a file, or `None` if errors prevent all insertions.
 pub type Inclusions = Option<Arc<Vec<Inclusion>>>;
 
-/// Returns the inclusions in a file, and the file itself, with their inferred lines. Covered arrays are omitted.
+/// Returns the inferred comment lines for a file and for each file that it includes. Arrays that already have a
+/// specification are omitted.
 pub fn inclusions(tree: &Tree, inference: &Inference, covered: &Covered, marker: char) -> Vec<Inclusion> {
     let texts = &tree.source.texts;
     let base_at = |span: Span| texts.text_at(span.start).base;
@@ -50,18 +51,18 @@ pub fn inclusions(tree: &Tree, inference: &Inference, covered: &Covered, marker:
 /// The insertions for an included file.
 #[derive(Clone, Debug)]
 pub struct IncludedInsertions {
-    /// The file.
+    /// The path of the included file.
     pub path: PathBuf,
-    /// Its text.
+    /// The contents of the included file.
     pub bytes: Vec<u8>,
-    /// The lines.
+    /// The comment lines to insert.
     pub insertions: Vec<LineInsertion>,
 }
 
 /// Decides whether all files that include a statement infer the same lines for it. If the included file is an input,
-/// its own result must agree too.
+/// the lines inferred for it directly must agree too.
 pub struct Agreement<'a> {
-    /// The files and their includes.
+    /// The project, which records which files include which.
     pub project: &'a Project,
     /// Returns the inclusions in one file.
     pub inclusions: &'a dyn Fn(&Path) -> Inclusions,
@@ -76,7 +77,7 @@ impl Agreement<'_> {
         computations.filter(|one| is_included || !texts.in_root(tree.statements[one.above].span)).collect()
     }
 
-    /// Replaces the specifications on which the files disagree with the reason.
+    /// Withdraws the specifications of each computation on which the including files disagree, and records the reason.
     pub fn apply(&self, tree: &Tree, concerned: Vec<&mut InferredComputation>) {
         for computation in concerned {
             let (path, start, _) = tree.source.texts.locate(tree.statements[computation.above].span);
@@ -99,8 +100,8 @@ impl Agreement<'_> {
         all.first().is_some_and(|first| all.iter().all(|lines| lines == first))
     }
 
-    /// Returns the insertions into included files that are not inputs. The first including file is responsible for
-    /// them.
+    /// Returns the insertions into included files that are not inputs. Only the first file that includes such a file
+    /// returns its insertions.
     pub fn insertions(&self, tree: &Tree, including: &Path, own: &[Inclusion]) -> Vec<IncludedInsertions> {
         let mut found: Vec<IncludedInsertions> = Vec::new();
         for Inclusion { path, .. } in own {

@@ -11,7 +11,7 @@ use crate::syntax::{StatementId, Tree};
 /// The lower-case names of the arrays that already have a specification, for each statement.
 pub type Covered = BTreeMap<StatementId, BTreeSet<String>>;
 
-/// Returns the lines to insert into the input file, omitting covered arrays.
+/// Returns the lines to insert into the input file, omitting arrays that already have a specification.
 pub fn insertions(tree: &Tree, inference: &Inference, covered: &Covered, marker: char) -> Vec<LineInsertion> {
     let is_here =
         |computation: &&InferredComputation| tree.source.texts.in_root(tree.statements[computation.above].span);
@@ -42,9 +42,9 @@ pub(super) fn lines_above<'c>(
 
 /// The position and prefix of a computation's comments.
 pub struct InsertionPoint {
-    /// The line above which they go.
+    /// The number of the line above which the comments are inserted.
     pub line: u32,
-    /// Blanks, comment sign and marker.
+    /// The prefix of each inserted line: blanks, comment sign and marker.
     pub start: Vec<u8>,
 }
 
@@ -75,7 +75,8 @@ fn may_be_compiled_in_both_forms(tree: &Tree) -> bool {
         && (form == SourceForm::Fixed || guess_form(&texts.root().path, &texts.root().bytes) == SourceForm::Fixed)
 }
 
-/// Returns the specification without the arrays that are covered, or `None` when none is left.
+/// Removes the arrays that already have a specification from an inferred specification. Returns `None` if no array is
+/// left.
 pub fn remaining(specification: &InferredSpecification, covered: Option<&BTreeSet<String>>) -> Option<String> {
     let Some(covered) = covered else { return Some(specification.text.clone()) };
     let left: Vec<&str> = specification

@@ -43,27 +43,28 @@ pub struct Inference {
 pub struct InferredComputation {
     /// The assignment that is the root of the computation.
     pub statement: StatementId,
-    /// The statement above which its comments go: the root, or the opening of an enclosing construct on the same line.
+    /// The statement above which the comments are inserted: the root, or the opening of an enclosing construct on the
+    /// same line.
     pub above: StatementId,
     /// The span of the root.
     pub span: Span,
     /// The enclosing unit, as `module::procedure`.
     pub unit: String,
-    /// The kind that its left side has. A single specification may differ (`access` for arrays whose induction
-    /// variables are inconsistent with the left side).
+    /// The kind of computation according to its left side. An individual specification may differ: it is an `access` if
+    /// the array's induction variables are inconsistent with the left side.
     pub kind: ComputationKind,
     /// The specifications, one per line to be inserted, in the order of insertion.
     pub specifications: Vec<InferredSpecification>,
     /// The arrays without a specification, each with its reason.
     pub unspecified: Vec<Unspecified>,
-    /// The arrays whose boundary reads are ignored.
+    /// The arrays with a subscript whose special value at the array boundary is ignored.
     pub borders: Vec<Border>,
     /// The reads of the describable arrays, if they were requested.
     pub reads: Vec<ListedRead>,
 }
 
 impl InferredComputation {
-    /// Removes the specifications, and lists their arrays as unspecified for a reason.
+    /// Removes all specifications, and records their arrays as unspecified for the given reason.
     fn withdraw(&mut self, reason: Reason) {
         let span = self.span;
         let names = self.specifications.drain(..).flat_map(|specification| specification.variables);
@@ -76,7 +77,7 @@ impl InferredComputation {
 pub struct ListedRead {
     /// The array as spelt in its first read.
     pub variable: String,
-    /// The reference.
+    /// The span of the array reference.
     pub span: Span,
     /// Each subscript, relative to the left side.
     pub indices: Vec<IndexRecord>,
@@ -87,7 +88,7 @@ pub struct ListedRead {
 pub struct Border {
     /// The array as spelt in the source.
     pub variable: String,
-    /// The index.
+    /// The span of the subscript.
     pub span: Span,
 }
 
@@ -96,28 +97,29 @@ pub struct Border {
 pub struct InferredSpecification {
     /// The specification without comment sign and marker: `stencil readOnce, pointed(dim=1) :: a`.
     pub text: String,
-    /// The variables as spelt in the source, sorted.
+    /// The names of the arrays as spelt in the source, sorted.
     pub variables: Vec<String>,
-    /// Kind of this line.
+    /// Whether this line is a `stencil` or an `access`.
     pub kind: ComputationKind,
-    /// Whether no subscript is read twice.
+    /// Whether no element is read twice.
     pub read_once: bool,
-    /// Exact or one of two bounds.
+    /// Whether the specification is exact, an upper bound or a lower bound.
     pub approximation: Approximation,
-    /// The union normal form that the text denotes; for variables of different rank, that for the highest.
+    /// The region that the text denotes, in union normal form. If the arrays differ in rank, the region has the highest
+    /// of their ranks.
     pub region: Unf<Interval>,
-    /// The names of the fixed indices in it.
+    /// The names of the constants that the region uses as fixed indices.
     pub constant_names: ConstantNames,
 }
 
 impl InferredSpecification {
-    /// Returns the key by which the lines of a group are sorted.
+    /// Returns the key by which the specification lines above one statement are sorted.
     pub(super) fn order(&self) -> (String, Approximation, ComputationKind) {
         let first = self.variables.first().map_or(String::new(), |name| name.to_ascii_lowercase());
         (first, self.approximation, self.kind)
     }
 
-    /// Whether its every constant is `pointed`.
+    /// Returns whether every region constant in the specification is `pointed`.
     pub fn is_trivial(&self) -> bool {
         let is_pointed = |component: &Component<Interval>| match component {
             Component::Every => true,
@@ -132,8 +134,8 @@ impl InferredSpecification {
 pub struct Unspecified {
     /// The array as spelt in the source.
     pub variable: String,
-    /// The reason why it has none.
+    /// The reason why the array has no specification.
     pub reason: Reason,
-    /// The source span that is to blame.
+    /// The span of the source text that prevents a specification.
     pub span: Span,
 }

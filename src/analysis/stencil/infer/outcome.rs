@@ -14,7 +14,7 @@ pub struct InferOutcome {
     /// The comment lines to insert, excluding specifications that have an equivalent in the file. The list is empty if
     /// an existing specification has an error.
     pub insertions: Vec<LineInsertion>,
-    /// The insertions into the included files for which this file is the first includer.
+    /// The insertions into included files. Each is listed only for the first file that includes it.
     pub included: Vec<IncludedInsertions>,
     /// The arrays that already have a specification in the file.
     pub covered: Covered,

@@ -15,7 +15,7 @@ pub struct InsertionPoints<'t> {
     tree: &'t Tree,
     /// The sorted offsets of the macros that could not be expanded.
     unexpanded: Vec<u32>,
-    /// For each name of an array, or part of one, in lower case: the roots that read it, in order.
+    /// The computation roots that read each array, in order. The keys are the lower-case array names and their parts.
     readers: FxHashMap<String, Vec<StatementId>>,
 }
 
@@ -40,7 +40,7 @@ impl<'t> InsertionPoints<'t> {
     ///
     /// # Errors
     ///
-    /// The reason why there is none.
+    /// The reason why comments cannot be attached to the computation.
     pub fn above(&self, computation: StatementId) -> Result<StatementId, Reason> {
         let logical = self.logical(computation);
         if self.is_hidden(computation) {
@@ -80,7 +80,7 @@ impl<'t> InsertionPoints<'t> {
         (is_meant && construct.headers.first() == Some(&opening)).then_some(construct.last)
     }
 
-    /// Returns whether a statement differs from the text of its line in the input file.
+    /// Returns whether a statement differs from the text of its line in the input file, for example because of a macro.
     fn is_hidden(&self, statement: StatementId) -> bool {
         let span = self.logical(statement).span;
         let next = self.unexpanded.partition_point(|start| *start < span.start);

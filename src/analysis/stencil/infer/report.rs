@@ -14,9 +14,9 @@ use crate::source::{SourceTexts, Span};
 /// The parts of the computations that human-readable formats show.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct ReportSelection {
-    /// The specifications.
+    /// Whether to show the specifications.
     pub specifications: bool,
-    /// The arrays that get no specification, each with its reason.
+    /// Whether to show the arrays that get no specification, each with its reason.
     pub reasons: bool,
 }
 
@@ -33,7 +33,7 @@ pub struct ListedComputation<'i> {
 }
 
 impl ListedComputation<'_> {
-    /// Returns the specifications that would be inserted, if they are wanted.
+    /// Returns the specifications that would be inserted, if the selection shows specifications.
     fn texts(&self) -> Vec<String> {
         let wanted = self.computation.specifications.iter().filter(|_| self.selection.specifications);
         wanted.filter_map(|specification| remaining(specification, self.covered)).collect()

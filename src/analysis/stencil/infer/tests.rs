@@ -113,7 +113,7 @@ fn an_array_at_absolute_indices_has_a_reason_and_no_line() {
     assert_eq!(unspecified, [("c", Reason::AbsoluteOnly)]);
 }
 
-/// An index of `c` in the first or second dimension: an offset, or 7.
+/// Returns the text of a subscript of `c`: `variable` plus an offset, or the fixed index 7 if there is no offset.
 fn index(variable: &str, offset: Option<i64>) -> String {
     offset.map_or(
         "7".to_owned(),

@@ -7,13 +7,14 @@ use std::collections::BTreeSet;
 
 /// A region constant of the language.
 pub(super) struct ConstantForm {
-    /// The word it starts with.
+    /// The keyword of the constant, such as `forward`.
     pub word: &'static str,
-    /// The current word, if this one is obsolete.
+    /// The keyword that replaces this one, if this one is obsolete.
     pub now: Option<&'static str>,
     pub required: &'static [RegionAttribute],
     pub optional: &'static [RegionAttribute],
-    /// Returns the interval that it denotes along the usual direction. Named constants are handled separately.
+    /// Returns the interval that the constant denotes for the given attributes, relative to the default loop variable.
+    /// Named constants are handled separately.
     pub interval: fn(&Attributes) -> Option<Interval>,
 }
 
@@ -30,9 +31,9 @@ pub(super) enum RegionAttribute {
     Depth,
     /// The dimension of the array.
     Dim,
-    /// The variable is not on the left side.
+    /// The loop variable of the dimension does not appear on the left side.
     Free,
-    /// Without the origin.
+    /// Offset 0 is excluded.
     Nonpointed,
 }
 
@@ -89,14 +90,14 @@ pub(super) const CONSTANTS: [ConstantForm; 7] = [
     },
 ];
 
-/// The attributes of a constant as they are collected.
+/// The attributes of a region constant that have been parsed so far.
 #[derive(Default)]
 pub(super) struct Attributes {
     /// The attributes that are present.
     pub given: BTreeSet<RegionAttribute>,
     /// The dimension, and the offset of its number in the text.
     pub dimension: Option<(usize, usize)>,
-    /// The direction that the dimension follows.
+    /// The loop variable that the offsets are relative to, as set by `along` or `free`.
     pub direction: Direction,
     /// The value of `depth`.
     pub depth: Option<i64>,
@@ -104,14 +105,14 @@ pub(super) struct Attributes {
     pub by: Option<i64>,
     /// The value of `at`.
     pub index: Option<i64>,
-    /// The name that `at` has instead of a value.
+    /// The value of `at`, if it is a named constant and not a number.
     pub index_name: Option<SpelledName>,
     /// Whether `nonpointed` is present.
     pub without_origin: bool,
 }
 
 impl RegionAttribute {
-    /// Returns the attribute that a word begins.
+    /// Returns the attribute with this keyword.
     pub fn from_word(word: &[u8]) -> Option<Self> {
         Some(match word.to_ascii_lowercase().as_slice() {
             b"along" => Along,
@@ -125,7 +126,7 @@ impl RegionAttribute {
         })
     }
 
-    /// Returns the attribute as a message names it.
+    /// Returns the name of the attribute for use in error messages.
     pub fn text(self) -> String {
         let text = match self {
             Along => "'along='",
@@ -151,8 +152,8 @@ impl Attributes {
         form.required.iter().copied().filter(|attribute| !self.given.contains(attribute))
     }
 
-    /// Returns the attributes that may still be added, in order. `directed` is whether dimensions may follow the left
-    /// side.
+    /// Returns the attributes that may still be added, in order. `directed` is whether the attributes that refer to the
+    /// left side are allowed.
     pub fn possible(&self, form: &ConstantForm, directed: bool) -> BTreeSet<RegionAttribute> {
         let has_direction = self.given.iter().any(|given| given.is_of_stencils());
         let optional = form.optional.iter().copied().filter(|attribute| !self.given.contains(attribute));

@@ -27,7 +27,7 @@ pub enum Marker {
 }
 
 impl Marker {
-    /// Returns the marker with this sign.
+    /// Returns the marker for a character, or `None` if the character is not a marker.
     pub fn from_sign(sign: u8) -> Option<Self> {
         match sign {
             b'=' => Some(Marker::Equals),
@@ -48,7 +48,7 @@ pub struct CommentText<'a> {
     pub start: u32,
     /// Whether the comment is alone on its line.
     pub own_line: bool,
-    /// The number of statements before it. A specification cannot continue past a statement.
+    /// The number of statements before the comment. A specification cannot continue past a statement.
     pub statements_before: u32,
 }
 
@@ -57,13 +57,13 @@ pub struct CommentText<'a> {
 pub struct SpecificationText {
     /// The joined text from the keyword on, without comment signs, markers, continuation signs and trailing comments.
     pub text: Vec<u8>,
-    /// Its marker.
+    /// The marker after the comment sign.
     pub marker: Marker,
-    /// Whether it is on its own line, as it must be.
+    /// Whether the specification is alone on its line, as is required.
     pub own_line: bool,
-    /// The comments that it consists of, as indices of the list given.
+    /// The comments that form the specification, as indices into the list passed to `specification_texts`.
     pub comments: Range<usize>,
-    /// The start of each part, as an offset in `text` and in the source.
+    /// The start of each comment's part of the specification, as an offset in `text` and an offset in the source.
     parts: Vec<(usize, u32)>,
 }
 
@@ -94,8 +94,8 @@ pub fn specification_texts(comments: &[CommentText<'_>]) -> Vec<SpecificationTex
     found
 }
 
-/// Returns whether a text that starts like a specification is meant as one. After a documentation marker, it must
-/// contain `::`.
+/// Returns whether a comment that starts like a specification is intended as one. After a documentation marker, the
+/// comment must contain `::`.
 pub fn is_meant(marker: Marker, text: &[u8]) -> bool {
     marker == Marker::Equals || text.windows(2).any(|pair| pair == b"::")
 }
@@ -194,7 +194,7 @@ mod tests {
         recognise(comment.as_bytes()).map(|(marker, start)| (marker, &comment[start..]))
     }
 
-    /// Comments of successive lines, each `!` and its text.
+    /// Finds the specifications in successive comment lines, each of which starts with `!`.
     fn texts(lines: &[&str]) -> Vec<(String, Vec<u32>)> {
         let mut start = 0;
         let comments: Vec<_> = lines

@@ -4,21 +4,22 @@ use super::tree::{Region, RegionConstant, SpelledName, convert};
 use crate::region::{Component, DecodedIndex, Direction, Interval, IntervalScheme, Scheme, Unf, shortest};
 use std::collections::BTreeMap;
 
-/// The highest rank for which regions are denoted: that of a data reference of four parts with fifteen subscripts each.
-/// Region variables, which belong to no array, have this rank.
+/// The maximum array rank for which regions are evaluated. It allows a reference such as `a(…)%b(…)%c(…)%d(…)` with
+/// fifteen subscripts in each part. Region variables belong to no array, so they are evaluated at this rank.
 pub const HIGHEST_RANK: usize = 60;
 
-/// The maximum number of products, which is far more than a readable specification has.
+/// The maximum number of products in an expanded region expression. A readable specification has far fewer.
 const MAX_PRODUCTS: usize = 2048;
 
 /// The meaning of a region expression.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Denotation {
-    /// The set.
+    /// The set of index vectors that the expression denotes.
     pub union: Unf<Interval>,
     /// Number of products when the expression is written out as a sum of products.
     pub products: u64,
-    /// The names of the fixed indices that are named constants, as spelt, by dimension, from 1, and integer.
+    /// The spellings of the named constants that are used as fixed indices, keyed by dimension (from 1) and encoded
+    /// index.
     pub names: BTreeMap<(usize, i64), String>,
 }
 
@@ -32,19 +33,19 @@ impl Denotation {
 /// The meanings of the names in a region expression.
 #[derive(Clone, Copy)]
 pub struct Meanings<'m> {
-    /// The meaning of a region variable, by its name in lower case, as denoted at its declaration for [`HIGHEST_RANK`]
-    /// and without usual directions.
+    /// Returns the region of a region variable, given its lower-case name. The region was evaluated at the declaration,
+    /// for rank [`HIGHEST_RANK`] and with an empty `usual`.
     pub regions: &'m dyn Fn(&str) -> Option<Denotation>,
     /// The value of a named constant, by its name in lower case; `None` if it is not known.
     pub constants: &'m dyn Fn(&str) -> Option<i64>,
-    /// For each dimension of the array, the dimension of the left side (from 1) that it follows without `along`.
-    /// Dimensions beyond the end of the slice follow none.
+    /// For each dimension of the array, the dimension of the left side (from 1) whose loop variable applies when there
+    /// is no `along`. Dimensions beyond the end of the slice have no default.
     pub usual: &'m [Option<usize>],
 }
 
 impl Meanings<'_> {
-    /// Normalises an interval in dimension `at` (from 0) to the usual direction, if it names the dimension that is
-    /// usual there.
+    /// Removes a redundant `along` from an interval in dimension `at` (from 0). It is redundant if it names the
+    /// dimension of the left side that is already the default there.
     fn along_usual(&self, interval: &Interval, at: usize) -> Interval {
         let usual = self.usual.get(at).copied().flatten().map(Direction::Along);
         let is_usual = usual.is_some() && interval.direction() == usual;
@@ -65,10 +66,11 @@ pub enum DenoteError {
         dimension: usize,
         /// The rank of the array.
         rank: usize,
-        /// Offset in the text of the number, or of the region variable that brings it in.
+        /// The offset in the text of the dimension number, or of the region variable whose declaration contains that
+        /// number.
         offset: usize,
     },
-    /// Written out, the expression has too many products.
+    /// The expression has too many products when it is expanded.
     #[error("The region is too large: it expands to more than {MAX_PRODUCTS} products")]
     TooLarge,
 }
@@ -140,8 +142,8 @@ fn denote_constant(constant: &RegionConstant, rank: usize, meanings: &Meanings<'
     Ok(Denotation { union: Unf::new(rank, [scheme]), products: 1, names })
 }
 
-/// Restricts a region variable to an array of lower rank with known usual directions. The array must have every
-/// constrained dimension.
+/// Adapts the region of a region variable to the rank and default directions of one array. Fails if the region
+/// constrains a dimension beyond that rank.
 fn restrict(
     meaning: Denotation,
     rank: usize,

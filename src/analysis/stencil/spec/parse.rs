@@ -36,7 +36,7 @@ pub struct SyntaxError {
     pub found: String,
 }
 
-/// A word of an earlier version of the language.
+/// An obsolete keyword from an earlier version of the specification language.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct OldSpelling {
     /// Offset of the word in the text.
@@ -52,11 +52,11 @@ pub struct OldSpelling {
 pub struct ParsedSpecification {
     /// The syntax tree.
     pub line: SpecificationLine,
-    /// Older spellings in it, in order.
+    /// The obsolete keywords in the specification, in order.
     pub old_spellings: Vec<OldSpelling>,
 }
 
-/// Reads a text that starts with `stencil`, `access` or `region`.
+/// Parses a specification, which starts with `stencil`, `access` or `region`.
 pub fn parse(text: &[u8]) -> Result<ParsedSpecification, SyntaxError> {
     let parser_state = SpecificationParser { length: text.len(), old_spellings: RefCell::new(Vec::new()) };
     match parser_state.line(text) {
@@ -142,7 +142,7 @@ const MODIFIERS: [&str; 3] = ["readonce", "atmost", "atleast"];
 struct RegionPlace {
     /// The number of open parentheses.
     depth: usize,
-    /// Whether it is in an `access`, whose dimensions follow no left side.
+    /// Whether the region is in an `access` specification, where attributes cannot refer to the left side.
     in_access: bool,
 }
 
@@ -378,7 +378,7 @@ impl SpecificationParser {
     }
 }
 
-/// `a, b or c`.
+/// Joins items for a message, as in `a, b or c`. `last` is the word before the last item.
 fn list(items: impl Iterator<Item = String>, last: &str) -> String {
     let items: Vec<String> = items.collect();
     match items.split_last() {

@@ -8,8 +8,9 @@ use super::tree::{
 use crate::region::{DecodedIndex, Direction, Interval, IntervalKind, Unf};
 use std::fmt::{Display, Formatter, Result};
 
-/// The text of an inferred specification, such as `stencil readOnce, pointed(dim=1)*centered(depth=1, dim=2) :: a`;
-/// `None` when no text denotes the union (it is empty or all of Z^N, or `names` lacks a name) or there is no variable.
+/// Returns the text of an inferred specification, such as
+/// `stencil readOnce, pointed(dim=1)*centered(depth=1, dim=2) :: a`. Returns `None` if there is no array, if the union
+/// is empty or all of Z^N, or if `names` lacks the name of a constant.
 pub fn specification_text<V: AsRef<str>>(
     kind: ComputationKind,
     read_once: bool,

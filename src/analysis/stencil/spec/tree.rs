@@ -15,7 +15,7 @@ pub enum ComputationKind {
 /// How a specification relates to the code (paper, section 4.3).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Approximation {
-    /// The sets are equal.
+    /// The specified region is exactly the set that the code reads.
     Exact,
     /// The specification is a lower bound.
     AtLeast,
@@ -45,7 +45,8 @@ impl SpelledName {
     }
 }
 
-/// One constant: an interval in one dimension, Z in every other one.
+/// A region constant, such as `forward(depth=1, dim=2)`. It denotes an interval in one dimension, and leaves the other
+/// dimensions unconstrained.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct RegionConstant {
     interval: Interval,
@@ -56,8 +57,8 @@ pub struct RegionConstant {
 }
 
 impl RegionConstant {
-    /// Returns the constant for a printable interval in a dimension counted from 1, or `None` if there is none (the
-    /// fixed index of a named constant needs its name).
+    /// Creates the region constant for an interval in a dimension counted from 1. Returns `None` if the dimension is 0
+    /// or no constant denotes the interval. For a fixed index that is a named constant, use `named` instead.
     pub fn new(interval: Interval, dimension: usize, dimension_offset: usize) -> Option<Self> {
         let has_text = interval.is_printable() && !matches!(interval.fixed(), Some(DecodedIndex::Named(_)));
         (has_text && dimension > 0).then_some(RegionConstant {
@@ -68,7 +69,7 @@ impl RegionConstant {
         })
     }
 
-    /// Returns the fixed index of a named constant, or `None` if there is no such dimension.
+    /// Creates a `fixed` constant whose index is a named Fortran constant. Returns `None` if the dimension is invalid.
     pub fn named(name: SpelledName, dimension: usize, dimension_offset: usize) -> Option<Self> {
         let interval = Interval::from_index(DecodedIndex::named(&name.text));
         (dimension > 0).then_some(RegionConstant { interval, dimension, index_name: Some(name), dimension_offset })
@@ -79,17 +80,18 @@ impl RegionConstant {
         (dimension > 0).then(|| RegionConstant { dimension, ..self.clone() })
     }
 
-    /// Returns the constant along another direction, or `None` if that direction is invalid.
+    /// Returns the same region constant relative to another loop variable, or `None` if that direction is invalid.
     pub fn along(&self, direction: Direction) -> Option<Self> {
         Some(RegionConstant { interval: self.interval.along(direction)?, ..self.clone() })
     }
 
-    /// Returns the interval that it denotes in its dimension. A named constant is treated as having an unknown value.
+    /// Returns the interval that the region constant denotes in its dimension. A named constant is treated as having an
+    /// unknown value.
     pub fn interval(&self) -> Interval {
         self.interval
     }
 
-    /// Its dimension, from 1.
+    /// Returns the dimension that the constant constrains, counted from 1.
     pub fn dimension(&self) -> usize {
         self.dimension
     }
@@ -115,7 +117,7 @@ pub enum Region {
 }
 
 impl Region {
-    /// Whether it names region variables.
+    /// Returns whether the expression mentions a region variable.
     pub fn has_variables(&self) -> bool {
         match self {
             Region::Constant(_) => false,
@@ -125,14 +127,14 @@ impl Region {
     }
 }
 
-/// `stencil` or `access`, modifiers, a region, the variables that it is about.
+/// A specification of arrays: `stencil` or `access`, then modifiers, a region, and the names of the arrays.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Specification {
     /// Stencil or access.
     pub kind: ComputationKind,
     /// Whether `readOnce` is given.
     pub read_once: bool,
-    /// Exact or a bound.
+    /// Whether the specification is exact, an upper bound or a lower bound.
     pub approximation: Approximation,
     /// The region.
     pub region: Region,
@@ -140,12 +142,12 @@ pub struct Specification {
     pub variables: Vec<SpelledName>,
 }
 
-/// `region :: name = region`.
+/// The declaration of a region variable: `region :: name = region`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct RegionDeclaration {
     /// The region variable.
     pub name: SpelledName,
-    /// The region that it denotes.
+    /// The region that the variable denotes.
     pub region: Region,
 }
 
@@ -161,9 +163,9 @@ pub enum SpecificationLine {
 /// A lookup of the spellings of named constants, by dimension (from 1) and encoded index.
 pub type IndexNames<'n> = &'n dyn Fn(usize, i64) -> Option<String>;
 
-/// Convert (paper, section 6.3): the expression that denotes a union, a sum of products in the order of printed terms.
-/// `None` if the union is empty or holds all of Z^N, which no expression denotes, or names a constant that `names` does
-/// not know.
+/// Converts a union to the region expression that denotes it: a sum of products in printing order (paper, section 6.3).
+/// Returns `None` if the union is empty or all of Z^N, which no expression denotes, or if `names` lacks the name of a
+/// constant.
 pub fn convert(union: &Unf<Interval>, names: IndexNames<'_>) -> Option<Region> {
     let mut terms: Vec<IntervalScheme> = union.schemes().iter().flat_map(split).collect();
     terms.sort_by(|left, right| order(left, right, names));

@@ -1,10 +1,10 @@
-//! Prints a study as CSV. Each number has its own line, so one filter can select any of them.
+//! Prints survey results as CSV. Each number has its own line, so one filter can select any of them.
 
 use super::full::percent;
 use super::outline::parts;
 use crate::analysis::survey::Study;
 
-/// Renders a study as CSV, with a heading line.
+/// Renders survey results as CSV, with a heading line.
 pub fn render(study: &Study) -> String {
     let mut text = line(&["package", "table", "row", "count", "whole", "percent"]);
     for (name, part) in parts(study) {

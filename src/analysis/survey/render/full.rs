@@ -1,4 +1,4 @@
-//! Prints a study as human-readable text.
+//! Prints survey results as human-readable text.
 
 use std::fmt::Write;
 
@@ -7,10 +7,10 @@ use super::tables::{SHAPES, StudyTables, Table, percentage};
 use crate::analysis::survey::Study;
 use crate::diagnostics::counts::grouped;
 
-/// The number of shapes in a summary.
+/// The number of stencil shapes that a summary lists.
 const SHAPES_IN_SUMMARY: usize = 5;
 
-/// Renders a study as text, either in full or as a summary.
+/// Renders survey results as text, either in full or as a summary.
 pub fn render(study: &Study, extent: LevelOfDetail) -> String {
     let parts = parts(study);
     if extent == LevelOfDetail::Summary {
@@ -33,7 +33,7 @@ pub fn render(study: &Study, extent: LevelOfDetail) -> String {
     text
 }
 
-/// Formats a short summary of one package, or of all.
+/// Formats a short summary of one package, or of all packages together.
 fn summary(name: &str, tables: &StudyTables) -> String {
     let of_all = |count| format!("{} %", percent(count, tables.computations));
     let mut text = format!("{name}: {} can be specified\n", of_all(tables.specified()));
@@ -97,12 +97,12 @@ fn table_text(table: &Table) -> String {
     format!("{}\n\n{}", table.title, grid.text(table.columns.len()))
 }
 
-/// Returns the percentage of a whole, with two decimals.
+/// Formats `count` as a percentage of `whole`, with two decimals.
 pub(super) fn percent(count: u64, whole: u64) -> String {
     format!("{:.2}", percentage(count, whole))
 }
 
-/// Cells in columns that are as wide as they must be.
+/// A text table whose columns are as wide as their widest cell.
 struct TextGrid {
     rows: Vec<Vec<String>>,
 }

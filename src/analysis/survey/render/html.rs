@@ -1,7 +1,9 @@
-//! Prints a study as one self-contained HTML page, with SVG stencils, sortable tables and links from numbers to code.
+//! Prints survey results as one self-contained HTML page, with SVG stencils, sortable tables and links from numbers to
+//! code.
 //!
 //! This module supplies the data and number formats for the template `page.html`. Table rows are numbered, and each
-//! sample location lists its rows. A location belongs to a row if a study of that location alone has a count there.
+//! sample location lists its rows. A location belongs to a row if the computation at that location is counted in the
+//! row.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -68,7 +70,7 @@ fn names(study: &Study) -> String {
     }
 }
 
-/// Returns the line of one package, or of the sum, in the tables of packages.
+/// Returns the template data for the row of one package, or of the total, in the tables that compare packages.
 fn package(name: &str, tables: &StudyTables) -> Value {
     context! {
         name => name,
@@ -85,7 +87,7 @@ fn package(name: &str, tables: &StudyTables) -> Value {
 struct Page {
     /// The number of each table row, by its table and keys.
     rows: BTreeMap<(&'static str, Vec<String>), usize>,
-    /// Their names in the order of the numbers.
+    /// The names of the table rows, indexed by row number.
     names: Vec<String>,
     /// The number of the picture of each shape that was drawn.
     drawn: BTreeMap<String, usize>,
@@ -93,7 +95,8 @@ struct Page {
 }
 
 impl Page {
-    /// Returns the data for one package, the sum or the mean. The counts of the mean are not numbers of computations.
+    /// Returns the template data for one package, the total or the mean. `is_counted` is false for the mean, whose
+    /// values are shares and not numbers of computations.
     fn part(&mut self, name: &str, tables: &StudyTables, is_counted: bool) -> Value {
         let shapes = tables.tables.iter().filter(|table| table.id == SHAPES);
         let shapes: Vec<Value> = shapes.flat_map(|table| self.gallery(table)).collect();
@@ -146,7 +149,8 @@ impl Page {
         shapes
     }
 
-    /// Returns the number of a row. The row for the remaining rare shapes gets a different number in each part.
+    /// Returns the number that identifies a table row. The row that collects the rare shapes gets a separate number for
+    /// each package and for the total.
     fn number(&mut self, table: &'static str, part: &str, row: &TableRow) -> usize {
         match row.is_rest {
             true => self.row(table, vec![format!("{REST_OF_SHAPES} ({part})")]),
@@ -207,7 +211,7 @@ impl Page {
     }
 }
 
-/// Returns the shapes that have a row of their own.
+/// Returns the stencil shapes that are frequent enough to have their own table row.
 fn frequent_shapes(tables: &StudyTables) -> BTreeSet<&String> {
     let rows = tables.tables.iter().filter(|table| table.id == SHAPES).flat_map(|table| &table.rows);
     rows.filter(|row| !row.is_rest).map(|row| &row.keys[0]).collect()

@@ -1,4 +1,4 @@
-//! A study as one JSON document (`docs/survey.schema.json`).
+//! Prints survey results as one JSON document (`docs/survey.schema.json`).
 
 #[cfg(test)]
 use schemars::JsonSchema;
@@ -33,7 +33,7 @@ struct PackageTables<'a> {
     tables: StudyTables,
 }
 
-/// Renders a study as a JSON document.
+/// Renders survey results as a JSON document.
 pub fn render(study: &Study) -> String {
     let packages = study.packages.iter().map(|(name, counts)| PackageTables { name, tables: StudyTables::new(counts) });
     let document =

@@ -1,5 +1,5 @@
-//! The renderers of a study: [`full`] for text, [`json`] and [`csv`] for programs, and [`html`] for a self-contained
-//! page.
+//! The renderers of survey results: [`full`] for text, [`json`] and [`csv`] for programs, and [`html`] for a
+//! self-contained page.
 //!
 //! They all print the same [`tables`], and only they compute percentages. [`rows`] instead prints one row per
 //! computation.
@@ -20,7 +20,7 @@ pub use outline::{Heading, LevelOfDetail, TOTAL};
 use super::Study;
 use super::places::FirstOccurrences;
 
-/// How a study is printed.
+/// The output format of the survey.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[allow(missing_docs, reason = "the values of the option")]
 pub enum SurveyFormat {
@@ -40,7 +40,8 @@ impl SurveyFormat {
     }
 }
 
-/// Renders a study. The HTML page lists the sample locations, if there are any. The row formats render nothing here.
+/// Renders survey results. The HTML page lists the sample locations, if there are any. The row formats render nothing
+/// here.
 pub fn render(
     study: &Study,
     format: SurveyFormat,

@@ -1,4 +1,4 @@
-//! The structure of a printed study, independent of the format.
+//! The structure of a printed survey report, independent of the format.
 
 use serde::Serialize;
 
@@ -13,18 +13,18 @@ pub const TOTAL: &str = "all packages";
 pub enum LevelOfDetail {
     /// Only the most important numbers.
     Summary,
-    /// The tables of the whole.
+    /// The tables for all packages together.
     Whole,
-    /// The tables of each package, too.
+    /// The tables for all packages together, and for each package.
     Each,
 }
 
-/// The origin of a study.
+/// The date and the command line of a survey, for the heading of its report.
 #[derive(Clone, Debug, Serialize)]
 pub struct Heading {
     /// The day, such as 2026-11-29.
     pub date: String,
-    /// The command that made it.
+    /// The command line that ran the survey.
     pub command: String,
 }
 

@@ -19,9 +19,9 @@ const GROUP: usize = 1 << 16;
 
 /// A Parquet file that is being written.
 pub struct ParquetRows<W: Write + Send> {
-    /// `None` once it is finished.
+    /// The file writer, or `None` once the file is finished.
     writer: Option<SerializedFileWriter<W>>,
-    /// The files whose rows are still to be written.
+    /// The surveyed source files whose rows are still to be written.
     pending: Vec<(FileName, FileSurvey)>,
     /// The number of pending rows.
     count: usize,

@@ -1,4 +1,4 @@
-//! Pictures of the shapes that a study counts.
+//! Pictures of the stencil shapes that the survey counts.
 
 use crate::analysis::survey::points;
 use crate::diagnostics::picture::{Picture, StencilGrid};

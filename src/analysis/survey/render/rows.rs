@@ -17,7 +17,7 @@ pub struct ComputationRow<'a> {
     pub file: &'a FileName,
     /// The assignment.
     pub assignment: &'a Assignment,
-    /// The array that flows to it.
+    /// The array whose reads flow to the assignment.
     pub array: &'a ArrayRow,
 }
 
@@ -36,7 +36,7 @@ pub enum ColumnValue {
 }
 
 impl ComputationRow<'_> {
-    /// Returns the first specification, which is the lower one if there are two bounds.
+    /// Returns the first specification, which is the lower bound if there are two bounds.
     fn specification(self) -> Option<SpecificationClass> {
         self.array.specifications.first().copied()
     }

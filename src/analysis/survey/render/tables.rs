@@ -1,5 +1,5 @@
-//! The tables of a study, shared by all formats. A table has a title, columns and rows. Its percentages are relative to
-//! the total of its rows.
+//! The tables of survey results, shared by all formats. A table has a title, columns and rows. Its percentages are
+//! relative to the total of its rows.
 
 use std::collections::BTreeMap;
 
@@ -15,13 +15,13 @@ use crate::analysis::survey::{
 /// The id of the table of specification outcomes, and the first key of its rows that have a specification.
 const OUTCOMES: &str = "outcomes";
 const SPECIFIED: &str = "specified";
-/// The table of shapes.
+/// The id of the table of stencil shapes.
 pub const SHAPES: &str = "shapes";
-/// The label of the row that combines the rare shapes. It follows their number.
+/// The label of the row that combines the rare shapes. The label is printed after the number of such shapes.
 pub const REST_OF_SHAPES: &str = "other shapes";
 /// The number of frequent shapes that have their own row.
 pub const FREQUENT_SHAPES: usize = 20;
-/// The value from which a histogram's last row collects all larger ones.
+/// The last row of the table of references per array counts this number and all larger ones.
 const MAX_SUBSCRIPTS: u32 = 20;
 const MAX_ARRAYS: u32 = 10;
 const MAX_FLOW_LENGTH: u32 = 15;
@@ -88,7 +88,7 @@ pub enum TableTotal {
 }
 
 impl TableTotal {
-    /// Returns the name in reports and data.
+    /// Returns the name that reports and machine-readable output use.
     pub fn name(self) -> &'static str {
         match self {
             TableTotal::Computations => "computations",
@@ -141,12 +141,12 @@ impl TableRow {
     }
 }
 
-/// Returns the percentage of a whole, which may be 0.
+/// Returns `count` as a percentage of `whole`. `whole` may be 0.
 pub fn percentage(count: u64, whole: u64) -> f64 {
     if whole == 0 { 0.0 } else { 100.0 * count as f64 / whole as f64 }
 }
 
-/// Returns the percentage rounded to two decimals, for data.
+/// Returns the percentage rounded to two decimals, for machine-readable output.
 fn rounded(count: u64, whole: u64) -> f64 {
     (percentage(count, whole) * 100.0).round() / 100.0
 }
@@ -201,7 +201,8 @@ fn grouped<T, K: Ord>(histogram: &Histogram<T>, key: impl Fn(&T) -> K) -> BTreeM
     groups
 }
 
-/// Builds rows with the given keys and phrases, counting the matching items of a histogram.
+/// Builds one row for each entry of `keyed`, which holds the row's keys and explanation. A row counts the histogram
+/// items for which `keys` returns its keys.
 fn rows<T, const N: usize>(
     histogram: &Histogram<T>,
     keyed: impl IntoIterator<Item = ([&'static str; N], &'static str)>,
@@ -226,7 +227,7 @@ fn by_count(mut rows: Vec<TableRow>) -> Vec<TableRow> {
     rows
 }
 
-/// Assigns a right side to one of the three groups in the paper's tables.
+/// Assigns the class of a computation's reads to one of the three groups in the paper's tables.
 fn right_group(category: &Category) -> &'static str {
     match category.right {
         RightClass::Neighbourhood | RightClass::NeighbourhoodAbsolute => "neighbourhood",
@@ -246,7 +247,7 @@ fn left_group(category: &Category) -> &'static str {
     }
 }
 
-/// Whether both sides agree in their induction variables.
+/// Returns the label that states whether both sides of the assignment use the same induction variables.
 fn agreement(category: &Category) -> &'static str {
     match category.relation {
         None => "not compared",
@@ -341,7 +342,7 @@ fn of_categories(categories: &Histogram<Category>) -> Vec<Table> {
     ]
 }
 
-/// Returns the tables that count by a number, such as the rank.
+/// Returns the tables whose rows are numeric values, such as the rank of the array.
 fn of_numbers(counts: &Counts) -> [Table; 4] {
     use TableTotal::{Assignments, Computations};
     let one = |id, title, whole, column, histogram: &Histogram<u32>, most| {

@@ -1,6 +1,6 @@
 //! Shifts the text of bounds and sections by a constant.
 
-/// Splits an integer expression into its start and the sum of its trailing constants: `n` and -1 for `n+1-2`.
+/// Splits an integer expression into its leading part and the sum of its trailing constants: `n` and -1 for `n+1-2`.
 pub fn split_number(text: &str) -> (&str, i64) {
     let (mut rest, mut sum) = (text, 0_i64);
     loop {
@@ -29,7 +29,7 @@ pub fn moved_bound(text: &str, by: i64) -> String {
     }
 }
 
-/// R922 subscript-triplet, without blanks. An omitted part is empty.
+/// The parts of a subscript triplet `lower:upper:stride` (R922), without blanks. An omitted part is empty.
 pub struct SectionText<'t> {
     lower: &'t str,
     upper: &'t str,
@@ -54,7 +54,7 @@ impl<'t> SectionText<'t> {
         !self.lower.is_empty() && self.upper.is_empty()
     }
 
-    /// Returns how much longer this section is than another, if their texts show it.
+    /// Returns how much longer this section is than `other`, or `None` if their bounds cannot be compared as text.
     fn excess(&self, other: &SectionText<'_>) -> Option<i64> {
         let distance = |one: &str, other: &str| {
             let ((head, number), (other_head, other_number)) = (split_number(one), split_number(other));
@@ -65,8 +65,8 @@ impl<'t> SectionText<'t> {
         excess.filter(|_| self.stride.eq_ignore_ascii_case(other.stride))
     }
 
-    /// Returns the sections that start `by` later and may conform with `others`. The end moves too, unless the section
-    /// is too long or too short by exactly that amount.
+    /// Returns the candidate texts for this section with its lower bound increased by `by`, such that it may conform
+    /// with the sections `others`. The upper bound moves too, unless moving only the lower bound corrects the length.
     pub fn moved(&self, by: i64, others: &[String]) -> Vec<String> {
         let excesses: Vec<i64> = others.iter().filter_map(|other| self.excess(&SectionText::parse(other)?)).collect();
         let SectionText { lower, upper, stride } = *self;

@@ -14,7 +14,7 @@ use crate::syntax::ExpressionKind;
 use crate::syntax::visit::walk_subexpressions;
 use crate::values::ArrayKey;
 
-/// The largest error in the constant of an index that is tried.
+/// The largest amount by which a repair changes the constant in a subscript.
 const FARTHEST: i64 = 4;
 
 /// The kinds of mistakes, most likely first.
@@ -39,20 +39,20 @@ pub enum Slip {
 /// The part of the code that a change edits.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum ChangeSite {
-    /// In a reference on the right side, or one that flows to it.
+    /// A reference to this array, on the right side or in a statement whose value flows there.
     Reference(ArrayId),
-    /// In the definition of a scalar that is an index.
+    /// The assignment to a scalar that is used as a subscript.
     Definition,
-    /// On the left side.
+    /// The left side of the assignment.
     LeftSide,
 }
 
 /// One change of the source, with its effect on the computation.
 #[derive(Clone, Debug)]
 pub struct Change {
-    /// The kind of mistake that it undoes.
+    /// The kind of mistake that the change undoes.
     pub slip: Slip,
-    /// The part of the computation that it changes.
+    /// The part of the computation that the change edits.
     pub site: ChangeSite,
     /// The source that is replaced.
     pub span: Span,
@@ -82,9 +82,9 @@ struct NewSubscript {
 
 /// The change to the coordinates of each read of a reference.
 enum CoordinateEdit {
-    /// These dimensions get these coordinates.
+    /// Assigns a new coordinate to each listed dimension.
     Set(Vec<(usize, Coordinate)>),
-    /// Each dimension gets the coordinate of the listed dimension.
+    /// Permutes the coordinates: dimension `d` takes the old coordinate of the dimension at position `d` of the list.
     Permute(Vec<usize>),
 }
 
@@ -101,7 +101,7 @@ impl CoordinateEdit {
     }
 }
 
-/// Returns the changes of the subscripts of one reference.
+/// Generates the candidate changes to the subscripts of one reference.
 pub fn of_reference(input: CheckInput<'_>, judged: &JudgedStatement<'_>, array: ArrayId, span: Span) -> Vec<Change> {
     let all = judged.reads(array);
     // A read that is not written at this span cannot be changed here.
@@ -138,7 +138,8 @@ pub fn of_reference(input: CheckInput<'_>, judged: &JudgedStatement<'_>, array: 
     found
 }
 
-/// Returns whether changes of offsets are tried for all subscripts of a read.
+/// Returns whether a repair can shift every subscript of a read. It cannot shift a computed index such as `ip`, a
+/// section such as `2:`, or a read inside a function.
 pub fn is_movable(input: CheckInput<'_>, read: &ClassifiedRead) -> bool {
     let is_movable = |(written, coordinate): (&WrittenSubscript, &Coordinate)| match (written.form, coordinate.axis()) {
         (WrittenForm::Direct, _) | (_, None) => true,
@@ -151,7 +152,7 @@ pub fn is_movable(input: CheckInput<'_>, read: &ClassifiedRead) -> bool {
     read.ordinal == 0 && read.subscripts.iter().zip(&read.coordinates).all(is_movable)
 }
 
-/// Returns the changes of the subscripts of the left side.
+/// Generates the candidate changes to the subscripts of the left side.
 pub fn of_left_side(input: CheckInput<'_>, judged: &JudgedStatement<'_>) -> Vec<Change> {
     let left = &judged.computation.left;
     let (Some(pattern), Some(coordinates)) = (&left.written, coordinates_of(left)) else { return Vec::new() };
@@ -214,7 +215,7 @@ fn texts_of(input: CheckInput<'_>, written: &[WrittenSubscript]) -> Option<Vec<S
     written.iter().map(|one| notation::compact(input.scopes.tree, one.span)).collect()
 }
 
-/// Returns the sections along an axis in the statement of a computation, excluding one reference.
+/// Returns the texts of the array sections in an assignment that run along `axis`, except those in `reference`.
 fn sections(input: CheckInput<'_>, judged: &JudgedStatement<'_>, axis: Axis, reference: Span) -> Vec<String> {
     // A section in an array constructor is only part of the conforming operand.
     let mut has_constructor = false;
@@ -234,8 +235,8 @@ fn sections(input: CheckInput<'_>, judged: &JudgedStatement<'_>, axis: Axis, ref
     others.filter_map(|(one, _)| notation::compact(input.scopes.tree, one.span)).collect()
 }
 
-/// Generates every change of one subscript and every swap of two. `sections` returns the sections that a new one must
-/// conform with.
+/// Generates every change of one subscript and every swap of two. `sections` returns the sections that a changed
+/// section must conform with.
 fn subscripts(
     input: CheckInput<'_>,
     written: &[WrittenSubscript],
@@ -344,8 +345,8 @@ fn swaps(
     found
 }
 
-/// Returns the effect of swapping two subscripts. Sections are aligned with the left side by order, so the effect of
-/// moving one past another is known only if they are written alike.
+/// Returns the change of coordinates that results from swapping two subscripts. Sections correspond to those of the
+/// left side by order, so the result is `None` if the swap reorders two sections with different text.
 fn exchange(written: &[WrittenSubscript], texts: &[String], first: usize, last: usize) -> Option<CoordinateEdit> {
     let is_section = |at: usize| written[at].form == WrittenForm::Several;
     let mut from: Vec<usize> = (0..written.len()).collect();
@@ -371,7 +372,8 @@ fn moves_lower_bound(input: CheckInput<'_>, array: Option<&ArrayKey>, before: &[
     omitted(before) != omitted(after)
 }
 
-/// Redirects a reference to another array, if the reads of both arrays allow it.
+/// Returns the change that replaces the array name in a reference, as `a(i)` with `c(i)`, if the reads of both arrays
+/// allow it.
 pub fn renamed(
     input: CheckInput<'_>,
     judged: &JudgedStatement<'_>,

@@ -13,9 +13,9 @@ use crate::syntax::UnitId;
 /// The reads that agree with an exact specification, in statements without findings.
 #[derive(Default)]
 pub struct Confirmed {
-    /// The references.
+    /// The spans of the confirmed references.
     pub references: BTreeSet<Span>,
-    /// The scalars that are their subscripts, in lower case.
+    /// The lower-case names of the scalars that these references use as subscripts, each with its unit.
     pub indices: BTreeSet<(UnitId, String)>,
 }
 

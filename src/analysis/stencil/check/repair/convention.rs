@@ -1,7 +1,8 @@
-//! Ranks equivalent repairs by the way that other statements subscript the array.
+//! Ranks equally valid repairs by how other statements subscript the same array.
 //!
-//! `free` does not name its variable, and either of two references with different orders may be the wrong one. But
-//! programmers tend to use one name for each dimension of an array, and rarely use a variable twice in one reference.
+//! A specification may leave several repairs open. The attribute `free` does not name a loop variable, and if `a(i,j)`
+//! and `a(j,i)` conflict, either may be wrong. But programmers tend to use one name for each dimension of an array, and
+//! rarely use a variable twice in one reference.
 
 use std::collections::{BTreeSet, HashMap};
 

@@ -11,7 +11,8 @@ use crate::analysis::stencil::computations::{ClassifiedRead, Coordinate};
 use crate::flow::assignment_of;
 use crate::source::Span;
 
-/// Generates changes to the definitions of scalars that are used as whole subscripts, except the confirmed ones.
+/// Generates changes to the assignments of scalars that are used as whole subscripts, such as `ip` in `a(ip)`. A scalar
+/// is skipped if a statement that satisfies its specification also uses it.
 pub fn changes(
     input: CheckInput<'_>,
     judged: &JudgedStatement<'_>,
@@ -73,8 +74,8 @@ fn of_name(input: CheckInput<'_>, judged: &JudgedStatement<'_>, arrays: &[ArrayI
     distances().filter_map(moved).collect()
 }
 
-/// Returns the right side of the one assignment to a scalar in the unit of a computation, or `None` if there are
-/// several, or none.
+/// Returns the right side of the only assignment to a scalar in the unit of a computation, or `None` if there are
+/// several assignments or none.
 fn definition(input: CheckInput<'_>, judged: &JudgedStatement<'_>, name: &str) -> Option<Span> {
     let tree = input.scopes.tree;
     let name = tree.names.get(name)?;

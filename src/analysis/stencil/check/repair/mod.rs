@@ -39,7 +39,7 @@ const MAX_HINTS: usize = 3;
 /// The maximum number of reads for which changes are tried. The time is quadratic in their number.
 const MAX_READS: usize = 200;
 
-/// The changes after which one statement conforms.
+/// The candidate changes that make one statement satisfy its specifications.
 pub struct Repairs<'j, 's> {
     judged: &'j JudgedStatement<'s>,
     candidates: Vec<(Likelihood, Change)>,
@@ -83,7 +83,7 @@ impl<'j, 's> Repairs<'j, 's> {
         Repairs { judged, candidates }
     }
 
-    /// Returns the findings of the statement, by their numbers.
+    /// Returns the indices of the statement's findings.
     pub fn findings(&self) -> impl Iterator<Item = usize> {
         self.judged.groups.iter().filter_map(|group| group.finding)
     }
@@ -107,10 +107,12 @@ impl<'j, 's> Repairs<'j, 's> {
         candidates.into_iter().map(|(_, change)| change).collect()
     }
 
-    /// Returns whether the specifications single out a change. The ranking of hints is a guess, which is good enough
-    /// for advice but not for an edit: after the wrong edit the code conforms, and the bug can no longer be found.
+    /// Returns whether a change is the only repair that the specifications allow. The ranking of hints is a guess,
+    /// which is good enough for advice but not for an edit: after the wrong edit the code conforms, and the bug can no
+    /// longer be found.
     ///
-    /// A shift of the left side is not a rival, because it is possible wherever all reads are off by the same amount.
+    /// A shift of the left side does not count as an alternative, because it is possible wherever all reads are off by
+    /// the same amount.
     pub fn is_unrivalled(&self, change: &Change, cleared: &ClearedStatements) -> bool {
         let count = |change: &Change| cleared.get(&(change.span, change.replacement.clone()));
         let is_rival = |other: &Change| {
@@ -120,7 +122,8 @@ impl<'j, 's> Repairs<'j, 's> {
     }
 }
 
-/// Returns whether a changed reference repeats one of several different reads. It could as well repeat another one.
+/// Returns whether a change makes a reference identical to one of several different reads of the array. Copying any of
+/// the other reads would be equally plausible.
 fn repeats_one_of_several(change: &Change) -> bool {
     change.changed.reads.values().any(|reads| {
         let (changed, others): (Vec<_>, Vec<_>) = reads.iter().partition(|read| read.span == change.span);
@@ -139,7 +142,7 @@ fn most_likely<'c>(all: impl Iterator<Item = &'c (Likelihood, Change)> + Clone) 
     all.filter(|(one, _)| is_as_likely(one)).collect()
 }
 
-/// Adds changes to a finding that they clear.
+/// Attaches changes as hints to the finding that they would remove.
 pub fn add(input: CheckInput<'_>, hints: &[&Change], finding: &mut Finding) {
     let mut ways: Vec<String> = Vec::new();
     for change in hints {
@@ -162,13 +165,13 @@ pub fn add(input: CheckInput<'_>, hints: &[&Change], finding: &mut Finding) {
 /// The sort key of changes, most likely first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Likelihood {
-    /// See [`Conventions::deviation`].
+    /// The change in the number of unconventional subscripts; see [`Conventions::deviation`].
     deviation: isize,
     slip: Slip,
     disorder: Disorder,
 }
 
-/// Returns all changes that may clear every finding.
+/// Returns all candidate changes that might remove every finding of a statement.
 fn changes(input: CheckInput<'_>, judged: &JudgedStatement<'_>, confirmed: &Confirmed) -> Vec<Change> {
     let failing = judged.failing();
     let spans = |array: ArrayId| judged.reads(array).iter().map(|read| read.span).collect::<BTreeSet<Span>>();

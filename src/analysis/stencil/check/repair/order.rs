@@ -5,8 +5,9 @@ use super::world::{ArrayId, JudgedStatement};
 use crate::analysis::stencil::computations::{Axis, ClassifiedRead, Coordinate};
 use crate::source::Span;
 
-/// A measure of disorder. The number counts read pairs against the array's direction, or subscripts over an unusual
-/// axis. The flag is whether that direction opposes the other arrays.
+/// A measure of how unusual the order of reads is. The number counts pairs of reads that are written against the
+/// array's prevailing order (ascending or descending offsets), or subscripts with an unusual loop variable. The flag is
+/// whether that order is opposite to the order of the other arrays.
 pub type Disorder = (usize, bool);
 
 /// Measures how much the order of the reads after a change differs from the rest of the computation. If two references
@@ -59,7 +60,8 @@ fn axes_of(read: &ClassifiedRead) -> Vec<Option<Axis>> {
     read.coordinates.iter().map(Coordinate::axis).collect()
 }
 
-/// Counts the pairs of reads that differ in one dimension and are written upwards, and those written downwards.
+/// Counts the pairs of reads that differ in one dimension. Returns the number with ascending offsets, as in
+/// `a(i-1) + a(i+1)`, and the number with descending offsets.
 fn count_directions(reads: &[ClassifiedRead]) -> (usize, usize) {
     let mut in_order: Vec<&ClassifiedRead> = reads.iter().collect();
     in_order.sort_by_key(|read| read.span);

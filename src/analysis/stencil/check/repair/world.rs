@@ -17,7 +17,8 @@ use crate::source::Span;
 use crate::syntax::StatementId;
 use crate::values::ArrayKey;
 
-/// The maximum number of reads with differing variables that are all tried. Beyond it, only the disallowed reads are.
+/// The maximum number of reads that are all tried as repair sites when their loop variables differ. If there are more,
+/// only the reads that the specification disallows are tried.
 const MAX_SUSPECTS: usize = 32;
 
 /// An array of a computation.
@@ -32,9 +33,9 @@ pub enum ArrayId {
 /// The claims on one array of a computation.
 #[derive(Clone, Debug)]
 pub struct JudgedGroup<'s> {
-    /// The array by its number in the computation; `None` if it is not read.
+    /// The index of the array in the computation, or `None` if the array is not read.
     pub array: Option<usize>,
-    /// Its name as spelt in the specification.
+    /// The array's name as spelt in the specification.
     pub name: &'s str,
     /// The specifications that make the claims.
     pub claims: Vec<&'s Attached>,
@@ -47,17 +48,17 @@ pub struct JudgedGroup<'s> {
 pub struct JudgedStatement<'s> {
     /// The computation.
     pub computation: &'s Computation,
-    /// The arrays.
+    /// The claims, grouped by array.
     pub groups: Vec<JudgedGroup<'s>>,
 }
 
 impl<'s> JudgedStatement<'s> {
-    /// Returns the array of a group.
+    /// Returns the array that a group of claims describes.
     pub fn array_of(&self, group: usize) -> ArrayId {
         self.groups[group].array.map_or(ArrayId::Missing(group), ArrayId::Read)
     }
 
-    /// Returns the unchanged reads of an array.
+    /// Returns the reads of an array before any change.
     pub fn reads(&self, array: ArrayId) -> &'s [ClassifiedRead] {
         match array {
             ArrayId::Missing(_) => &[],
@@ -74,7 +75,7 @@ impl<'s> JudgedStatement<'s> {
         (0..self.computation.arrays.len()).flat_map(|at| self.reads(ArrayId::Read(at)))
     }
 
-    /// Returns whether the array's reads treat subscripts other than neighbourhood indices as unconstrained.
+    /// Returns whether the reads of an array are used with their undescribable subscripts left unconstrained.
     pub fn is_open(&self, array: ArrayId) -> bool {
         let ArrayId::Read(at) = array else { return false };
         self.computation.arrays[at].as_ref().is_err_and(|undescribed| undescribed.classified.is_empty())
@@ -86,9 +87,9 @@ impl<'s> JudgedStatement<'s> {
         Some(self.computation.arrays[at].as_ref().map_or_else(|undescribed| &undescribed.array, |access| &access.array))
     }
 
-    /// Returns the loop variables that a subscript in a statement of the computation may use: those of the loops around
-    /// both the statement and the root, and of its implied loops. There are none for a statement after the root, whose
-    /// value arrives in a later iteration.
+    /// Returns the loop variables that a repaired subscript may use in a statement of the computation. These belong to
+    /// the loops around both the statement and the root, and to the statement's implied loops. The list is empty for a
+    /// statement after the root, because its value reaches the root only in a later iteration.
     pub fn variables_at(&self, statement: StatementId) -> Vec<Axis> {
         if statement > self.computation.statement {
             return Vec::new();

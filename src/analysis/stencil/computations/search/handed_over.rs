@@ -12,7 +12,7 @@ use crate::analysis::stencil::computations::contribution::{Contribution, Root};
 use crate::flow::DefinitionKind;
 use crate::limits;
 
-/// The maximum number of arrays that are named as possibly read by an abandoned root.
+/// The maximum number of arrays that are reported as possibly read when the search for a root is abandoned.
 const MISSED: usize = 64;
 
 impl FlowSearch<'_, '_> {
@@ -56,8 +56,8 @@ impl FlowSearch<'_, '_> {
         }
     }
 
-    /// Returns the reads that an abandoned root may lack, so that they can be reported: one for each array that an
-    /// assignment to a scalar reads.
+    /// Returns the reads that may be missing from a root whose search was abandoned, so that they can be reported.
+    /// There is one read for each array that any assignment to a scalar reads.
     pub(super) fn perhaps_missed(&mut self) -> &[Contribution] {
         if self.missed.is_none() {
             let definitions = self.unit.values.flow.effects.definitions.iter();
@@ -77,7 +77,7 @@ impl FlowSearch<'_, '_> {
         self.missed.as_deref().unwrap_or_default()
     }
 
-    /// Returns some nodes in the loops around a root, with all nodes that flow into them.
+    /// Returns the nodes in `outer` and all nodes that flow into them, restricted to the loops around a root.
     ///
     /// A node is reached from its own loop and from the enclosing ones. The loops are therefore processed from the
     /// inside out, and each value is visited once: an inner node has already found everything that an outer one would

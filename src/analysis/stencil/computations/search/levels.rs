@@ -4,13 +4,15 @@ use std::rc::Rc;
 
 use fixedbitset::FixedBitSet;
 
-/// A bit set of levels on the path, where 0 is the root and `None` is empty. A statement shares it with its ancestors.
+/// A set of depths (levels) on the current search path, where level 0 is the root. `None` is the empty set. A statement
+/// shares the set with its ancestors on the path.
 pub(super) type PathLevels = Option<Rc<FixedBitSet>>;
 
-/// The reasons why the search below a statement is incomplete, as the levels of the ancestors that cause them.
+/// The reasons why the search below a statement is incomplete. Each reason is an ancestor on the search path,
+/// identified by its level.
 #[derive(Clone, Default)]
 pub(super) struct LeftOut {
-    /// The ancestors whose history was pruned.
+    /// The ancestors for which the search skipped an earlier value of the variable that they define.
     pub(super) history: PathLevels,
     /// The ancestors to which a cycle leads back.
     pub(super) rings: PathLevels,
@@ -23,7 +25,7 @@ impl LeftOut {
         deepest(&self.history).max(deepest(&self.rings))
     }
 
-    /// Adds the reasons of another statement.
+    /// Adds the reasons why the search below another statement is incomplete.
     pub(super) fn join(&mut self, other: &LeftOut) {
         join(&mut self.history, &other.history);
         join(&mut self.rings, &other.rings);

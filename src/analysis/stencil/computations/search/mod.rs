@@ -66,7 +66,7 @@ const REMEMBERED: usize = 1 << 18;
 pub struct FlowSearch<'a, 't> {
     unit: &'a UnitContext<'t>,
     nodes: Nodes,
-    /// The direct reads of each node.
+    /// The array reads in the statement of each node.
     own: IndexVec<FlowNodeId, Option<Rc<Own>>>,
     /// The possible reads of each call whose actual reads are unknown.
     unknown_calls: FxHashMap<FlowPosition, Rc<Own>>,
@@ -79,7 +79,7 @@ pub struct FlowSearch<'a, 't> {
     remembered: usize,
     /// The reads that an abandoned root may lack, computed when the first root is abandoned.
     missed: Option<Vec<Contribution>>,
-    /// For each node whether it is plain, once that is known.
+    /// For each node, the cached result of `is_plain`.
     plain: IndexVec<FlowNodeId, Option<bool>>,
     distances: Distances,
     state: SearchState,
@@ -89,7 +89,7 @@ pub struct FlowSearch<'a, 't> {
     found: usize,
 }
 
-/// The direct reads of a node.
+/// The array reads that occur in a node's own statement.
 #[derive(Default)]
 struct Own {
     /// The left side of an assignment, if it is an array.
@@ -97,7 +97,8 @@ struct Own {
     reads: Vec<Rc<ArrayReference>>,
     /// For a call, the scalars that flow into its result, if they are known.
     taken: Option<BTreeSet<VariableId>>,
-    /// For a call with unknown reads, the first visited node among its results. They all have the same reads.
+    /// For a call with unknown reads, the first visited node among its results. All results of such a call have the
+    /// same reads.
     unknown_call: Option<FlowNodeId>,
 }
 
@@ -125,8 +126,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
         }
     }
 
-    /// Returns the root at a position, and the positions of the assignments that belong to it completely, including
-    /// everything that flows to them.
+    /// Searches from the assignment at a position. Returns the root, and the positions of the other assignments that it
+    /// fully absorbs: their reads, and all reads that flow to them, belong to this root.
     pub fn contributions(&mut self, position: FlowPosition) -> (Root, Vec<FlowPosition>) {
         let (node, target) = (self.nodes.statement(position), self.target(position));
         let found = self.search(node, target);
@@ -137,7 +138,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         found
     }
 
-    /// Returns the reads that flow into a variable where the unit returns at a position.
+    /// Returns the reads that flow into the value that a variable has when the procedure returns at `position`.
     pub fn returned(&mut self, position: FlowPosition, variable: VariableId) -> Root {
         let node = self.nodes.return_of(position, variable);
         self.own.push(None);
@@ -148,8 +149,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
         root
     }
 
-    /// Sorts assignments, given in source order, so that each precedes those that flow to it. In a cycle, the last one
-    /// comes first.
+    /// Sorts assignments, given in source order, so that each assignment precedes the assignments whose values it uses.
+    /// In a cycle, the last one comes first.
     pub fn consumers_first(&mut self, assignments: &[FlowPosition]) -> Vec<FlowPosition> {
         // The searches will repeat this work and be charged for it.
         let found_before = self.found;
@@ -216,7 +217,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
         (root, through.into_iter().filter_map(|node| self.nodes.position_of_statement(node)).collect())
     }
 
-    /// Returns the nodes, among those that flow to a root, that belong to it completely. Their order is preserved.
+    /// Filters the nodes that flow to a root, preserving their order. A node is retained if its reads, and all reads
+    /// that flow to it, belong to the root.
     fn wholly_part(&mut self, root: &Root, mut through: Vec<FlowNodeId>) -> Vec<FlowNodeId> {
         // Values that flow into an unknown call are not part of the root.
         through.retain(|&node| self.own[node].as_ref().is_none_or(|own| own.unknown_call.is_none()));
@@ -251,7 +253,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
         unit.values.flow.effects.variables.get(symbol, components)
     }
 
-    /// Returns the distance from the root to the assignment that a hop leads to, if that assignment must be searched.
+    /// Returns the iteration distance from the root to the assignment that a data-flow edge leads to, or `None` if that
+    /// assignment need not be searched.
     fn follow(&mut self, root: &mut Root, hop: Hop, distance: DistanceId) -> Option<DistanceId> {
         self.hops += 1;
         let distance = self.distances.sum(distance, hop.distance);
@@ -266,7 +269,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         self.is_within_limits(root, hop.node).then_some(distance)
     }
 
-    /// Counts a visit to a statement, and returns whether the limits still hold.
+    /// Counts a visit to a statement, and returns whether the search is still within its limits.
     fn is_within_limits(&mut self, root: &mut Root, node: FlowNodeId) -> bool {
         self.visits += 1;
         let met = self.state.met[node].len();
@@ -276,8 +279,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
         is_within
     }
 
-    /// Returns whether everything that flows to an assignment does so within one iteration and without a cycle. No path
-    /// to it then passes through its descendants, so none of them can be history.
+    /// Returns whether everything that flows to an assignment does so within one iteration and without a cycle. The
+    /// search below such a *plain* assignment never prunes a definition, so its result does not depend on the path.
     fn is_plain(&mut self, node: FlowNodeId) -> bool {
         if let Some(known) = self.plain[node] {
             return known;
@@ -310,7 +313,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
         self.plain[node] == Some(true)
     }
 
-    /// Records a plain assignment at a distance, and everything that flows to it.
+    /// Records the reads of an assignment that satisfies `is_plain`, at the given iteration distance, and all reads
+    /// that flow to it.
     fn gather(&mut self, root: &mut Root, through: &mut Vec<FlowNodeId>, node: FlowNodeId, distance: DistanceId) {
         self.state.note_searched(node, distance, Some(LeftOut::default()));
         // The nodes from `next` on have not been recorded yet.
@@ -366,7 +370,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         reaching
     }
 
-    /// Returns the direct reads of a node.
+    /// Returns the array reads in the statement of a node.
     fn own(&mut self, node: FlowNodeId) -> Rc<Own> {
         if let Some(known) = &self.own[node] {
             return Rc::clone(known);
@@ -407,7 +411,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
     }
 
     /// Returns the definitions to follow from a node, or `None` if the limit was reached. A call with unknown reads has
-    /// none, because its inputs count as passed to an unknown procedure.
+    /// no such definitions, because its inputs count as passed to an unknown procedure.
     fn followed(&mut self, node: FlowNodeId) -> Option<Rc<Inflow>> {
         if self.is_unknown_call(node) { Some(Rc::default()) } else { self.reaching(node) }
     }
@@ -447,8 +451,8 @@ fn key(of: &Contribution) -> (FlowPosition, Span, u32, &ArrayKey, bool, &SharedD
     (of.position, of.read.span, of.read.ordinal, &of.read.array, of.is_handed_over, &of.distance)
 }
 
-/// Returns whether a read that flows to a root belongs to it. It must be in the same loop, or vary with a loop around
-/// both.
+/// Returns whether a read that flows to a root belongs to it. The read must be in the root's loop, or vary with a loop
+/// around both the read and the root.
 fn belongs(unit: &UnitContext<'_>, root: FlowPosition, position: FlowPosition, read: &ArrayReference) -> bool {
     let loops = &unit.values.flow.loops;
     let is_near = unit.values.summarises || loops.innermost(root) == loops.innermost(position);

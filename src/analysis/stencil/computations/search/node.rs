@@ -9,7 +9,7 @@ use crate::analysis::stencil::computations::unit::UnitContext;
 use crate::flow::{Definition, DefinitionKind, FlowPosition, VariableId};
 
 define_index_type! {
-    /// The index of a node. For an assignment it equals the position.
+    /// The index of a node. For an assignment, the index equals the statement's flow position.
     pub struct FlowNodeId = u32;
 }
 
@@ -38,7 +38,7 @@ pub(super) struct Nodes {
     statements: usize,
     /// The variables that calls may define, by position.
     called: Vec<(FlowPosition, VariableId)>,
-    /// The requested variables at the unit's returns.
+    /// The variables whose values are needed on return from the unit, each with the position of the return.
     returned: Vec<(FlowPosition, VariableId)>,
 }
 

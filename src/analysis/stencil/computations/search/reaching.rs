@@ -11,25 +11,26 @@ use crate::analysis::stencil::computations::called::SubroutineCall;
 use crate::analysis::stencil::computations::unit::UnitContext;
 use crate::flow::{Definition, DefinitionKind, FlowPosition, LoopId, Use, VariableId};
 
-/// The definitions that reach one node: the right side of an assignment, or the inputs of a call.
+/// The definitions that reach the inputs of one node. The inputs are the right side of an assignment, or the arguments
+/// of a call.
 #[derive(Default)]
 pub(super) struct Inflow {
-    /// The nodes whose values reach it.
+    /// The edges to the nodes whose values reach this node.
     pub(super) hops: Vec<Hop>,
-    /// The positions of unparsed statements that may be among them.
+    /// The positions of unparsed statements that may define an input of the node.
     pub(super) unparsed: Vec<FlowPosition>,
     /// When a procedure is summarised, the variables whose values on entry may reach the node.
     pub(super) entered: Vec<VariableId>,
 }
 
-/// A node whose value reaches another one.
+/// A data-flow edge from a use to a node that defines the value.
 #[derive(Clone, Copy)]
 pub(super) struct Hop {
     pub(super) node: FlowNodeId,
     pub(super) variable: VariableId,
-    /// The iteration distance to the node that it reaches, which is zero within one iteration.
+    /// The iteration distance from the definition to the use, which is zero within one iteration.
     pub(super) distance: DistanceId,
-    /// Whether the value is one of an earlier iteration, or from before the loop around the use.
+    /// Whether the value comes from an earlier iteration, or from before the loop around the use.
     pub(super) is_earlier: bool,
 }
 
@@ -74,9 +75,9 @@ pub(super) fn reaching(
     found
 }
 
-/// Adds the nodes that reach a node through unvisited values, and returns the number of values visited. Each of n calls
-/// in a loop is reached by all of them, because all may define their arguments. Calling [`reaching`] for each would
-/// take n² steps.
+/// Adds the nodes that reach a node through unvisited values, and returns the number of values visited. In a loop with
+/// n calls, every call reaches every other, because each may define its arguments. Calling [`reaching`] for each call
+/// would take n² steps.
 pub(super) fn reaching_unvisited(
     unit: &UnitContext<'_>,
     nodes: &Nodes,
@@ -122,7 +123,7 @@ fn uses(unit: &UnitContext<'_>, node: FlowNode, taken: Option<&BTreeSet<Variable
 }
 
 /// Returns whether a definition comes from a function in an earlier execution of the same assignment, such as `status`
-/// in `b(i) = f(a(i), status)`. That is history.
+/// in `b(i) = f(a(i), status)`. Such a definition adds no read.
 fn is_own_result(unit: &UnitContext<'_>, node: FlowNode, definition: Definition) -> bool {
     let statement = || &unit.values.tree.statements[unit.values.flow.statements[definition.position]];
     definition.kind == DefinitionKind::Passed
@@ -130,7 +131,7 @@ fn is_own_result(unit: &UnitContext<'_>, node: FlowNode, definition: Definition)
         && statement().kind.action().is_none()
 }
 
-/// Returns the node of a definition that is followed.
+/// Returns the node for a definition, or `None` if the search does not follow that definition.
 fn node_of(unit: &UnitContext<'_>, nodes: &Nodes, definition: Definition) -> Option<FlowNodeId> {
     match definition.kind {
         DefinitionKind::Assigned => Some(nodes.statement(definition.position)),
@@ -139,8 +140,8 @@ fn node_of(unit: &UnitContext<'_>, nodes: &Nodes, definition: Definition) -> Opt
     }
 }
 
-/// Returns whether a definition may belong to a root in the loop around its use. It must be in that loop or an
-/// enclosing one, unless the use is in no loop.
+/// Returns whether a definition may belong to a root in the loop around its use. The definition must be in that loop or
+/// an enclosing one, unless the use is in no loop.
 fn may_belong(unit: &UnitContext<'_>, used: Option<LoopId>, defined: FlowPosition) -> bool {
     let loops = &unit.values.flow.loops;
     let defined = loops.innermost(defined);

@@ -21,20 +21,21 @@ pub(super) struct PathStep {
     pub(super) node: FlowNodeId,
     pub(super) variable: Option<VariableId>,
     pub(super) distance: DistanceId,
-    /// The level at which the variable was defined before.
+    /// The previous level of the search path at which this step's variable was defined, if any.
     pub(super) defined_before: Option<usize>,
     pub(super) reaching: Rc<Inflow>,
-    /// The number of hops that remain to be followed.
+    /// The number of reaching definitions that remain to be followed.
     pub(super) pending: usize,
     pub(super) left_out: LeftOut,
-    /// The statements, with their distances, for which this is the deepest cause of incompleteness.
+    /// The incompletely searched statements, with their distances, that wait for this step to leave the path. This step
+    /// is the deepest ancestor that caused their search to be pruned.
     pub(super) waiting: Vec<(FlowNodeId, DistanceId)>,
 }
 
 /// The state of the search for one root.
 pub(super) struct SearchState {
     pub(super) path: Vec<PathStep>,
-    /// For each node its level on the path, if it is there.
+    /// For each node, its depth on the search path, or `None` if it is not on the path.
     level: IndexVec<FlowNodeId, Option<usize>>,
     /// For each variable the last level of the path at which it is defined.
     defined_at: IndexVec<VariableId, Option<usize>>,
@@ -49,7 +50,8 @@ pub(super) struct SearchState {
 /// A visit to a statement at one distance.
 pub(super) struct Met {
     pub(super) distance: DistanceId,
-    /// The parts that were pruned below the statement, if it need not be searched again.
+    /// `Some` if the statement need not be searched again. The value records why parts of the search below it were
+    /// pruned.
     pub(super) searched: Option<LeftOut>,
 }
 
@@ -72,7 +74,8 @@ impl SearchState {
         self.met.push(SmallVec::new());
     }
 
-    /// Records a visit to a statement at a distance, unless it has too many. Returns all its visits.
+    /// Records a visit to a statement at a distance, unless the statement already has too many visits. Returns all
+    /// visits to the statement.
     pub(super) fn meet(&mut self, node: FlowNodeId, distance: DistanceId) -> &[Met] {
         let met = &mut self.met[node];
         if met.is_empty() {
@@ -123,8 +126,8 @@ impl SearchState {
         searched.is_some()
     }
 
-    /// Returns the deepest level of the path whose history a definition would lead into, if any. While that level is on
-    /// the path, the levels above it do not matter.
+    /// Returns the deepest level of the path that makes the search skip a definition, if any. That level holds either
+    /// the defining node itself or, for a value from an earlier iteration, a definition of the same variable.
     pub(super) fn history(&self, hop: Hop) -> Option<usize> {
         let same_variable = if hop.is_earlier { self.defined_at[hop.variable] } else { None };
         self.level[hop.node].max(same_variable)
@@ -155,8 +158,9 @@ impl SearchState {
         self.leave_out(|left_out| left_out.join(&step.left_out));
     }
 
-    /// Updates an incomplete statement after one of its causes, the statement at `height`, has left the path. Pruned
-    /// history may now be found. A cycle is as complete as the statement that left.
+    /// Updates an incompletely searched statement after the ancestor at level `height`, which caused the pruning, has
+    /// left the path. Definitions that were skipped because of that ancestor may now be searched. If a cycle led back
+    /// to the ancestor, the statement is as complete as the ancestor was.
     fn released(&mut self, node: FlowNodeId, distance: DistanceId, height: usize, left: &LeftOut) {
         let met = self.met[node].iter_mut().find(|met| met.distance == distance);
         let Some(mut below) = met.and_then(|met| met.searched.take()) else { return };
@@ -168,8 +172,8 @@ impl SearchState {
         self.wait(node, distance, below);
     }
 
-    /// Records that a statement was searched at a distance except for the pruned parts, and waits for their deepest
-    /// cause to leave the path.
+    /// Records that a statement was searched at a distance except for the pruned parts. The record is revisited when
+    /// the deepest ancestor that caused the pruning leaves the path.
     fn wait(&mut self, node: FlowNodeId, distance: DistanceId, left_out: LeftOut) {
         if let Some(deepest) = left_out.deepest() {
             self.path[deepest].waiting.push((node, distance));

@@ -66,7 +66,7 @@ struct Assigned {
 #[derive(Clone, Copy, Debug)]
 enum Form {
     Assignment,
-    /// A call of `pick`, to whose result the first scalar flows and the second does not.
+    /// A call of `pick`, whose result depends on the first scalar but not on the second.
     Known,
     /// A call of an unknown procedure, which may change each of its arguments.
     Unknown,
@@ -116,7 +116,7 @@ fn program() -> impl Strategy<Value = Program> {
         .prop_map(|(scalars, before, body, behind, result)| Program { scalars, before, body, behind, result })
 }
 
-/// Writes a program. Each assignment reads another element of `a`.
+/// Writes a program. Each assignment reads a different element of `a`.
 struct Writer {
     text: String,
     scalars: usize,
@@ -159,7 +159,7 @@ impl Writer {
         all.iter().for_each(|assigned| self.assigned(assigned, ""));
     }
 
-    /// A loop with an assignment of `result` to an array element at its end.
+    /// Writes a loop body. If `result` is given, the body ends by assigning that scalar to an array element.
     fn body(&mut self, body: &Body, result: Option<usize>) {
         let variable = ["i", "j"].get(self.loops).filter(|_| body.is_counted);
         self.loops += 1;
@@ -226,7 +226,7 @@ struct AllPaths<'a, 't> {
     /// The cached definitions that reach each node.
     reaching: BTreeMap<FlowNodeId, Rc<Inflow>>,
     nodes: Nodes,
-    /// The nodes from the root to the current one, and what each defines.
+    /// The nodes from the root to the current one, each with the variable that it defines.
     path: Vec<(FlowNodeId, Option<VariableId>)>,
     flowing: Flowing,
     /// The nodes that flow into unknown calls.
@@ -285,7 +285,7 @@ impl<'a, 't> AllPaths<'a, 't> {
         matches!(self.nodes.get(node), FlowNode::Called(..)) && self.known(node).is_none()
     }
 
-    /// Returns the direct reads of a node.
+    /// Returns the array reads in the statement of a node.
     fn reads(&self, node: FlowNodeId) -> Vec<ArrayReference> {
         let position = self.nodes.get(node).position();
         match self.nodes.get(node) {
@@ -300,7 +300,8 @@ impl<'a, 't> AllPaths<'a, 't> {
         }
     }
 
-    /// Whether a node has a read that belongs to a root, and whether all of its reads do. Each has at most one.
+    /// Whether a node has a read that belongs to a root, and whether all of its reads do. Each node has at most one
+    /// read.
     fn belonging(&self, root: FlowPosition, node: FlowNodeId) -> (bool, bool) {
         let position = self.nodes.get(node).position();
         let belonging =
@@ -318,7 +319,7 @@ impl<'a, 't> AllPaths<'a, 't> {
         }
     }
 
-    /// Puts a node on the path, and follows all that reaches it.
+    /// Puts a node on the path, and follows every definition that reaches it.
     fn follow(&mut self, node: FlowNodeId, variable: Option<VariableId>, distance: &Distance) -> Option<()> {
         self.steps += 1;
         if self.steps > STEPS {

@@ -2,7 +2,7 @@
 
 use crate::analysis::stencil::spec::{CommentText, SpecificationText, parse, specification_texts};
 
-/// The specification in source lines that each hold one comment; nothing else is on them.
+/// Returns the specification in a source that consists only of comment lines.
 fn text_of(source: &str) -> SpecificationText {
     let mut comments = Vec::new();
     let mut start = 0;

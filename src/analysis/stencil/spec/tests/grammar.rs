@@ -14,7 +14,7 @@ enum Expression {
     Choice(Vec<Expression>),
     Optional(Box<Expression>),
     Repeated(Box<Expression>),
-    /// All of them, in any order.
+    /// All of these expressions, in any order.
     Interleaved(Vec<Expression>),
 }
 
@@ -151,7 +151,7 @@ impl Generator<'_> {
         }
     }
 
-    /// Tokens with blanks: at least one between words, any number elsewhere; letters in either case.
+    /// Joins tokens with at least one blank between words and any number elsewhere, and randomises the letter case.
     fn spell(&mut self, tokens: &[String]) -> String {
         let mut text = String::new();
         for token in tokens {

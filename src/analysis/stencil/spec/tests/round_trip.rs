@@ -56,7 +56,7 @@ fn name() -> impl Strategy<Value = SpelledName> {
     })
 }
 
-/// A constant; in an `access`, without directions.
+/// Generates a region constant. It has a direction only if `is_directed` is set.
 fn constant(is_directed: bool) -> impl Strategy<Value = Region> {
     let bounds =
         (1i64..100).prop_flat_map(|depth| prop_oneof![Just((0, depth)), Just((-depth, 0)), Just((-depth, depth))]);
