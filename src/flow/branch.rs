@@ -1,4 +1,4 @@
-//! The conditions on the edges of the control-flow graph, as expressions of the program. Each engine translates them
+//! The conditions on the edges of the control-flow graph, as expressions of the program. Each analysis translates them
 //! into its own kind of condition.
 
 use std::cmp::Ordering;
@@ -19,9 +19,9 @@ pub enum BranchChoice<'t> {
         /// For each successor, the value of the condition with which control goes there.
         outcomes: Vec<bool>,
     },
-    /// SELECT CASE. Control goes to a successor that is not listed if no case matches.
+    /// SELECT CASE. If no case matches, control goes to the successor that is not in `cases`.
     Case {
-        /// The selector.
+        /// The expression in `select case (…)`.
         selector: &'t Expression,
         /// The cases other than CASE DEFAULT, in order.
         cases: Vec<(BlockId, &'t [CaseRange])>,
@@ -35,10 +35,11 @@ pub enum BranchChoice<'t> {
     },
 }
 
-/// The own statements of a unit.
+/// The statements of a unit, excluding those of its contained units.
 type OwnStatements = IndexSlice<FlowPosition, [StatementId]>;
 
-/// Returns how the statement at a position chooses among the successors of its block, if an expression decides.
+/// Returns how the statement at a position chooses among the successors of its block, or `None` if the choice does not
+/// depend on an expression.
 pub(super) fn choice<'t>(
     tree: &'t Tree,
     statements: &OwnStatements,
@@ -127,7 +128,7 @@ pub(super) fn choice<'t>(
     }
 }
 
-/// Groups comparisons by the block to which each leads. That block is `None` for a label that is not defined.
+/// Groups comparisons by their target block. The target is `None` for a label that is not defined.
 fn compared<'t>(
     value: &'t Expression,
     comparisons: &[(Option<BlockId>, Ordering, i64)],

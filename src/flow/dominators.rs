@@ -31,7 +31,7 @@ impl Dominators {
         Dominators { interval, frontier }
     }
 
-    /// Returns the preorder number of a block, and the largest one among the blocks that it dominates.
+    /// Returns the preorder number of a block, and the largest preorder number among the blocks that it dominates.
     pub fn interval(&self, block: BlockId) -> (u32, u32) {
         self.interval[block]
     }
@@ -60,11 +60,11 @@ struct SemiNca<'a> {
     preorder: &'a [(BlockId, Option<BlockId>)],
     /// The depth-first number of each block.
     number: IndexVec<BlockId, u32>,
-    /// The depth-first parent of each number.
+    /// The parent of each block in the depth-first tree. Both are given by their depth-first numbers.
     parent: Vec<u32>,
     /// An ancestor in the depth-first tree: the parent, until paths are compressed.
     ancestor: Vec<u32>,
-    /// The number with the least semidominator on the compressed path.
+    /// For each block, the block with the least semidominator on its compressed path.
     label: Vec<u32>,
     semidominator: Vec<u32>,
     /// The path that is being compressed.
@@ -120,8 +120,8 @@ impl<'a> SemiNca<'a> {
         by_block
     }
 
-    /// Returns the number with the least semidominator on the path from `from` up to the unprocessed numbers, which are
-    /// those below `linked`.
+    /// Returns the block with the least semidominator on the path from `from` up to the unprocessed blocks, whose
+    /// numbers are below `linked`.
     fn least_on_path(&mut self, from: u32, linked: u32) -> u32 {
         let mut at = from;
         while self.ancestor[at as usize] >= linked {
@@ -198,7 +198,7 @@ mod tests {
     use super::*;
     use crate::flow::{Block, FlowPosition};
 
-    /// Returns a graph of blocks of one statement each.
+    /// Builds a control-flow graph in which each block has one statement.
     fn control(count: usize, edges: &[(usize, usize)]) -> ControlFlow {
         let positions = || (0..count).map(FlowPosition::new);
         let mut graph = DiGraph::new();
@@ -215,7 +215,7 @@ mod tests {
         }
     }
 
-    /// Returns the blocks that can be reached from the virtual entry without passing a block.
+    /// Returns the blocks that can be reached from the virtual entry without passing through `avoided`.
     fn reached_without(flow: &ControlFlow, starts: &[BlockId], avoided: BlockId) -> IndexVec<BlockId, bool> {
         let mut reached: IndexVec<BlockId, bool> = index_vec![false; flow.blocks.len()];
         let mut pending: Vec<BlockId> = starts.to_vec();
@@ -227,7 +227,7 @@ mod tests {
         reached
     }
 
-    /// Compares with the definitions of dominance and of the dominance frontier.
+    /// Checks the computed dominators and dominance frontiers of a graph against their definitions.
     fn check(count: usize, edges: &[(usize, usize)]) -> Result<(), TestCaseError> {
         let flow = control(count, edges);
         let preorder = flow.preorder();

@@ -9,7 +9,8 @@ use super::{InductionVariable, Reaching, UnitFlow};
 use crate::names::Resolved;
 use crate::syntax::{StatementId, Tree};
 
-/// Blocks with their successors, loops with their induction variables, and the definitions that reach each use.
+/// Formats a unit's blocks with their successors, its loops with their induction variables, and the definitions that
+/// reach each use.
 pub fn dump(tree: &Tree, resolved: &Resolved, flow: &UnitFlow) -> String {
     let mut text = String::new();
     // Writing to a string does not fail.

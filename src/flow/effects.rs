@@ -29,7 +29,7 @@ pub struct Variables {
 }
 
 impl Variables {
-    /// Returns the variable with this base and components, creating it if necessary.
+    /// Returns the variable with this base name and these components, creating it if necessary.
     pub fn intern(&mut self, symbol: SymbolId, components: Vec<Name>) -> VariableId {
         if components.is_empty() {
             return *self.plain.entry(symbol).or_insert_with(|| self.keys.push((symbol, Vec::new())));
@@ -37,18 +37,18 @@ impl Variables {
         *self.components.entry((symbol, components)).or_insert_with_key(|key| self.keys.push(key.clone()))
     }
 
-    /// Returns the variable with this base and components, if the unit mentions it.
+    /// Returns the variable with this base name and these components, if the unit mentions it.
     pub fn get(&self, symbol: SymbolId, components: Vec<Name>) -> Option<VariableId> {
         if components.is_empty() { self.plain.get(&symbol) } else { self.components.get(&(symbol, components)) }
             .copied()
     }
 
-    /// Returns the base of a variable.
+    /// Returns the symbol of a variable's base name: `d` for `d%x`.
     pub fn symbol(&self, id: VariableId) -> SymbolId {
         self.keys[id].0
     }
 
-    /// Returns the components that follow the base of a variable.
+    /// Returns the components that follow a variable's base name: `x` for `d%x`.
     pub fn components(&self, id: VariableId) -> &[Name] {
         &self.keys[id].1
     }
@@ -63,18 +63,19 @@ impl Variables {
         self.keys.len()
     }
 
-    /// Whether there are none.
+    /// Returns whether the unit has no scalar variables.
     pub fn is_empty(&self) -> bool {
         self.keys.is_empty()
     }
 }
 
-/// The kind of statement that makes a definition.
+/// The kind of statement that defines a variable.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum DefinitionKind {
-    /// An assignment. The reads of its right side flow into the variable.
+    /// An assignment. The values that its right side reads flow into the variable.
     Assigned,
-    /// A CALL with the variable as an argument. The callee's reads for that argument flow into it.
+    /// A CALL with the variable as an argument. The values that the callee reads to compute that argument flow into the
+    /// variable.
     Called,
     /// A function reference that may change the variable through an argument.
     Passed,
@@ -89,7 +90,7 @@ pub enum DefinitionKind {
 pub struct Definition {
     /// The position of the statement in its unit.
     pub position: FlowPosition,
-    /// The variable.
+    /// The variable that is defined.
     pub variable: VariableId,
     /// The kind of the defining statement.
     pub kind: DefinitionKind,
@@ -102,7 +103,7 @@ pub struct Definition {
 pub struct Use {
     /// The position of the statement.
     pub position: FlowPosition,
-    /// The variable.
+    /// The variable that is read.
     pub variable: VariableId,
     /// Whether the value flows into the assignment, the callee or the caller, and not only into a condition.
     pub flows: bool,
@@ -115,10 +116,10 @@ pub struct Effects {
     pub variables: Variables,
     /// Definitions in statement order.
     pub definitions: IndexVec<DefinitionId, Definition>,
-    /// The uses in statement order, with each variable once per statement.
+    /// The uses in statement order. Each variable is listed at most once per statement.
     pub uses: Vec<Use>,
-    /// The positions at which each variable or array may change in whole or in part, by definition or by being passed
-    /// to a procedure. It is sorted, and keyed by the first name of the reference.
+    /// The positions at which each variable or array may change in whole or in part, because it is defined or passed to
+    /// a procedure. The list is sorted, and keyed by the reference's first name: `a` for `a%b(i)`.
     pub changes: Vec<(SymbolId, FlowPosition)>,
     /// The positions of calls that may change any non-local variable.
     pub calls: Vec<FlowPosition>,
@@ -142,8 +143,8 @@ impl Effects {
         &all[all.partition_point(|one| one.position < position)..all.partition_point(|one| one.position <= position)]
     }
 
-    /// Whether a variable or array may change anywhere in the unit, in whole or in part: by definition, or passed to a
-    /// procedure.
+    /// Returns whether a variable or array may change anywhere in the unit, in whole or in part, because it is defined
+    /// or passed to a procedure.
     pub fn changes_anywhere(&self, symbol: SymbolId) -> bool {
         self.changes.binary_search_by_key(&symbol, |&(changed, _)| changed).is_ok()
     }

@@ -50,8 +50,8 @@ impl NaturalLoops {
     }
 }
 
-/// Searches a graph depth first. Returns for each node its reachable predecessors, and those of them that the search
-/// reached through that node.
+/// Searches a graph depth first. Returns two lists for each node: its reachable predecessors, and the predecessors that
+/// are its descendants in the search tree.
 fn search(count: usize, entry: usize, successors: &dyn Fn(usize) -> Vec<usize>) -> (Vec<Vec<usize>>, Vec<Vec<usize>>) {
     let (mut predecessors, mut retreating) = (vec![Vec::new(); count], vec![Vec::new(); count]);
     let (mut visited, mut on_path) = (FixedBitSet::with_capacity(count), FixedBitSet::with_capacity(count));
@@ -78,7 +78,8 @@ fn search(count: usize, entry: usize, successors: &dyn Fn(usize) -> Vec<usize>) 
 #[derive(Debug)]
 pub struct LoopForest {
     of_header: IndexVec<BlockId, Option<FixedBitSet>>,
-    /// The blocks that are on a cycle with an irreducible one. None of them counts as a header.
+    /// The blocks in the strongly connected components that contain an irreducible cycle. None of these blocks counts
+    /// as a loop header.
     irreducible: FixedBitSet,
 }
 
@@ -101,7 +102,7 @@ impl LoopForest {
         forest
     }
 
-    /// Returns the blocks of the loop with a header, or `None` if the block is not a header.
+    /// Returns the blocks of the loop whose header is `header`, or `None` if that block is not a loop header.
     pub fn blocks(&self, header: BlockId) -> Option<&FixedBitSet> {
         self.of_header[header].as_ref()
     }
@@ -111,7 +112,7 @@ impl LoopForest {
         self.irreducible.contains(block.index())
     }
 
-    /// Returns whether a block of a loop is executed exactly once in each of its complete iterations.
+    /// Returns whether a block of a loop is executed exactly once in each complete iteration of the loop.
     pub fn is_once_per_iteration(&self, control: &ControlFlow, header: BlockId, block: BlockId) -> bool {
         let Some(blocks) = self.blocks(header) else { return false };
         let mut inner = blocks.ones().map(BlockId::new).filter(|&other| other != header);

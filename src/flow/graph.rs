@@ -22,7 +22,7 @@ define_index_type! {
     pub struct BlockId = u32;
 }
 
-/// A basic block: positions `first..=last` of the unit's own statements.
+/// A basic block: positions `first..=last` in the unit's list of statements.
 #[derive(Clone, Copy, Debug)]
 pub struct Block {
     /// Position of the first statement.
@@ -55,13 +55,13 @@ impl ControlFlow {
             .map(|node| BlockId::new(node.index()))
     }
 
-    /// Returns the positions of the statements in some blocks, in order.
+    /// Returns the positions of the statements in the given blocks, in order.
     pub fn positions_in(&self, blocks: &FixedBitSet) -> impl Iterator<Item = FlowPosition> {
         let blocks = blocks.ones().map(|block| self.blocks[BlockId::new(block)]);
         blocks.flat_map(|block| block.first.index()..=block.last.index()).map(FlowPosition::new)
     }
 
-    /// Returns some blocks and all blocks that control can reach from them.
+    /// Returns the given blocks and all blocks that control can reach from them.
     pub fn reachable_from(&self, blocks: &[BlockId]) -> FixedBitSet {
         self.closure(blocks, petgraph::Direction::Outgoing)
     }
@@ -103,7 +103,8 @@ impl ControlFlow {
     }
 }
 
-/// Builds the graph. `statements` are the unit's own executable and other statements in order.
+/// Builds the control-flow graph of a unit. `statements` lists all of the unit's statements in order, excluding those
+/// of contained units.
 pub fn control_flow(
     tree: &Tree,
     resolved: &Resolved,
@@ -160,14 +161,14 @@ pub fn control_flow(
 /// The positions to which control can go directly from a statement.
 type NextPositions = SmallVec<[FlowPosition; 2]>;
 
-/// Finds where control goes after each statement.
+/// The state for finding the successors of each statement.
 struct Successors<'t> {
     tree: &'t Tree,
     resolved: &'t Resolved,
     statements: &'t IndexSlice<FlowPosition, [StatementId]>,
     /// Position of each labelled statement.
     labels: FxHashMap<u32, FlowPosition>,
-    /// Labels that an ASSIGN statement names: where an assigned GO TO without a list may go.
+    /// The labels in ASSIGN statements. An assigned GO TO without a label list may jump to any of them.
     assigned: Vec<u32>,
 }
 
@@ -397,7 +398,7 @@ impl<'t> Successors<'t> {
                 .is_some_and(|symbol| matches!(self.resolved.symbol(symbol).kind, SymbolKind::Intrinsic))
     }
 
-    /// `err=`, `end=`, `eor=` of an I/O statement.
+    /// Returns the label in an `err=`, `end=` or `eor=` specifier of an I/O statement.
     fn branch_label(&self, control: &IoControl) -> Option<u32> {
         let keyword = self.tree.names.text(control.keyword?.name);
         let value = control.value.as_ref().filter(|_| matches!(keyword, "err" | "end" | "eor"))?;
@@ -411,9 +412,9 @@ impl<'t> Successors<'t> {
         self.labels.get(&label).copied()
     }
 
-    /// Returns the successor of an ordinary statement. If the statement ends a labelled DO, even as `10 END IF`, this
-    /// is the loop's header. If the next statement begins another branch, it is the end of that construct. Otherwise it
-    /// is the next position.
+    /// Returns the successor of an ordinary statement. If the statement ends a labelled DO, even as `10 END IF`, the
+    /// successor is the loop's header. If the next statement begins another branch, it is the end of that construct.
+    /// Otherwise it is the next position.
     fn following(&self, position: FlowPosition, id: StatementId) -> NextPositions {
         let mut ending = self.tree.construct_of[id];
         while let Some(construct) = ending {
@@ -495,7 +496,7 @@ fn alternate_return(argument: &Argument) -> Option<u32> {
     if let ArgumentValue::AlternateReturn(label) = argument.value { Some(label) } else { None }
 }
 
-/// Returns whether a statement is one of the construct's headers, which are sorted.
+/// Returns whether a statement is one of a construct's headers, such as IF or ELSE.
 fn is_header(shape: &Construct, id: StatementId) -> bool {
     shape.headers.binary_search(&id).is_ok()
 }

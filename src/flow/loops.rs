@@ -17,9 +17,9 @@ define_index_type! {
 /// One loop: a DO construct in any form, a FORALL construct, or a one-line FORALL.
 #[derive(Clone, Debug)]
 pub struct Loop {
-    /// The statement that begins it.
+    /// The statement that begins the loop.
     pub header: StatementId,
-    /// The last statement that belongs to it (its end or terminal statement).
+    /// The loop's last statement: its END statement, or the labelled statement that terminates it.
     pub last: StatementId,
     /// The position of the header.
     pub first: FlowPosition,
@@ -29,16 +29,16 @@ pub struct Loop {
     pub parent: Option<LoopId>,
     /// The nesting depth, which is 1 for an outermost loop.
     pub depth: u32,
-    /// Its induction variables: none for DO and DO WHILE.
+    /// The loop's induction variables. A DO without loop control and a DO WHILE have none.
     pub variables: Vec<InductionVariable>,
     /// Whether the iterations run in order, unlike those of DO CONCURRENT and FORALL.
     pub sequential: bool,
 }
 
-/// R1124 do-variable or R1125 index-name.
+/// The variable of a counted DO (R1124 do-variable), or an index of FORALL or DO CONCURRENT (R1125 index-name).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct InductionVariable {
-    /// The variable.
+    /// The variable's symbol.
     pub symbol: SymbolId,
     /// The non-zero step, or `None` if it is not a constant.
     pub step: Option<i64>,
@@ -51,7 +51,7 @@ impl InductionVariable {
     }
 }
 
-/// All loops of a unit, outer ones before inner ones.
+/// All loops of a unit, with outer loops before inner loops.
 #[derive(Clone, Debug, Default)]
 pub struct LoopNest {
     /// The loops.
@@ -160,7 +160,7 @@ fn induction_variables(
     (Vec::new(), true)
 }
 
-/// Whether header and body are one statement.
+/// Returns whether a loop's header and body are one statement, as in a one-line FORALL.
 fn is_one_line(kind: &StatementKind) -> bool {
     matches!(kind, StatementKind::Forall { .. })
 }

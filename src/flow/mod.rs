@@ -45,10 +45,10 @@ use fixedbitset::FixedBitSet;
 use crate::names::{Resolved, SymbolId};
 use crate::syntax::{StatementId, Tree, UnitId};
 
-/// The flow of one unit.
+/// The control flow and data flow of one program unit.
 #[derive(Clone, Debug)]
 pub struct UnitFlow {
-    /// The unit.
+    /// The program unit that was analysed.
     pub unit: UnitId,
     /// The unit's own statements in order, excluding those of contained units.
     pub statements: IndexVec<FlowPosition, StatementId>,
@@ -58,7 +58,7 @@ pub struct UnitFlow {
     pub loops: LoopNest,
     /// The effects of the statements on scalars.
     pub effects: Effects,
-    /// The values that uses read.
+    /// The scalars in SSA form: the value that each use reads.
     pub values: SsaValues,
 }
 
@@ -78,7 +78,7 @@ pub fn unit_flow(
     UnitFlow { unit, statements, control, loops, effects, values }
 }
 
-/// Returns the own statements of every unit. Each statement belongs to its innermost unit.
+/// Returns the statements of every unit, excluding those of its contained units.
 pub fn own_statements(tree: &Tree) -> IndexVec<UnitId, Vec<StatementId>> {
     let mut own = index_vec![Vec::new(); tree.units.len()];
     for (id, unit) in tree.unit_of.iter_enumerated() {
@@ -91,7 +91,8 @@ pub fn own_statements(tree: &Tree) -> IndexVec<UnitId, Vec<StatementId>> {
 
 impl UnitFlow {
     /// Returns how the statement at a position chooses among `successors`, the successors of the block that it ends.
-    /// Returns `None` if no expression decides, as for a counted loop, SELECT TYPE or an ERR= label.
+    /// Returns `None` if the choice does not depend on an expression's value, as for a counted loop, SELECT TYPE or an
+    /// ERR= label.
     pub fn branch<'t>(
         &self,
         tree: &'t Tree,
@@ -112,14 +113,14 @@ impl UnitFlow {
         uses.partition_point(|used| used.position < position)..uses.partition_point(|used| used.position <= position)
     }
 
-    /// Positions of a loop: its header and body.
+    /// Returns the positions of a loop's header and body.
     pub fn positions_of(&self, id: LoopId) -> std::ops::RangeInclusive<FlowPosition> {
         let of = &self.loops.loops[id];
         of.first..=of.end
     }
 
-    /// Whether a variable or array may change inside a loop (its header included), in whole or in part: by definition,
-    /// or passed to a procedure.
+    /// Returns whether a variable or array may change inside a loop or its header, in whole or in part, because it is
+    /// defined or passed to a procedure.
     pub fn changes_in(&self, id: LoopId, symbol: SymbolId) -> bool {
         let positions = self.positions_of(id);
         let at = self.effects.changes.partition_point(|&change| change < (symbol, *positions.start()));
@@ -140,7 +141,7 @@ impl UnitFlow {
     }
 
     /// Returns whether the value of a scalar after `from` may survive until `to` within one iteration of a loop. If
-    /// `to` is the header, it means the start of the next iteration.
+    /// `to` is the header, it stands for the start of the next iteration.
     pub fn is_way_without(&self, id: LoopId, variable: VariableId, from: FlowPosition, to: FlowPosition) -> bool {
         let positions = self.positions_of(id);
         let header = self.control.block_of[*positions.start()];

@@ -1,9 +1,9 @@
 //! Reaching definitions: the values of a scalar that can arrive at each use, and the loop that carries them.
 //!
 //! A definition reaches a use *within one iteration* of a common loop if some path between them stays in the loop and
-//! avoids its header. The innermost such loop is enough, because the property holds for all enclosing loops and for no
-//! inner one. It is found by walking back from the use through the variable's joins. The *scope* of a path is the
-//! innermost loop that contains the path and whose header the path avoids.
+//! avoids its header. Only the innermost such loop is recorded, because the property then holds for all enclosing loops
+//! too. That loop is found by walking back from the use through the variable's joins (phi functions). The *scope* of a
+//! path is the innermost loop that contains the path and whose header the path avoids.
 
 use std::collections::BinaryHeap;
 
@@ -92,8 +92,9 @@ impl UnitFlow {
         found
     }
 
-    /// Finds the definitions that reach a use through values that are not yet in `passed`, in any order. The visited
-    /// values are added to `passed`, so that many uses can be processed in linear time. Returns their number.
+    /// Calls `found` with the definitions that reach a use through SSA values that are not yet in `passed`, in any
+    /// order. The visited values are added to `passed`, so that many uses can be processed in linear time. Returns the
+    /// number of values visited.
     pub fn reaching_unvisited(
         &self,
         index: usize,
@@ -157,7 +158,8 @@ impl UnitFlow {
         Reaching { definition, scope: self.around(scope, position) }
     }
 
-    /// Returns the innermost loop around a scope and a position. A loop's header belongs to it.
+    /// Returns the innermost loop that contains both the loop `scope` and the statement at `position`. A loop's header
+    /// counts as part of the loop.
     fn around(&self, scope: Option<LoopId>, position: FlowPosition) -> Option<LoopId> {
         let mut at = scope;
         while let Some(id) = at.filter(|&id| !self.positions_of(id).contains(&position)) {
@@ -170,8 +172,8 @@ impl UnitFlow {
         self.around(scope, self.control.blocks[block].first)
     }
 
-    /// Returns the scope of a path that enters a block. If the block is the header of the scope, this is the enclosing
-    /// loop.
+    /// Returns the loop that contains a path after the path is extended through the entry of `block`. This is `scope`,
+    /// or the enclosing loop if `block` is the header of `scope`.
     fn before_header(&self, scope: Option<LoopId>, block: BlockId) -> Option<LoopId> {
         let first = self.control.blocks[block].first;
         match scope {

@@ -3,8 +3,8 @@
 use crate::names::{PartClass, Resolved, SymbolId, SymbolKind};
 use crate::syntax::{ArgumentList, Expression, ExpressionKind, Name, Part, Reference, StatementId, Tree};
 
-/// Returns the scalar variable that a reference denotes, if any: a scalar name without a list, possibly with such
-/// components.
+/// Returns the scalar variable that a reference denotes, if any, as its base symbol and components. `x` and `d%x`
+/// qualify, but the array element `a(i)` does not.
 pub fn scalar_of(
     tree: &Tree,
     resolved: &Resolved,
@@ -50,14 +50,15 @@ pub fn may_be_scalar(reference: &Reference) -> bool {
     reference.parts.iter().all(|part| part.lists.is_empty()) || reference.parts.iter().any(is_substring)
 }
 
-/// Returns the selector of an associate name with its associating statement, unless the selector is a whole variable.
+/// Returns the selector of an associate name, with the statement that associates them. Returns `None` if the selector
+/// is a whole variable.
 pub fn selector_of<'t>(tree: &'t Tree, resolved: &Resolved, symbol: SymbolId) -> Option<(StatementId, &'t Expression)> {
     let SymbolKind::AssociateName { statement, index, whole: None } = resolved.symbol(symbol).kind else { return None };
     let selector = tree.statements[statement].kind.selectors().nth(index as usize)?;
     Some((statement, selector))
 }
 
-/// Returns the array element that an associate name denotes, with its associating statement.
+/// Returns the array element that an associate name denotes, with the statement that associates them.
 pub fn associated_element<'t>(
     tree: &'t Tree,
     resolved: &Resolved,

@@ -12,7 +12,7 @@ pub fn assignment_of(kind: &StatementKind) -> Option<(&Reference, &Expression, b
     assignment_of(&kind.action()?.kind).map(|(target, value, _)| (target, value, false))
 }
 
-/// Whether an assignment defines a statement function (R1544), which executes nothing.
+/// Returns whether an assignment defines a statement function (R1544), which executes nothing.
 pub fn is_statement_function(resolved: &Resolved, id: StatementId, target: &Reference) -> bool {
     let symbol = target.parts.first().and_then(|part| resolved.symbol_at(id, part.name.name));
     symbol.is_some_and(|symbol| matches!(resolved.symbol(symbol).kind, SymbolKind::StatementFunction { .. }))

@@ -33,7 +33,7 @@ pub enum SsaValue {
     Joined(BlockId, Ways),
 }
 
-/// The incoming edges of a join, as a range of [`SsaValues::ways`].
+/// The incoming edges of a join (phi function), as a range of [`SsaValues::ways`].
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Ways {
     first: u32,
@@ -43,7 +43,7 @@ pub struct Ways {
 /// The values of all scalars of a unit.
 #[derive(Clone, Debug, Default)]
 pub struct SsaValues {
-    /// The values that some use reads, directly or through others.
+    /// The values that some use reads, directly or through other values.
     pub all: IndexVec<ValueId, SsaValue>,
     /// The value that each use reads, if a definition reaches it. The order is that of [`Effects`].
     pub of_use: Vec<Option<ValueId>>,
@@ -104,9 +104,9 @@ pub fn values(flow: &ControlFlow, dominators: &Dominators, effects: &Effects) ->
 struct DefiningBlock {
     block: BlockId,
     is_join: bool,
-    /// Range of the block's definitions in [`OneVariable::definitions`].
+    /// The range of the block's definitions in [`OneVariable::definitions`].
     definitions: Range<u32>,
-    /// The nearest site above in the dominator tree.
+    /// The nearest site (block that defines the variable) above this block in the dominator tree.
     above: Option<u32>,
 }
 
@@ -125,7 +125,7 @@ struct OneVariable<'a> {
     effects: &'a Effects,
     /// Its definitions, in order.
     definitions: &'a [DefinitionId],
-    /// The sites in preorder of the dominator tree.
+    /// The sites (blocks that give the variable a value), in preorder of the dominator tree.
     sites: Vec<DefiningBlock>,
     /// The index of each block's site. It is filled only while joins are being placed.
     site_at: IndexVec<BlockId, Option<u32>>,
@@ -133,8 +133,8 @@ struct OneVariable<'a> {
     blocks: Vec<BlockId>,
     /// The sites that dominate the current position of `reach`, outermost first.
     around: Vec<u32>,
-    /// Sorted pairs of a preorder number and the nearest dominating site from that number on. Among equal numbers, the
-    /// last pair applies.
+    /// The nearest dominating site of every block, as sorted pairs of a preorder number and the site that applies from
+    /// that number on. Among equal numbers, the last pair applies.
     reach: Vec<(u32, Option<u32>)>,
     /// The final ids of the values: first the definitions, then the joins of the sites.
     final_id: Vec<Option<ValueId>>,
@@ -195,7 +195,7 @@ impl OneVariable<'_> {
         self.find_reach();
     }
 
-    /// Computes the range of blocks for which each site is the nearest dominating one.
+    /// Computes the range of blocks for which each site is the nearest dominating site.
     fn find_reach(&mut self) {
         self.reach.clear();
         for at in 0..self.sites.len() {

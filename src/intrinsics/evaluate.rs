@@ -3,7 +3,7 @@
 
 use std::cmp::Ordering;
 
-/// The operations of integer arithmetic.
+/// The binary operations of integer arithmetic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[allow(missing_docs, reason = "each is named after its operator")]
 pub enum IntegerOperation {
@@ -75,7 +75,7 @@ pub enum Evaluation {
     Shift,
     /// SELECTED_INT_KIND, assuming that a kind is a number of bytes, as in the common compilers.
     IntegerKind,
-    /// SELECTED_REAL_KIND, with the same assumptions as for integer kinds.
+    /// SELECTED_REAL_KIND, assuming that a kind is a number of bytes, as in the common compilers.
     RealKind,
     /// One of two values, selected by a mask: MERGE.
     Choice,
@@ -153,7 +153,7 @@ impl Evaluation {
         }
     }
 
-    /// Whether it is a reduction of an array.
+    /// Returns whether the function reduces an array to a scalar, as SUM does.
     pub fn is_reduction(self) -> bool {
         matches!(self, Evaluation::LargestElement | Evaluation::SmallestElement | Evaluation::Sum | Evaluation::Product)
     }

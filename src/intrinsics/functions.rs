@@ -2,7 +2,7 @@
 
 use super::row::{Intrinsic, rows};
 
-/// The generic functions of the standard, and the extensions that are not specific names of them.
+/// The generic functions of the standard, and the extensions that are not just specific names for a standard function.
 pub(super) const GENERIC: &[Intrinsic] = rows! {
     Elemental abs(a) = Magnitude;
     Elemental achar(i [kind]): Character;

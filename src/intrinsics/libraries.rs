@@ -4,9 +4,9 @@
 /// The arguments that a library procedure may change.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LibraryProcedure {
-    /// The arguments at these positions, from 0, and no others.
+    /// The procedure may change only the arguments at these positions, counted from 0.
     Changes(&'static [usize]),
-    /// Any of its arguments.
+    /// The procedure may change any of its arguments.
     ChangesArguments,
 }
 
@@ -27,7 +27,8 @@ pub const NETCDF: &[&str] = &["nf90_", "nf_", "nf90mpi_", "nfmpi_"];
 /// The prefixes of OpenMP names.
 pub const OPENMP: &[&str] = &["omp_", "kmp_", "openmp_"];
 
-/// Returns the arguments that a procedure with a type prefix changes, such as `daxpy` or `zgemm`.
+/// Returns the positions of the arguments that a BLAS or LAPACK procedure changes. `name` starts with a type letter, as
+/// in `daxpy` or `zgemm`.
 fn of_types(name: &str) -> Option<&'static [usize]> {
     let rest = name.strip_prefix(['s', 'd', 'c', 'z'])?;
     listed(BLAS, rest).or_else(|| listed(LAPACK, rest))
@@ -50,7 +51,7 @@ fn listed(table: &'static [(&'static str, &'static [usize])], name: &str) -> Opt
     table.binary_search_by_key(&name, |(listed, _)| listed).ok().map(|at| table[at].1)
 }
 
-/// The procedures of BLAS, without the letter of their type.
+/// The BLAS procedures, without their type letter, each with the positions of the arguments that it changes.
 #[rustfmt::skip]
 const BLAS: &[(&str, &[usize])] = &[
     ("asum", &[]), ("axpy", &[4]), ("copy", &[3]), ("dot", &[]), ("dotc", &[]), ("dotu", &[]), ("gbmv", &[11]),
@@ -72,7 +73,7 @@ const LAPACK: &[(&str, &[usize])] = &[
     ("sytrf", &[2, 4, 5, 7]), ("trtrs", &[7, 9]),
 ];
 
-/// The other procedures.
+/// The remaining library procedures, each with the positions of the arguments that it changes.
 #[rustfmt::skip]
 const OTHER: &[(&str, &[usize])] = &[
     ("csrot", &[1, 3]), ("csscal", &[2]), ("dcabs1", &[]), ("dsdot", &[]), ("dzasum", &[]), ("dznrm2", &[]),

@@ -6,7 +6,7 @@ use crate::syntax::{ArgumentList, Expression, Intent, NameTable};
 /// An intrinsic procedure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Intrinsic {
-    /// The name, lower case.
+    /// The procedure's name, in lower case.
     pub name: &'static str,
     /// The class of the procedure.
     pub class: IntrinsicClass,
@@ -23,7 +23,7 @@ pub struct Intrinsic {
 /// A dummy argument of an intrinsic procedure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct IntrinsicDummy {
-    /// The keyword, lower case.
+    /// The argument's keyword, in lower case.
     pub name: &'static str,
     /// Whether the procedure reads or changes the argument.
     pub intent: Intent,
@@ -42,7 +42,7 @@ pub enum IntrinsicClass {
     TypeInquiry,
     /// Any other function of the standard.
     Transformational,
-    /// A function of the compilers' libraries whose result depends on more than its arguments, or which changes them.
+    /// A compiler extension function whose result depends on more than its arguments, or which changes its arguments.
     Impure,
     /// A subroutine that works on arrays element by element.
     ElementalSubroutine,
@@ -54,7 +54,8 @@ pub enum IntrinsicClass {
     Collective,
     /// Any other subroutine of the standard.
     Subroutine,
-    /// A non-standard subroutine that returns (GNU, DEC). A program may define its own with the same name.
+    /// A non-standard subroutine (GNU or DEC) that returns to its caller. A program may define its own subroutine with
+    /// the same name.
     LibrarySubroutine,
     /// A subroutine that ends the program (GNU, DEC).
     Terminating,
@@ -75,7 +76,7 @@ pub enum ResultType {
     Logical,
     /// CHARACTER.
     Character,
-    /// Another type or kind.
+    /// Any type or kind that the other variants do not cover.
     Other,
 }
 
@@ -86,12 +87,12 @@ pub enum ResultShape {
     Elemental,
     /// A scalar.
     Scalar,
-    /// A scalar; with DIM the shape of the first argument without that dimension (SUM).
+    /// A scalar or, with DIM, the shape of the first argument without that dimension (SUM).
     Reduction,
-    /// A vector with an element for each dimension of the first argument; with DIM as [`ResultShape::Reduction`]
-    /// (MAXLOC).
+    /// A vector with an element for each dimension of the first argument (MAXLOC). With DIM, the shape is as for
+    /// [`ResultShape::Reduction`].
     Location,
-    /// A vector with an element for each dimension of the first argument; with DIM a scalar (LBOUND).
+    /// A vector with an element for each dimension of the first argument or, with DIM, a scalar (LBOUND).
     Bounds,
     /// The shape of the first argument, whose elements move along DIM or the first dimension (CSHIFT).
     Shifted,
@@ -101,17 +102,17 @@ pub enum ResultShape {
     Spread,
     /// The value of the argument SHAPE (RESHAPE).
     Reshaped,
-    /// The outer extents of two matrices, or a matrix and a vector (MATMUL).
+    /// The shape of the product of two matrices, or of a matrix and a vector (MATMUL).
     MatrixProduct,
     /// A scalar computed from two vectors of equal extent (DOT_PRODUCT).
     VectorProduct,
-    /// A vector with the chosen elements (PACK).
+    /// A vector with the elements that the mask selects (PACK).
     Packed,
     /// The shape of the mask (UNPACK).
     Unpacked,
     /// The shape of MOLD, or a vector whose length follows from SIZE or from the source (TRANSFER).
     Transferred,
-    /// As [`ResultShape::Elemental`], and with three arguments a vector (BESSEL_JN).
+    /// As for [`ResultShape::Elemental`], except that a call with three arguments returns a vector (BESSEL_JN).
     Sequence,
     /// The shape is not modelled.
     Unknown,

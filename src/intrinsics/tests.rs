@@ -30,7 +30,8 @@ const SUBROUTINES: &str = "atomic_add atomic_and atomic_cas atomic_define atomic
     event_query execute_command_line get_command get_command_argument get_environment_variable move_alloc mvbits random_init \
     random_number random_seed split system_clock tokenize";
 
-/// The specific names of Fortran 77 with their generic functions. Those that convert their result map to themselves.
+/// The specific names of Fortran 77 with their generic functions. Functions that convert their result map to
+/// themselves.
 const FORTRAN_77: &str = "alog=log alog10=log10 amax0=amax0 amax1=max amin0=amin0 amin1=min amod=mod cabs=abs ccos=cos cexp=exp \
     clog=log csin=sin csqrt=sqrt dabs=abs dacos=acos dasin=asin datan=atan datan2=atan2 dcos=cos dcosh=cosh ddim=dim dexp=exp \
     dint=aint dlog=log dlog10=log10 dmax1=max dmin1=min dmod=mod dnint=anint dprod=dprod dsign=sign dsin=sin dsinh=sinh \

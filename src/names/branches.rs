@@ -77,8 +77,9 @@ fn merge_module(variants: Vec<ModuleSummary>) -> ModuleSummary {
     ModuleSummary { symbols: declarations, ..merged }
 }
 
-/// Keeps the USE statements of all variants if one variant uses all their modules. Otherwise some modules are
-/// alternatives, which may declare one name differently, and only the modules that every variant uses are kept.
+/// Merges the USE statements of a module's variants (one per configuration). If one variant uses every module that the
+/// others use, all USE statements are kept. Otherwise some modules are alternatives, which may declare one name
+/// differently, and only the modules that every variant uses are kept.
 fn merge_uses(merged: &mut ModuleSummary, variants: &[ModuleSummary]) {
     let uses = |variant: &ModuleSummary, module: &str| variant.uses.iter().any(|declared| declared.module == module);
     let all = || variants.iter().flat_map(|variant| &variant.uses);
@@ -115,7 +116,7 @@ fn type_numbers(
     (0..).zip(types.iter().map(number)).collect()
 }
 
-/// The names of a module, or the components of a type, in the variants so far.
+/// The declarations of a module, or the components of a type, merged over the configurations seen so far.
 #[derive(Default)]
 struct MergedDeclarations {
     declarations: Vec<Declared<String>>,
@@ -139,7 +140,7 @@ impl MergedDeclarations {
         declarations.into_iter().map(add).collect()
     }
 
-    /// Returns the declarations without conflicts, and the new position of each old one.
+    /// Returns the declarations without conflicts, and a map from old positions to new positions.
     fn finish(self) -> (Vec<Declared<String>>, Vec<Option<u32>>) {
         let (mut kept, mut positions) = (Vec::new(), Vec::new());
         for (declared, position) in self.declarations.into_iter().zip(0..) {
@@ -151,7 +152,8 @@ impl MergedDeclarations {
     }
 }
 
-/// Makes unknown whatever differs from another declaration of the name. Returns false if nothing useful remains.
+/// Replaces each part of `known` that differs from `other` by "unknown". Returns false if the two declarations have
+/// nothing useful in common.
 fn keep_common_part(known: &mut Declared<String>, other: &Declared<String>) -> bool {
     match (&mut known.kind, &other.kind) {
         (own, other) if *own == *other => {}

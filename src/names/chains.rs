@@ -1,4 +1,4 @@
-//! Looks a name up from a scope outward, in few steps however deeply scopes nest.
+//! Fast name lookup through enclosing scopes, however deeply they nest.
 //!
 //! Most scopes are *links*: constructs that see their whole host scope and import nothing. The others are *gates*:
 //! units, and constructs with USE, IMPORT or unknown declarations. A short chain of links up to the next gate is
@@ -15,10 +15,10 @@ use crate::syntax::Name;
 /// The number of scopes that are searched one by one before the index is used.
 const NEAR: usize = 8;
 
-/// The chains of scopes of a file.
+/// The index that speeds up name lookup through the nested scopes of a file.
 #[derive(Clone, Debug, Default)]
 pub struct Chains {
-    /// For each scope, the next gate outward, or the scope itself.
+    /// For each scope, the nearest enclosing gate (see the module comment), or the scope itself if it is a gate.
     gates: IndexVec<ScopeId, ScopeId>,
     /// For each link, the last link nested in it, or the link itself.
     last_inside: IndexVec<ScopeId, ScopeId>,
@@ -27,7 +27,8 @@ pub struct Chains {
 }
 
 impl Chains {
-    /// Builds the chains for empty scopes. `has_host` returns whether a scope sees the names of a submodule's ancestor.
+    /// Builds the index for scopes that have no symbols yet. `has_host` returns whether a scope sees the names of a
+    /// submodule's ancestor.
     pub fn new(scopes: &Scopes, has_host: impl Fn(ScopeId) -> bool) -> Chains {
         let mut gates = IndexVec::with_capacity(scopes.all.len());
         for (id, scope) in scopes.all.iter_enumerated() {
@@ -48,7 +49,7 @@ impl Chains {
         Chains { gates, last_inside, owners: FxHashMap::default() }
     }
 
-    /// Records that a scope owns a symbol of a name.
+    /// Records that a scope owns a symbol with this name.
     pub fn enter(&mut self, scope: ScopeId, name: Name) {
         if self.gates[scope] != scope {
             let owners = self.owners.entry(name).or_default();
@@ -58,8 +59,8 @@ impl Chains {
         }
     }
 
-    /// Searches from a scope outward to its next gate and returns the innermost symbol of a name, as `own` provides it.
-    /// Returns the gate if there is no such symbol.
+    /// Searches from a scope outward to the nearest gate, and returns the innermost symbol that `own` finds for the
+    /// name. If there is no such symbol, the error is the gate.
     pub fn find<T>(
         &self,
         scopes: &Scopes,

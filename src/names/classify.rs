@@ -13,7 +13,7 @@ use crate::syntax::*;
 /// The classes of a reference's parts, in order. Most references have one part.
 pub type PartClasses = SmallVec<[PartClass; 4]>;
 
-/// A reference part by part, with the type and shape of its last part's name.
+/// The class of each part of a reference, with the declared type and shape of the last part.
 struct Classified<'a> {
     classes: PartClasses,
     type_: Option<SymbolType>,
@@ -31,7 +31,7 @@ impl Resolved {
         self.classify_in(tree, self.scope_of(statement), reference).classes
     }
 
-    /// Classifies the first part of a reference, whose name means `symbol`.
+    /// Classifies the first part of a reference, whose name resolves to `symbol`.
     pub fn class_of(&self, symbol: SymbolId, first: &Part) -> PartClass {
         class_of(self.symbol(symbol), first)
     }
@@ -182,7 +182,7 @@ impl Resolved {
     }
 }
 
-/// Returns the shape of a section. All its lower bounds are 1.
+/// Returns the shape of an array section of this rank. All lower bounds are 1.
 fn sectioned(rank: usize) -> Shape {
     Shape { bounds: vec![Bounds { lower: Some(1), upper: None }; rank], ..Shape::of_rank(rank) }
 }
@@ -237,7 +237,7 @@ fn component_class(component: &TypeComponent, part: &Part) -> PartClass {
 }
 
 impl Resolution<'_> {
-    /// Declares the associate names of a header or guard in the scope that it opens.
+    /// Declares the associate names of a construct header or a guard such as TYPE IS, in the scope that it opens.
     pub(super) fn enter_associate_names(&mut self, statement: StatementId, opened: ScopeId) {
         let tree = self.tree;
         let outer = self.resolved.scopes.of_statement[statement];

@@ -14,8 +14,8 @@ use crate::syntax::visit::Access;
 use crate::syntax::{Name, Reference};
 
 impl Resolution<'_> {
-    /// Creates the types that the file's declarations name but nothing declares. `parents` are the types that the
-    /// file's types extend, each with its scope.
+    /// Creates placeholders for derived types that the file's declarations refer to but whose definitions were not
+    /// found. `parents` lists the types that the file's types extend, each with its scope.
     pub(super) fn enter_unseen_types(&mut self, parents: impl Iterator<Item = (ScopeId, Name)>) {
         let scopes = &self.resolved.scopes.all;
         let declared = scopes.iter_enumerated().flat_map(|(scope, declarations)| {
@@ -32,7 +32,7 @@ impl Resolution<'_> {
         }
     }
 
-    /// Creates the type that a guard names, if nothing declares it.
+    /// Creates a placeholder for the type in a TYPE IS or CLASS IS guard, if its definition was not found.
     pub(super) fn enter_unseen_type(&mut self, scope: ScopeId, type_: &DeclaredType<Name>) {
         if let Some(name) = name_of(type_)
             && self.view(scope).derived_type(&name).is_none()

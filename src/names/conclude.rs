@@ -23,8 +23,8 @@ impl Resolution<'_> {
         self.share_undeclared_arrays();
     }
 
-    /// Makes an undeclared name with a list an array if another unit of the file defines or sections it. Both units
-    /// must get the name from a module or an included file that was not found.
+    /// Treats an undeclared `x(…)` as an array if another unit of the file assigns to `x(…)` or takes a section of `x`.
+    /// Both units must get the name from a module or an included file that was not found.
     fn share_undeclared_arrays(&mut self) {
         let is_unseen = |symbol: &Symbol| symbol.is_doubtful && symbol.declared.is_none();
         let unseen = self.resolved.symbols.iter().filter(|symbol| is_unseen(symbol));

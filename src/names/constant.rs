@@ -26,7 +26,7 @@ const MAX_ARGUMENTS: usize = 64;
 pub enum Constant<N> {
     /// An integer literal.
     Integer(i64),
-    /// A literal whose type and kind KIND and LEN can query.
+    /// A literal that keeps its type, kind and length, for use as an argument of KIND or LEN.
     Typed(Box<TypedLiteral<N>>),
     /// A name.
     Name(N),
@@ -38,7 +38,7 @@ pub enum Constant<N> {
     Chain(Box<Constant<N>>, Vec<(IntegerOperation, Constant<N>)>),
     /// `[a, b, …]`.
     Array(Vec<Constant<N>>),
-    /// Not integer arithmetic.
+    /// An expression that is not integer arithmetic and so cannot be evaluated.
     Unknown,
 }
 

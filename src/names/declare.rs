@@ -25,9 +25,9 @@ pub(super) struct DeclarationCollector<'t> {
     pub(super) tree: &'t Tree,
     pub(super) scopes: Scopes,
     types: Vec<(ScopeId, Option<Name>, Option<Name>)>,
-    /// The generic name of the interface block that is open in a scope.
+    /// The generic name of the open interface block, for each scope that has such a block.
     open_generic: Vec<(ScopeId, Option<Name>)>,
-    /// The last enumerator, for the value of the next one.
+    /// The previous enumerator, from which the value of the next enumerator is computed.
     pub(super) last_enumerator: Option<Name>,
 }
 
@@ -179,7 +179,8 @@ impl DeclarationCollector<'_> {
         self.scopes.get_mut(unit).in_execution = true;
     }
 
-    /// Handles an unparsed statement. Before the first executable statement it may declare anything.
+    /// Handles an unparsed statement. If it precedes the first executable statement, it is assumed to declare unknown
+    /// names.
     fn unseen(&mut self, scope: ScopeId) {
         if matches!(self.scopes.get(scope).kind, ScopeKind::Type(_)) {
             self.scopes.get_mut(scope).note_unseen(Unseen::Anything);
@@ -425,8 +426,8 @@ impl DeclarationCollector<'_> {
         }
     }
 
-    /// Records `f(x) = …` before the first executable statement as a possible statement function. This is decided after
-    /// names have been resolved.
+    /// Records `f(x) = …` before the first executable statement as a possible statement function. The final decision is
+    /// made after names have been resolved.
     fn assignment(&mut self, id: StatementId, scope: ScopeId, target: &Reference) {
         let current = self.scopes.get(scope);
         let may_define = current.is_unit()
@@ -518,7 +519,8 @@ fn procedure_kind(is_function: bool) -> DeclaredKind<Name> {
     if is_function { DeclaredKind::Function(None) } else { DeclaredKind::Subroutine(None) }
 }
 
-/// Returns whether a target has the form of a statement function: `f(x, y)` with plain, distinct names (R1544).
+/// Returns whether an assignment target has the form of a statement function: `f(x, y)` with plain, distinct names
+/// (R1544).
 fn is_statement_function_form(target: &Reference) -> bool {
     let [Part { lists, image: None, .. }] = target.parts.as_slice() else { return false };
     let [list] = lists.as_slice() else { return false };

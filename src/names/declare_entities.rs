@@ -1,5 +1,5 @@
-//! Declared entities: type declarations, attributes in both forms, procedure declarations, PARAMETER, enumerators,
-//! groups that share storage or a name, Cray pointers.
+//! Collects the entities of type declarations, attribute statements, procedure declarations, PARAMETER, enumerators,
+//! COMMON, EQUIVALENCE, NAMELIST and Cray pointers.
 
 use super::constant::Constant;
 use super::declare::DeclarationCollector;
@@ -34,8 +34,9 @@ impl DeclarationCollector<'_> {
         self.touch(scope, entity.name).kind = DeclaredKind::Parameter(value);
     }
 
-    /// Returns the value of a named constant. It is unknown if the project has other versions of the header that
-    /// defines it: such headers hold the sizes of different experiments, and the build may use any of them.
+    /// Returns the value of a named constant. The value is unknown if the project has other versions of the header that
+    /// defines the constant: such headers typically hold array sizes for different model setups, and the build may use
+    /// any of them.
     fn constant_value(&self, name: Identifier, value: &Expression) -> Constant<Name> {
         if self.tree.source.is_in_ambiguous_include(name.span) {
             return Constant::Unknown;
@@ -43,7 +44,7 @@ impl DeclarationCollector<'_> {
         Constant::from_expression(value, &self.tree.names)
     }
 
-    /// Declares an entity with the shape after its name, if any.
+    /// Declares an entity, with the array specification that follows its name, if any: `(10)` in `a(10)`.
     pub(super) fn entity_shape(&mut self, scope: ScopeId, entity: &Entity) -> &mut Declared<Name> {
         let shape = entity.shape.as_ref().map(|shape| shape_of(shape, &self.tree.names));
         let declared = self.touch(scope, entity.name);

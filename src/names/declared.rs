@@ -16,15 +16,15 @@ use crate::syntax::{Intent, Name, StatementId};
 /// A declared name.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Declared<N> {
-    /// The name.
+    /// The name being declared.
     pub name: N,
-    /// The kind of entity that it declares.
+    /// The kind of entity that the name denotes.
     pub kind: DeclaredKind<N>,
-    /// Its type.
+    /// The entity's type, if it has one.
     pub type_: Option<DeclaredType<N>>,
-    /// Its shape.
+    /// The entity's shape, if it is an array.
     pub shape: Option<DeclaredShape<N>>,
-    /// Its attributes.
+    /// The entity's attributes.
     pub properties: Properties,
     /// The location of the declaration, or `None` in summaries.
     pub declared: Option<Span>,
@@ -41,9 +41,9 @@ pub enum DeclaredKind<N> {
     Function(Option<Box<DeclaredInterface<N>>>),
     /// A subroutine, with its interface when it is in this file.
     Subroutine(Option<Box<DeclaredInterface<N>>>),
-    /// EXTERNAL, or `procedure(…)`.
+    /// A procedure declared with EXTERNAL or `procedure(…)`.
     External,
-    /// INTRINSIC.
+    /// A procedure declared with INTRINSIC.
     Intrinsic,
     /// `procedure(…), pointer`.
     ProcedurePointer,
@@ -72,7 +72,7 @@ pub struct Properties {
     pub target: bool,
     pub optional: bool,
     pub value: bool,
-    /// SAVE, or an initial value.
+    /// Whether the object has the SAVE attribute or an initial value.
     pub saved: bool,
     pub volatile: bool,
     pub equivalenced: bool,
@@ -107,7 +107,7 @@ pub enum DeclaredBase<N> {
 pub struct DeclaredShape<N> {
     /// Bounds per dimension; empty for assumed rank and for a rank without bounds.
     pub dimensions: Vec<DeclaredBounds<N>>,
-    /// Rank: the number of dimensions, 0 for assumed rank, or F2023 `rank(n)`.
+    /// The rank: the number of dimensions, 0 for assumed rank, or the `n` of Fortran 2023's `rank(n)`.
     pub rank: Constant<N>,
 }
 
@@ -116,33 +116,33 @@ pub struct DeclaredShape<N> {
 pub struct DeclaredBounds<N> {
     /// The lower bound, or `None` for a deferred shape, whose bounds are set by allocation.
     pub lower: Option<Constant<N>>,
-    /// Upper bound.
+    /// The upper bound, if the declaration specifies one.
     pub upper: Option<Constant<N>>,
 }
 
 /// A procedure's interface as declared.
 #[derive(Clone, PartialEq, Debug)]
 pub struct DeclaredInterface<N> {
-    /// Dummies in order; `None` for an alternate return.
+    /// The dummy arguments in order. An alternate return is `None`.
     pub dummies: Vec<Option<Declared<N>>>,
     /// A function's result.
     pub result: Option<Declared<N>>,
-    /// ELEMENTAL.
+    /// Whether the procedure is ELEMENTAL.
     pub is_elemental: bool,
-    /// PURE in some form.
+    /// Whether the procedure is PURE, SIMPLE, or ELEMENTAL without IMPURE.
     pub is_pure: bool,
-    /// Whether it is the interface body of an external procedure that is linked by its name.
+    /// Whether this is an interface body for an external procedure that the linker finds by its Fortran name.
     pub is_external: bool,
-    /// Whether it is the interface body of a procedure with BIND(C).
+    /// Whether this is the interface body of a procedure with BIND(C).
     pub is_bound: bool,
 }
 
-/// A type-bound procedure (R748) or generic.
+/// A type-bound procedure (R748) or generic binding.
 #[derive(Clone, PartialEq, Debug)]
 pub struct DeclaredBinding<N> {
-    /// Its name.
+    /// The binding's name.
     pub name: N,
-    /// The procedure that it is bound to; `None` for a generic or deferred one.
+    /// The procedure that implements the binding, or `None` for a generic or deferred binding.
     pub target: Option<N>,
     /// The specific bindings of a generic binding; otherwise empty.
     pub specifics: Vec<N>,
@@ -155,7 +155,7 @@ pub struct DeclaredBinding<N> {
 pub enum PassedObject<N> {
     /// The object is passed as the first dummy argument.
     First,
-    /// The one with this name.
+    /// The object is passed as the dummy argument with this name: `pass(name)`.
     Named(N),
     /// The object is not passed (NOPASS).
     Nowhere,
@@ -177,35 +177,35 @@ impl<N> DeclaredBinding<N> {
 /// A derived type as declared.
 #[derive(Clone, PartialEq, Debug)]
 pub struct DeclaredDerivedType<N> {
-    /// Its name; `None` for an unnamed DEC structure.
+    /// The type's name, or `None` for an unnamed DEC structure.
     pub name: Option<N>,
-    /// `extends(parent)`.
+    /// The parent type, from `extends(parent)`.
     pub parent: Option<N>,
-    /// Its components.
+    /// The type's components.
     pub components: Vec<Declared<N>>,
-    /// Its type-bound procedures and generics.
+    /// The type's specific and generic bindings.
     pub bindings: Vec<DeclaredBinding<N>>,
-    /// Whether it contains an unparsed statement.
+    /// Whether the definition contains an unparsed statement, so the type may have further components.
     pub is_open: bool,
 }
 
 /// A USE statement.
 #[derive(Clone, PartialEq, Debug)]
 pub struct DeclaredUse<N: Eq + Hash> {
-    /// The module.
+    /// The name of the used module.
     pub module: N,
-    /// Whether it has an ONLY list.
+    /// Whether the statement has an ONLY list.
     pub only: bool,
-    /// Local names of listed items, each with its name in the module.
+    /// A map from the local name of each listed item to its name in the module.
     pub remote_of: FxHashMap<N, N>,
     /// The names that this statement renames, and which are therefore not visible under their original names.
     pub renamed: FxHashSet<N>,
-    /// The statement (0 in summaries) and the module's name in it.
+    /// The id of the USE statement (0 in summaries), and the span of the module's name in it.
     pub place: (StatementId, Span),
 }
 
 impl<N: Clone + Eq + Hash> DeclaredUse<N> {
-    /// Returns the module's name for `local`, or `None` if this statement does not import it.
+    /// Returns the name that `local` has in the used module, or `None` if this statement does not import it.
     pub fn remote<'a, Q: Eq + Hash + ?Sized>(&'a self, local: &'a Q) -> Option<&'a Q>
     where
         N: Borrow<Q>,
@@ -219,7 +219,7 @@ impl<N: Clone + Eq + Hash> DeclaredUse<N> {
 }
 
 impl DeclaredUse<String> {
-    /// Returns a USE of all public names of a module that does not appear in the source.
+    /// Creates a synthetic USE statement that imports all public names of a module.
     pub fn of_all(module: String) -> Self {
         DeclaredUse {
             module,
@@ -231,12 +231,12 @@ impl DeclaredUse<String> {
     }
 }
 
-/// Default accessibility and the exceptions from it.
+/// The default accessibility of a module's names, and the names that override it.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Accessibility<N: Eq + Hash> {
     /// Whether the module has a PRIVATE statement without a list.
     pub default_private: bool,
-    /// Names with an access attribute of their own: whether it is PRIVATE.
+    /// For each name that is explicitly declared PUBLIC or PRIVATE, whether it is PRIVATE.
     pub private: FxHashMap<N, bool>,
 }
 
@@ -262,40 +262,42 @@ impl<N: Eq + Hash> Accessibility<N> {
 pub struct ModuleSummary {
     /// The lower-case name, or `ancestor:name` for a submodule.
     pub name: String,
-    /// The file that defines it.
+    /// The file that defines the module.
     pub file: std::path::PathBuf,
     /// For a submodule, the summary name of its parent module or submodule.
     pub host: Option<String>,
-    /// Its USE statements.
+    /// The module's USE statements.
     pub uses: Vec<DeclaredUse<String>>,
     /// The PUBLIC and PRIVATE declarations.
     pub access: Accessibility<String>,
-    /// Names that its specification part declares, in order.
+    /// The names that the module's specification part declares, in order.
     pub symbols: Vec<Declared<String>>,
-    /// Indices into `symbols`, in the order in which statements mention them. The last mention completes the
-    /// declaration.
+    /// Indices into `symbols`, in the order in which statements mention them. A name's declaration is complete at its
+    /// last mention.
     pub order: Vec<u32>,
-    /// Its derived types.
+    /// The derived types that the module defines.
     pub types: Vec<DeclaredDerivedType<String>>,
-    /// Whether it may declare more names, because a statement could not be parsed or an include file is missing.
+    /// Whether the module may declare more names, because a statement could not be parsed or an include file is
+    /// missing.
     pub is_open: bool,
-    /// A hash of its statements: copies of a module in several files have the same one.
+    /// A hash of the module's statements. Copies of a module in several files have the same hash.
     pub fingerprint: u64,
-    /// Whether it combines several configurations of the preprocessor. Otherwise it is that of the primary one.
+    /// Whether the summary combines several preprocessor configurations. Otherwise it describes the primary
+    /// configuration.
     pub is_merged: bool,
     /// External functions of the file, in a summary without a name.
     pub external_functions: Vec<ExternalFunction>,
 }
 
-/// An external function, as other files know it.
+/// The summary of an external function, for use by other files.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ExternalFunction {
     /// The lower-case name.
     pub name: String,
-    /// Whether it evidently has side effects: it is not PURE, and calls subroutines or transfers data. Its reads then
-    /// need no analysis.
+    /// Whether the function evidently has side effects: it is not PURE, and it calls subroutines or performs I/O. Its
+    /// body then need not be analysed.
     pub has_side_effects: bool,
-    /// A hash of its statements. Copies of a function in several files have the same one.
+    /// A hash of the function's statements. Copies of a function in several files have the same hash.
     pub fingerprint: u64,
 }
 

@@ -8,19 +8,19 @@ use super::symbol::{BaseType, DerivedTypeTable, MemberIndex, SymbolType, TypeId}
 /// The maximum number of ancestors of a type. It ends the search in a program whose types extend each other.
 const MAX_ANCESTORS: usize = 256;
 
-/// A specific binding, as it is seen through one object.
+/// A specific type-bound procedure, resolved for one object.
 #[derive(Clone, Debug)]
 pub struct SpecificBinding<'a> {
     /// The dummy argument that receives the object.
     pub passed: &'a PassedObject<String>,
-    /// The procedure that the declared type binds, unless it is deferred, and its overriders if the object is
-    /// polymorphic. `None` stands for a procedure that was not found.
+    /// The procedures that a call may invoke: the declared type's procedure, unless it is deferred, and the overriding
+    /// procedures if the object is polymorphic. `None` stands for a procedure that was not found.
     pub procedures: Vec<Option<SpecificProcedure<'a>>>,
 }
 
 impl Resolved {
-    /// Returns the specific bindings that a name means for an object of a type: one for a specific name, any number for
-    /// a generic name or an operator, and none if the name is not a binding.
+    /// Returns the specific bindings that `object%name` may refer to: one binding for a specific name, any number for a
+    /// generic name or an operator, and none if the name is not a binding.
     pub fn specific_bindings(&self, object: SymbolType, name: &str) -> Vec<SpecificBinding<'_>> {
         let Some(type_) = object.derived() else { return Vec::new() };
         let bindings = self.ancestors(type_).flat_map(|table| &table.bindings).filter(|binding| binding.name == name);
@@ -40,7 +40,8 @@ impl Resolved {
         names.into_iter().filter_map(specific).collect()
     }
 
-    /// Returns whether two ids name the same derived type. A type of a module of this file has several ids.
+    /// Returns whether two ids name the same derived type. A type that is defined in a module of this file has several
+    /// ids.
     pub fn is_same_type(&self, one: TypeId, other: TypeId) -> bool {
         let tables = self.derived_type(one).zip(self.derived_type(other));
         tables.is_some_and(|(one, other)| is_same(one, other))
@@ -56,7 +57,8 @@ impl Resolved {
         std::iter::successors(self.derived_type(type_), |table| self.derived_type(table.parent?)).take(MAX_ANCESTORS)
     }
 
-    /// Adds the procedures that extensions of `base`, in any module of the project or in this file, bind to a name.
+    /// Adds the procedures that override the binding `name` in extensions of `base`, from this file and from all
+    /// modules of the project.
     fn add_overriders<'a>(&'a self, base: TypeId, name: &str, procedures: &mut Vec<Option<SpecificProcedure<'a>>>) {
         for id in (0..self.index.type_count() + self.types.len() as u32).map(TypeId::from_raw) {
             if let Some(table) = self.derived_type(id)

@@ -9,9 +9,10 @@ use crate::syntax::{ExpressionKind, Name, Part, Reference, StatementId, Tree};
 /// The reason why the meaning of a reference is unknown.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Doubt {
-    /// The unknown item, `'g'` or `the type of 'g'`, spelled as in the source.
+    /// The phrase that names the unknown item in a message: `'g'` or `the type of 'g'`, with `g` spelled as in the
+    /// source.
     pub subject: String,
-    /// The missing modules that may declare it. The list is empty if there is no known candidate.
+    /// The missing modules that may declare the item. The list is empty if there is no known candidate.
     pub modules: Vec<String>,
 }
 
@@ -65,8 +66,8 @@ impl Resolved {
         None
     }
 
-    /// Returns the missing modules from which a name may come. If a USE statement lists the name, returns only its
-    /// module.
+    /// Returns the missing modules from which a name may come. If a USE statement lists the name, returns only that
+    /// statement's module.
     fn missing_modules(&self, tree: &Tree, scope: ScopeId, name: Name) -> Vec<String> {
         let mut found: Vec<String> = Vec::new();
         let mut at = Some(scope);

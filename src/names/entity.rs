@@ -78,9 +78,9 @@ pub fn shape_of(spec: &ArraySpec, names: &NameTable) -> DeclaredShape<Name> {
     DeclaredShape { dimensions, rank }
 }
 
-/// An environment that also knows derived types.
+/// An environment for constant evaluation that can also look up derived types.
 pub trait Resolver<N>: Environment<N> {
-    /// Returns the derived type that a name means.
+    /// Returns the derived type that a name refers to.
     fn derived_type(&self, name: &N) -> Option<TypeId>;
     /// Returns the id of a type from its index in the file or summary.
     fn own_type(&self, index: u32) -> TypeId;
@@ -91,9 +91,9 @@ pub trait Resolver<N>: Environment<N> {
 pub struct EntityProperties {
     /// The kind of entity.
     pub kind: SymbolKind,
-    /// Type.
+    /// The entity's type, if it has one.
     pub type_: Option<SymbolType>,
-    /// Shape.
+    /// The entity's shape, if it is an array.
     pub shape: Option<Shape>,
     /// Elements of an integer array constant.
     pub elements: Option<Arc<[i64]>>,
@@ -149,7 +149,7 @@ pub fn facts<N: Clone + Eq + Hash>(declared: &Declared<N>, resolver: &impl Resol
     EntityProperties { kind, type_, shape, elements }
 }
 
-/// R822: `x(*) = [1, 2, 3]` takes its upper bound from the value.
+/// Sets the upper bound of an implied-shape array (R822) from its value: 3 for `x(*) = [1, 2, 3]`.
 fn imply_upper_bound(shape: &mut Shape, elements: Option<&[i64]>) {
     let ([bounds], Some(elements)) = (shape.bounds.as_mut_slice(), elements) else { return };
     if bounds.upper.is_none() {

@@ -1,5 +1,5 @@
-//! The evidence that uses give about incompletely declared names. `x(i) = 1` makes `x` an array, and `y = f(x)` makes
-//! an undeclared `f` an external function, as in Fortran 77.
+//! Infers what incompletely declared names are from the way they are used. `x(i) = 1` makes `x` an array, and
+//! `y = f(x)` makes an undeclared `f` an external function, as in Fortran 77.
 
 use crate::syntax::visit::Access;
 use crate::syntax::{ArgumentValue, Part, Reference};
@@ -7,31 +7,31 @@ use crate::syntax::{ArgumentValue, Part, Reference};
 /// How a name is used in a file.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct NameEvidence {
-    /// It comes through USE.
+    /// Whether the name is imported by a USE statement.
     pub is_imported: bool,
-    /// It comes from a known external module.
+    /// Whether the name comes from a known external module, such as `mpi`.
     pub is_external: bool,
-    /// It is called.
+    /// Whether the name is called by a CALL statement.
     pub is_called: bool,
-    /// It occurs in an expression, followed by a list.
+    /// Whether the name occurs in an expression with a parenthesised list, as in `y = f(x)`.
     pub is_listed: bool,
-    /// It is followed by `(a:b)`, as a substring or a section of rank 1.
+    /// Whether the name is followed by `(a:b)`, as a substring or a section of rank 1.
     pub is_ranged: bool,
-    /// It is called, or followed by a list that cannot be a subscript list.
+    /// Whether the name is called, or followed by a list that cannot be a subscript list.
     pub is_procedure: bool,
     /// The largest number of subscripts in uses that require an array.
     pub subscripts: usize,
 }
 
 impl NameEvidence {
-    /// Adds one use.
+    /// Records one use of the name.
     pub fn add(&mut self, reference: &Reference, access: Access) {
         if let Some(part) = reference.parts.first() {
             self.add_part(part, reference.parts.len() == 1, access);
         }
     }
 
-    /// Adds the use of a part of a reference, perhaps its last one.
+    /// Records one use of the name as a part of a reference, such as `b(j)` in `a%b(j)`.
     pub fn add_part(&mut self, part: &Part, is_last: bool, access: Access) {
         if access == Access::Called && is_last {
             self.is_called = true;

@@ -5,29 +5,29 @@
 
 use crate::intrinsics::{MPI, NETCDF, OPENMP};
 
-/// An external module or include file.
+/// A known module or include file that comes from the compiler or a library.
 #[derive(Debug, PartialEq, Eq)]
 pub struct External {
     /// The module names. A name that ends in `*` matches every name with that prefix.
     modules: &'static [&'static str],
-    /// Include files by name.
+    /// The names of the library's include files.
     includes: &'static [&'static str],
-    /// The prefixes of the names that it declares. The empty prefix matches all names.
+    /// The prefixes of the names that the library declares. The empty prefix matches all names.
     prefixes: &'static [&'static str],
 }
 
 impl External {
-    /// Returns whether it may declare this name.
+    /// Returns whether the library may declare this name.
     pub fn may_declare(&self, name: &str) -> bool {
         self.prefixes.iter().any(|prefix| name.starts_with(prefix))
     }
 
-    /// Returns the name of its first module.
+    /// Returns the name of the library's first module.
     pub fn module(&self) -> &'static str {
         self.modules.first().copied().unwrap_or_default()
     }
 
-    /// Returns whether it may declare arbitrary names.
+    /// Returns whether the library may declare arbitrary names.
     pub fn declares_anything(&self) -> bool {
         self.prefixes.contains(&"")
     }

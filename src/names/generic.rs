@@ -20,12 +20,12 @@ pub enum Specific<'a> {
     External(&'a str),
 }
 
-/// A specific procedure with its interface.
+/// A specific procedure of a generic interface or binding, with its own interface.
 #[derive(Clone, Copy, Debug)]
 pub struct SpecificProcedure<'a> {
-    /// The name by which it is known.
+    /// The name by which the procedure is known.
     pub name: Specific<'a>,
-    /// Its interface, if that is explicit.
+    /// The procedure's interface, if it is explicit.
     pub interface: Option<&'a ProcedureInterface>,
 }
 
@@ -34,7 +34,7 @@ pub struct SpecificProcedure<'a> {
 pub struct Specifics<'a> {
     /// The procedures that were found, each once.
     pub procedures: Vec<SpecificProcedure<'a>>,
-    /// False if a missing module or include file may add others.
+    /// False if a missing module or include file may add further specific procedures.
     pub is_complete: bool,
 }
 
@@ -86,13 +86,14 @@ impl Resolved {
         found
     }
 
-    /// Returns the procedure that a name means inside a module, private or not. Both names are in lower case.
+    /// Returns the procedure that a name refers to inside a module, even if it is private. Both names are in lower
+    /// case.
     pub fn procedure_in_module<'a>(&'a self, module: &str, name: &'a str) -> Option<SpecificProcedure<'a>> {
         let UseTarget::Module(module) = self.index.target(module) else { return None };
         self.shared_procedure(self.index.find(module, name, true))
     }
 
-    /// Returns the procedure that a name means in a scope of this file.
+    /// Returns the procedure that a name refers to in a scope of this file.
     pub fn procedure_in_scope<'a>(
         &'a self,
         tree: &'a Tree,

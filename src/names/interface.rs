@@ -1,11 +1,11 @@
-//! Procedure interfaces: the dummy arguments and results as the host sees them, taken from each procedure's own scope.
+//! Builds the interface of each procedure from the declarations of its dummy arguments and result.
 
 use super::declared::{Declared, DeclaredInterface, DeclaredKind};
 use super::scopes::{Scope, Scopes};
 use super::symbol::ScopeId;
 use crate::syntax::{DummyArgument, Name, Prefix, StatementKind, Subprogram, Tree, UnitKind};
 
-/// Attaches to each contained procedure and interface body, in its host's scope, the interface that its unit declares.
+/// Attaches an interface to the symbol that each contained procedure or interface body has in its host's scope.
 pub fn attach_interfaces(tree: &Tree, scopes: &mut Scopes) {
     for (id, unit) in tree.units.iter_enumerated() {
         let opening = unit.opening.and_then(|opening| tree.statements.get(opening));

@@ -1,8 +1,8 @@
 //! Chooses between modules with the same name.
 //!
-//! Large projects have one such module for each dynamical core or chemistry mechanism. A USE refers to the nearest one
-//! in the directory tree: the shallowest candidate below the innermost directory that contains both the user and a
-//! candidate. Modules that are equally near form a *tie*, which has its own module id.
+//! Large projects often have several, such as one for each dynamical core of a climate model. A USE refers to the
+//! nearest candidate in the directory tree: the shallowest candidate below the innermost directory that contains both
+//! the using file and a candidate. Modules that are equally near form a *tie*, which has its own module id.
 //!
 //! A build description takes precedence: a USE refers to the module in the same target or module directory.
 
@@ -18,7 +18,7 @@ use super::declared::ModuleSummary;
 /// The directories in which a build keeps the objects and module files of one source file.
 #[derive(Debug)]
 pub struct BuildTarget {
-    /// The directories to which they are written.
+    /// The directories to which the objects and module files are written.
     pub written: Vec<PathBuf>,
     /// The directories in which the modules that the file uses are looked for, in order.
     pub searched: Vec<PathBuf>,
@@ -30,26 +30,29 @@ pub trait BuildTargets: Debug + Send + Sync {
     fn target(&self, file: &Path) -> Option<BuildTarget>;
 }
 
-/// The ids of modules by their names.
+/// A map from module names to module ids.
 #[derive(Debug, Default)]
 pub(super) struct ModuleNames {
     meanings: FxHashMap<String, ModuleMeaning>,
     targets: Option<Arc<dyn BuildTargets>>,
-    /// The module of an ambiguous name that is written to a directory of the build; `None` if several are.
+    /// For each ambiguous module name and build directory, the module that is written there, or `None` if several
+    /// modules are.
     in_build: FxHashMap<(String, PathBuf), Option<u32>>,
 }
 
-/// The module that one name means.
+/// The module or modules that one name can refer to.
 #[derive(Debug)]
 enum ModuleMeaning {
     /// No other module has the name.
     Unique(u32),
-    /// The module or tie that is nearest to each file or directory that holds a candidate.
+    /// For each file or directory that contains a candidate, the id of the nearest module, or of the tie if several are
+    /// equally near.
     Nearest(FxHashMap<PathBuf, u32>),
 }
 
 impl ModuleNames {
-    /// Numbers the modules from `first_id` on, and the ties after them.
+    /// Assigns consecutive ids from `first_id`: first to the modules, then to the ties (groups of equally near modules
+    /// with the same name).
     ///
     /// Also returns the members of each tie, as indices into `modules`, in the order of the ties' ids.
     pub(super) fn new(
@@ -95,7 +98,7 @@ impl ModuleNames {
         (ModuleNames { meanings, targets, in_build }, ties)
     }
 
-    /// Returns the id of the module or tie that a lower-case name means in the file `user`.
+    /// Returns the id of the module or tie that a lower-case name refers to in the file `user`.
     pub(super) fn find(&self, name: &str, user: &Path) -> Option<u32> {
         match self.meanings.get(name)? {
             ModuleMeaning::Unique(id) => Some(*id),
@@ -111,7 +114,8 @@ impl ModuleNames {
     }
 }
 
-/// Returns the indices of the files that are nearest to the file `user`, by the rule for modules.
+/// Returns the indices of the files that are nearest to the file `user`in the directory tree, by the same rule as for
+/// modules.
 pub fn nearest_files(files: &[&Path], user: &Path) -> Vec<usize> {
     let mut nearest = nearest_candidates(files.iter().copied().enumerate().collect());
     enclosing_paths(user).iter().find_map(|path| nearest.remove(path)).unwrap_or_default()

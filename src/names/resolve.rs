@@ -34,9 +34,9 @@ pub(super) struct Resolution<'t> {
     pub(super) of_components: FxHashMap<(TypeId, Name), NameEvidence>,
     /// For each scope, the names that its USE statements do not import, and whether a missing module might.
     absent: IndexVec<ScopeId, FxHashMap<Name, bool>>,
-    /// The scopes that headers and guards open.
+    /// The scope that each construct header or guard (such as TYPE IS) opens.
     opened_by: FxHashMap<StatementId, ScopeId>,
-    /// Whether a variable was imported under another name than its own, or into a construct.
+    /// Whether a module variable may have two symbols, because it was renamed on import or imported inside a construct.
     may_import_twice: bool,
 }
 
@@ -99,7 +99,8 @@ impl Resolution<'_> {
         }
     }
 
-    /// Finds the module variables that are imported again where the first import is visible (clause 14.2.2).
+    /// Links the symbols of a module variable that is imported again while an earlier import is still visible (clause
+    /// 14.2.2).
     fn join_imports(&mut self) {
         let (tree, resolved) = (self.tree, &self.resolved);
         let variables = resolved.symbols.iter_enumerated().filter(|(_, of)| matches!(of.kind, SymbolKind::Variable));
@@ -274,7 +275,8 @@ impl Resolution<'_> {
         }
     }
 
-    /// R1538: a separate module procedure has the dummies and the result of its interface.
+    /// Declares the dummy arguments and the result of each separate module procedure (R1538), copying them from its
+    /// interface.
     fn enter_separate_procedures(&mut self) {
         for (id, unit) in self.tree.units.iter_enumerated() {
             let opening = unit.opening.and_then(|id| self.tree.statements.get(id));
@@ -298,8 +300,8 @@ impl Resolution<'_> {
         }
     }
 
-    /// Returns the symbol of a name in a scope, importing it if necessary. The error says whether unseen code may
-    /// declare it.
+    /// Returns the symbol of a name in a scope, importing it if necessary. If the name is not found, the error is true
+    /// if a missing module, a missing include file or an unparsed statement may declare it.
     pub(super) fn lookup(&mut self, scope: ScopeId, name: Name) -> Result<SymbolId, bool> {
         let mut doubtful = false;
         let mut at = Some(scope);
@@ -433,7 +435,7 @@ impl Resolution<'_> {
     }
 }
 
-/// Looks up the names of data objects and procedures that occur in a statement.
+/// A visitor that resolves the names of the data objects and procedures in a statement.
 struct Occurrences<'r, 't> {
     resolution: &'r mut Resolution<'t>,
     scope: ScopeId,

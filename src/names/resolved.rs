@@ -20,11 +20,11 @@ use crate::syntax::{Expression, Name, NameTable, Reference, StatementId, Tree};
 /// The origin of an imported name.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ImportOrigin<'a> {
-    /// The module that declares it.
+    /// The module that declares the entity.
     pub module: &'a str,
     /// The file of that module.
     pub file: &'a Path,
-    /// Its name in the module that declares it.
+    /// The entity's name in the module that declares it.
     pub name: &'a str,
 }
 
@@ -35,7 +35,7 @@ pub struct BoundProcedure<'a> {
     pub procedure: Option<(&'a str, &'a str)>,
     /// The passed-object dummy argument.
     pub passed: &'a PassedObject<String>,
-    /// The object.
+    /// The object through which the procedure is called: `a%b` in `call a%b%run()`.
     pub object: Reference,
 }
 
@@ -46,13 +46,13 @@ pub struct Resolved {
     pub notes: Vec<(Span, NameNote)>,
     pub(super) scopes: Scopes,
     pub(super) symbols: IndexVec<SymbolId, Symbol>,
-    /// For each scope the symbols it owns.
+    /// For each scope, the symbols that it owns, by name.
     pub(super) maps: IndexVec<ScopeId, FxHashMap<Name, SymbolId>>,
     /// The nesting of the scopes.
     pub(super) chains: Chains,
     /// For each scope, the modules that its USE statements refer to.
     pub(super) targets: IndexVec<ScopeId, Vec<UseTarget>>,
-    /// For each scope of a submodule the module or submodule that is its host, if it was found.
+    /// For the scope of each submodule, the id of its parent module or submodule, if that was found.
     pub(super) hosts: IndexVec<ScopeId, Option<u32>>,
     pub(super) index: ModuleIndex,
     pub(super) types: Vec<DerivedTypeTable>,
@@ -78,7 +78,7 @@ impl Resolved {
     }
 
     /// Returns the symbol of a name in a statement. Every name that occurs there as the first part of a reference, as a
-    /// loop variable or in a declaration has one.
+    /// loop variable or in a declaration has a symbol.
     pub fn symbol_at(&self, statement: StatementId, name: Name) -> Option<SymbolId> {
         self.find(self.scope_of(statement), name)
     }
@@ -89,13 +89,13 @@ impl Resolved {
         self.own_symbol(scope, name).or_else(|| self.find_outward(scope, name))
     }
 
-    /// Returns a scope's own symbol of a name.
+    /// Returns the symbol that the scope itself owns for a name, ignoring enclosing scopes.
     #[inline]
     pub(super) fn own_symbol(&self, scope: ScopeId, name: Name) -> Option<SymbolId> {
         self.maps.get(scope)?.get(&name).copied()
     }
 
-    /// Looks a name up through all enclosing scopes. This is the slow path: most names are the scope's own.
+    /// Looks a name up through all enclosing scopes. This is the slow path: most names are found in the scope itself.
     fn find_outward(&self, scope: ScopeId, name: Name) -> Option<SymbolId> {
         let mut at = Some(scope);
         while let Some(id) = at {
@@ -107,7 +107,8 @@ impl Resolved {
         None
     }
 
-    /// Looks a name up from a scope outward to the next scope that imports or hides names. The error is that scope.
+    /// Looks a name up from a scope outward to the next scope that imports or hides names. If the name is not found,
+    /// the error holds the scope where the search stopped.
     pub(super) fn find_to_gate(&self, scope: ScopeId, name: Name) -> Result<SymbolId, Option<ScopeId>> {
         if self.maps.get(scope).is_none() {
             return Err(None);
@@ -125,12 +126,12 @@ impl Resolved {
         }
     }
 
-    /// Returns a symbol. The id must come from this value.
+    /// Returns the symbol with this id. The id must come from the same `Resolved`.
     pub fn symbol(&self, id: SymbolId) -> &Symbol {
         &self.symbols[id]
     }
 
-    /// Returns a derived type.
+    /// Returns the definition of the derived type with this id.
     pub fn derived_type(&self, id: TypeId) -> Option<&DerivedTypeTable> {
         match id.raw().checked_sub(self.index.type_count()) {
             Some(at) => self.types.get(at as usize).or_else(|| self.unseen.table(id)),
@@ -143,7 +144,7 @@ impl Resolved {
         if let Member::Component(component, _) = self.member(type_, name) { Some(component) } else { None }
     }
 
-    /// Returns the component that a name means in a type, with the type that declares it.
+    /// Returns a type's component of this name, together with the type that declares it, which may be an ancestor.
     pub fn component_with_owner(&self, type_: TypeId, name: &str) -> Option<(&TypeComponent, &DerivedTypeTable)> {
         let Member::Component(component, owner) = self.member(type_, name) else { return None };
         Some((component, self.derived_type(owner)?))
@@ -161,8 +162,8 @@ impl Resolved {
         (1..reference.parts.len()).any(may_be_pointer)
     }
 
-    /// Returns the type-bound procedure with which a reference ends, if the rest of the reference is an object of known
-    /// type.
+    /// Returns the type-bound procedure that a reference such as `a%b%run` names, if the type of the object `a%b` is
+    /// known.
     pub fn binding_of(&self, tree: &Tree, statement: StatementId, reference: &Reference) -> Option<BoundProcedure<'_>> {
         let (last, object) = reference.parts.split_last()?;
         if object.is_empty() {
@@ -189,7 +190,7 @@ impl Resolved {
         interface.clone()
     }
 
-    /// Returns the file of the module that a lower-case name means in this file, if that is known.
+    /// Returns the file of the module that a lower-case name refers to in this file, if that is known.
     pub fn file_of_module(&self, module: &str) -> Option<&Path> {
         self.index.file_of_module(module)
     }
@@ -272,8 +273,8 @@ impl Resolved {
         used
     }
 
-    /// Tests whether IMPLICIT NONE applies in a statement and certainly nothing declares a name there. The name need
-    /// not occur in any statement; `names` must extend the table of the tree.
+    /// Returns whether IMPLICIT NONE applies at a statement and a name is certainly undeclared there. The name need not
+    /// occur in any statement. `names` must contain the tree's name table and may add to it.
     pub fn is_undeclared(&self, statement: StatementId, name: Name, names: &NameTable) -> bool {
         let scopes = || std::iter::successors(Some(self.scope_of(statement)), |&scope| self.parent_scope(scope));
         let mut rules = scopes().map(|scope| &self.scopes.get(scope).implicit);
@@ -328,7 +329,7 @@ pub(super) enum Member<'a> {
     Component(&'a TypeComponent, TypeId),
     /// A type-bound procedure, and the type that binds it.
     Binding(&'a DerivedTypeTable, &'a DeclaredBinding<String>),
-    /// Not found, but this type may have members that were not seen.
+    /// Not found, but this type may have members whose declarations were not found.
     Doubtful(TypeId),
     /// Not found.
     Absent,
@@ -344,7 +345,7 @@ pub(super) fn is_complex_part(base: BaseType, name: &str) -> bool {
     }
 }
 
-/// The environment of constant expressions in a scope.
+/// The environment for evaluating constant expressions in a scope.
 pub(super) struct ScopeView<'a> {
     pub(super) resolved: &'a Resolved,
     pub(super) names: &'a NameTable,

@@ -1,4 +1,4 @@
-//! The scopes of a file, and the scope of each statement (clause 19 of the standard). No names are needed yet.
+//! The scopes of a file, and the scope of each statement (clause 19 of the standard). This step does not look at names.
 //!
 //! Every program unit is a scope. So are BLOCK, ASSOCIATE and CHANGE TEAM constructs, each guard of SELECT TYPE and
 //! SELECT RANK, derived types and DEC structures. Scope 0 contains the stray statements between units, and unit *n* has
@@ -19,11 +19,11 @@ pub const FILE_SCOPE: ScopeId = ScopeId::from_raw(0);
 /// A scope with the declarations of its specification part.
 #[derive(Clone, Debug)]
 pub struct Scope {
-    /// The construct that creates it.
+    /// The construct that creates the scope.
     pub kind: ScopeKind,
     /// The enclosing scope.
     pub parent: Option<ScopeId>,
-    /// The scope of the unit (or file) that it lies in, or itself.
+    /// The scope of the enclosing program unit or file. A unit's scope refers to itself.
     unit: ScopeId,
     /// The names of the enclosing scope that are visible.
     pub association: HostAssociation,
@@ -33,13 +33,13 @@ pub struct Scope {
     pub by_name: FxHashMap<Name, u32>,
     /// Indices into `symbols`, in the order in which statements mention them.
     pub order: Vec<u32>,
-    /// USE statements.
+    /// The scope's USE statements.
     pub uses: Vec<DeclaredUse<Name>>,
-    /// PUBLIC and PRIVATE.
+    /// The scope's PUBLIC and PRIVATE declarations.
     pub access: Accessibility<Name>,
-    /// IMPLICIT statements; consulted in units only.
+    /// The scope's IMPLICIT rules. They are consulted only if the scope is a program unit.
     pub implicit: ImplicitRules,
-    /// Unseen code that may declare names here.
+    /// The missing include files and unparsed statements that may declare names in this scope.
     pub unseen: Vec<Unseen>,
     /// Assignments of the specification part that look like statement functions.
     pub statement_functions: Vec<StatementId>,
@@ -60,7 +60,7 @@ pub enum ScopeKind {
     Block(ConstructId),
     /// An ASSOCIATE or CHANGE TEAM construct.
     Associate(ConstructId),
-    /// From a guard of SELECT TYPE or SELECT RANK to the next one.
+    /// The block from one guard of SELECT TYPE or SELECT RANK (such as TYPE IS) to the next guard.
     Guard(ConstructId, StatementId),
     /// A derived type or DEC structure.
     Type(ConstructId),
@@ -71,13 +71,13 @@ pub enum ScopeKind {
 pub enum HostAssociation {
     /// Every name of the host is visible.
     All,
-    /// The names that IMPORT lists.
+    /// Only the names that IMPORT lists are visible.
     Listed(FxHashSet<Name>),
     /// No name of the host is visible.
     Nothing,
 }
 
-/// Unseen code that may declare names.
+/// Code that could not be read or parsed, and that may declare names.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Unseen {
     /// A library's include file, whose names are recognised.
@@ -89,14 +89,14 @@ pub enum Unseen {
 /// The implicit typing rules of one unit. Later entries take precedence.
 #[derive(Clone, Debug, Default)]
 pub struct ImplicitRules {
-    /// IMPLICIT NONE.
+    /// Whether the unit has IMPLICIT NONE.
     pub none: bool,
     /// Letter ranges with their types.
     pub letters: Vec<(u8, u8, DeclaredType<Name>)>,
 }
 
 impl Scope {
-    /// Records unseen code that may declare names in this scope.
+    /// Records that missing or unparsed code may declare names in this scope.
     pub fn note_unseen(&mut self, unseen: Unseen) {
         if !self.unseen.contains(&unseen) {
             self.unseen.push(unseen);
@@ -122,7 +122,7 @@ impl Scope {
         }
     }
 
-    /// Returns whether undeclared names inside are declared implicitly in this scope, and not in an enclosing one.
+    /// Returns whether this is the scope of a unit or of the file, which receives the implicitly declared names.
     pub fn is_unit(&self) -> bool {
         matches!(self.kind, ScopeKind::Unit(_) | ScopeKind::File)
     }
@@ -146,11 +146,11 @@ impl Scope {
 /// The scopes of a file.
 #[derive(Clone, Debug, Default)]
 pub struct Scopes {
-    /// All scopes; a scope comes after the one around it.
+    /// All scopes. Each scope comes after its enclosing scope.
     pub all: IndexVec<ScopeId, Scope>,
     /// The scope of each statement. The header of a scoping construct belongs to the enclosing scope.
     pub of_statement: IndexVec<StatementId, ScopeId>,
-    /// The scope that each construct creates, if any. For a construct with guards, this is the last one.
+    /// The scope that each construct creates, if any. For a construct with guards, this is the scope of the last guard.
     pub of_construct: IndexVec<ConstructId, Option<ScopeId>>,
 }
 
@@ -160,12 +160,12 @@ impl Scopes {
         ScopeId::from_raw(unit.raw() + 1)
     }
 
-    /// Returns a scope.
+    /// Returns the scope with this id.
     pub fn get(&self, id: ScopeId) -> &Scope {
         &self.all[id]
     }
 
-    /// Returns a scope for modification.
+    /// Returns the scope with this id, for modification.
     pub fn get_mut(&mut self, id: ScopeId) -> &mut Scope {
         &mut self.all[id]
     }

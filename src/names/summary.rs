@@ -67,15 +67,15 @@ pub fn fingerprint(tree: &Tree, unit: &Unit) -> u64 {
     hasher.finish()
 }
 
-/// Returns whether a unit evidently calls a subroutine or transfers data. This inspects the text, because the tree may
-/// omit actions.
+/// Returns whether a unit evidently calls a subroutine or performs I/O. This inspects the text, because the tree may
+/// omit executable statements.
 fn acts(tree: &Tree, unit: UnitId) -> bool {
     let Unit { first, last, .. } = tree.units[unit];
     let own = tree.unit_of[first..=last].iter().zip(&tree.source.statements[first.index()..=last.index()]);
     own.into_iter().any(|(&of, logical)| of == Some(unit) && calls_or_transfers(tree.source.text(logical)))
 }
 
-/// Returns the summary names of the unit that a statement opens and of its host.
+/// Returns the names under which the module or submodule that a statement opens, and its parent, are summarised.
 pub fn summary_name(tree: &Tree, opening: Option<StatementId>) -> Option<(String, Option<String>)> {
     let text = |name: Name| tree.names.text(name);
     let kind = &tree.statements.get(opening?)?.kind;

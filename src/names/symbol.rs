@@ -33,45 +33,47 @@ define_index_type! {
 pub struct Symbol {
     /// The name, as known in this scope.
     pub name: Name,
-    /// The scope that owns it: the host for a host-associated name, and the scope with the USE for a use-associated
-    /// name.
+    /// The scope that owns the symbol: the host for a host-associated name, and the scope with the USE for a
+    /// use-associated name.
     pub scope: ScopeId,
     /// The kind of entity.
     pub kind: SymbolKind,
-    /// Its declared or implicit type. For a function, this is the type of the result.
+    /// The symbol's declared or implicit type. For a function, this is the type of the result.
     pub type_: Option<SymbolType>,
-    /// Its shape, when it is an array. With no declaration (`declared` is `None`, not `use_associated`) the shape comes
-    /// from its use on the left of an assignment.
+    /// The symbol's shape, if it is an array. For an undeclared name (`declared` is `None` and `use_associated` is
+    /// false), the shape is inferred from its use on the left side of an assignment.
     pub shape: Option<Shape>,
-    /// The location of its first declaration in this file, or `None` for implicit and use-associated names.
+    /// The location of the symbol's first declaration in this file, or `None` for implicit and use-associated names.
     pub declared: Option<Span>,
-    /// Whether it is undeclared and may come from a missing module or include file, or from an unparsed statement.
+    /// Whether the name is undeclared and may come from a missing module or include file, or from an unparsed
+    /// statement.
     pub is_doubtful: bool,
-    /// Whether it is a dummy argument.
+    /// Whether the symbol is a dummy argument.
     pub is_dummy: bool,
-    /// Whether it is the result variable of a function (or of an ENTRY of a function).
+    /// Whether the symbol is the result variable of a function (or of an ENTRY of a function).
     pub is_result: bool,
-    /// INTENT.
+    /// The INTENT attribute of a dummy argument, if it has one.
     pub intent: Option<Intent>,
-    /// Whether it is in a COMMON block.
+    /// Whether the variable is in a COMMON block.
     pub in_common: bool,
-    /// Whether it comes from a module through USE, or is owned by the specification part of a module or submodule.
+    /// Whether the symbol comes from a module through USE, or is owned by the specification part of a module or
+    /// submodule.
     pub use_associated: bool,
-    /// POINTER.
+    /// Whether the symbol has the POINTER attribute.
     pub is_pointer: bool,
-    /// ALLOCATABLE.
+    /// Whether the symbol has the ALLOCATABLE attribute.
     pub is_allocatable: bool,
-    /// TARGET.
+    /// Whether the symbol has the TARGET attribute.
     pub is_target: bool,
-    /// OPTIONAL.
+    /// Whether the symbol has the OPTIONAL attribute.
     pub is_optional: bool,
-    /// VALUE.
+    /// Whether the symbol has the VALUE attribute.
     pub is_value: bool,
-    /// SAVE, or an initial value.
+    /// Whether the variable has the SAVE attribute or an initial value.
     pub is_saved: bool,
-    /// VOLATILE, ASYNCHRONOUS or BIND: it may change without being named.
+    /// Whether the variable is VOLATILE, ASYNCHRONOUS or BIND, so it may change without appearing in a statement.
     pub is_volatile: bool,
-    /// Whether it is in an EQUIVALENCE set, or is a Cray pointee.
+    /// Whether the variable is in an EQUIVALENCE set, or is a Cray pointee.
     pub equivalenced: bool,
     /// Another visible symbol for the same module variable, under another name or from an enclosing scope.
     pub same_as: Option<SymbolId>,
@@ -80,7 +82,7 @@ pub struct Symbol {
 }
 
 impl Symbol {
-    /// Returns whether it is a scalar variable. An associate name does not count.
+    /// Returns whether the symbol is a scalar variable. An associate name does not count.
     pub fn is_scalar_variable(&self) -> bool {
         matches!(self.kind, SymbolKind::Variable) && self.shape.is_none()
     }
@@ -89,28 +91,28 @@ impl Symbol {
 /// The kind of entity that a symbol denotes.
 #[derive(Clone, Debug)]
 pub enum SymbolKind {
-    /// A variable, a function's result variable included.
+    /// A variable, which may be a function's result variable.
     Variable,
-    /// A named constant; its value when it is an integer scalar that can be computed.
+    /// A named constant, with its value if it is an integer scalar that can be evaluated.
     Parameter(Option<i64>),
-    /// A function, external ones that are only known by their use included.
+    /// A function. This includes external functions that are known only from their use.
     Function {
-        /// Its interface, when it was seen.
+        /// The function's interface, if it is known.
         interface: Option<Arc<ProcedureInterface>>,
     },
     /// A subroutine.
     Subroutine {
-        /// Its interface, when it was seen.
+        /// The subroutine's interface, if it is known.
         interface: Option<Arc<ProcedureInterface>>,
     },
     /// A statement function (R1544).
     StatementFunction {
-        /// The statement that defines it.
+        /// The statement that defines the function.
         statement: StatementId,
     },
     /// An intrinsic procedure.
     Intrinsic,
-    /// EXTERNAL, or a procedure declaration without POINTER.
+    /// A procedure declared with EXTERNAL, or with `procedure(…)` but not POINTER.
     ExternalProcedure,
     /// A procedure pointer.
     ProcedurePointer,
@@ -118,7 +120,7 @@ pub enum SymbolKind {
     Generic {
         /// The specific procedures' names, in order.
         specifics: Arc<[String]>,
-        /// The interface of the specific procedure that has the generic name itself, if there is one.
+        /// The interface of the specific procedure that has the same name as the generic, if there is one.
         namesake: Option<Arc<ProcedureInterface>>,
     },
     /// The name of a module or submodule in its own scope.
@@ -129,7 +131,7 @@ pub enum SymbolKind {
     Namelist,
     /// A construct's name.
     ConstructName,
-    /// A name of ASSOCIATE, SELECT TYPE, SELECT RANK or CHANGE TEAM.
+    /// An associate name, introduced by ASSOCIATE, SELECT TYPE, SELECT RANK or CHANGE TEAM.
     AssociateName {
         /// The header statement with the selector.
         statement: StatementId,
@@ -175,12 +177,12 @@ impl SymbolType {
         if let BaseType::Derived(id) | BaseType::Class(id) = self.base { Some(id) } else { None }
     }
 
-    /// Returns whether it is INTEGER (or BYTE).
+    /// Returns whether the type is INTEGER (or BYTE).
     pub fn is_integer(&self) -> bool {
         matches!(self.base, BaseType::Integer | BaseType::Byte)
     }
 
-    /// Returns whether it is REAL or DOUBLE PRECISION.
+    /// Returns whether the type is REAL or DOUBLE PRECISION.
     pub fn is_real(&self) -> bool {
         matches!(self.base, BaseType::Real | BaseType::DoublePrecision)
     }
@@ -203,7 +205,7 @@ impl SymbolType {
         }
     }
 
-    /// Returns whether it is CHARACTER.
+    /// Returns whether the type is CHARACTER.
     pub fn is_character(&self) -> bool {
         self.base == BaseType::Character
     }
@@ -227,12 +229,13 @@ pub enum BaseType {
     Class(TypeId),
     /// `class(*)`, `type(*)`.
     Unlimited,
-    /// A derived type that was not found, a macro, `typeof(…)`.
+    /// A type that cannot be determined: a derived type that was not found, a macro, or `typeof(…)`.
     Unknown,
 }
 
 impl BaseType {
-    /// Returns whether it is character, real or complex. Values of these types are never sizes.
+    /// Returns whether the type is CHARACTER, REAL or COMPLEX, in any precision. A value of such a type is never an
+    /// array size.
     pub fn is_data(self) -> bool {
         match self {
             BaseType::Character
@@ -263,7 +266,7 @@ pub struct Shape {
     pub is_explicit: bool,
     /// Whether an upper bound is a constant other than a literal, such as a size that the build configures.
     pub has_named_bounds: bool,
-    /// Whether a named constant with the value 0 is an operand of an upper bound.
+    /// Whether an upper bound involves a named constant whose value is 0, as in `a(nmax)` with `nmax = 0`.
     pub has_zero_capacity: bool,
 }
 
@@ -285,7 +288,7 @@ impl Shape {
 pub struct Bounds {
     /// The lower bound, if it is constant. It defaults to 1 for an explicit shape, an assumed size or an assumed shape.
     pub lower: Option<i64>,
-    /// Upper bound when constant.
+    /// The upper bound, if it is constant.
     pub upper: Option<i64>,
 }
 
@@ -296,19 +299,19 @@ pub struct ProcedureInterface {
     pub dummies: Vec<InterfaceDummy>,
     /// A function's result.
     pub result: Option<InterfaceDummy>,
-    /// ELEMENTAL.
+    /// Whether the procedure is ELEMENTAL.
     pub is_elemental: bool,
-    /// PURE, SIMPLE, or ELEMENTAL without IMPURE.
+    /// Whether the procedure is PURE, SIMPLE, or ELEMENTAL without IMPURE.
     pub is_pure: bool,
-    /// Whether it is the interface body of an external procedure that is linked by its name.
+    /// Whether this is an interface body for an external procedure that the linker finds by its Fortran name.
     pub is_external: bool,
-    /// Whether it is the interface body of a procedure with BIND(C).
+    /// Whether this is the interface body of a procedure with BIND(C).
     pub is_bound: bool,
 }
 
 impl ProcedureInterface {
-    /// Returns whether a C function with this interface can change only its arguments. It can reach module variables
-    /// only through BIND or a pointer (Fortran 2023, 18.9), unless it receives a procedure to call.
+    /// Returns whether a C function with this interface can change only its arguments. Such a function can reach module
+    /// variables only through BIND or a pointer (Fortran 2023, 18.9), unless it receives a procedure to call.
     pub fn changes_arguments_only(&self) -> bool {
         let is_intrinsic = |type_: SymbolType| type_.derived().is_none() && type_.base != BaseType::Unknown;
         self.is_bound && self.dummies.iter().all(|dummy| !dummy.is_procedure && dummy.type_.is_some_and(is_intrinsic))
@@ -326,13 +329,13 @@ impl ProcedureInterface {
 pub struct InterfaceDummy {
     /// The lower-case name.
     pub name: String,
-    /// Type.
+    /// The type of the dummy argument or result, if it has one.
     pub type_: Option<SymbolType>,
-    /// Shape of an array; bounds that depend on other dummies are unknown.
+    /// The shape, if this is an array. Bounds that depend on other dummy arguments are unknown.
     pub shape: Option<Shape>,
-    /// Attributes, INTENT among them.
+    /// The attributes of the dummy argument or result, including INTENT.
     pub properties: Properties,
-    /// Whether it is a procedure.
+    /// Whether this is a dummy procedure.
     pub is_procedure: bool,
 }
 
@@ -341,13 +344,14 @@ pub struct InterfaceDummy {
 pub struct DerivedTypeTable {
     /// The lower-case name; empty for an unnamed DEC structure.
     pub name: String,
-    /// The type that it extends.
+    /// The parent type, from `extends(parent)`.
     pub parent: Option<TypeId>,
-    /// Whether it may have unseen components, because its parent was not found or it contains an unparsed statement.
+    /// Whether the type may have further components, because its parent type was not found or its definition contains
+    /// an unparsed statement.
     pub is_open: bool,
     /// Components in order, without inherited ones.
     pub components: Vec<TypeComponent>,
-    /// The module that declares it; `None` for a type of another unit.
+    /// The module that defines the type, or `None` if the type is not defined in a module.
     pub module: Option<String>,
     /// Type-bound procedures in order.
     pub bindings: Vec<DeclaredBinding<String>>,
@@ -369,27 +373,27 @@ pub(super) enum MemberIndex {
 pub struct TypeComponent {
     /// The lower-case name.
     pub name: String,
-    /// Type.
+    /// The component's type, if it has one.
     pub type_: Option<SymbolType>,
-    /// Shape of an array.
+    /// The component's shape, if it is an array.
     pub shape: Option<Shape>,
-    /// Attributes.
+    /// The component's attributes.
     pub properties: Properties,
-    /// Whether it is a procedure pointer.
+    /// Whether the component is a procedure pointer.
     pub is_procedure: bool,
 }
 
-/// The class of one part of a reference.
+/// The meaning of one part of a reference, such as `a(i)` or `b(j)` in `a(i)%b(j)`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum PartClass {
     /// A scalar variable or component.
     Scalar,
-    /// An array; its first list, if any, holds the subscripts. Rank 0: assumed rank.
+    /// An array. The first parenthesised list after the name, if any, holds the subscripts.
     Array {
-        /// The declared rank.
+        /// The declared rank, or 0 for assumed rank.
         rank: u32,
     },
-    /// A scalar CHARACTER; the list is a substring range.
+    /// A substring of a scalar CHARACTER, as in `s(1:3)`.
     Substring,
     /// A user function: module, internal, external, generic, or a procedure component.
     Function,
@@ -401,14 +405,14 @@ pub enum PartClass {
     StructureConstructor,
     /// A scalar named constant.
     Constant,
-    /// Unknown.
+    /// A part whose meaning could not be determined.
     Unknown,
 }
 
 /// A problem that name resolution reports.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum NameNote {
-    /// F004: a module that is neither in the project nor a known external one; once per module and file.
+    /// F004: a module that is neither in the project nor a known external module. Reported once per module and file.
     ModuleNotFound(String),
     /// Modules that use each other, as `a -> b -> a`. Reported once per cycle, at a USE in its alphabetically first
     /// module.

@@ -1,5 +1,5 @@
-//! The facts about undeclared derived types that follow from the uses of their components. `t%x(i) = 1` makes `x` an
-//! array in the type of `t`.
+//! Derived types whose definitions were not found, inferred from the uses of their components. `t%x(i) = 1` makes `x`
+//! an array in the type of `t`.
 //!
 //! Such a type is identified by its name. If even the name is unknown, it is identified by the variable or component
 //! that has the type.
@@ -12,13 +12,13 @@ use crate::syntax::Name;
 /// The identity of a type whose declaration was not found.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum TypeOwner {
-    /// Its name.
+    /// A type that is identified by its name.
     Named(Name),
-    /// The name of the variables that have it.
+    /// A type that is identified by the name of the variables that have it.
     Variable(Name),
-    /// The component that has it, by its type.
+    /// A type that is identified by the component that has it: the containing type and the component's name.
     Component(TypeId, Name),
-    /// The unseen part of a partly known type.
+    /// The unknown remainder of a type whose definition was only partly found.
     Extension(TypeId),
 }
 
@@ -37,7 +37,7 @@ impl UnseenTypes {
         UnseenTypes { first, ..UnseenTypes::default() }
     }
 
-    /// Returns the type with this owner, if it exists.
+    /// Returns the type with this identity, if it exists.
     pub fn find(&self, owner: TypeOwner) -> Option<TypeId> {
         self.by_owner.get(&owner).copied()
     }
@@ -47,7 +47,7 @@ impl UnseenTypes {
         self.tables.get(id.raw().checked_sub(self.first)? as usize)
     }
 
-    /// Returns the type with this owner, creating it with the name from `title` if necessary.
+    /// Returns the type with this identity, creating it with the name from `title` if necessary.
     pub fn enter(&mut self, owner: TypeOwner, title: impl FnOnce() -> String) -> TypeId {
         let next = TypeId::from_raw(self.first + self.tables.len() as u32);
         let id = *self.by_owner.entry(owner).or_insert(next);

@@ -1,6 +1,6 @@
 //! Classification of the bytes in statement text.
 
-/// The class of a byte outside constants.
+/// The lexical class of a byte outside character and Hollerith constants.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum ByteClass {
     /// An ordinary byte.
@@ -45,7 +45,7 @@ pub(super) const PLAIN: [u8; 256] = {
     plain
 };
 
-/// Classifies a byte outside constants.
+/// Classifies a byte outside character and Hollerith constants.
 pub(super) fn class(byte: u8) -> ByteClass {
     CLASSES[byte as usize]
 }
@@ -61,8 +61,8 @@ pub(super) fn first_nonblank(text: &[u8]) -> Option<usize> {
     text[spaces..].iter().position(|&byte| !is_blank(byte)).map(|at| spaces + at)
 }
 
-/// Counts leading spaces, eight bytes at a time. Near the end of the text, more spaces may follow. Much Fortran source
-/// is indentation, so this speeds up skipping blanks.
+/// Counts leading spaces, eight bytes at a time. Near the end of the text, the count may be too low. Much Fortran
+/// source is indentation, so this speeds up skipping blanks.
 #[inline]
 pub fn indentation(text: &[u8]) -> usize {
     let (words, _) = text.as_chunks::<8>();

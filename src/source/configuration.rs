@@ -22,9 +22,10 @@ pub enum MacroSetting {
 pub struct MacroOverride {
     /// The name of the macro.
     pub name: String,
-    /// Its state at the start of the file.
+    /// The macro's state at the start of the file.
     pub setting: MacroSetting,
-    /// The `#define` and `#undef` lines in headers of options that are skipped: the file and the line's byte offset.
+    /// The `#define` and `#undef` lines of this macro in option headers, which the override disables. Each is a file
+    /// and the byte offset of the line.
     pub skipped_options: Vec<(PathBuf, u32)>,
 }
 

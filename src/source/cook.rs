@@ -1,4 +1,5 @@
-//! Builds cooked text: the part of prescanning that both source forms share.
+//! Builds *cooked* text: statements in lower case, without comments, continuation marks and insignificant blanks. Both
+//! source forms share this part of prescanning.
 //!
 //! The line handlers ([`super::fixed`], [`super::free`]) deal with columns, labels and continuation. The rest of a line
 //! is *statement text*. [`Cooker::cook`] processes it, and handles character contexts, Hollerith constants, blanks, `;`
@@ -24,7 +25,7 @@ pub(super) enum TextOrigin<'a> {
 }
 
 impl<'a> TextOrigin<'a> {
-    /// Returns the origin of the text from byte `at` on.
+    /// Returns the source offsets of the text from byte `at` on.
     pub fn from(self, at: usize) -> TextOrigin<'a> {
         match self {
             TextOrigin::Sequential(base) => TextOrigin::Sequential(base + at as u32),
@@ -46,7 +47,7 @@ impl<'a> TextOrigin<'a> {
 /// The lexical context of the next byte of statement text.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum LexicalContext {
-    /// Anything outside constants.
+    /// Anything outside character and Hollerith constants.
     Code,
     /// A character constant with this delimiter.
     Quoted(u8),
@@ -57,15 +58,15 @@ pub(super) enum LexicalContext {
 /// The reason why [`Cooker::cook`] returned.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum CookingEnd {
-    /// The text is used up.
+    /// The end of the text was reached.
     End,
     /// A comment starts at this index.
     Comment(usize),
-    /// The `&` of free form is at this index.
+    /// A free-form continuation mark `&` is at this index.
     Ampersand(usize),
 }
 
-/// The maximum number of bytes that are copied at once. It covers most lines, but bounds the cost of huge ones.
+/// The maximum number of bytes that are copied at once. It covers most lines, but bounds the cost of huge lines.
 const CHUNK: usize = 1024;
 
 /// The cooked text so far, and the state of the statement that is being built.
@@ -75,24 +76,27 @@ pub(super) struct Cooker {
     pub statements: Vec<LogicalStatement>,
     pub comments: Vec<Comment>,
     pub directives: Vec<Directive>,
-    /// The files that INCLUDE lines have requested since this was last emptied, each with the span of its line.
+    /// The files that INCLUDE lines have requested since this list was last emptied, each with the span of its line.
     pub includes: Vec<(Vec<u8>, Span)>,
     /// The opening quotes of unterminated character constants.
     pub unterminated: Vec<Span>,
     pub context: LexicalContext,
     /// Whether blanks were skipped after the last cooked byte.
     pub pending_blank: bool,
-    /// Whether fypp generates part of the current statement, and of the statements that begin on the current line.
+    /// Whether fypp generates part of the current statement. The flag also applies to other statements that begin on
+    /// the current line.
     pub hides: bool,
     pub line_hides: bool,
-    /// Whether the current text is an alternative ending of the previous statement, which is dropped.
+    /// Whether the current text is an alternative ending of the previous statement, from another fypp branch. Such text
+    /// is dropped.
     pub is_fragment: bool,
-    /// Whether text of the statement is still pending (a macro call whose arguments go on in the next line).
+    /// Whether the statement is waiting for more text, because the arguments of a macro call continue on the next line.
     pub awaiting: bool,
     keep_blanks: bool,
     start: usize,
     label: Option<(u32, Span)>,
-    /// The length of `cooked` after the last closing quote. It distinguishes a doubled quote from a new constant.
+    /// The length of `cooked` after the last closing quote. It distinguishes a doubled quote from the start of a new
+    /// character constant.
     closed_at: usize,
     /// The index in `cooked` of the current constant's opening quote.
     opened_at: usize,
@@ -205,7 +209,8 @@ impl Cooker {
         CookingEnd::End
     }
 
-    /// Appends the expansion of a macro use. Its last byte gets the origin of the last byte of the use.
+    /// Appends the expansion of a macro use. The expansion's last byte gets the source offset of the last byte of
+    /// `used`.
     pub fn cook_macro(&mut self, text: &[u8], used: Span) -> CookingEnd {
         let before = self.cooked.len();
         let stop = self.cook(text, TextOrigin::Macro(used.start));
@@ -217,7 +222,8 @@ impl Cooker {
         stop
     }
 
-    /// Pads a constant that continues after the end of a short fixed-form line. Pending text is cooked first.
+    /// Pads with blanks a character or Hollerith constant that continues after the end of a short fixed-form line.
+    /// Pending text is cooked first.
     pub fn pad(&mut self, columns: u32, origin: u32) {
         let count = match self.context {
             _ if self.awaiting => 0,
@@ -334,7 +340,8 @@ impl Cooker {
         }
     }
 
-    /// Copies code up to the next special character, or to an `h` after a digit, and returns its index.
+    /// Copies code up to the next special character, or to an `h` after a digit (a possible Hollerith constant), and
+    /// returns that character's index.
     fn words(&mut self, text: &[u8], from: usize, origin: impl Fn(usize) -> u32) -> usize {
         let mut at = from;
         loop {
@@ -418,7 +425,7 @@ impl Cooker {
         from + digits
     }
 
-    /// Copies bytes unchanged.
+    /// Appends bytes to the cooked text unchanged.
     fn copy(&mut self, bytes: &[u8], from: usize, origin: TextOrigin) {
         self.cooked.extend_from_slice(bytes);
         self.copy_origins(bytes.len(), from, origin);
@@ -443,7 +450,7 @@ impl Cooker {
         self.origins.push(origin);
     }
 
-    /// Appends one blank for the blanks between the last byte and the byte at `next`.
+    /// Appends a single blank in place of the source blanks between the last cooked byte and the byte at offset `next`.
     fn push_blank(&mut self, next: u32) {
         self.push(b' ', self.origins.last().map_or(next, |&last| blank_between(last, next)));
     }
@@ -485,7 +492,7 @@ impl Cooker {
     }
 }
 
-/// Returns the origin of a blank that is preserved between the bytes from `last` and `next`.
+/// Returns the source offset for a blank that is preserved between the bytes at the source offsets `last` and `next`.
 fn blank_between(last: u32, next: u32) -> u32 {
     (last + 1).min(next)
 }

@@ -24,7 +24,7 @@ pub enum DirectiveApi {
 }
 
 impl DirectiveApi {
-    /// Both standards.
+    /// Both OpenMP and OpenACC.
     pub const ALL: [DirectiveApi; 2] = [DirectiveApi::OpenMp, DirectiveApi::OpenAcc];
 
     /// Returns the sentinel in free form and lower case.
@@ -39,25 +39,25 @@ impl DirectiveApi {
 /// A directive with its continuation lines.
 #[derive(Clone, Debug)]
 pub struct JoinedDirective {
-    /// Its standard.
+    /// Whether the directive is OpenMP or OpenACC.
     pub api: DirectiveApi,
-    /// Its lines, each from the sentinel to the end of the line. There is at least one.
+    /// The directive's lines, each from the sentinel to the end of the line. There is at least one line.
     pub lines: Vec<Span>,
-    /// The number of statements that start before it.
+    /// The number of statements that start before the directive.
     pub statements_before: u32,
-    /// Its cooked text, or a sentence that says why its lines do not form a directive.
+    /// The directive's cooked text, or a message that explains why its lines do not form a directive.
     pub text: Result<LogicalStatement, &'static str>,
 }
 
-/// Splits a comment, given from its sign on, into an OpenMP or OpenACC sentinel and the rest.
+/// Splits a comment into an OpenMP or OpenACC sentinel and the rest. `comment` starts with the comment character.
 pub(super) fn split_sentinel(comment: &[u8]) -> Option<(DirectiveApi, &[u8])> {
     let (sentinel, rest) = comment.split_at_checked(SENTINEL_LENGTH)?;
     let matches = |api: &DirectiveApi| sentinel[1..].eq_ignore_ascii_case(&api.sentinel().as_bytes()[1..]);
     Some((DirectiveApi::ALL.into_iter().find(matches)?, rest))
 }
 
-/// Returns the OpenMP and OpenACC directives of a file in source order, and a copy of the file whose cooked text is
-/// theirs. Returns `None` if there are no such directives.
+/// Returns the OpenMP and OpenACC directives of a file in source order, and a copy of the file whose cooked text holds
+/// the directives instead of the statements. Returns `None` if there are no such directives.
 pub fn join(source: &Prescanned) -> Option<(Vec<JoinedDirective>, Prescanned)> {
     let lines: Vec<DirectiveLine<'_>> = source.directives.iter().filter_map(|line| read_line(source, line)).collect();
     if lines.is_empty() {
@@ -90,13 +90,14 @@ struct DirectiveLine<'s> {
     text: &'s [u8],
     /// The position of `text` after the sentinel.
     column: usize,
-    /// Whether it starts with a continuation mark.
+    /// Whether the line starts with a continuation mark.
     has_leading_mark: bool,
-    /// Whether it ends with `&`.
+    /// Whether the line ends with `&`.
     has_trailing_mark: bool,
 }
 
-/// Reads a line, unless it is a comment for the compiler or belongs to another kind of directive.
+/// Parses an OpenMP or OpenACC directive line. Returns `None` if the compiler treats the line as a comment, or if it is
+/// another kind of directive.
 fn read_line<'s>(source: &'s Prescanned, directive: &'s Directive) -> Option<DirectiveLine<'s>> {
     let (api, written) = split_sentinel(source.texts.bytes(directive.span))?;
     let mut text = directive.expansion.as_deref().unwrap_or(written);

@@ -15,7 +15,8 @@ pub(super) enum Card {
     Blank,
     /// A comment from this index on.
     Comment(usize),
-    /// The first line of a statement: its label field ends, and its text starts, at these indices.
+    /// The first line of a statement, with the indices at which the label field ends and the statement text starts and
+    /// ends.
     Initial { field_end: usize, text: usize, text_end: usize },
     /// A continuation line whose text starts at this index.
     Continuation { text: usize, text_end: usize },
@@ -76,7 +77,7 @@ fn is_include_line(text: &[u8]) -> bool {
     word.eq_ignore_ascii_case(b"include") && matches!(name, Some(b'\'' | b'"'))
 }
 
-/// Returns an initial line, unless it contains only blanks or a comment.
+/// Classifies a line as the first line of a statement, unless it contains only blanks or a comment.
 fn initial(line: &[u8], field_end: usize, text: usize, text_end: usize) -> Card {
     let text_end = text_end.max(text);
     let no_label = line[..field_end].iter().all(|&byte| is_blank(byte));
@@ -129,8 +130,8 @@ impl Prescanner<'_> {
         self.fixed_text(line, &code[..text_end.min(code.len())], text, columns, offset);
     }
 
-    /// Processes the statement text `code`, which starts at column `text`. A line that a backslash joins to it gets the
-    /// remaining columns.
+    /// Processes the statement text `code`, which starts at column `text`. If a trailing backslash joins the next line
+    /// to this line, the next line gets the remaining columns.
     pub(super) fn fixed_text(&mut self, line: &[u8], code: &[u8], text: usize, columns: usize, offset: u32) {
         let (code, is_spliced) = self.splice(code);
         let stop = self.feed(code.get(text..).unwrap_or_default(), offset + text as u32);

@@ -31,7 +31,7 @@ pub fn form_of_extension(path: &Path) -> Option<SourceForm> {
     }
 }
 
-/// Returns whether a file's content allows this alternative form, and whether some line requires it.
+/// Returns two flags: whether a file's contents allow the source form `form`, and whether some line requires it.
 pub fn may_be_in(form: SourceForm, bytes: &[u8]) -> (bool, bool) {
     let evidence = FormEvidence::gather(bytes, usize::MAX, |_, _| false);
     let (in_favour, against) = match form {
@@ -49,7 +49,8 @@ pub fn has_statement_in_column_six(bytes: &[u8]) -> bool {
 }
 
 /// Returns whether a line ends in `&` after column 72, and the next line of code is not a continuation line of fixed
-/// form. Text that is written for both forms has such a mark on both lines, so this text needs free form.
+/// form. Code that is written for both forms has a mark on both lines, so a file with only the first mark needs free
+/// form.
 pub fn needs_free_continuation(bytes: &[u8]) -> bool {
     let line_end = line_end(bytes);
     let is_code = |line: &&[u8]| {
@@ -115,7 +116,7 @@ fn may_contradict(form: SourceForm, bytes: &[u8]) -> bool {
     false
 }
 
-/// The numbers of lines that support each form and contradict the other.
+/// The number of lines that are valid only in fixed form, and the number that are valid only in free form.
 #[derive(Clone, Copy, Default, Debug, PartialEq, Eq)]
 struct FormEvidence {
     fixed: u32,
@@ -181,7 +182,7 @@ impl FormEvidence {
         evidence
     }
 
-    /// Weighs a line that does not continue a free-form line.
+    /// Adds the evidence of a line that is not a free-form continuation line.
     fn weigh(&mut self, line: &[u8], first: usize, unfinished: bool) {
         if first == 0 && is_comment_in_fixed_form(line) {
             self.fixed += u32::from(is_no_statement(line));

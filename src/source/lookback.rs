@@ -56,9 +56,9 @@ fn ends_with_type(text: &[u8]) -> bool {
         || text.iter().rev().all(|&byte| is_name_byte(byte) || byte == b' ')
 }
 
-/// Returns whether a Hollerith count may follow this statement text after only a blank. That is possible after a number
-/// in a FORMAT, and after a keyword that takes a message or a format. Without the blank, the digits continue the number
-/// or a name such as `stop24h`.
+/// Returns whether a Hollerith constant may follow this statement text with only a blank in between. This is possible
+/// after a number in a FORMAT, and after a keyword that takes a message or a format. Without the blank, the digits
+/// continue the number or a name such as `stop24h`.
 pub(super) fn may_precede_count(text: &[u8]) -> bool {
     let is_keyword = |keyword: &&[u8]| text.strip_suffix(*keyword).is_some_and(|head| matches!(head, [] | [.., b')']));
     text.starts_with(b"format(") && text.last().is_some_and(u8::is_ascii_digit)

@@ -6,7 +6,7 @@ use super::span::Span;
 /// The maximum number of notes of one kind. Further notes are only counted.
 const LIMIT: u32 = 20;
 
-/// The notes so far.
+/// The notes that the prescanner has collected so far.
 #[derive(Default)]
 pub(super) struct Notes {
     kept: Vec<(Span, SourceNote)>,
@@ -27,7 +27,7 @@ impl Notes {
         }
     }
 
-    /// Returns the notes, plus one note per kind that counts the dropped ones.
+    /// Returns the notes, plus one note per kind that counts the dropped notes.
     pub fn finish(mut self) -> Vec<(Span, SourceNote)> {
         for (kind, &count) in self.counts.iter().enumerate() {
             if count > LIMIT {
@@ -40,7 +40,8 @@ impl Notes {
     }
 }
 
-/// Returns the index of the note's counter; `None` if the number of files in the project already bounds such notes.
+/// Returns the index of the counter for this kind of note. Returns `None` for kinds that need no limit, because the
+/// number of files in the project bounds them.
 fn kind(note: &SourceNote) -> Option<usize> {
     Some(match note {
         SourceNote::AmbiguousInclude { .. } => return None,

@@ -29,7 +29,7 @@ use super::span::{SourceTexts, Span, line_end};
 /// The way in which the source form of a file is chosen.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub enum FormChoice {
-    /// By extension and content.
+    /// The form is detected from the file's extension and contents.
     #[default]
     Auto,
     /// Fixed form, whatever the file looks like.
@@ -38,7 +38,7 @@ pub enum FormChoice {
     Free,
 }
 
-/// Reads the bytes of an included file.
+/// A function that reads the bytes of an included file.
 pub type ReadFile = Arc<dyn Fn(&Path) -> io::Result<Vec<u8>> + Send + Sync>;
 
 /// A predicate for whether an existing file may be included.
@@ -49,31 +49,31 @@ pub type MayInclude = Arc<dyn Fn(&Path) -> bool + Send + Sync>;
 pub struct HeaderChoice {
     /// The file that is used.
     pub path: PathBuf,
-    /// The other files of that name whose text is different, nearest first.
+    /// The other files of that name whose contents differ, nearest first.
     pub rivals: Vec<PathBuf>,
 }
 
-/// Looks in the project for an included file of the given name.
+/// A function that searches the project for an included file of the given name.
 pub type FindHeader = Arc<dyn Fn(&str) -> Option<HeaderChoice> + Send + Sync>;
 
 /// The options for reading a file.
 #[derive(Clone)]
 pub struct PrescanOptions {
-    /// How the source form is found.
+    /// The requested source form, or automatic detection.
     pub form: FormChoice,
     /// The number of significant columns in fixed form (72, 80, 132), or `None` for all.
     pub fixed_line_length: Option<u32>,
-    /// The directories that are searched for included files, after that of the including file (`-I`).
+    /// The directories that are searched for included files, after the directory of the including file (`-I`).
     pub include_directories: Vec<PathBuf>,
     /// Macros that are defined from the start, as `NAME` or `NAME=VALUE` (`-D`).
     pub defines: Vec<String>,
     /// Macros that are defined outside the file and expand to types.
     pub types: Vec<String>,
-    /// How included files are read.
+    /// The function that reads included files.
     pub read: ReadFile,
-    /// Which files may be included.
+    /// The predicate that decides which files may be included.
     pub may_include: MayInclude,
-    /// The search for included files that are in none of the directories.
+    /// The search for included files that are in none of the include directories.
     pub find_header: FindHeader,
     /// The macros that are overridden.
     pub configuration: Configuration,
@@ -117,17 +117,17 @@ pub fn prescan(path: impl Into<PathBuf>, bytes: Vec<u8>, options: &PrescanOption
     prescanner.into_result()
 }
 
-/// A text that was opened: the named file or an included one.
+/// A file that the prescanner has opened: the main file or an included file.
 pub(super) struct OpenedText {
     pub path: PathBuf,
     pub bytes: Rc<Vec<u8>>,
-    /// Offset of its first byte in the unit's offset space.
+    /// The offset of the file's first byte in the translation unit's offset space.
     pub base: u32,
 }
 
-/// The reading position in a text.
+/// The reading position in one open file.
 pub(super) struct ScanFrame {
-    /// Index in [`Prescanner::texts`].
+    /// The file's index in [`Prescanner::texts`].
     pub text: usize,
     pub bytes: Rc<Vec<u8>>,
     pub base: u32,
@@ -136,19 +136,22 @@ pub(super) struct ScanFrame {
     pub line: u32,
     /// The byte that ends a line: a line feed or, in files without any, a carriage return.
     line_end: u8,
-    /// Its source form. This is the form of the including text, unless its lines rule that out.
+    /// The file's source form. An included file has the form of the including file, unless its lines rule that form
+    /// out.
     form: SourceForm,
-    /// Whether an INCLUDE line opened it. A statement then cannot cross its boundaries.
+    /// Whether an INCLUDE line, rather than `#include`, opened the file. A statement then cannot cross the file's
+    /// boundaries.
     pub by_include_line: bool,
-    /// Whether its end has been processed. It stays on the stack while a file that its last line includes is read.
+    /// Whether the end of the file has been processed. The frame stays on the stack if the file's last line includes
+    /// another file that is still being read.
     is_left: bool,
-    /// Number of conditionals that were open before it.
+    /// The number of conditionals that were open when the file was entered.
     pub conditionals_before: usize,
     /// Whether a C comment that began in a directive or header is still open.
     pub in_c_comment: bool,
     /// Whether a backslash has joined the next line to a comment.
     comment_goes_on: bool,
-    /// Whether it may contain C comments.
+    /// Whether the file may contain C comments.
     pub has_c_comments: bool,
     /// Whether it is known that no C comment ends after `position`. This avoids repeated searches.
     pub no_c_comment_ends: bool,
@@ -166,8 +169,8 @@ impl ScanFrame {
         (line.strip_suffix(b"\r").unwrap_or(line), self.base + start as u32)
     }
 
-    /// Opens a C comment that continues after the current line, provided that it ends somewhere. Returns whether it
-    /// does.
+    /// Opens a C comment that continues after the current line, provided that a `*/` follows somewhere. Returns whether
+    /// the comment was opened.
     pub fn begin_c_comment(&mut self, bytes: &[u8]) -> bool {
         let rest = bytes.get(self.position..).unwrap_or_default();
         self.in_c_comment = !self.no_c_comment_ends && memchr::memmem::find(rest, b"*/").is_some();
@@ -176,44 +179,46 @@ impl ScanFrame {
     }
 }
 
-/// Whether a line of free form belongs to the statement of the line before.
+/// Whether the next free-form line continues the statement of the previous line.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Continuation {
-    /// It begins a new statement.
+    /// The line begins a new statement.
     None,
-    /// It continues the statement, because the previous line ended in `&`.
+    /// The line continues the statement, because the previous line ended in `&`.
     Certain,
-    /// It continues the statement if it begins with `&`, because the previous line contained only `&`.
+    /// The line continues the statement if it begins with `&`, because the previous line contained only `&`.
     WithAmpersand,
 }
 
-/// The state of one run.
+/// The state of prescanning one file and its included files.
 pub(super) struct Prescanner<'o> {
     pub options: &'o PrescanOptions,
-    /// The form of the current text.
+    /// The source form of the file that is being read.
     pub form: SourceForm,
-    /// The form of the named file.
+    /// The source form of the main file.
     root_form: SourceForm,
     pub cooker: Cooker,
     pub notes: Notes,
     pub preprocessor: Preprocessor,
     pub texts: Vec<OpenedText>,
     pub frames: Vec<ScanFrame>,
-    /// A cache of included texts by path, or the reasons why they are not included.
+    /// A cache of included files by path: the contents, or the reason why the file cannot be included.
     pub known_texts: HashMap<PathBuf, Result<Rc<Vec<u8>>, IncludeObstacle>>,
     /// The files that `#include` lines have requested, each with the span of its line.
     pub included_by_directive: Vec<(Vec<u8>, Span)>,
-    /// The number of conditionals that were open before the current text.
+    /// The number of conditionals that were open when the current file was entered.
     pub conditionals_before: usize,
     /// Number of bytes included so far.
     pub included_bytes: usize,
     /// In free form, whether the next line continues the current statement.
     pub continuation: Continuation,
-    /// The number of comments up to the last line of code. Later ones may turn out to lie inside its statement.
+    /// The number of comments up to the last line of code. Later comments lie inside that line's statement if a
+    /// continuation line follows.
     pub comments_seen: usize,
-    /// The number of significant columns of the next line, if a backslash has joined it to the last one.
+    /// The number of significant columns of the next line, if a backslash has joined it to the previous line.
     pub spliced: Option<usize>,
-    /// Fixed form: the columns that the last line of code lacks, and the offset of its last byte.
+    /// In fixed form, the number of columns by which the last line of code is shorter than the line length, and the
+    /// offset of its last byte.
     pub short_line: (u32, u32),
 }
 
@@ -239,7 +244,7 @@ impl<'o> Prescanner<'o> {
         }
     }
 
-    /// Pushes a text on the stack. The caller has checked that it fits into the offset space.
+    /// Pushes a file on the stack of open files. The caller has checked that the file fits into the offset space.
     pub(super) fn open(&mut self, path: PathBuf, bytes: Vec<u8>) {
         self.open_shared(path, Rc::new(bytes), false);
     }
@@ -278,7 +283,7 @@ impl<'o> Prescanner<'o> {
         self.texts.push(OpenedText { path, bytes, base });
     }
 
-    /// Reads all texts on the stack to their ends.
+    /// Reads all files on the stack to their ends.
     fn run(&mut self) {
         while let Some(mut frame) = self.frames.pop() {
             let bytes = Rc::clone(&frame.bytes);
@@ -300,7 +305,7 @@ impl<'o> Prescanner<'o> {
         }
     }
 
-    /// Switches to the form of the next text. A statement cannot continue from one form into the other.
+    /// Switches to the source form of the next file. A statement cannot continue from one form into the other.
     fn change_form(&mut self, form: SourceForm) {
         if form != self.form {
             self.flush_awaiting();
@@ -314,7 +319,7 @@ impl<'o> Prescanner<'o> {
         !self.cooker.includes.is_empty() || !self.included_by_directive.is_empty()
     }
 
-    /// Processes the next line of a text.
+    /// Processes the next line of a file.
     fn line(&mut self, bytes: &[u8], frame: &mut ScanFrame) {
         let (line, offset) = frame.next_line(bytes);
         let Some(line) = self.behind_c_comment(line, frame) else { return };
@@ -342,7 +347,7 @@ impl<'o> Prescanner<'o> {
         frame.comment_goes_on = ends_in_backslash && self.cooker.comments.len() > comments;
     }
 
-    /// Finishes a text.
+    /// Handles the end of a file.
     fn leave(&mut self, frame: &ScanFrame) {
         self.close_conditionals(frame);
         if frame.by_include_line || self.frames.is_empty() {
@@ -391,7 +396,7 @@ impl<'o> Prescanner<'o> {
         self.cooker.comments.push(Comment { span, statements_before, own_line: false });
     }
 
-    /// Records, at a continuation line, that the comments since the continued line lie inside a statement.
+    /// Records that the comments between a continuation line and the line that it continues lie inside a statement.
     pub(super) fn comments_lie_inside(&mut self) {
         for comment in self.cooker.comments.iter_mut().skip(self.comments_seen) {
             comment.own_line = false;
@@ -399,7 +404,7 @@ impl<'o> Prescanner<'o> {
         self.comments_seen = self.cooker.comments.len();
     }
 
-    /// Returns whether a comment is OpenMP conditional code and such code is enabled. It includes its comment
+    /// Returns whether a comment is OpenMP conditional code and such code is enabled. `comment` starts with the comment
     /// character.
     pub(super) fn is_conditional_code(&self, comment: &[u8]) -> bool {
         self.options.configuration.has_openmp && is_conditional_line(comment)

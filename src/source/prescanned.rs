@@ -22,9 +22,10 @@ use super::span::{SourceTexts, Span};
 /// The two layouts of Fortran source (clauses 6.3.2 and 6.3.3 of the standard).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Hash)]
 pub enum SourceForm {
-    /// Columns count: label in 1-5, continuation in 6, text from 7.
+    /// Fixed form: the label is in columns 1 to 5, the continuation mark in column 6, and the statement starts in
+    /// column 7.
     Fixed,
-    /// Columns don't count, `&` continues.
+    /// Free form: columns are not significant, and a trailing `&` continues a line.
     Free,
 }
 
@@ -47,35 +48,38 @@ const NAME_BYTES: [bool; 256] = {
 /// One logical statement: the cooked text of one statement and where it came from.
 #[derive(Clone, Debug)]
 pub struct LogicalStatement {
-    /// First byte in [`Prescanned::cooked`].
+    /// The index of the statement's first byte in [`Prescanned::cooked`].
     pub start: u32,
-    /// The byte after the last in [`Prescanned::cooked`]. Empty statements are dropped, so this differs from `start`
-    /// except for a label without a statement.
+    /// The index after the statement's last byte in [`Prescanned::cooked`]. Empty statements are dropped, so this
+    /// differs from `start` except for a label without a statement.
     pub end: u32,
-    /// The form of the text that holds it. An included file may have another form than the named file.
+    /// The source form of the file that contains the statement. An included file may have a different form from the
+    /// main file.
     pub form: SourceForm,
     /// Statement label, 0 to 99999 (more digits saturate); `None` when there is none.
     pub label: Option<u32>,
-    /// From the label or the first character to the last, in source offsets.
+    /// The statement's source span, from its label or first character to its last character.
     pub span: Span,
-    /// Index, among the statements that share source lines with it, from 0: the second statement of `a=1; b=2` has 1.
+    /// The statement's index, from 0, among the statements that share its source lines. It is 1 for `b=2` in
+    /// `a=1; b=2`.
     pub position_on_line: u32,
     /// Whether another statement follows on the same source line (separated by `;`).
     pub shares_line: bool,
-    /// Whether some of its text came out of a macro expansion.
+    /// Whether part of the statement comes from a macro expansion.
     pub from_macro: bool,
-    /// Whether fypp generates part of its text, so that its effect is unknown.
+    /// Whether fypp generates part of the statement, so that its effect is unknown.
     pub hides: bool,
 }
 
 /// A comment on a line of its own, or after code.
 #[derive(Clone, Copy, Debug)]
 pub struct Comment {
-    /// From the comment sign (`!`, or the `c`, `*`, `d` of column 1) to the end of the line, without the line end.
+    /// The span from the comment character (`!`, or the `c`, `*`, `d` of column 1) to the end of the line, without the
+    /// line end.
     pub span: Span,
-    /// Number of statements of [`Prescanned::statements`] that *start* before it.
+    /// The number of statements in [`Prescanned::statements`] that *start* before the comment.
     pub statements_before: u32,
-    /// Whether only blanks precede it on its line, and it is not between the lines of one statement.
+    /// Whether the comment has a line to itself and is not between the lines of a continued statement.
     pub own_line: bool,
 }
 
@@ -83,26 +87,26 @@ pub struct Comment {
 /// interpreted here.
 #[derive(Clone, Debug)]
 pub struct Directive {
-    /// From the sign to the end of the line.
+    /// The span from the comment character to the end of the line.
     pub span: Span,
-    /// Number of statements that start before it.
+    /// The number of statements that start before the directive.
     pub statements_before: u32,
-    /// The text after the sentinel with its macros expanded, if it is an OpenMP or OpenACC line that uses a macro.
+    /// The text after the sentinel with its macros expanded, if this is an OpenMP or OpenACC line that uses a macro.
     pub expansion: Option<Vec<u8>>,
 }
 
-/// The reason why a file is not included.
+/// The reason why a file cannot be included.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum IncludeObstacle {
-    /// It is not on the search path.
+    /// The file is not on the search path.
     NotFound,
-    /// It lies outside the directories from which source may be read.
+    /// The file lies outside the directories from which source may be read.
     OutOfBounds,
-    /// It includes itself, directly or indirectly.
+    /// The file includes itself, directly or indirectly.
     IncludesItself,
-    /// The limit on the files that one file includes is reached.
+    /// The limit on the number of included files has been reached.
     TooManyIncluded,
-    /// The budget of included text is used up.
+    /// The limit on the total size of included files has been reached.
     TooMuchText,
 }
 
@@ -124,21 +128,22 @@ impl IncludeObstacle {
 /// A problem that the prescanner or the preprocessor reports.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SourceNote {
-    /// F003: an `include` line or `#include` whose file is not included.
+    /// F003: an `include` line or `#include` whose file cannot be included.
     NotIncluded {
-        /// The file as written.
+        /// The file name as written in the source.
         file: String,
-        /// The reason.
+        /// The reason why the file cannot be included.
         obstacle: IncludeObstacle,
     },
-    /// F008: the project has several different files of an included name. The note is at the start of the one used.
+    /// F008: an include file name matches several different files in the project. The note is at the start of the file
+    /// that is used.
     AmbiguousInclude {
-        /// The file as written.
+        /// The file name as written in the source.
         file: String,
         /// The files that are not used, nearest first.
         rivals: Vec<PathBuf>,
     },
-    /// F005: the form that fits differs from the one that the extension suggests.
+    /// F005: the detected source form differs from the form that the extension suggests.
     FormGuessed {
         /// The form that was used.
         used: SourceForm,
@@ -168,13 +173,13 @@ pub enum SourceNote {
 /// The result of prescanning a file.
 #[derive(Clone, Debug)]
 pub struct Prescanned {
-    /// All texts of the translation unit, the named file first.
+    /// The source text of the main file, followed by that of its included files.
     pub texts: SourceTexts,
-    /// The form in which the named file was read.
+    /// The form in which the main file was read.
     pub form: SourceForm,
-    /// Whether the named file is preprocessed, judging by its name (`.F90`, `.fpp`) or by a line that begins with `#`.
+    /// Whether the main file is preprocessed, judging by its name (`.F90`, `.fpp`) or by a line that begins with `#`.
     pub is_preprocessed: bool,
-    /// Whether it is fypp input, in which case every branch is read.
+    /// Whether the file is fypp input, in which case every branch is read.
     pub is_fypp: bool,
     /// The number of significant columns in fixed form, or `None` for all.
     pub columns: Option<u32>,
@@ -182,26 +187,27 @@ pub struct Prescanned {
     pub types: Vec<String>,
     /// The concatenated cooked text of all statements.
     pub cooked: Vec<u8>,
-    /// For each byte of `cooked`, the source offset it came from. In text out of a macro every byte has the offset of
-    /// the first byte of the use, but the last byte has that of the last byte of the use.
+    /// For each byte of `cooked`, the source offset that it came from. Bytes from a macro expansion have the offset of
+    /// the macro use's first byte, except that the expansion's last byte has the offset of the use's last byte.
     pub origins: Vec<u32>,
     /// The statements in order.
     pub statements: Vec<LogicalStatement>,
-    /// The comments in order, directives excepted.
+    /// The comments in source order, excluding directives.
     pub comments: Vec<Comment>,
     /// The directive lines in order.
     pub directives: Vec<Directive>,
     /// Source lines that lie in inactive branches of conditionals, as spans.
     pub inactive: Vec<Span>,
-    /// Every include line whose file could not be read, with the name of the file. The notes have each file only once.
+    /// Every include line whose file could not be read, with the name of the file. In contrast, `notes` reports each
+    /// file only once.
     pub missing_includes: Vec<(Span, String)>,
     /// The problems, each with its span.
     pub notes: Vec<(Span, SourceNote)>,
 }
 
 impl Prescanned {
-    /// Returns the source bytes of a part of a statement, without continuation syntax. Returns `None` if the source
-    /// cannot be traced from line to line, as in a macro.
+    /// Returns the source bytes of `span`, a part of `statement`, without continuation marks. Returns `None` if the
+    /// span covers several lines and the statement uses a macro.
     pub fn part_of(&self, statement: &LogicalStatement, span: Span) -> Option<Vec<u8>> {
         let bytes = self.texts.bytes(span);
         if memchr::memchr2(b'\n', b'\r', bytes).is_none() {
@@ -213,7 +219,7 @@ impl Prescanned {
         if statement.from_macro { None } else { inside.map(byte).collect() }
     }
 
-    /// Returns whether a span is in an included file that was chosen among different files of its name.
+    /// Returns whether a span is in an included file that was chosen among different files with the same name.
     pub fn is_in_ambiguous_include(&self, span: Span) -> bool {
         let path = |span: Span| &self.texts.text_at(span.start).path;
         let mut ambiguous = self.notes.iter().filter(|(_, note)| matches!(note, SourceNote::AmbiguousInclude { .. }));
@@ -226,7 +232,7 @@ impl Prescanned {
     }
 
     /// Returns the source span of the range `from..to` of [`Prescanned::cooked`]. An empty range maps to the position
-    /// of its first byte. A range that covers several files is cut to the file in which it begins.
+    /// of its first byte. A range that covers several files is truncated to the file in which it begins.
     pub fn span(&self, from: u32, to: u32) -> Span {
         let start = self.origins.get(from as usize).copied().unwrap_or_default();
         if to <= from {

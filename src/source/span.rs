@@ -8,8 +8,8 @@
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
-/// A half-open range of byte offsets in a translation unit's offset space, always of *original* text: a token that came
-/// out of a macro lies where the macro was used.
+/// A half-open range of byte offsets in a translation unit's offset space. It always refers to the *original* source: a
+/// token from a macro expansion has the span of the macro use.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct Span {
     /// Offset of the first byte.
@@ -39,7 +39,7 @@ pub struct LineColumn {
     pub column: u32,
 }
 
-/// One text of a translation unit: the named file or an included one.
+/// The source text of one file in a translation unit: the main file or an included file.
 #[derive(Clone, Debug)]
 pub struct SourceText {
     /// Path as given or as found on the search path.
@@ -52,7 +52,7 @@ pub struct SourceText {
     line_starts: OnceLock<Vec<u32>>,
     /// Whether the text is ASCII, computed on first use. Columns then need no counting, however long a line is.
     is_ascii: OnceLock<bool>,
-    /// The last byte of a line end.
+    /// The byte that ends a line: LF, or CR if the text has no LF.
     line_end: u8,
 }
 
@@ -127,14 +127,14 @@ fn character_count(bytes: &[u8]) -> u32 {
     bytes.utf8_chunks().map(|chunk| chunk.valid().chars().count() as u32 + u32::from(!chunk.invalid().is_empty())).sum()
 }
 
-/// All texts of one translation unit.
+/// The source texts of one translation unit: the main file and its included files.
 #[derive(Clone, Debug, Default)]
 pub struct SourceTexts {
     texts: Vec<SourceText>,
 }
 
 impl SourceTexts {
-    /// Creates a translation unit from its named file.
+    /// Creates a translation unit from its main file.
     pub fn new(path: impl Into<PathBuf>, bytes: Vec<u8>) -> Self {
         SourceTexts { texts: vec![SourceText::new(path.into(), bytes, 0)] }
     }
@@ -149,7 +149,7 @@ impl SourceTexts {
         Some(self.texts.len() - 1)
     }
 
-    /// Adds the texts of another translation unit whose files are not yet among these.
+    /// Adds the files of another translation unit that this one does not have yet.
     pub fn add_missing(&mut self, other: &SourceTexts) {
         for text in &other.texts {
             if self.of_path(&text.path).is_none() {
@@ -158,8 +158,8 @@ impl SourceTexts {
         }
     }
 
-    /// Returns a function that maps a span of `other` to the same bytes in the first of these texts for that file. A
-    /// span in a file that is not among these texts becomes empty.
+    /// Returns a function that converts a span in `other` to the span of the same bytes in `self`. If `self` includes
+    /// the file several times, the first copy is used. If `self` lacks the file, the span becomes empty.
     pub fn translation<'o>(&self, other: &'o SourceTexts) -> impl Fn(Span) -> Span + use<'o> {
         let bases: Vec<Option<u32>> = other.texts.iter().map(|text| Some(self.of_path(&text.path)?.base)).collect();
         move |span| {
@@ -169,17 +169,17 @@ impl SourceTexts {
         }
     }
 
-    /// Returns the named file.
+    /// Returns the text of the main file.
     pub fn root(&self) -> &SourceText {
         &self.texts[0]
     }
 
-    /// Returns all texts, the named file first.
+    /// Returns all texts, the main file first.
     pub fn all(&self) -> &[SourceText] {
         &self.texts
     }
 
-    /// Returns the first text of a file.
+    /// Returns the text of the file at `path`. If the file is included several times, returns the first copy.
     pub fn of_path(&self, path: &Path) -> Option<&SourceText> {
         self.texts.iter().find(|text| text.path == path)
     }
@@ -194,8 +194,8 @@ impl SourceTexts {
         self.texts.partition_point(|text| text.base <= offset).max(1) - 1
     }
 
-    /// Cuts a span at the last of these offsets that is in the text in which the span begins. (A statement may continue
-    /// in an included text and end there.)
+    /// Truncates a span so that it stays in the file in which it begins. The new span ends at the last of `offsets`
+    /// that lies in that file. This is needed because a statement may continue into an included file.
     pub(super) fn within_text(&self, span: Span, offsets: &[u32]) -> Span {
         if self.texts.len() == 1 {
             return span;
@@ -208,7 +208,7 @@ impl SourceTexts {
         }
     }
 
-    /// Returns whether a span lies in the named file, not in an included one.
+    /// Returns whether a span lies in the main file rather than in an included file.
     pub fn in_root(&self, span: Span) -> bool {
         span.start as usize <= self.root().bytes.len()
     }

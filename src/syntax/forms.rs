@@ -1,4 +1,4 @@
-//! Comparison of expressions by their form: equality regardless of position, and constant offsets.
+//! Syntactic comparison of expressions: equality regardless of source position, and constant offsets as in `n - 1`.
 
 use std::hash::{Hash, Hasher};
 use std::mem::discriminant;
@@ -12,18 +12,19 @@ use super::ast::{
 };
 use super::visit::{walk_indices, walk_subexpressions};
 
-/// A hash of an expression. Expressions of one file that are written alike have the same form.
+/// A hash of an expression's syntax, called its *form*. Expressions in one file that are written alike have the same
+/// form.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct ExpressionForm(u64);
 
-/// Returns the form of an expression, without the parentheses around it.
+/// Returns a hash of an expression's syntax, ignoring parentheses around the whole expression.
 pub fn form(expression: &Expression) -> ExpressionForm {
     let mut hasher = FxHasher::default();
     walk_subexpressions(unparenthesised(expression), &mut |inner| hash_node(inner, &mut hasher));
     ExpressionForm(hasher.finish())
 }
 
-/// Returns the form of a designator. It is comparable only with the forms of other designators.
+/// Returns a hash of a designator's syntax. It is comparable only with the hashes of other designators.
 pub fn designator_form(reference: &Reference) -> ExpressionForm {
     let mut hasher = FxHasher::default();
     hash_parts(reference, &mut hasher);
@@ -31,7 +32,8 @@ pub fn designator_form(reference: &Reference) -> ExpressionForm {
     ExpressionForm(hasher.finish())
 }
 
-/// Hashes one node without its operands. The number of operands is included, so the order of a walk fixes the tree.
+/// Hashes one node without its operands. The number of operands is included, so the sequence of hashed nodes determines
+/// the tree.
 fn hash_node(expression: &Expression, hasher: &mut FxHasher) {
     discriminant(&expression.kind).hash(hasher);
     match &expression.kind {
@@ -73,22 +75,23 @@ pub fn unparenthesised(mut expression: &Expression) -> &Expression {
     expression
 }
 
-/// Returns the designator or function reference that an expression consists of.
+/// Returns the designator or function reference, if the expression consists of nothing else apart from parentheses.
 pub fn as_reference(expression: &Expression) -> Option<&Reference> {
     if let ExpressionKind::Reference(reference) = &unparenthesised(expression).kind { Some(reference) } else { None }
 }
 
-/// Returns the name that an expression consists of.
+/// Returns the name, if the expression consists of nothing else apart from parentheses.
 pub fn as_name(expression: &Expression) -> Option<Name> {
     Some(as_reference(expression)?.as_name()?.name)
 }
 
-/// Returns the subscripts of the last part of a designator that has any, with the index of that part.
+/// Returns the last subscript list in a designator, with the index of its part: `(j)` and 1 for `a(i)%b(j)%c`.
 pub fn last_subscripts(reference: &Reference) -> Option<(usize, &[Argument])> {
     reference.parts.iter().enumerate().rev().find_map(|(index, part)| Some((index, &part.lists.first()?.items[..])))
 }
 
-/// Returns the terms of a sum, each with whether it is subtracted. Any other expression is its own only term.
+/// Returns the terms of a sum, each with whether it is subtracted. An expression that is not a sum has one term:
+/// itself.
 pub fn terms(expression: &Expression) -> SmallVec<[(bool, &Expression); 4]> {
     fn signed(term: &Expression) -> (bool, &Expression) {
         if let ExpressionKind::Unary(sign @ (UnaryOperator::Minus | UnaryOperator::Plus), inner) = &term.kind {
@@ -112,7 +115,7 @@ pub fn terms(expression: &Expression) -> SmallVec<[(bool, &Expression); 4]> {
 /// Named constants are not evaluated, because their values often depend on the configuration.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Shifted {
-    /// The form of the terms that are not literals; `None` if all terms are literals.
+    /// A hash of the terms that are not literals; `None` if all terms are literals.
     pub base: Option<ExpressionForm>,
     /// The base, if it is a plain name.
     pub name: Option<Name>,
@@ -121,7 +124,7 @@ pub struct Shifted {
 }
 
 impl Shifted {
-    /// Returns an integer literal.
+    /// Creates the value of an integer literal, which has no base.
     pub const fn literal(offset: i64) -> Self {
         Shifted { base: None, name: None, offset }
     }

@@ -7,7 +7,7 @@ use super::parse::lexical::{ParseContext, ParsedStatements};
 use super::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
 use crate::source::{LogicalStatement, Prescanned, SourceForm, SourceTexts, Span};
 
-/// A file of one statement whose cooked text is its source text.
+/// Builds a prescanned file of one statement whose cooked text is its source text.
 pub fn cooked(form: SourceForm, text: &str) -> Prescanned {
     let length = text.len() as u32;
     Prescanned {
@@ -46,7 +46,7 @@ pub fn with_cooked<T>(form: SourceForm, text: &str, parse: impl FnOnce(&ParseCon
     parse(&cx, text.as_bytes())
 }
 
-/// Every name of a statement, components excepted, with how it is accessed, in the order of the text.
+/// Returns every name in a statement, except components, with its access mode, in source order.
 pub fn accesses(names: &NameTable, kind: &StatementKind) -> Vec<(Name, Access)> {
     let mut list = Accesses { names, found: Vec::new() };
     walk_statement(&mut list, kind);

@@ -1,9 +1,10 @@
-//! Runs an analysis on every configuration of a file, and merges the findings.
+//! Runs an analysis on every preprocessor configuration of a file, and merges the findings.
 //!
-//! A further configuration sets many unrelated switches at once, because each one costs a whole analysis. Such a
-//! combination may never be built. So a finding that the primary configuration does not have must be *confirmed*: the
-//! file is analysed again with only the overrides that one branch needs. These overrides are also the condition that
-//! the finding states.
+//! The *primary* configuration is the one that the user's options define; *further* configurations override macros to
+//! activate other `#if` branches. A further configuration overrides many unrelated macros at once, because each
+//! configuration costs a whole analysis. Such a combination may never be built. So a finding that the primary
+//! configuration does not have must be *confirmed*: the file is analysed again with only the overrides that one branch
+//! needs. The finding is reported with these overrides as its condition.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -12,9 +13,11 @@ use crate::diagnostics::{Finding, Location, Severity, rules};
 use crate::limits;
 use crate::source::Configuration;
 
-/// Maximum number of additional analyses of a file in which a finding is tried with the overrides of its own branch.
+/// The maximum number of additional analyses of one file. Each analysis tries to confirm a finding with only the macro
+/// overrides that its own `#if` branch needs.
 const MAX_CONFIRMATIONS: usize = 32;
-/// The overrides of other branches are only tried while there have been fewer additional analyses than this.
+/// The number of additional analyses of a file after which a finding is no longer retried with the macro overrides of
+/// other `#if` branches.
 const MAX_SEARCHES_FOR_A_CAUSE: usize = 10;
 
 /// Analyses every configuration of a file. Returns the outcome of the primary configuration, which holds the merged
@@ -112,8 +115,8 @@ fn merge(
     merged
 }
 
-/// Returns whether a finding is a syntax error on a line that another configuration reads without one. `lists` holds
-/// the findings of each view.
+/// Returns whether a finding is a syntax error on a line that another configuration reads without an error. `lists`
+/// holds the findings of each view in `views`.
 fn depends_on_combination(finding: &Finding, views: &[FileView<'_>], lists: &[Vec<Finding>]) -> bool {
     let is_syntax_error =
         |it: &Finding| [&rules::STATEMENT_NOT_UNDERSTOOD, &rules::UNBALANCED_CONSTRUCT].contains(&it.rule);
@@ -126,24 +129,25 @@ fn depends_on_combination(finding: &Finding, views: &[FileView<'_>], lists: &[Ve
         && views.iter().zip(lists).any(|(view, list)| view.is_active(path, line) && !list.iter().any(is_on_line))
 }
 
-/// Returns whether a finding is about reading a module or an included file. Many files report the same one, and a
-/// condition would make these copies differ.
+/// Returns whether a finding is about reading a module or an included file. Many files report the same finding, and
+/// adding a preprocessor condition would make these copies differ.
 fn is_about_other_file(view: &FileView<'_>, finding: &Finding) -> bool {
     rules::ALL.contains(&finding.rule) && (finding.cause.is_some() || finding.location.path != view.path())
 }
 
-/// The additional analyses of one file.
+/// The state of the additional analyses that confirm the findings of one file.
 struct FindingConfirmation<'c> {
     view: &'c FileView<'c>,
     analyse: &'c dyn Fn(&FileView<'_>) -> Vec<Finding>,
     analysed: Vec<(Configuration, FindingGroups)>,
-    /// The findings of the front end. They are confirmed without the analysis, which costs much more.
+    /// The front end's findings in each configuration tried so far. Confirming them needs only parsing and name
+    /// resolution, which cost much less than the analysis.
     parsed: Vec<(Configuration, FindingGroups)>,
 }
 
 impl FindingConfirmation<'_> {
-    /// Returns a group of findings of a further configuration with their condition, or `None` if they need a
-    /// combination of switches that no conditional names.
+    /// Confirms a group of findings from a further configuration, and returns them with the macro settings under which
+    /// they occur. Returns `None` if they need a combination of macros that no single `#if` branch requires.
     fn confirm(&mut self, further: &FileView<'_>, group: &[Finding]) -> Option<Vec<Finding>> {
         let finding = group.first()?;
         let marks = finding.marks.iter().map(|mark| &mark.location);
@@ -186,14 +190,15 @@ impl FindingConfirmation<'_> {
         results.push((configuration, groups));
     }
 
-    /// Returns false for a finding about the code of a configuration whose constructs do not nest: it cannot be built.
+    /// Returns false if a finding is about code in a configuration whose constructs are unbalanced. Such a
+    /// configuration cannot be compiled.
     fn is_reliable(&self, further: &FileView<'_>, finding: &Finding) -> bool {
         rules::ALL.contains(&finding.rule) || further.tree().unbalanced.len() <= self.view.tree().unbalanced.len()
     }
 }
 
-/// Returns whether a finding is as serious in a configuration that may never be built as in any other. This holds for
-/// wrong specifications (S) and stale uses (G).
+/// Returns whether a finding keeps its severity even in a configuration that may never be built. This holds for the
+/// rules about specifications (codes S…) and stale uses (codes G…).
 fn keeps_severity(finding: &Finding) -> bool {
     finding.rule.code.starts_with(['S', 'G'])
 }

@@ -1,4 +1,4 @@
-//! The correspondence between the lines of two versions of a text.
+//! Maps line numbers between two versions of a file.
 
 use std::hash::Hash;
 
@@ -6,7 +6,7 @@ use similar::{Algorithm, DiffOp};
 
 use crate::diagnostics::edit::differences;
 
-/// Maps the lines of an old version of a text to those of a new one.
+/// Maps the lines of an old version of a file to the lines of the new version.
 #[derive(Debug)]
 pub struct LineMap(Vec<DiffOp>);
 

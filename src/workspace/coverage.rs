@@ -11,23 +11,23 @@ use crate::source::{LineRole, SourceNote, line_role};
 #[derive(Clone, Debug, Default)]
 pub struct Coverage {
     files: usize,
-    /// All lines, including comments and blank lines.
+    /// The number of lines, including comments and blank lines.
     lines: usize,
-    /// Lines in branches that have code and that no configuration activates.
+    /// The number of lines in preprocessor branches that contain code but are inactive in every configuration.
     unreached_lines: usize,
-    /// Whether further configurations were allowed.
+    /// Whether the options allow preprocessor configurations other than the primary one to be analysed.
     has_all_branches: bool,
-    /// Lines of statements that could not be parsed in any configuration.
+    /// The number of lines in statements that could not be parsed in any configuration.
     unparsed_lines: usize,
-    /// Files in whose primary configuration the start or the end of a construct has no counterpart.
+    /// The number of files with an unmatched construct start or END in their primary configuration.
     unbalanced_files: usize,
     missing_modules: BTreeSet<String>,
     missing_includes: BTreeSet<String>,
-    /// The included names that mean several different files.
+    /// The include file names that match several different files.
     ambiguous_includes: BTreeSet<String>,
 }
 
-/// The treatment of a line in one configuration, from the worst to the best.
+/// How far a line was analysed in one configuration. The variants are ordered from worst to best.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum LineCoverage {
     Inactive,
@@ -36,7 +36,7 @@ enum LineCoverage {
 }
 
 impl Coverage {
-    /// Measures one file.
+    /// Measures the coverage of one file.
     pub fn new(view: &FileView<'_>) -> Self {
         let mut coverage = Coverage {
             files: 1,
@@ -65,7 +65,7 @@ impl Coverage {
         }
     }
 
-    /// Returns a text such as `3 files, 2,670 lines; 98 % analysed (39 lines are in branches that no configuration
+    /// Returns a summary such as `3 files, 2,670 lines; 98 % analysed (39 lines are in branches that no configuration
     /// reaches)`. Unless `lists_details` is set, it mentions `-v` if that option would explain some gaps.
     pub fn sentence(&self, lists_details: bool) -> String {
         let analysed = self.lines.saturating_sub(self.unreached_lines + self.unparsed_lines);
@@ -111,7 +111,7 @@ impl Additive for Coverage {
     }
 }
 
-/// Returns the treatment of each line of the file in one configuration.
+/// Returns the coverage of each line of the file in one configuration.
 fn line_coverage(view: &FileView<'_>) -> Vec<LineCoverage> {
     let (tree, texts) = (view.tree(), view.texts());
     let root = texts.root();

@@ -1,4 +1,4 @@
-//! Hashes that stand for the values they were computed from.
+//! Hashes that are wide enough to be compared in place of the hashed values.
 
 use std::hash::{Hash, Hasher};
 

@@ -32,7 +32,7 @@ const LINK_OUT_OF_BOUNDS: &str =
 /// The result of file discovery.
 #[derive(Debug, Default)]
 pub struct DiscoveredFiles {
-    /// The files, sorted by path, each once.
+    /// The files that were found, sorted by path and without duplicates.
     pub files: Vec<PathBuf>,
     /// The paths that are missing or unreadable, each with the system's error message.
     pub unreadable: Vec<(PathBuf, String)>,
@@ -43,15 +43,15 @@ pub struct DiscoveredFiles {
 /// The reason why a directory entry is skipped.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum PassedOver {
-    /// Its name begins with a dot.
+    /// The entry's name begins with a dot.
     Hidden,
-    /// Its name is that of a build directory.
+    /// The entry has the name of a build directory.
     BuildDirectory,
-    /// An exclusion glob matches it.
+    /// An exclusion glob matches the entry.
     Excluded,
-    /// It is the output directory of this run.
+    /// The entry is the output directory of this run.
     Output,
-    /// It is a symbolic link to a missing file, such as one in a submodule that is not checked out.
+    /// The entry is a symbolic link to a missing file, such as a file in a submodule that is not checked out.
     DanglingLink,
 }
 
@@ -72,9 +72,9 @@ impl fmt::Display for PassedOver {
 pub struct Exclusions {
     /// Globs without a slash: they match the name of a file or directory at any depth.
     names: GlobSet,
-    /// Globs with a slash: they match the path below the directory that was named, or the whole path.
+    /// Globs with a slash: they match the path below a directory given on the command line, or the whole path.
     paths: GlobSet,
-    /// The globs of the configuration file, which match the path below its directory.
+    /// The directory of the configuration file, and that file's globs, which match paths relative to the directory.
     below: (PathBuf, GlobSet),
     /// The output directory of this run.
     output: Option<PathBuf>,
@@ -108,7 +108,7 @@ impl Exclusions {
         Ok(Exclusions { names: build(&names)?, paths: build(&paths)?, below, output, roots })
     }
 
-    /// Returns the reason why a directory entry is skipped, if it is.
+    /// Returns the reason for skipping a directory entry, or `None` if the entry is not skipped.
     fn reason(&self, entry: &DirEntry, root: &Path) -> Option<PassedOver> {
         let is_output = || self.output.is_some() && fs::canonicalize(entry.path()).ok() == self.output;
         passed_over_name(&entry.file_name().to_string_lossy(), entry.file_type().is_dir())
@@ -125,7 +125,7 @@ impl Exclusions {
             || self.is_excluded_below(path)
     }
 
-    /// Returns whether discovery from `root` would skip a file at this path, whether or not it exists.
+    /// Returns whether a search from `root` would skip a file at the relative path `below`. The file need not exist.
     pub fn passes_over(&self, root: &Path, below: &Path) -> bool {
         let mut path = root.to_path_buf();
         let names: Vec<_> = below.iter().collect();
@@ -135,7 +135,7 @@ impl Exclusions {
         })
     }
 
-    /// Returns whether a file is at or below one of the named paths and is not excluded.
+    /// Returns whether a file is at or below one of the `given` paths and is not excluded.
     pub fn leave(&self, given: &[PathBuf], file: &Path) -> bool {
         let file = paths::resolved(file);
         let is_below = |path: &PathBuf| match file.strip_prefix(paths::resolved(path)) {
@@ -160,7 +160,7 @@ fn glob(text: &str) -> Result<(Glob, bool), globset::Error> {
     Ok((GlobBuilder::new(pattern).literal_separator(true).build()?, is_path))
 }
 
-/// Finds the files.
+/// Finds the files to analyse at or below `paths`.
 pub fn find(paths: &[PathBuf], exclusions: &Exclusions) -> DiscoveredFiles {
     let _phase = tracing::info_span!("discover").entered();
     let (mut found, mut named) = (DiscoveredFiles::default(), Vec::new());
@@ -189,7 +189,7 @@ pub fn find(paths: &[PathBuf], exclusions: &Exclusions) -> DiscoveredFiles {
     found
 }
 
-/// Returns the other files of the projects to which the named paths belong.
+/// Returns the remaining source files of the projects that contain the `given` paths.
 pub fn rest_of_projects(given: &[PathBuf], exclusions: &Exclusions) -> Vec<PathBuf> {
     let mut real = RealPaths::default();
     let given: HashSet<PathBuf> = given.iter().map(|path| real.real_path(path)).collect();

@@ -17,34 +17,35 @@ use crate::names::external::external_module;
 /// The stack size of a thread. Deeply nested expressions are parsed recursively.
 const STACK_BYTES: usize = 64 << 20;
 
-/// The threads of a run.
+/// The thread pool of a run.
 #[derive(Debug)]
 pub struct Driver {
     threads: rayon_core::ThreadPool,
 }
 
-/// When a project includes files other than those that were named. The function finds these files.
+/// The policy for adding files to a project beyond those named on the command line. The function in a variant finds the
+/// additional files.
 #[derive(Clone, Copy)]
 pub enum OtherFiles<'f> {
     /// The named files are the whole project.
     Never,
-    /// Only if the named files use a module that none of them defines.
+    /// Other files are added only if the named files use a module that none of them defines.
     ForMissingModules(&'f dyn Fn() -> Vec<PathBuf>),
-    /// In every case, because the analysis needs facts about the whole program.
+    /// Other files are always added, because the analysis needs facts about the whole program.
     Always(&'f dyn Fn() -> Vec<PathBuf>),
 }
 
 /// The reason why a file could not be analysed.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum FileFailure {
-    /// It is missing or unreadable. Holds the system's error message.
+    /// The file is missing or unreadable. Holds the system's error message.
     Unreadable(String),
-    /// An internal error, which is to be reported.
+    /// The analysis hit an internal error, which should be reported as a bug.
     Internal,
 }
 
 impl FileFailure {
-    /// Formats the message for a file.
+    /// Formats the error message for the file at `path`.
     pub fn message(&self, path: &Path) -> String {
         match self {
             FileFailure::Unreadable(reason) => format!("cannot read '{}': {reason}", path.display()),
@@ -56,11 +57,11 @@ impl FileFailure {
 }
 
 impl Driver {
-    /// Starts this number of threads, or one per core.
+    /// Starts `threads` threads, or one per core if it is `None`.
     ///
     /// # Errors
     ///
-    /// When the system cannot start them.
+    /// When the system cannot start the threads.
     pub fn new(threads: Option<u16>) -> anyhow::Result<Self> {
         let builder = rayon_core::ThreadPoolBuilder::new().num_threads(threads.map_or(0, usize::from));
         // The error has the same text as its source, which would be printed after it.
@@ -100,8 +101,8 @@ impl Driver {
         results
     }
 
-    /// Builds the project of `paths` from the modules of the `indexed` files, and of the `others` if they are needed.
-    /// Calls `looked` after each indexed file.
+    /// Builds the project for `paths`, indexing the modules of the `indexed` files and, if needed, of the `others`.
+    /// Calls `looked` after each file is indexed.
     pub fn project(
         &self,
         paths: &[PathBuf],
@@ -171,7 +172,7 @@ impl Driver {
 }
 
 /// Returns a hash of the properties of executable statements that other files can observe: whether modules or functions
-/// of one name are copies, and whether an external function has side effects.
+/// with the same name are identical, and whether an external function has side effects.
 fn digest_of_bodies(modules: &[ModuleSummary]) -> u128 {
     let functions = || modules.iter().flat_map(|module| &module.external_functions);
     let bodies = modules.iter().map(|module| (&module.name, module.fingerprint));

@@ -13,10 +13,10 @@ use std::process::{Command, Stdio};
 
 use crate::source::{Prescanned, SourceNote, SourceTexts, Span, line_end};
 
-/// The maximum size of an expanded text.
+/// The maximum size of a preprocessor command's output, in bytes.
 const MAX_BYTES: usize = 1 << 30;
 
-/// A program and its arguments.
+/// A preprocessor command: a program and its arguments.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ExpansionCommand(Vec<String>);
 
@@ -27,7 +27,7 @@ impl Display for ExpansionCommand {
 }
 
 impl ExpansionCommand {
-    /// Splits a text at blanks, without using a shell. Returns `None` if it has no words.
+    /// Splits a command line at blanks, without using a shell. Returns `None` if it has no words.
     pub fn new(text: &str) -> Option<Self> {
         let words: Vec<String> = text.split_whitespace().map(str::to_owned).collect();
         (!words.is_empty()).then_some(ExpansionCommand(words))
@@ -38,7 +38,7 @@ impl ExpansionCommand {
         self.0.join(" ")
     }
 
-    /// Expands the text of a file. The error is a message for the user.
+    /// Runs the command on the contents of a file. The error is a message for the user.
     pub(super) fn expand(&self, path: &Path, text: &[u8]) -> Result<ExpandedText, String> {
         let called = self.text();
         let failed = |why: String| format!("'{called}' could not expand this file, so it is read unexpanded: {why}");
@@ -85,20 +85,20 @@ pub(super) struct ExpandedText {
 struct ExpandedLine {
     /// Offset in the expanded text.
     start: u32,
-    /// The line of the file from which it comes.
+    /// The line of the original file that produced this line.
     original: Span,
-    /// Offset of the first character of that line.
+    /// Offset of the first character of the original line.
     first: u32,
-    /// Whether it is that line, byte for byte.
+    /// Whether this line equals the original line, byte for byte.
     is_same: bool,
-    /// Whether it is the first line with this origin.
+    /// Whether this is the first line that the original line produced.
     is_first: bool,
-    /// Whether it is the only line with this origin.
+    /// Whether this is the only line that the original line produced.
     is_only: bool,
 }
 
 impl ExpandedText {
-    /// Reads the line markers. Returns `None` if there are none and the text differs from the original.
+    /// Reads the line markers in the expanded `text`. Returns `None` if it has no markers and differs from `original`.
     fn new(original: &[u8], text: Vec<u8>) -> Option<ExpandedText> {
         let originals = lines(original);
         let mut expanded = Vec::new();
@@ -177,7 +177,7 @@ impl ExpandedText {
         source
     }
 
-    /// Returns the line of an offset, unless it lies in an included text.
+    /// Returns the expanded line that contains an offset, or `None` if the offset is in an included file.
     fn line(&self, offset: u32) -> Option<&ExpandedLine> {
         (offset as usize <= self.text.len()).then(|| &self.lines[self.index(offset)])
     }
@@ -247,7 +247,7 @@ fn slice(text: &[u8], span: Span) -> &[u8] {
     text[span.start as usize..span.end as usize].trim_ascii_end()
 }
 
-/// Returns the line number and file of a marker.
+/// Returns the line number and file name in a line marker such as `# 12 "file"`.
 fn marker(line: &[u8]) -> Option<(u32, &[u8])> {
     let rest = line.strip_prefix(b"#")?;
     let rest = rest.strip_prefix(b"line").unwrap_or(rest).trim_ascii_start();

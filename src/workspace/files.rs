@@ -17,7 +17,7 @@ const MAX_BYTES: u64 = 256 << 20;
 ///
 /// # Errors
 ///
-/// When it is not a regular file, or cannot be opened.
+/// When the path is not a regular file, or cannot be opened.
 pub fn open(path: &Path) -> io::Result<File> {
     open_with_length(path).map(|(file, _)| file)
 }
@@ -35,7 +35,7 @@ fn open_with_length(path: &Path) -> io::Result<(File, u64)> {
 ///
 /// # Errors
 ///
-/// When it is not a regular file, is too large, or cannot be read.
+/// When the path is not a regular file, is too large, or cannot be read.
 pub fn read(path: &Path) -> io::Result<Vec<u8>> {
     // A file under `/proc` or similar reports a length of 0, and reading it may block for ever.
     match open_with_length(path)? {
@@ -48,7 +48,7 @@ pub fn read(path: &Path) -> io::Result<Vec<u8>> {
 ///
 /// # Errors
 ///
-/// When it is too large or cannot be read.
+/// When the file is too large or cannot be read.
 pub fn read_named(path: &Path) -> io::Result<Vec<u8>> {
     read_within_limit(File::open(path)?, 0)
 }
@@ -57,12 +57,12 @@ pub fn read_named(path: &Path) -> io::Result<Vec<u8>> {
 ///
 /// # Errors
 ///
-/// As for [`read`], and when it is not valid UTF-8.
+/// As for [`read`], and when the file is not valid UTF-8.
 pub fn read_text(path: &Path) -> io::Result<String> {
     String::from_utf8(read(path)?).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
 }
 
-/// Reads a file of the expected length, up to the size limit.
+/// Reads a file, up to the size limit. `length` is the file's expected size.
 fn read_within_limit(file: File, length: u64) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::with_capacity(length.min(MAX_BYTES) as usize);
     file.take(MAX_BYTES + 1).read_to_end(&mut bytes)?;
@@ -103,7 +103,7 @@ impl<W: Write> Write for LimitedWriter<W> {
     }
 }
 
-/// Reads the bytes of files, named ones and included ones.
+/// The provider of the contents of source files and included files.
 #[derive(Clone)]
 pub struct Files(ReadFile);
 
@@ -113,7 +113,8 @@ impl Files {
         Files(Arc::new(read))
     }
 
-    /// Adds an overlay whose texts replace those of the files, for unsaved editor buffers or standard input.
+    /// Adds an overlay: a function that can supply a file's contents instead, such as an unsaved editor buffer or
+    /// standard input.
     #[must_use]
     pub fn with_overlay(self, overlay: impl Fn(&Path) -> Option<Vec<u8>> + Send + Sync + 'static) -> Self {
         Files::new(move |path| overlay(path).map_or_else(|| self.read(path), Ok))
@@ -140,7 +141,7 @@ impl Files {
     ///
     /// # Errors
     ///
-    /// When it is missing or cannot be read.
+    /// When the file is missing or cannot be read.
     pub fn read(&self, path: &Path) -> io::Result<Vec<u8>> {
         (self.0)(path)
     }

@@ -12,7 +12,7 @@ use crate::source::prescan::FormChoice;
 /// The number of significant columns of a fixed-form line.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub enum FixedLineLength {
-    /// 72, or 132 for a file that clearly parses better with it.
+    /// 72 columns, or 132 if the file clearly parses better with long lines.
     #[default]
     Auto,
     /// This number of columns.
@@ -24,7 +24,8 @@ pub enum FixedLineLength {
 /// Options that override the defaults for the files that match a glob.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct SpecialFiles {
-    /// A glob: with a slash it matches the path below the base, without one the name of a file at any depth.
+    /// The glob that selects the files. With a slash, it matches the path relative to the base directory. Without a
+    /// slash, it matches the file name at any depth.
     pub glob: String,
     /// The source form, if it is overridden.
     pub form: Option<FormChoice>,
@@ -51,7 +52,7 @@ impl Display for SpecialFiles {
     }
 }
 
-/// The overrides for one file. Lists hold only the additions.
+/// The overrides that apply to one file. The lists hold only items that are added to the defaults.
 #[derive(Debug, Default)]
 #[allow(missing_docs, reason = "the fields of SpecialFiles")]
 pub struct SpecialFile<'f> {
@@ -62,7 +63,7 @@ pub struct SpecialFile<'f> {
     pub expansion: Option<&'f ExpansionCommand>,
 }
 
-/// How each file of a run is read.
+/// The per-file overrides of a run, selected by glob.
 #[derive(Clone, Debug, Default)]
 pub struct FileForms {
     base: PathBuf,

@@ -11,7 +11,7 @@ use crate::syntax::Tree;
 
 /// The maximum number of findings of one rule in one file. One more finding counts the rest.
 const MAX_OF_A_RULE: usize = 20;
-/// The number of other candidates that a finding about an ambiguous include file names.
+/// The maximum number of alternative files that a finding about an ambiguous include lists.
 const MAX_RIVALS: usize = 3;
 
 /// Returns the findings of prescanning, parsing and name resolution, grouped by rule and in source order.
@@ -50,7 +50,7 @@ struct UnplacedFinding {
     message: String,
     cause: Option<String>,
     help: Option<String>,
-    /// The reason why the finding is only a note.
+    /// The reason why the finding is downgraded to a note, if it is.
     excuse: Option<&'static str>,
 }
 
@@ -95,7 +95,8 @@ fn of_source(tree: &Tree, note: &SourceNote, span: Span) -> UnplacedFinding {
     }
 }
 
-/// Reports F008 at the start of the file that is used, so that all files which include it give the same finding.
+/// Reports an ambiguous include file (F008) at the start of the file that is used, so that all files which include it
+/// give the same finding.
 fn ambiguous_include(name: &str, used: &Path, rivals: &[PathBuf], span: Span) -> UnplacedFinding {
     let listed: Vec<String> = rivals.iter().take(MAX_RIVALS).map(|path| format!("'{}'", paths::text(path))).collect();
     let more = rivals.len() - listed.len();
@@ -111,7 +112,7 @@ fn ambiguous_include(name: &str, used: &Path, rivals: &[PathBuf], span: Span) ->
     UnplacedFinding { help: Some(help), ..UnplacedFinding::new(&rules::AMBIGUOUS_INCLUDE, span, message) }
 }
 
-/// Returns the first findings of each rule, and one finding that counts the rest.
+/// Limits the number of findings per rule, and adds one finding that counts the omitted ones.
 fn summarised(tree: &Tree, found: Vec<UnplacedFinding>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for rule in rules::ALL {

@@ -21,8 +21,8 @@ use anyhow::{Context, bail};
 
 use crate::diagnostics::paths;
 
-/// The variables that git inherits: those it needs to start, and those that locate the user's own configuration,
-/// which may declare a `safe.directory`.
+/// The environment variables that git inherits. They let git start, and locate the user's own configuration, which may
+/// declare a `safe.directory`.
 const INHERITED: [&str; 9] = [
     "HOME",
     "XDG_CONFIG_HOME",
@@ -41,15 +41,15 @@ const NOWHERE: &str = if cfg!(windows) { "NUL" } else { "/dev/null" };
 /// A request to git.
 #[derive(Clone, Copy, Debug)]
 pub enum GitQuery<'q> {
-    /// The id of the commit that a revision names.
+    /// Requests the id of the commit that a revision names.
     Commit(&'q str),
-    /// `true` if the clone is shallow.
+    /// Requests whether the clone is shallow. Git prints `true` if it is.
     IsShallow,
-    /// The entries of the commit with this id, with their sizes, separated by NUL.
+    /// Requests the files of the commit with this id, with their sizes, separated by NUL.
     Tree(&'q str),
-    /// The paths in the index, separated by NUL.
+    /// Requests the paths in the index, separated by NUL.
     Index,
-    /// The objects whose ids are written to standard input.
+    /// Requests the objects whose ids are written to standard input.
     Objects,
 }
 
@@ -58,7 +58,7 @@ pub enum GitQuery<'q> {
 pub struct Repository {
     /// The root of the work tree, without symbolic links.
     root: PathBuf,
-    /// The git program itself, or `None` if only the search path leads to it.
+    /// The path of the git executable, or `None` if git can only be started through `PATH`.
     program: Option<PathBuf>,
 }
 
@@ -137,7 +137,8 @@ fn is_inherited(name: &OsStr) -> bool {
     INHERITED.contains(&name.as_str()) || name.starts_with("GIT_CONFIG_")
 }
 
-/// Returns the git program in git's own directory. The `git` on the search path may be a wrapper that needs that path.
+/// Returns the executable in git's own installation directory. The `git` on `PATH` may be a wrapper that itself needs
+/// `PATH`.
 fn installed_program() -> Option<PathBuf> {
     // This option reads no repository.
     let output = Command::new("git").arg("--exec-path").stdin(Stdio::null()).output().ok()?;

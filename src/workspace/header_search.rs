@@ -15,27 +15,28 @@ use crate::source::HeaderChoice;
 
 /// The extensions of files that exist to be included.
 const HEADER_EXTENSIONS: [&str; 4] = ["h", "inc", "fh", "h90"];
-/// If more include files than this have namesakes, that is a convention of the project.
+/// The maximum number of include file names that may occur in several directories by chance. Above this, the project is
+/// assumed to keep variants of its include files deliberately.
 const MAX_CHANCE_NAMESAKES: usize = 10;
 
 /// The search for included files in some directory trees. The default finds nothing.
 #[derive(Clone, Debug, Default)]
 pub struct HeaderSearch(Option<Arc<HeaderIndex>>);
 
-/// The files of one name, sorted by path, each with a hash of its text.
+/// The files that share one name, sorted by path, each with a hash of its contents.
 type HeaderCandidates = Arc<Vec<(PathBuf, u128)>>;
 
 #[derive(Debug)]
 struct HeaderIndex {
-    /// Absolute paths without symbolic links.
+    /// The directories to search, as absolute paths without symbolic links.
     directories: Vec<PathBuf>,
     exclusions: Arc<Exclusions>,
     working_directory: PathBuf,
     /// All files by their names. The directories are walked when the first include file is missing.
     files: OnceLock<FxHashMap<OsString, Vec<PathBuf>>>,
-    /// Whether many include files have namesakes, once that was asked for.
+    /// Whether many include file names occur in several directories. Computed on first use.
     has_variants: OnceLock<bool>,
-    /// The candidates for each name that was looked up.
+    /// The matching files for each include file name that was looked up.
     candidates: Mutex<FxHashMap<String, HeaderCandidates>>,
 }
 
@@ -67,8 +68,8 @@ impl HeaderSearch {
         self.0.as_ref().map(moved).unwrap_or_default()
     }
 
-    /// Returns whether the project has files of this name with different texts. A build may use any of them, even if
-    /// one is beside the including file.
+    /// Returns whether the project has files of this name with different contents. A build may use any of them, even if
+    /// one is in the directory of the including file.
     pub fn has_versions(&self, name: &str) -> bool {
         self.0.as_ref().is_some_and(|index| index.candidates(name).windows(2).any(|pair| pair[0].1 != pair[1].1))
     }
@@ -82,7 +83,7 @@ impl HeaderSearch {
         names
     }
 
-    /// Returns a hash of the paths and texts of all files that `name` may mean.
+    /// Returns a hash of the paths and contents of all files that the include file name `name` may refer to.
     pub(super) fn digest_of_candidates(&self, name: &str) -> u128 {
         digest(&(self.0.as_ref().map(|index| index.candidates(name)), self.has_variants()))
     }
@@ -99,8 +100,9 @@ impl HeaderSearch {
         })
     }
 
-    /// Returns the file that `name` means when `source` is compiled: the nearest one in the directory tree, and of
-    /// equally near ones the first by path. Its path is relative if it is below the working directory.
+    /// Returns the file that the include file name `name` refers to when `source` is compiled. The file nearest to
+    /// `source` in the directory tree wins, and ties are broken by path. The returned path is relative if it is below
+    /// the working directory.
     pub(super) fn find(&self, source: &Path, name: &str) -> Option<HeaderChoice> {
         let index = self.0.as_ref()?;
         let candidates = index.candidates(name);

@@ -10,7 +10,8 @@ use std::thread;
 /// a slow item without letting results pile up.
 const ITEMS_PER_THREAD: usize = 64;
 
-/// The number of results that are awaited together. Waking a thread for each would cost more than reading some files.
+/// The number of results that the consumer waits for at a time. Waking it for each result would cost more than reading
+/// a small file.
 const RESULTS_AT_ONCE: usize = 16;
 
 /// Processes all items on the threads, and passes the results to `take` in item order as they become ready. The calling
@@ -55,7 +56,7 @@ struct ResultQueue<R> {
     state: Mutex<OrderState<R>>,
     /// Signals that a result is ready.
     ready: Condvar,
-    /// Signals that a result was taken.
+    /// Signals that a result was taken, so the queue has room.
     room: Condvar,
     items: usize,
     most: usize,
@@ -64,9 +65,9 @@ struct ResultQueue<R> {
 struct OrderState<R> {
     /// The number of results taken.
     taken: usize,
-    /// The results from item `taken` on. An item in progress has `None`.
+    /// The results, starting at the item with index `taken`. An item in progress has `None`.
     results: VecDeque<Option<thread::Result<R>>>,
-    /// The number of threads that wait for room.
+    /// The number of threads that wait for room in the queue.
     waiting: usize,
     stopped: bool,
 }
@@ -88,7 +89,7 @@ impl<R> ResultQueue<R> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Waits for room and returns the index of the next item to process.
+    /// Waits for room in the queue and returns the index of the next item to process.
     fn begin(&self) -> Option<usize> {
         let mut state = self.state();
         while !state.stopped && state.results.len() >= self.most {
@@ -136,7 +137,7 @@ impl<R> ResultQueue<R> {
     }
 }
 
-/// Stops the threads when it is dropped.
+/// A guard that stops the worker threads when it is dropped.
 struct StopGuard<'q, R>(&'q ResultQueue<R>);
 
 impl<R> Drop for StopGuard<'_, R> {

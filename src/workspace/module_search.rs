@@ -24,9 +24,9 @@ pub struct FileModules {
     /// The modules and external functions of the file. If further configurations change any of them, the
     /// [merged](ModuleSummary::is_merged) summaries follow.
     pub modules: Vec<ModuleSummary>,
-    /// The names of the modules that it uses, according to a quick scan of its text and included files.
+    /// The names of the modules that the file uses, according to a quick scan of its text and included files.
     pub used: HashSet<String>,
-    /// The files that it includes directly or indirectly, according to the same scan.
+    /// The files that the file includes directly or indirectly, according to the same scan.
     pub included: HashSet<PathBuf>,
     /// A hash of the statements from which `modules` were derived. It ignores most executable statements.
     pub declarations: u128,
@@ -41,7 +41,7 @@ struct IncludingSource<'s> {
 /// A search for the modules of a project's files, with a cache of included files.
 pub struct ModuleSearch<'o> {
     options: &'o SourceOptions,
-    /// The statement openings of included files, by path. `None` if a file cannot or may not be read.
+    /// The scan result for each included file, by path. `None` if a file cannot or may not be read.
     included: Mutex<HashMap<PathBuf, Option<Arc<Openings>>>>,
     /// Whether each included file may contain the word MODULE.
     may_bring: Mutex<HashMap<PathBuf, bool>>,
@@ -68,8 +68,8 @@ impl<'o> ModuleSearch<'o> {
         FileModules { modules, used, included, declarations }
     }
 
-    /// Returns the summaries of a file in its primary configuration, and the merged ones if they are different.
-    /// Also returns the hash for [`FileModules::declarations`].
+    /// Returns a file's module summaries in the primary configuration, followed by the summaries merged over all
+    /// configurations if these differ. Also returns the hash for [`FileModules::declarations`].
     fn summaries(&self, path: &Path, bytes: &[u8], openings: &Openings) -> (Vec<ModuleSummary>, u128) {
         let tree = parse_declarations(path, bytes, self.options);
         let mut summaries = names::summarise(&tree);
@@ -129,7 +129,7 @@ impl<'o> ModuleSearch<'o> {
         }
     }
 
-    /// Returns the file that is included under this name, with its statement openings.
+    /// Returns the file that is included under this name, with the result of scanning it.
     fn openings_of_included(
         &self,
         source: &IncludingSource<'_>,

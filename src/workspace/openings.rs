@@ -11,26 +11,25 @@ const FUNCTION: &[u8] = b"function";
 const INCLUDE: &[u8] = b"include";
 const USE: &[u8] = b"use";
 
-/// The statements that a text may contain, judging by the first words of its statements and by its directives.
+/// The kinds of statement that a file may contain, judging only by its directives and the first word of each statement.
 #[derive(Debug, Default)]
 pub struct Openings {
     /// Whether a statement may begin with MODULE or SUBMODULE.
     pub module: bool,
     /// Whether a statement may be a FUNCTION statement.
     pub function: bool,
-    /// Whether there are directives.
+    /// Whether the file has preprocessor directives.
     pub is_preprocessed: bool,
     /// The names in `#include` directives and INCLUDE lines. `None` if a macro provides the name.
     pub included: Vec<Option<String>>,
-    /// The modules that USE statements name, and the ancestors of submodules, in lower case, each as often as it is
-    /// named.
+    /// The lower-case names of the modules in USE statements and of the ancestors of submodules. Duplicates are kept.
     pub used: Vec<String>,
-    /// Whether its macros paste words together.
+    /// Whether the file's macros use token pasting.
     pub pastes: bool,
 }
 
 impl Openings {
-    /// Scans a text.
+    /// Scans the contents of a file.
     pub fn from_text(text: &[u8]) -> Openings {
         let mut openings = Openings::default();
         let text = text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(text);
@@ -50,7 +49,7 @@ impl Openings {
         openings
     }
 
-    /// Records the kinds of statement that may begin here, possibly after a label.
+    /// Records the kinds of statement that may begin at the start of `text`, possibly after a label.
     fn note(&mut self, text: &[u8]) {
         if let [] | [b'*' | b'!', ..] = text {
             return;
@@ -150,7 +149,7 @@ pub fn holds_word(text: &[u8], word: &[u8]) -> bool {
     memchr::memchr2_iter(first, first.to_ascii_uppercase(), text).any(|at| begins_with(&text[at..], word))
 }
 
-/// Returns whether the macros of a text paste words together.
+/// Returns whether the macros in `text` use token pasting.
 fn pastes(text: &[u8]) -> bool {
     memmem::find(text, b"##").is_some() || memmem::find(text, b"/**/").is_some()
 }

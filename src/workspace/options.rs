@@ -27,13 +27,14 @@ pub struct SourceOptions {
     pub include_directories: Vec<PathBuf>,
     /// Preprocessor macros that are defined from the start, as `NAME` or `NAME=VALUE`.
     pub defines: Vec<String>,
-    /// The names of macros that are not defined at the start, whatever else defines them.
+    /// The names of macros that start undefined, even if another option defines them.
     pub undefines: Vec<String>,
     /// The options of the build for each file. The fields above take precedence.
     pub build: Arc<BuildDescription>,
-    /// The search for included files that are in none of the directories.
+    /// The search for included files that are in none of the include directories.
     pub headers: HeaderSearch,
-    /// The maximum number of further configurations of a file; 0 analyses only the primary one.
+    /// The maximum number of preprocessor configurations per file in addition to the primary one. With 0, only the
+    /// primary configuration is analysed.
     pub max_configurations: usize,
     /// The directories from which files may be included.
     pub roots: SourceRoots,

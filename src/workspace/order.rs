@@ -29,7 +29,7 @@ struct SearchPath {
     open: Vec<PathBuf>,
 }
 
-/// The parameters of a search.
+/// The parameters of a depth-first search of the dependency graph.
 struct Exploration<'e> {
     project: &'e Project,
     asks: FileDependencies<'e>,
@@ -43,8 +43,9 @@ impl Order {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).get(file).copied()
     }
 
-    /// Finds the components of a file and of all its dependencies. The file's view may exist already. Each single-file
-    /// component is passed on after its dependencies, unless another thread has reached it first.
+    /// Finds the strongly connected components of a file and of all its dependencies. The caller may pass the file's
+    /// view if it already has one. Each single-file component goes to the callback after its dependencies, unless
+    /// another thread has reached it first.
     pub fn explore(
         &self,
         project: &Project,
@@ -56,7 +57,8 @@ impl Order {
         self.visit(&Exploration { project, asks, alone }, file, view, &mut SearchPath::default());
     }
 
-    /// Returns the lowest index of an open file on which this one depends, or `None` if its component is complete.
+    /// Visits a file in Tarjan's algorithm. Returns the lowest index of an open file that it depends on, or `None` if
+    /// its component is complete.
     fn visit(
         &self,
         exploration: &Exploration<'_>,
@@ -92,7 +94,7 @@ impl Order {
         None
     }
 
-    /// Completes a component, unless another thread has done so.
+    /// Records `files` as a complete component, unless another thread has already done so.
     fn close(&self, files: Vec<PathBuf>) -> Option<SccId> {
         let mut rings = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let ring = SccId(rings.len());

@@ -1,4 +1,4 @@
-//! Two versions of a program, with corresponding files under the same names wherever each version is stored.
+//! Two versions of a program. Corresponding files get the same name, wherever each version is stored.
 
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
@@ -15,22 +15,22 @@ use crate::diagnostics::paths;
 /// A file of a program.
 #[derive(Clone, Debug)]
 pub struct SourceFile {
-    /// The path from which it is read.
+    /// The path from which the file is read.
     pub path: PathBuf,
-    /// Its name in a comparison: its path from the root of the program, with forward slashes.
+    /// The name that identifies the file in both versions: its path from the program's root, with forward slashes.
     pub name: String,
 }
 
 /// A program: its files, and how they are read.
 #[derive(Debug)]
 pub struct Program {
-    /// The files.
+    /// The program's source files.
     pub files: Vec<SourceFile>,
-    /// How they are read.
+    /// The options for reading the files.
     pub options: SourceOptions,
-    /// For a revision, the files that differ in the work tree.
+    /// For a program from a git revision, the files that differ in the work tree.
     different: Option<Arc<DifferentFiles>>,
-    /// The directories in which included files are looked for, each with its name.
+    /// The directories that are searched for changed include files.
     roots: Vec<PathBuf>,
 }
 
@@ -52,7 +52,7 @@ impl Program {
         Program { files, options: options.clone(), different: None, roots: Vec::new() }
     }
 
-    /// Returns the paths of its files.
+    /// Returns the paths of the program's files.
     pub fn paths(&self) -> Vec<PathBuf> {
         self.files.iter().map(|file| file.path.clone()).collect()
     }
@@ -65,8 +65,8 @@ impl Program {
         }
     }
 
-    /// Returns the stems, in lower case, of the non-Fortran files that differ in another program. A file that includes
-    /// one of them has changed too.
+    /// Returns the lower-case file stems of the non-Fortran files that differ between this program and `other`. A
+    /// source file that includes such a file counts as changed too.
     pub fn changed_includes(&self, other: &Program) -> Vec<String> {
         let stem = |path: &Path| path.file_stem().map(|stem| stem.to_string_lossy().to_lowercase());
         let is_other = |path: &Path| !discovery::is_fortran(path);
@@ -111,7 +111,7 @@ pub struct Versions {
 ///
 /// # Errors
 ///
-/// When none of the paths exists there, or no file is found.
+/// When none of the paths exists in that directory, or no file is found.
 pub fn with_directory(
     base: &Path,
     named: &[PathBuf],

@@ -22,7 +22,8 @@ use crate::syntax::Tree;
 pub struct Project {
     options: SourceOptions,
     index: ModuleIndex,
-    /// The modules with the declarations of all their branches, if some module has any in a further configuration.
+    /// The module index merged over all preprocessor branches. It is `None` unless some module declares something in a
+    /// non-primary configuration.
     merged_index: Option<ModuleIndex>,
     /// The files of the modules whose declarations depend on the configuration.
     varying_files: FxHashSet<PathBuf>,
@@ -35,7 +36,7 @@ pub struct Project {
     other_paths: Vec<PathBuf>,
     /// A hash of the paths of all files and of their declarations.
     declarations_digest: u128,
-    /// The same paths with links resolved, computed on first use.
+    /// The project's file paths with symbolic links resolved, computed on first use.
     real_paths: OnceLock<HashSet<PathBuf>>,
     /// Resolves symbolic links for [`Project::includers`], which is called for every file.
     resolver: Mutex<RealPaths>,
@@ -84,7 +85,7 @@ impl Project {
         }
     }
 
-    /// Adds the included files of each file, in path order.
+    /// Records which files each source file includes. `inclusions` is in path order.
     #[must_use]
     pub fn with_inclusions(mut self, inclusions: Vec<(PathBuf, HashSet<PathBuf>)>) -> Project {
         self.inclusions = inclusions;
@@ -103,7 +104,7 @@ impl Project {
         self.declarations_digest
     }
 
-    /// Restricts the included files that belong to the project.
+    /// Keeps only the included files that `is_own` accepts as part of the project.
     #[must_use]
     pub fn owning(mut self, is_own: impl Fn(&Path) -> bool) -> Project {
         let mut known: HashMap<PathBuf, bool> = HashMap::new();
@@ -113,7 +114,8 @@ impl Project {
         self
     }
 
-    /// Returns the files that include one of the project's own included files, in path order.
+    /// Returns the source files that include the file `included`, in path order. Only included files that belong to the
+    /// project are tracked.
     pub fn includers(&self, included: &Path) -> &[PathBuf] {
         let index = || {
             let mut real_paths: HashMap<&Path, Option<PathBuf>> = HashMap::new();
@@ -134,34 +136,35 @@ impl Project {
         includers.get(&real).map_or(&[], Vec::as_slice)
     }
 
-    /// Returns the options with which it was loaded.
+    /// Returns the options with which the project was loaded.
     pub fn options(&self) -> &SourceOptions {
         &self.options
     }
 
-    /// Returns its files.
+    /// Returns the paths of the project's files.
     pub fn paths(&self) -> &[PathBuf] {
         &self.paths
     }
 
-    /// Returns its files, followed by the other files of the same program.
+    /// Returns the project's files, followed by the other files of the same program.
     pub fn all_paths(&self) -> impl Iterator<Item = &Path> {
         self.paths.iter().chain(&self.other_paths).map(PathBuf::as_path)
     }
 
-    /// Returns the modules of its files.
+    /// Returns the index of the project's modules.
     pub fn index(&self) -> &ModuleIndex {
         &self.index
     }
 
-    /// Returns the modules that a file sees in a configuration. In a further one they have the declarations of all
-    /// their branches.
+    /// Returns the module index that a file sees in a configuration. In a non-primary configuration, each module has
+    /// the declarations of all its preprocessor branches.
     pub(super) fn index_in(&self, configuration: &Configuration) -> &ModuleIndex {
         self.merged_index.as_ref().filter(|_| !configuration.is_primary()).unwrap_or(&self.index)
     }
 
-    /// Returns whether the overrides of another file's configuration may change the code or the declarations of a file.
-    /// If so, facts from that file's primary configuration must not be used with them.
+    /// Returns whether the macro overrides in `configuration`, which belongs to another file, may change the code or
+    /// declarations of `file`. If so, facts from the primary configuration of `file` must not be used in
+    /// `configuration`.
     pub fn is_affected(&self, file: &Path, configuration: &Configuration) -> bool {
         if configuration.is_primary() {
             return false;
@@ -199,13 +202,13 @@ impl Project {
     ///
     /// # Errors
     ///
-    /// When it cannot be read.
+    /// When the file cannot be read.
     pub fn declarations(&self, path: &Path) -> io::Result<Tree> {
         Ok(reading::parse_declarations(path, &self.options.files.read(path)?, &self.options))
     }
 
-    /// Hashes the statements of one version of a file, ignoring comments. The text is read in the layout of `first`,
-    /// and `line` overrides the value of `__LINE__`.
+    /// Hashes the statements of one version of a file, ignoring comments. `bytes` is read with the source form and line
+    /// length of `first`, and `line` overrides the value of `__LINE__`.
     pub(super) fn fingerprint(
         &self,
         first: &Prescanned,

@@ -21,12 +21,12 @@ use crate::syntax::{ConstructKind, StatementKind, Tree, nesting};
 
 /// The default number of significant columns of a fixed-form line.
 const STANDARD_COLUMNS: u32 = 72;
-/// Columns of a label.
+/// The width of the fixed-form label field, in columns.
 const LABEL_FIELD: usize = 5;
 /// The number of significant columns in sources that are compiled with long lines.
 const EXTENDED_COLUMNS: u32 = 132;
 
-/// How the lines of a file are laid out.
+/// The source form and line length with which a file is read.
 #[derive(Clone, Copy)]
 struct LineLayout {
     form: FormChoice,
@@ -66,7 +66,7 @@ pub(super) fn parse_declarations_in(
     if may_be_in_other_form(&tree) { reading.parse_from(tree.source) } else { tree }
 }
 
-/// Prescans a file in the layout that is tried first.
+/// Prescans a file with the first guess at its source form and line length.
 pub(super) fn first_prescan(
     path: &Path,
     bytes: &[u8],
@@ -76,7 +76,7 @@ pub(super) fn first_prescan(
     PendingFile::new(path, bytes, options, configuration).first_prescan()
 }
 
-/// Prescans another version of a file in the layout of the first.
+/// Prescans another version of a file with the source form and line length of the first version.
 pub(super) fn prescan_like(
     first: &Prescanned,
     configuration: &Configuration,
@@ -91,7 +91,7 @@ pub(super) fn prescan_like(
     PendingFile::new(path, bytes, options, configuration).prescan(LineLayout { form, columns: first.columns })
 }
 
-/// Returns the conditions of the branches of a file that is in the given form.
+/// Returns the conditions of a file's preprocessor branches. The file is read in the source form `form`.
 pub(super) fn branch_model(path: &Path, bytes: &[u8], form: SourceForm, options: &SourceOptions) -> BranchModel {
     let primary = Configuration::default();
     let reading = PendingFile::new(path, bytes, options, &primary);
@@ -128,7 +128,7 @@ impl<'f> PendingFile<'f> {
         PendingFile { path, bytes, options, configuration, special, build_defines, expansion, form, length }
     }
 
-    /// Returns the text to read.
+    /// Returns the text to parse: the expansion command's output if there is any, or else the file's contents.
     fn text(&self) -> &[u8] {
         match &self.expansion {
             Some(Ok(expansion)) => &expansion.text,
@@ -182,8 +182,8 @@ impl<'f> PendingFile<'f> {
         }
     }
 
-    /// Returns the tree in free form of a file that looks like fixed form, if the file or one that it includes has
-    /// continuation marks for free form, and if that tree has fewer faults. Code that is written for both forms is
+    /// Reparses in free form a file that looks like fixed form, if the file or an included file has free-form
+    /// continuation marks. Returns the new tree if it has fewer syntax errors. Code that is written for both forms is
     /// usually compiled in free form, so nobody notices a statement in column 6 or a line of 73 columns.
     fn with_free_continuations(&self, tree: &Tree) -> Option<Tree> {
         let has_marks = |bytes: &[u8]| is_written_for_both_forms(bytes) || needs_free_continuation(bytes);
@@ -225,7 +225,7 @@ impl<'f> PendingFile<'f> {
     }
 }
 
-/// Adds notes about the layout to a tree, if it differs from the one that the file's name suggests.
+/// Adds notes to a tree if `layout` differs from the layout that the file's name suggests.
 fn with_note(mut tree: Tree, path: &Path, layout: LineLayout) -> Tree {
     let used = tree.source.form;
     let notes = &mut tree.source.notes;
@@ -239,12 +239,12 @@ fn with_note(mut tree: Tree, path: &Path, layout: LineLayout) -> Tree {
     tree
 }
 
-/// The number of additional statements that must parse in a form that no line requires. One typing error is not
-/// evidence.
+/// The minimum number of unparsed statements that justifies switching to a source form that no line requires. One
+/// typing error is not enough evidence.
 const FAILURES_WITHOUT_EVIDENCE: usize = 3;
 
-/// Returns whether the parse `other` may replace `tree`. For a change of form, the lines must allow it, no loop or END
-/// may be lost, and no text after column 72 may become code.
+/// Returns whether `other`, a parse of the file in another layout, may replace `tree`. If the source form changes, the
+/// lines must be valid in the new form, no loop or END may be lost, and no text after column 72 may become code.
 fn may_replace(bytes: &[u8], other: &Tree, tree: &Tree) -> bool {
     let form = other.source.form;
     if form == tree.source.form {

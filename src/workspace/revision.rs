@@ -21,7 +21,7 @@ const MAX_BYTES: u64 = 64 << 20;
 /// The maximum size of an included file.
 pub(super) const MAX_INCLUDE: u64 = 4 << 20;
 
-/// For each file that differs in the work tree, its bytes in the revision, or `None` if it was added since.
+/// For each file that differs in the work tree, its contents in the revision, or `None` if it was added later.
 pub(super) type DifferentFiles = HashMap<PathBuf, Option<Vec<u8>>>;
 
 /// The contents of a revision.
@@ -29,7 +29,7 @@ pub(super) type DifferentFiles = HashMap<PathBuf, Option<Vec<u8>>>;
 pub struct Revision {
     /// The root of the work tree.
     pub root: PathBuf,
-    /// Its files, as sorted paths in the work tree.
+    /// The revision's files, as sorted paths in the work tree.
     files: Vec<PathBuf>,
     /// The files that differ in the work tree.
     pub(super) different: Arc<DifferentFiles>,
@@ -62,7 +62,7 @@ impl Revision {
     }
 
     /// Returns options that read files as they were in the revision. A file that git does not track, such as a
-    /// generated one or one of a submodule, is read from the disk.
+    /// generated file or a file in a submodule, is read from the disk.
     pub fn source_options(&self, options: &SourceOptions) -> SourceOptions {
         let different = Arc::clone(&self.different);
         let read = move |path: &Path| match different.get(&paths::real(path)) {
@@ -78,7 +78,7 @@ impl Revision {
 ///
 /// # Errors
 ///
-/// When there is no repository, no such revision, or a part of it is not in this clone.
+/// When there is no repository, no such revision, or a part of the revision is not in this clone.
 pub fn read(name: &str, path: &Path) -> anyhow::Result<Revision> {
     let repository = Repository::containing(path)?;
     let root = repository.root().to_path_buf();
@@ -124,7 +124,7 @@ fn entry(entry: &[u8]) -> Option<(PathBuf, &str)> {
     Some((path_from_bytes(&entry[at + 1..]), std::str::from_utf8(&entry[..at]).ok()?))
 }
 
-/// Returns the regular file of an entry, or `None` for a link or submodule.
+/// Returns the regular file in a `git ls-tree` entry, or `None` for a link or submodule.
 fn blob(text: &[u8]) -> Option<(PathBuf, Blob)> {
     let (path, head) = entry(text)?;
     let mut parts = head.split_ascii_whitespace();
@@ -135,7 +135,7 @@ fn blob(text: &[u8]) -> Option<(PathBuf, Blob)> {
     (is_file && is_inside).then(|| (path, Blob { id: id.to_owned(), size: size.parse().unwrap_or(0) }))
 }
 
-/// Returns the id of the commit that a name means.
+/// Returns the id of the commit that a revision name refers to.
 fn commit(repository: &Repository, name: &str) -> anyhow::Result<String> {
     if let Ok(id) = repository.output(GitQuery::Commit(name)) {
         return Ok(String::from_utf8_lossy(&id).trim().to_owned());

@@ -19,7 +19,7 @@ pub struct SourceRoots(Option<Arc<Directories>>);
 struct Directories {
     /// The directories whose symbolic links are not trusted, with links resolved.
     real: Vec<PathBuf>,
-    /// The subset that are the projects of the named paths.
+    /// The directories in `real` that are the project roots of the paths on the command line.
     projects: Vec<PathBuf>,
     /// Other named directories, as absolute paths. These are system directories, whose links are trusted
     /// (`/usr/include/mpif.h` is a link on some systems).
@@ -27,8 +27,8 @@ struct Directories {
 }
 
 impl SourceRoots {
-    /// Creates the roots of a run: the named directories, the directories of the named files, the projects of both, and
-    /// the directories in `named`.
+    /// Creates the roots of a run: the directories in `given`, the directories of the files in `given`, the projects
+    /// that contain either, and the directories in `named`.
     pub fn new(given: &[PathBuf], named: impl Iterator<Item = PathBuf>) -> SourceRoots {
         let (mut roots, mut projects): (Vec<PathBuf>, Vec<PathBuf>) = (Vec::new(), Vec::new());
         for path in given {
@@ -53,14 +53,14 @@ impl SourceRoots {
         SourceRoots(Some(Arc::new(Directories { real: roots, projects, trusted })))
     }
 
-    /// Adds a directory.
+    /// Adds a directory to the roots.
     #[must_use]
     pub fn with_directory(mut self, directory: &Path) -> SourceRoots {
         self.0.iter_mut().for_each(|directories| Arc::make_mut(directories).real.push(real(directory)));
         self
     }
 
-    /// Returns the directories of the projects to which the named paths belong.
+    /// Returns the root directories of the projects that contain the paths on the command line.
     pub fn projects(&self) -> &[PathBuf] {
         self.0.as_ref().map_or(&[], |directories| &directories.projects)
     }

@@ -1,5 +1,5 @@
-//! The exports of files other than their modules. Each file is summarised when another file first needs it, and the
-//! result is cached.
+//! Per-file summaries: the facts that an analysis exports from one file to others, apart from module declarations. Each
+//! file is summarised when another file first needs it, and the result is cached.
 
 use std::cell::Cell;
 use std::collections::HashMap;
@@ -74,7 +74,7 @@ pub struct FileSummaries<S> {
 struct Limited<S> {
     /// The summary, or `None` if the file cannot be read.
     summary: Option<Arc<S>>,
-    /// The lookup depth that it needed, or `None` if it reached the limit.
+    /// The lookup depth that the computation needed, or `None` if it reached the limit.
     depth: Option<u8>,
 }
 
@@ -102,7 +102,7 @@ pub struct SummaryLookup<'s, S> {
     asks: Option<FileDependencies<'s>>,
     /// The configuration of the requesting file, or `None` for the primary one.
     configuration: Option<&'s Configuration>,
-    /// The component of the requesting file, once it is known.
+    /// The requesting file's strongly connected component in the dependency graph, once it is known.
     ring: Option<SccId>,
     /// The remaining lookup depth within the requesting file's cycle.
     files: u8,
@@ -131,7 +131,7 @@ impl<'s, S> SummaryLookup<'s, S> {
     }
 
     /// Returns the lookup for a file in a configuration. Summaries describe the primary configuration of their files,
-    /// so those of files that the configuration [affects](Project::is_affected) are not available.
+    /// so a file that the configuration [affects](Project::is_affected) has no summary in this lookup.
     #[must_use]
     pub fn in_configuration(&self, configuration: &'s Configuration) -> Self {
         SummaryLookup { configuration: Some(configuration), ..self.inner(self.ring, self.files) }
@@ -186,7 +186,7 @@ impl<'s, S> SummaryLookup<'s, S> {
         });
     }
 
-    /// Returns the summary without a depth limit.
+    /// Returns a file's summary, computed without a depth limit.
     fn whole(&self, file: &Path, ring: SccId, view: Option<&FileView<'_>>) -> StampedSummary<S> {
         let cell = {
             let mut whole = self.known.whole.lock().unwrap_or_else(PoisonError::into_inner);
@@ -203,7 +203,7 @@ impl<'s, S> SummaryLookup<'s, S> {
         found.clone()
     }
 
-    /// Returns the summary with a depth limit.
+    /// Returns a file's summary, computed with a depth limit.
     fn limited(&self, file: &Path) -> Option<Arc<S>> {
         let Some(files) = self.files.checked_sub(1) else {
             limits::report!(MAX_SUMMARY_DEPTH);

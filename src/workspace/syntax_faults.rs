@@ -12,14 +12,16 @@ use crate::diagnostics::{Rule, rules};
 use crate::source::{Span, is_name_byte};
 use crate::syntax::{StatementId, StatementKind, Tree, UnitId, UnitKind};
 
-/// A file is probably not Fortran if it has this many unparsed statements, and they are a third of all.
+/// The number of unparsed statements from which a file is probably not Fortran, provided that they are at least a third
+/// of its statements.
 const MANY_UNPARSED: usize = 10;
-/// In a file with more unparsed statements, none is tested for being deliberate. Each test reads the whole text.
+/// The maximum number of unparsed statements in a file for which deliberate errors are looked for. The limit exists
+/// because each test reads the whole file.
 const MAX_DELIBERATE: usize = 100;
-/// The number of consecutive words that shows a line to be a sentence. Few statements have that many.
+/// The number of consecutive words that marks a line as English prose. Few statements have that many.
 const WORDS_OF_A_SENTENCE: usize = 4;
 
-/// A statement that does not parse or does not nest.
+/// A statement that cannot be parsed, or that leaves a construct unbalanced.
 pub(super) struct SyntaxFault {
     pub(super) rule: &'static Rule,
     pub(super) span: Span,
@@ -27,7 +29,7 @@ pub(super) struct SyntaxFault {
     pub(super) excuse: Option<SyntaxExcuse>,
 }
 
-/// The reason why a fault is probably not a mistake of its own.
+/// The reason why a syntax error is probably deliberate or a consequence of another problem.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum SyntaxExcuse {
     Deliberate,
@@ -40,7 +42,7 @@ pub(super) enum SyntaxExcuse {
 }
 
 impl SyntaxExcuse {
-    /// Returns the remark that explains the excuse.
+    /// Returns the explanation that is shown with the finding.
     pub(super) fn remark(self) -> &'static str {
         match self {
             SyntaxExcuse::Deliberate => {
@@ -90,16 +92,16 @@ pub(super) fn syntax_faults(tree: &Tree, is_included: &dyn Fn() -> bool) -> Vec<
     faults
 }
 
-/// Returns whether all unparsed statements are in included files and are meant to stop the compiler. They then say
-/// nothing about the source form.
+/// Returns whether all unparsed statements are in included files and are meant to stop the compiler. Such statements
+/// are not evidence about the source form.
 pub(super) fn fails_only_by_design(tree: &Tree) -> bool {
     let unparsed: Vec<Span> = tree.not_understood().map(|(span, _)| span).collect();
     let is_deliberate = |&span: &Span| !tree.source.texts.in_root(span) && stops_compiler(tree, span);
     unparsed.len() <= MAX_DELIBERATE && unparsed.iter().all(is_deliberate)
 }
 
-/// Returns whether an unparsed statement in a preprocessor branch or an included file is a sentence or has the
-/// placeholder `???`. Authors write these in place of `#error`.
+/// Returns whether an unparsed statement in a preprocessor branch or an included file is English prose or has the
+/// placeholder `???`. Authors write such lines in place of `#error`.
 fn stops_compiler(tree: &Tree, span: Span) -> bool {
     let texts = &tree.source.texts;
     let code = texts.bytes(span).split(|byte| b"'\"!".contains(byte)).next().unwrap_or_default();
@@ -113,7 +115,7 @@ fn is_sentence(text: &[u8]) -> bool {
     phrases.any(|it| it.split(|&byte| byte == b' ').filter(|word| !word.is_empty()).count() >= WORDS_OF_A_SENTENCE)
 }
 
-/// Returns whether a text leaves a conditional of the preprocessor open.
+/// Returns whether `text` ends inside a preprocessor conditional.
 fn ends_in_branch(text: &[u8]) -> bool {
     let directives = text.split(|&byte| byte == b'\n').filter_map(|line| line.trim_ascii_start().strip_prefix(b"#"));
     let change = |name: &[u8]| i64::from(name.starts_with(b"if")) - i64::from(name.starts_with(b"endif"));
@@ -132,7 +134,7 @@ fn unparsed_statements(tree: &Tree) -> Vec<(StatementId, &str)> {
     found
 }
 
-/// Returns each fault of nesting with the statement at which it is reported.
+/// Returns each nesting error with the statement at which it is reported.
 fn unbalanced_statements(tree: &Tree) -> Vec<(Span, &str, StatementId)> {
     if tree.unbalanced.is_empty() {
         return Vec::new();

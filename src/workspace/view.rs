@@ -13,8 +13,8 @@ use crate::names::{self, Resolved};
 use crate::source::{BranchModel, BranchScope, Configuration, SourceText, SourceTexts, Span, is_conditional_line};
 use crate::syntax::Tree;
 
-/// A file of a project, or a text that stands for one, in one configuration. Its tree and its names are computed on
-/// first use, and clones share them.
+/// A file of a project, or a buffer that replaces it, in one preprocessor configuration. The syntax tree and the
+/// resolved names are computed on first use, and clones share them.
 #[derive(Clone, Debug)]
 pub struct FileView<'p> {
     project: &'p Project,
@@ -38,12 +38,12 @@ impl Project {
     ///
     /// # Errors
     ///
-    /// When it can't be read.
+    /// When the file can't be read.
     pub fn read(&self, path: &Path) -> io::Result<FileView<'_>> {
         Ok(self.view(path, self.options().files.read(path)?))
     }
 
-    /// Returns the view of a text that is called `path`, in its primary configuration.
+    /// Returns a view, in the primary configuration, that treats `bytes` as the contents of the file `path`.
     pub fn view(&self, path: &Path, bytes: impl Into<Vec<u8>>) -> FileView<'_> {
         let data = ViewData { path: path.to_path_buf(), bytes: Arc::new(bytes.into()), ..ViewData::default() };
         FileView { project: self, data: Arc::new(data) }
@@ -51,17 +51,17 @@ impl Project {
 }
 
 impl<'p> FileView<'p> {
-    /// Returns the project whose modules it sees.
+    /// Returns the project whose modules the file sees.
     pub fn project(&self) -> &'p Project {
         self.project
     }
 
-    /// Returns the path as it was named or found.
+    /// Returns the file's path, as the user gave it or as file discovery found it.
     pub fn path(&self) -> &Path {
         &self.data.path
     }
 
-    /// Returns its bytes.
+    /// Returns the file's contents.
     pub fn bytes(&self) -> &[u8] {
         &self.data.bytes
     }
@@ -71,13 +71,14 @@ impl<'p> FileView<'p> {
         &self.data.configuration
     }
 
-    /// Returns its syntax tree, in the layout that parses best.
+    /// Returns the file's syntax tree, in the source form and line length that parse best.
     pub fn tree(&self) -> &Tree {
         let parse = || reading::parse_in(self.path(), self.bytes(), self.project.options(), self.configuration());
         self.data.tree.get_or_init(|| tracing::debug_span!("parse").in_scope(parse))
     }
 
-    /// Returns the view of a build with OpenMP, if the file has directives and such a build reads other text.
+    /// Returns the view of the file as compiled with OpenMP. Returns `None` unless the file has directives and also
+    /// uses `!$` lines or `_OPENMP`.
     pub fn with_openmp(&self) -> Option<FileView<'p>> {
         let source = &self.tree().source;
         let has_sentinel = || source.comments.iter().any(|one| is_conditional_line(source.texts.bytes(one.span)));
@@ -86,7 +87,7 @@ impl<'p> FileView<'p> {
         differs.then(|| self.in_configuration(Configuration { has_openmp: true, ..self.configuration().clone() }))
     }
 
-    /// Returns its resolved names.
+    /// Returns the file's resolved names.
     pub fn names(&self) -> &Resolved {
         self.data.names.get_or_init(|| {
             let (tree, index) = (self.tree(), self.project.index_in(self.configuration()));
@@ -94,7 +95,7 @@ impl<'p> FileView<'p> {
         })
     }
 
-    /// Returns its text and the included texts.
+    /// Returns the source text of the file and of the files that it includes.
     pub fn texts(&self) -> &SourceTexts {
         &self.tree().source.texts
     }
@@ -114,8 +115,9 @@ impl<'p> FileView<'p> {
         views.map(|data| FileView { project: self.project, data: Arc::clone(data) }).collect()
     }
 
-    /// Returns further views that also activate the branches of headers that have only declarations. A view is omitted
-    /// if it includes a file that is not among [`FileView::all_texts`], so cached results need no further inputs.
+    /// Returns additional views that also activate the preprocessor branches of headers that contain only declarations.
+    /// A view is omitted if it includes a file that is not among [`FileView::all_texts`], so cached results need no
+    /// further inputs.
     pub fn declaration_configurations(&self) -> Vec<FileView<'p>> {
         let limit = self.project.options().max_configurations;
         if limit == 0 || !self.configuration().is_primary() || self.tree().source.inactive.is_empty() {
@@ -137,7 +139,7 @@ impl<'p> FileView<'p> {
         }
     }
 
-    /// Returns the conditions of the file's branches.
+    /// Returns the conditions of the file's preprocessor branches.
     pub(super) fn branch_model(&self) -> &BranchModel {
         let form = self.tree().source.form;
         self.data
@@ -168,7 +170,8 @@ impl<'p> FileView<'p> {
         self.texts().all().iter().any(|text| text.path == path && is_active(text))
     }
 
-    /// Returns the number of statements in all configurations. A statement that is in several counts once.
+    /// Returns the number of statements in all configurations. A statement that is in several configurations counts
+    /// once.
     pub fn statement_count(&self) -> usize {
         let views = self.configurations();
         let mut count = self.tree().statements.len();
@@ -194,13 +197,13 @@ impl<'p> FileView<'p> {
         front_end::findings(self.tree(), self.names(), self.project)
     }
 
-    /// Returns whether a text that differs from the file in comments has the same statements in every configuration,
-    /// when it is read in the same form. The value of `__LINE__` may differ.
+    /// Returns whether `edited`, a copy of the file with changed comments, has the same statements in every
+    /// configuration when it is read in the same source form. The value of `__LINE__` may differ.
     pub fn is_same_program(&self, edited: &[u8]) -> bool {
         self.has_same_statements(self.project, edited)
     }
 
-    /// Returns the same for an edited text of a file that this one includes.
+    /// Like `is_same_program`, but `edited` replaces the contents of the file `included`, which this file includes.
     pub fn is_same_program_with(&self, included: &Path, edited: &[u8]) -> bool {
         self.has_same_statements(&self.project.with_text(included, edited), self.bytes())
     }

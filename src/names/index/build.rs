@@ -15,18 +15,20 @@ use crate::names::namesakes::{BuildTargets, ModuleNames};
 use crate::names::symbol::{BaseType, Bounds, DerivedTypeTable, SymbolKind, SymbolType, TypeId};
 
 impl ModuleIndex {
-    /// Indexes these modules.
+    /// Builds the index of these modules.
     pub fn new(summaries: impl IntoIterator<Item = ModuleSummary>) -> Self {
         ModuleIndex::with_targets(summaries.into_iter().collect(), None)
     }
 
-    /// Indexes these modules. The targets of a build decide between modules of one name.
+    /// Builds the index of these modules. If several modules have the same name, the build's `targets` decide which is
+    /// used.
     pub fn with_targets(summaries: Vec<ModuleSummary>, targets: Option<Arc<dyn BuildTargets>>) -> Self {
         let own = build(None, summaries, targets);
         ModuleIndex { base: None, own: Arc::new(own), user: PathBuf::new() }
     }
 
-    /// Returns this index as the file `user` sees it. The file's own modules go on top and hide those of the same name.
+    /// Returns this index as the file `user` sees it. The file's own modules form a second layer and hide other modules
+    /// of the same name.
     pub(in crate::names) fn seen_from(&self, user: &Path, summaries: Vec<ModuleSummary>) -> Self {
         let user = user.to_path_buf();
         if summaries.is_empty() {
@@ -38,7 +40,7 @@ impl ModuleIndex {
     }
 }
 
-/// Indexes modules on top of a layer.
+/// Builds an index layer for `summaries`, on top of the layer `base` if there is one.
 fn build(base: Option<&Layer>, mut summaries: Vec<ModuleSummary>, targets: Option<Arc<dyn BuildTargets>>) -> Layer {
     let mut layer = Layer {
         first_module: base.map_or(0, |base| base.modules.len() as u32),
@@ -107,7 +109,8 @@ fn link(base: Option<&Layer>, layer: &mut Layer, at: usize, summary: &ModuleSumm
     entry.is_open |= host == Some(None);
 }
 
-/// The modules that are copies of each other: they have the same statements, and so have the modules that they use.
+/// The groups of identical modules. Two modules are copies if they have the same statements and the modules that they
+/// use are copies too.
 #[derive(Default)]
 struct ModuleCopies {
     by_content: FxHashMap<(u64, Vec<u32>), u32>,
@@ -129,8 +132,9 @@ impl ModuleCopies {
     }
 }
 
-/// Fills in a tie whose members are resolved. A tie of copies exports all of one copy; any other tie exports the data
-/// on which its members agree.
+/// Computes the exports of a tie: a stand-in for several equally near modules with the same name. These modules must be
+/// resolved already. If they are all copies, the tie exports everything in one copy. Otherwise it exports only the
+/// variables and constants on which they agree.
 fn resolve_tie(layer: &mut Layer, at: usize, copies: &mut ModuleCopies) {
     let tied = layer.modules[at].tied.clone();
     let members: Vec<&ModuleEntry> = tied.iter().map(|id| &layer.modules[(id - layer.first_module) as usize]).collect();
@@ -195,7 +199,8 @@ fn enter(layer: &mut Layer, summary: &mut ModuleSummary) -> ModuleEntry {
     }
 }
 
-/// Sorts the modules of a layer so that used modules come first, and records cycles at their members.
+/// Sorts the modules of a layer so that used modules come first, and records each USE cycle in the entries of its
+/// modules.
 fn dependency_order(layer: &mut Layer) -> Vec<usize> {
     let mut graph: DiGraph<(), ()> = DiGraph::with_capacity(layer.modules.len(), 0);
     for _ in &layer.modules {
@@ -295,7 +300,7 @@ fn resolve_type_in(
     )
 }
 
-/// The environment inside a module.
+/// The environment for resolving declarations inside a module.
 struct ModuleView<'a> {
     tables: Tables<'a>,
     module: u32,

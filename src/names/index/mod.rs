@@ -27,11 +27,11 @@ use super::symbol::{DerivedTypeTable, SymbolKind, TypeId};
 pub struct ModuleIndex {
     base: Option<Arc<Layer>>,
     own: Arc<Layer>,
-    /// The file from which modules are looked up by name.
+    /// The file whose USE statements are being resolved. Its location decides between modules with the same name.
     user: PathBuf,
 }
 
-/// Modules that were indexed together. Their ids continue from the layer below.
+/// A set of modules that were indexed together. Their ids follow those of the layer below.
 #[derive(Debug, Default)]
 struct Layer {
     first_module: u32,
@@ -45,8 +45,8 @@ struct Layer {
 /// The location of an external function.
 #[derive(Debug)]
 struct ExternalFile {
-    /// Its file. This is `None` if its body needs no analysis, or if several files have different functions of this
-    /// name.
+    /// The file that defines the function. This is `None` if the function's body needs no analysis, or if several files
+    /// have different functions of this name.
     file: Option<PathBuf>,
     /// The fingerprint of the first definition.
     fingerprint: u64,
@@ -56,9 +56,9 @@ struct ExternalFile {
 #[derive(Debug)]
 struct ModuleEntry {
     name: String,
-    /// Its file; empty for a tie of modules that differ.
+    /// The file that defines the module. It is empty for a tie between modules that differ.
     file: PathBuf,
-    /// For a tie, the modules that are equally near; otherwise empty.
+    /// For a tie (see the module comment), the ids of the equally near modules; otherwise empty.
     tied: Vec<u32>,
     host: Option<u32>,
     uses: Vec<(DeclaredUse<String>, UseTarget)>,
@@ -66,9 +66,9 @@ struct ModuleEntry {
     symbols: Vec<SharedSymbol>,
     by_name: FxHashMap<String, u32>,
     is_open: bool,
-    /// The cycle that starts at this module, if it is the cycle's first: `a -> b -> a`.
+    /// The USE cycle as text (`a -> b -> a`), if this module is the first in a cycle.
     ring: Option<String>,
-    /// The modules of its cycle, if it is in one.
+    /// The modules in the same USE cycle as this module, if there is such a cycle.
     ring_members: Vec<u32>,
     types_from: u32,
 }
@@ -76,11 +76,11 @@ struct ModuleEntry {
 /// A symbol of a module.
 #[derive(Clone, Debug)]
 pub struct SharedSymbol {
-    /// Its name in the module.
+    /// The symbol's name in the module.
     pub name: String,
-    /// Its resolved properties.
+    /// The symbol's resolved properties.
     pub facts: EntityProperties,
-    /// Its attributes.
+    /// The symbol's attributes.
     pub properties: Properties,
 }
 
@@ -107,7 +107,7 @@ impl UseTarget {
 pub enum LookUp<'a> {
     /// A symbol of the module with this id.
     Symbol(u32, &'a SharedSymbol),
-    /// A name of an external module, and its value if it is a known constant.
+    /// A name from a known external module, with its value if it is a known constant.
     External(Option<i64>),
     /// Not found, but a used module is missing, so the name may exist.
     Doubtful,
@@ -134,11 +134,11 @@ impl LookUp<'_> {
 pub(super) enum NameSource<'a> {
     /// A module of the project.
     Module {
-        /// The module.
+        /// The module's id.
         id: u32,
-        /// Its own symbol of that name.
+        /// The symbol with the requested name that the module itself declares, if any.
         own: Option<&'a SharedSymbol>,
-        /// Whether it may declare names that were not seen.
+        /// Whether the module may declare names that were not seen.
         is_open: bool,
     },
     /// A library module: its description, the name in that module, and the module's name.
@@ -147,7 +147,7 @@ pub(super) enum NameSource<'a> {
     Missing(&'a str),
 }
 
-/// A view of an index that may still be under construction.
+/// A read-only view of a module index, which may still be under construction.
 #[derive(Clone, Copy)]
 pub(super) struct Tables<'a> {
     base: Option<&'a Layer>,
@@ -173,8 +173,8 @@ impl<'a> Tables<'a> {
         external_module(name).map_or(UseTarget::Missing, UseTarget::External)
     }
 
-    /// Visits the possible sources of a name that users of a module see, nearest first, until `visit` breaks. With
-    /// `host_view`, private names are visible too, as they are to a submodule.
+    /// Calls `visit` with each module that may supply a name to the users of a module, nearest first, until `visit`
+    /// breaks. With `host_view`, private names are visible too, as they are to a submodule.
     pub(super) fn visit_sources<B>(
         self,
         module: u32,
@@ -244,12 +244,13 @@ impl ModuleIndex {
         self.tables().target(name, &self.user)
     }
 
-    /// Looks a name up as a user of the module sees it (`host_view`: as its submodules do).
+    /// Looks a name up among a module's public names. With `host_view`, private names are visible too, as they are to a
+    /// submodule.
     pub(super) fn find<'a>(&'a self, module: u32, name: &'a str, host_view: bool) -> LookUp<'a> {
         self.tables().find(module, name, host_view)
     }
 
-    /// Returns the symbol of a name that a module declares itself.
+    /// Returns the symbol that a module itself declares with this name, ignoring imported names.
     pub(super) fn own_symbol(&self, module: u32, name: &str) -> Option<&SharedSymbol> {
         let entry = self.tables().module(module)?;
         entry.symbols.get(*entry.by_name.get(name)? as usize)
@@ -304,8 +305,8 @@ impl ModuleIndex {
         self.tables().module(id).map(|entry| entry.name.as_str())
     }
 
-    /// Returns the cycle of modules whose alphabetically first member is `user`, if `used` is in it. A cycle may close
-    /// in the layer below, through modules of other files.
+    /// Returns the USE cycle that contains the module `used` and whose alphabetically first member is the module
+    /// `user`, as text. The cycle may pass through modules of other files, in the layer below.
     pub(super) fn ring(&self, user: &str, used: &str) -> Option<&str> {
         [Some(&self.own), self.base.as_ref()].into_iter().flatten().find_map(|layer| {
             let at = |name: &str| layer.names.find(name, &self.user);
@@ -314,7 +315,8 @@ impl ModuleIndex {
         })
     }
 
-    /// Returns the file of a module of the project; `None` also if several different modules are equally near.
+    /// Returns the file that defines a module. Returns `None` if the project has no such module, or if several
+    /// different modules with this name are equally near.
     pub(super) fn file_of_module(&self, module: &str) -> Option<&Path> {
         let tables = self.tables();
         let file = &tables.module(tables.module_named(module, &self.user)?)?.file;

@@ -43,7 +43,7 @@ fn resolve_in(tree: Tree, index: &ModuleIndex) -> Case {
 }
 
 impl Case {
-    /// The last assignment whose source text contains a pattern.
+    /// Returns the last assignment whose source text contains a pattern.
     fn assignment(&self, pattern: &str) -> (StatementId, &Expression) {
         let contains = |statement: &Statement| {
             String::from_utf8_lossy(self.tree.source.texts.bytes(statement.span)).contains(pattern)
@@ -56,7 +56,7 @@ impl Case {
         }
     }
 
-    /// The classes of the reference that an assignment `pattern` has on its right side.
+    /// Returns the part classes of the reference on the right side of the assignment that contains `pattern`.
     fn classes(&self, pattern: &str) -> Vec<PartClass> {
         let (id, value) = self.assignment(pattern);
         match &value.kind {
@@ -67,20 +67,20 @@ impl Case {
         }
     }
 
-    /// The class of a single part.
+    /// Like `classes`, for a reference with a single part.
     fn class(&self, pattern: &str) -> PartClass {
         let classes = self.classes(pattern);
         assert_eq!(classes.len(), 1, "{pattern}");
         classes[0]
     }
 
-    /// The value of an assignment's right side.
+    /// Returns the constant value of the right side of the assignment that contains `pattern`.
     fn value(&self, pattern: &str) -> Option<i64> {
         let (id, value) = self.assignment(pattern);
         self.resolved.constant(&self.tree, id, value)
     }
 
-    /// The symbol that a name means in the statement that contains a pattern.
+    /// Returns the symbol of `name` in the statement that contains `pattern`.
     fn symbol(&self, pattern: &str, name: &str) -> &Symbol {
         let (id, _) = self.assignment(pattern);
         let name = self.tree.names.get(name).expect("the name occurs");

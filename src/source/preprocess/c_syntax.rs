@@ -73,7 +73,7 @@ impl Prescanner<'_> {
         line
     }
 
-    /// Returns whether the first character of a line makes it a comment.
+    /// Returns whether the first character of a line makes the line a comment.
     pub(super) fn begins_as_comment(&self, line: &[u8]) -> bool {
         match self.form {
             SourceForm::Fixed => matches!(line.first(), Some(b'c' | b'C' | b'*' | b'd' | b'D' | b'!')),
@@ -81,8 +81,8 @@ impl Prescanner<'_> {
         }
     }
 
-    /// Reports a line of code that a backslash joins to a comment, and returns whether this is one. It is never
-    /// intended, and compilers differ.
+    /// Handles a line that a trailing backslash joins to the comment above it. If the line is code, reports it and
+    /// returns true. Losing code in this way is never intended, and compilers treat it differently.
     pub(in crate::source) fn is_lost_in_comment(&mut self, line: &[u8], offset: u32) -> bool {
         let is_lost = first_nonblank(line).is_some() && !self.begins_as_comment(line);
         if is_lost {
@@ -92,8 +92,8 @@ impl Prescanner<'_> {
         is_lost
     }
 
-    /// Removes a trailing backslash from a line of code and returns whether there was one. The next line then continues
-    /// this one directly, whatever its columns.
+    /// Removes a trailing backslash from a line of code and returns whether there was a backslash. The next line then
+    /// continues this line directly, whatever its columns.
     pub(in crate::source) fn splice<'l>(&self, text: &'l [u8]) -> (&'l [u8], bool) {
         match text.strip_suffix(b"\\") {
             Some(head) if self.preprocessor.is_used => (head, true),

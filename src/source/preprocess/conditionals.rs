@@ -1,4 +1,4 @@
-//! `#if`, `#ifdef`, `#ifndef`, `#elif`, `#else`, `#endif`.
+//! Preprocessor conditionals: `#if`, `#ifdef`, `#ifndef`, `#elif`, `#else` and `#endif`.
 
 use super::expression::evaluate;
 use super::identifier::{is_word_byte, split_word};
@@ -6,16 +6,16 @@ use crate::source::prescan::{Prescanner, ScanFrame};
 use crate::source::prescanned::{SourceForm, SourceNote};
 use crate::source::span::Span;
 
-/// Columns before the statement field of a line of fixed form.
+/// The number of columns before the statement field of a fixed-form line.
 const STATEMENT_FIELD: usize = 6;
 
-/// An open conditional.
+/// A preprocessor conditional whose `#endif` has not been reached yet.
 pub(in crate::source) struct Conditional {
-    /// The span of the line that opened it.
+    /// The span of the line that opened the conditional.
     span: Span,
     /// Whether the enclosing lines are active.
     parent_active: bool,
-    /// Whether one of its branches has already been active.
+    /// Whether one of the conditional's branches has already been active.
     taken: bool,
     active: bool,
     /// Whether no `#elif` or `#else` has been seen.
@@ -39,7 +39,8 @@ pub(super) fn is_character_constant(line: &[u8]) -> bool {
 }
 
 impl Prescanner<'_> {
-    /// Processes a conditional directive, and returns whether it was one. `next_line` is the offset after it.
+    /// Processes a directive if it is a conditional such as `#if` or `#endif`, and returns whether it was. `next_line`
+    /// is the offset of the line after the directive.
     pub(super) fn conditional(&mut self, name: &[u8], rest: &[u8], span: Span, next_line: u32) -> bool {
         let was_skipping = self.preprocessor.is_skipping();
         match name {
@@ -77,8 +78,8 @@ impl Prescanner<'_> {
         true
     }
 
-    /// Processes a line in a branch that is only a character constant, and returns whether it was one. Such a line is
-    /// not a statement. It is meant to stop the compiler with a message, like `#error`.
+    /// Handles a line inside an `#if` branch if it holds only a character constant, and returns whether it did. Such a
+    /// line is not a statement. It is meant to stop the compiler with a message, like `#error`.
     pub(super) fn stops_compiler(&mut self, line: &[u8], offset: u32) -> bool {
         let Some(conditional) = self.preprocessor.conditionals.last() else { return false };
         let text = line.trim_ascii();
@@ -117,7 +118,7 @@ impl Prescanner<'_> {
         (is_name && in_branch).then(|| String::from_utf8_lossy(inside).into_owned())
     }
 
-    /// Closes the conditionals that a text leaves open.
+    /// Closes the conditionals that are still open at the end of a file.
     pub(in crate::source) fn close_conditionals(&mut self, frame: &ScanFrame) {
         let end = frame.base + frame.bytes.len() as u32;
         let was_skipping = self.preprocessor.is_skipping();
@@ -131,12 +132,12 @@ impl Prescanner<'_> {
         }
     }
 
-    /// Returns whether the current text has opened a conditional that is still open.
+    /// Returns whether the current file has opened a conditional that is still open.
     fn has_open_conditional(&self) -> bool {
         self.preprocessor.conditionals.len() > self.conditionals_before
     }
 
-    /// Returns whether a directive begins a branch of a conditional that is itself in active code.
+    /// Returns whether a directive begins a branch of a conditional whose surrounding code is active.
     fn is_branch_of_program(&self, name: &[u8]) -> bool {
         matches!(name, b"elif" | b"else")
             && self.preprocessor.conditionals.last().is_some_and(|last| last.parent_active)

@@ -1,9 +1,9 @@
 //! Macro expansion.
 //!
 //! A macro is not expanded inside its own expansion. The expanded text is rescanned with that macro and the enclosing
-//! ones hidden. A name that is encountered while hidden gets a [`HIDDEN`] mark and is never expanded afterwards.
-//! [`USE_LIMIT`] limits the size of one expansion, the table's fuel limits the total for a file, and [`DEPTH_LIMIT`]
-//! limits nesting.
+//! macros hidden. A name that is encountered while hidden gets a [`HIDDEN`] mark and is never expanded afterwards.
+//! [`USE_LIMIT`] limits the size of one expansion, a budget in the macro table (its *fuel*) limits the total for a
+//! file, and [`DEPTH_LIMIT`] limits nesting.
 
 use std::rc::Rc;
 
@@ -21,11 +21,11 @@ const HIDDEN: u8 = 0x01;
 /// The reason why a macro use cannot be expanded.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum ExpansionError {
-    /// The text ends inside the argument list, which has been scanned this far.
+    /// The text ends inside the argument list. The value holds the state of the scan so far.
     Incomplete(ArgumentScan),
     /// The name of a function-like macro has no arguments, so it is not expanded.
     NotACall,
-    /// It would become too large.
+    /// The expansion would be too large.
     TooLarge,
     /// The number of arguments is wrong.
     ArgumentCount,
@@ -38,19 +38,19 @@ pub(super) struct ArgumentScan {
     depth: u32,
 }
 
-/// The end of an argument list in a text.
+/// The position at which a macro's argument list ends, relative to the scanned text.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum ListEnd {
-    /// Before this index.
+    /// The list ends just before this index.
     Before(usize),
-    /// Possibly in later text.
+    /// The list does not end in this text, but may end on a later line.
     Further,
     /// There is no argument list.
     Missing,
 }
 
 impl ArgumentScan {
-    /// Continues the scan in the following text.
+    /// Continues scanning the argument list in the next piece of text.
     pub fn read(&mut self, text: &[u8]) -> ListEnd {
         let mut at = 0;
         if self.depth == 0 {
@@ -75,7 +75,7 @@ impl ArgumentScan {
     }
 }
 
-/// The expansion of a text.
+/// The result of expanding the macros in a piece of text.
 struct Expanded {
     text: Vec<u8>,
     /// The index of a function-like macro's name whose arguments continue after the text.
@@ -84,9 +84,10 @@ struct Expanded {
 
 /// The expansion of a macro use.
 struct ExpandedUse {
-    /// The text. It has an open use only if the arguments do not end in the text around this use.
+    /// The expanded text. Its `open` field is set only if it ends in a macro call whose arguments do not end in the
+    /// surrounding text either.
     expanded: Expanded,
-    /// The index after the arguments.
+    /// The index in the original text after the macro's arguments.
     behind: usize,
 }
 
@@ -146,7 +147,7 @@ impl MacroTable {
     }
 
     /// Expands the macro whose name ends at `name_end`, and returns the result with the index after its arguments. If
-    /// `may_go_on` is set, more text may follow, and a use that needs it is reported as incomplete.
+    /// `may_go_on` is set, more text may follow, and a macro use that needs more text is reported as incomplete.
     pub fn expand_use(
         &mut self,
         definition: &Rc<Macro>,
@@ -240,8 +241,8 @@ impl MacroExpansion<'_> {
         Ok(Expanded { text: out, open })
     }
 
-    /// Like [`MacroTable::expand_use`]. If the expansion ends inside another use, that use takes its remaining
-    /// arguments from the text after this one.
+    /// Like [`MacroTable::expand_use`]. If the expansion ends inside the argument list of another macro, that macro
+    /// takes its remaining arguments from the text after the first macro use.
     fn expand_use(
         &mut self,
         definition: &Rc<Macro>,

@@ -50,7 +50,7 @@ struct ConditionParser<'t> {
     depth: u32,
 }
 
-/// Binary operators with their precedence; longer ones first.
+/// The binary operators with their precedence. Longer operators come first.
 const OPERATORS: [(&[u8], u8); 18] = [
     (b"||", 1),
     (b"&&", 2),

@@ -19,7 +19,8 @@ use crate::source::prescan::{Continuation, Prescanner, ScanFrame};
 const INLINE: [(&[u8], &[u8]); 3] = [(b"${", b"}$"), (b"@{", b"}@"), (b"#{", b"}#")];
 
 impl Prescanner<'_> {
-    /// Processes a directive of fypp or pFUnit with its continuation lines, and returns whether the line was one.
+    /// Processes a line if it is a fypp or pFUnit directive, including its continuation lines, and returns whether it
+    /// was.
     pub(super) fn foreign_directive(&mut self, line: &[u8], offset: u32, bytes: &[u8], frame: &mut ScanFrame) -> bool {
         let Some(first) = first_nonblank(line) else { return false };
         let (fypp, pfunit) = (self.preprocessor.is_fypp, self.preprocessor.is_pfunit);
@@ -65,7 +66,7 @@ impl Prescanner<'_> {
         }
     }
 
-    /// Replaces each text that fypp evaluates in a line of code by a name of the same length.
+    /// Replaces each inline fypp expression, such as `${kind}$`, in a line of code by a name of the same length.
     pub(in crate::source) fn with_names_for_inline<'l>(&mut self, line: Cow<'l, [u8]>) -> Cow<'l, [u8]> {
         self.cooker.line_hides = false;
         if !self.preprocessor.is_fypp || self.begins_as_comment(&line) {
@@ -86,8 +87,8 @@ impl Prescanner<'_> {
     }
 }
 
-/// Returns the range of the next text that fypp evaluates, including its delimiters. An inline conditional extends to
-/// the last delimiter of the line.
+/// Returns the range of the next inline fypp expression, including its delimiters. An inline conditional extends to the
+/// last delimiter of the line.
 fn inline(line: &[u8], from: usize) -> Option<(usize, usize)> {
     let rest = &line[from..];
     let candidates = INLINE.iter().filter_map(|(open, close)| memmem::find(rest, open).map(|at| (at, *close)));

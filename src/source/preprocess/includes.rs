@@ -12,13 +12,13 @@ use crate::source::span::Span;
 
 /// The maximum nesting depth of included files.
 const DEPTH_LIMIT: usize = 64;
-/// The maximum number of bytes, and of texts, that one file includes. Without a limit, files that each include the next
-/// one twice would grow exponentially.
+/// The limits on the total bytes and files that one file may include. Without a limit, files that each include the
+/// next file twice would grow exponentially.
 const BYTE_LIMIT: usize = 8 << 20;
 const TEXT_LIMIT: usize = 10_000;
 
 impl Prescanner<'_> {
-    /// Opens the files that INCLUDE lines have requested. The current frame is on the stack.
+    /// Opens the files that INCLUDE lines have requested. The frame of the including file must be on the stack.
     pub(in crate::source) fn open_includes(&mut self) {
         let asked = std::mem::take(&mut self.cooker.includes);
         for (name, span) in asked.into_iter().rev() {
@@ -78,7 +78,7 @@ impl Prescanner<'_> {
         }
     }
 
-    /// Reports a file that is not included, once per file.
+    /// Reports that a file could not be included. Each file name is reported once.
     fn not_included(&mut self, file: String, span: Span, obstacle: IncludeObstacle) {
         if obstacle != IncludeObstacle::IncludesItself {
             self.preprocessor.missing_includes.push((span, file.clone()));
@@ -89,14 +89,14 @@ impl Prescanner<'_> {
     }
 }
 
-/// The files that were read already, or the reasons why they cannot be included.
+/// A cache of included files by path: the contents, or the reason why the file cannot be included.
 pub(super) type KnownTexts = HashMap<PathBuf, Result<Rc<Vec<u8>>, IncludeObstacle>>;
 
 /// An included file.
 pub(super) struct IncludedText {
     pub path: PathBuf,
     pub bytes: Rc<Vec<u8>>,
-    /// See [`HeaderChoice::rivals`].
+    /// The other files with the same name but different contents. See [`HeaderChoice::rivals`].
     pub rivals: Vec<PathBuf>,
 }
 

@@ -7,7 +7,7 @@ use memchr::memmem;
 use crate::source::SourceForm;
 use crate::source::form::form_of_extension;
 
-/// A placeholder for an unknown statement that a directive generates.
+/// A placeholder for an unknown statement that a fypp or pFUnit directive generates.
 pub const HIDDEN_STATEMENT: &[u8] = b"__hidden__";
 
 /// Returns whether a file is fypp input, judging by its name or by a line that begins with `#:`.

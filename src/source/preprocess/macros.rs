@@ -12,11 +12,11 @@ use crate::source::classes::{first_nonblank, trim_end};
 pub(super) enum BodyPiece {
     /// Literal text.
     Text(Vec<u8>),
-    /// The argument of this index, expanded.
+    /// The argument at this index, with its macros expanded.
     Argument(usize),
-    /// The argument of this index as it was written, because it is pasted to its neighbour.
+    /// The argument at this index, unexpanded because it is pasted to a neighbouring token.
     Verbatim(usize),
-    /// The argument of this index as a character constant.
+    /// The argument at this index, converted to a character constant.
     Quoted(usize),
 }
 
@@ -141,7 +141,8 @@ pub(super) struct MacroTable {
     macros: HashMap<Vec<u8>, Rc<Macro>>,
     /// The macros that have a value in conditions only, and are not expanded in Fortran text.
     examples: HashMap<Vec<u8>, i64>,
-    /// The first bytes of the macro names, and their lengths as a bit set. This filter avoids most lookups.
+    /// For each byte, whether a macro name starts with it. Together with the set of name lengths, this filter avoids
+    /// most lookups.
     first_bytes: [bool; 256],
     beginnings: Vec<u8>,
     lengths: u64,
@@ -167,7 +168,7 @@ impl Default for MacroTable {
 }
 
 impl MacroTable {
-    /// Adds a macro, or replaces it.
+    /// Adds a macro, replacing any earlier macro of the same name.
     pub fn define(&mut self, definition: Macro) {
         if !definition.name.is_empty() {
             self.note_name(&definition.name);
@@ -175,7 +176,7 @@ impl MacroTable {
         }
     }
 
-    /// Defines a macro that has a value in conditions only.
+    /// Defines a macro that has a value in `#if` conditions but is not expanded in Fortran text.
     pub fn define_example(&mut self, name: &[u8], value: i64) {
         self.macros.remove(name);
         self.examples.insert(name.to_vec(), value);
@@ -257,7 +258,7 @@ impl MacroTable {
         }
     }
 
-    /// Records the first byte and the length of a name.
+    /// Adds the first byte and the length of a macro's name to the lookup filter.
     fn note_name(&mut self, name: &[u8]) {
         self.lengths |= length_bit(name);
         if let Some(&first) = name.first()

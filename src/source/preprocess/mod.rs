@@ -49,11 +49,11 @@ pub(super) struct Preprocessor {
     pub is_fypp: bool,
     /// Whether the file is pFUnit input.
     is_pfunit: bool,
-    /// For each open `#:if` of fypp, outermost first, whether it is inside a statement.
+    /// For each open `#:if` of fypp, outermost first, whether it begins in the middle of a continued statement.
     fypp_conditionals: Vec<bool>,
     /// The conditionals that are open, outermost first.
     pub conditionals: Vec<Conditional>,
-    /// The lines of inactive branches so far.
+    /// The spans of the inactive branches found so far.
     pub inactive: Vec<Span>,
     /// Every include line whose file could not be read, with the name of the file.
     pub missing_includes: Vec<(Span, String)>,
@@ -61,7 +61,7 @@ pub(super) struct Preprocessor {
     inactive_from: Option<u32>,
     /// The text of a macro call whose arguments continue on the next line.
     pending: PendingUse,
-    /// Names of files that a note was made about.
+    /// The names of the include files that have already been reported.
     noted_files: HashSet<String>,
 }
 
@@ -94,7 +94,7 @@ impl Preprocessor {
         self.macros.set_fuel(bytes.len());
     }
 
-    /// Records that the following lines belong to this file.
+    /// Records that the following lines belong to the file at `path`.
     pub fn enter(&mut self, path: &Path) {
         self.macros.set_file(path);
     }
@@ -109,7 +109,7 @@ impl Preprocessor {
         self.macros.is_used_in(text)
     }
 
-    /// Returns a text with its macros expanded, unless it uses none or they cannot be expanded.
+    /// Returns a text with its macros expanded, or `None` if it uses no macros or they cannot be expanded.
     pub fn expansion(&mut self, text: &[u8]) -> Option<Vec<u8>> {
         if !self.uses_macro(text) {
             return None;
@@ -119,7 +119,7 @@ impl Preprocessor {
 }
 
 impl Prescanner<'_> {
-    /// Processes a line that belongs to the preprocessor, and returns whether it was one.
+    /// Consumes a line if it is a preprocessor directive or lies in an inactive branch, and returns whether it did.
     pub(super) fn preprocess(&mut self, line: &[u8], offset: u32, bytes: &[u8], frame: &mut ScanFrame) -> bool {
         if (self.preprocessor.is_fypp || self.preprocessor.is_pfunit)
             && self.foreign_directive(line, offset, bytes, frame)
@@ -137,7 +137,7 @@ impl Prescanner<'_> {
         self.stops_compiler(line, offset)
     }
 
-    /// Returns whether the configuration skips the `#define` or `#undef` at an offset of the current text.
+    /// Returns whether the configuration skips the `#define` or `#undef` at an offset of the current file.
     fn is_overridden_option(&self, offset: u32, frame: &ScanFrame) -> bool {
         let mut skipped = self.options.configuration.overrides.iter().flat_map(|one| &one.skipped_options);
         skipped.any(|(path, start)| *start == offset && *path == self.texts[frame.text].path)
@@ -201,7 +201,7 @@ fn is_directive_line(line: &[u8], form: SourceForm) -> bool {
     DIRECTIVES.contains(&split_word(&line[first + 1..]).0)
 }
 
-/// Columns of a label in fixed form.
+/// The width of the fixed-form label field, in columns.
 const LABEL_FIELD: usize = 5;
 
 const DIRECTIVES: [&[u8]; 13] = [
@@ -227,7 +227,7 @@ fn join_lines<'b>(line: &'b [u8], bytes: &'b [u8], frame: &mut ScanFrame) -> Cow
     Cow::Owned(joined)
 }
 
-/// Removes C comments from a text, and returns whether the last one is unclosed. In a macro's body an empty comment
+/// Removes C comments from a text, and returns whether the last comment is unclosed. In a macro's body an empty comment
 /// pastes its neighbours together, so it is preserved.
 fn without_c_comments(text: &[u8], keep_empty: bool) -> (Cow<'_, [u8]>, bool) {
     if memmem::find(text, b"/*").is_none() {

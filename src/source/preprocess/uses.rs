@@ -17,13 +17,13 @@ pub(super) struct PendingUse {
     origins: Vec<u32>,
     /// The progress in scanning the argument list.
     list: ArgumentScan,
-    /// The delimiter of the character constant that the text ends in.
+    /// The delimiter of the unclosed character constant at the end of the pending text, if there is one.
     quote: Option<u8>,
 }
 
 impl Prescanner<'_> {
-    /// Processes statement text that may use macros. Returns where it ends, as [`crate::source::cook::Cooker::cook`]
-    /// does.
+    /// Processes statement text that may use macros. Returns the reason why the text ends, as
+    /// [`crate::source::cook::Cooker::cook`] does.
     pub(in crate::source) fn feed_expanded(&mut self, text: &[u8], offset: u32) -> CookingEnd {
         let quote = match self.cooker.context {
             _ if self.cooker.awaiting => self.preprocessor.pending.quote,
@@ -93,7 +93,7 @@ impl Prescanner<'_> {
         goes_on
     }
 
-    /// Cooks the text of a macro use whose statement ended before its arguments.
+    /// Cooks the text of a macro use if the statement ended before the argument list was closed.
     pub(in crate::source) fn flush_awaiting(&mut self) {
         if std::mem::take(&mut self.cooker.awaiting) {
             let pending = std::mem::take(&mut self.preprocessor.pending);
@@ -143,7 +143,7 @@ impl Prescanner<'_> {
         CookingEnd::End
     }
 
-    /// Returns the index after the constant that the previous line left open.
+    /// Returns the index after the character or Hollerith constant that the previous line left open.
     fn constant_end(&self, code: &[u8]) -> usize {
         match self.cooker.context {
             LexicalContext::Code => 0,
@@ -171,8 +171,8 @@ impl Prescanner<'_> {
     }
 }
 
-/// Scans the code of a line from `start`, which is after any Hollerith constant. Returns its end, the reason for the
-/// end, and the delimiter of a character constant that is still open.
+/// Scans the code of a line from `start`, which is after any Hollerith constant. Returns the index where the code ends,
+/// the reason why it ends there, and the delimiter of a character constant that is still open.
 fn code_extent(text: &[u8], start: usize, quote: Option<u8>, form: SourceForm) -> (usize, CookingEnd, Option<u8>) {
     let mut quote = quote;
     let mut at = start;

@@ -143,7 +143,7 @@ fn all_fixtures() -> io::Result<Vec<String>> {
     Ok(names)
 }
 
-/// The text under a statement's span, on its own, is the same statement.
+/// Checks that the source text in a statement's span, prescanned on its own, gives the same statement.
 #[test]
 fn spans_hold_their_statements() {
     for name in all_fixtures().expect("the fixtures are there") {

@@ -1,4 +1,4 @@
-//! Tests of the prescanner: layout rules as text in, cooked statements out, all through [`cooked`].
+//! Tests of the prescanner. Each passes source text to [`cooked`] and compares the resulting statements.
 
 mod fixed;
 mod fixtures;
@@ -14,13 +14,13 @@ use std::sync::Arc;
 use super::prescan::{FormChoice, PrescanOptions, prescan};
 use super::prescanned::{Prescanned, SourceForm, SourceNote};
 
-/// Options under which no file is read.
+/// Returns options with which no included file exists.
 fn options(form: FormChoice) -> PrescanOptions {
     let read = Arc::new(|path: &Path| Err(io::Error::new(io::ErrorKind::NotFound, path.display().to_string())));
     PrescanOptions { form, read, ..PrescanOptions::default() }
 }
 
-/// Options under which there are exactly these files.
+/// Returns options with which exactly these files can be included.
 fn options_with_files(form: FormChoice, files: &'static [(&'static str, &'static str)]) -> PrescanOptions {
     let read = Arc::new(|path: &Path| {
         let found = files.iter().find(|(name, _)| Path::new(name) == path);
@@ -29,7 +29,7 @@ fn options_with_files(form: FormChoice, files: &'static [(&'static str, &'static
     PrescanOptions { form, read, ..PrescanOptions::default() }
 }
 
-/// The cooked statements as `label|text`, or as `text` without a label. Bytes are shown as Latin-1.
+/// Returns the cooked statements as `label|text`, or as `text` without a label. Bytes are shown as Latin-1.
 fn statements(prescanned: &Prescanned) -> Vec<String> {
     let text = |bytes: &[u8]| bytes.iter().map(|&byte| char::from(byte)).collect::<String>();
     let one = |statement| {
@@ -45,7 +45,7 @@ fn cooked(form: FormChoice, source: &str, expected: &[&str]) {
     cooked_with(&options(form), source, expected);
 }
 
-/// As [`cooked`], under other options.
+/// Like [`cooked`], with the given options.
 #[track_caller]
 fn cooked_with(options: &PrescanOptions, source: &str, expected: &[&str]) {
     let prescanned = prescan("main.f90", source.as_bytes().to_vec(), options);
@@ -53,7 +53,7 @@ fn cooked_with(options: &PrescanOptions, source: &str, expected: &[&str]) {
     assert_eq!(prescanned.notes, []);
 }
 
-/// The notes about a source.
+/// Returns the prescanner's notes about a source.
 fn notes(options: &PrescanOptions, source: &str) -> Vec<SourceNote> {
     let prescanned = prescan("main.f90", source.as_bytes().to_vec(), options);
     prescanned.notes.into_iter().map(|(_, note)| note).collect()

@@ -4,7 +4,7 @@ use proptest::prelude::*;
 
 use super::{FormChoice, Prescanned, options, prescan};
 
-/// Bytes that look enough like Fortran to reach every part of the prescanner.
+/// Generates bytes that look enough like Fortran to reach every part of the prescanner.
 fn source() -> impl Strategy<Value = Vec<u8>> {
     let pieces = prop::sample::select(vec![
         "\n",
@@ -55,7 +55,7 @@ fn source() -> impl Strategy<Value = Vec<u8>> {
     prop::collection::vec(piece, 0..60).prop_map(|pieces| pieces.concat())
 }
 
-/// Checks the invariants of a result.
+/// Checks the invariants of a prescanned file.
 fn check(prescanned: &Prescanned, size: usize) -> Result<(), TestCaseError> {
     prop_assert_eq!(prescanned.cooked.len(), prescanned.origins.len());
     let mut behind = 0;

@@ -9,12 +9,12 @@ use crate::source::Span;
 pub struct TypeSpec {
     /// The form of the type.
     pub kind: TypeSpecKind,
-    /// Its source span.
+    /// The type's source span.
     pub span: Span,
 }
 
 impl TypeSpec {
-    /// Whether it is that of a DEC RECORD.
+    /// Returns whether this is the type in a `record /name/` statement (a DEC extension).
     pub fn is_record(&self) -> bool {
         matches!(self.kind, TypeSpecKind::Record(_))
     }
@@ -25,9 +25,10 @@ impl TypeSpec {
 pub enum TypeSpecKind {
     /// R704 intrinsic-type-spec.
     Intrinsic {
-        /// The type.
+        /// The intrinsic type, such as REAL.
         base: IntrinsicType,
-        /// R706 kind-selector or `*8`; for CHARACTER the kind.
+        /// The kind (R706 kind-selector), or a byte count such as `*8`. For CHARACTER, this is only the kind and not
+        /// the length.
         kind: Option<KindSelector>,
         /// R721 char-selector: the length of a CHARACTER.
         length: Option<Length>,
@@ -48,7 +49,8 @@ pub enum TypeSpecKind {
     ClassOf(Box<Expression>),
     /// DEC `record /name/`.
     Record(Identifier),
-    /// F202Y several types or kinds, `type(integer, real)` or `real(kind=sp, dp)`: the text.
+    /// A list of types or kinds (proposed for Fortran 202Y), such as `type(integer, real)` or `real(kind=sp, dp)`,
+    /// stored as text.
     Generic(Name),
     /// An undefined macro in the position of a type: `KPP_REAL :: t`.
     Macro(Identifier, Option<ArgumentList>),
@@ -70,7 +72,7 @@ pub enum IntrinsicType {
 }
 
 impl IntrinsicType {
-    /// Returns the keyword that names it.
+    /// Returns the keyword that names the type.
     pub fn keyword(self) -> &'static str {
         match self {
             IntrinsicType::Integer => "integer",
@@ -90,18 +92,18 @@ impl IntrinsicType {
 pub enum KindSelector {
     /// `(kind=expr)` or `(expr)`.
     Kind(Box<Expression>),
-    /// `*8`: bytes.
+    /// A size in bytes, as in `real*8`.
     Bytes(i64),
 }
 
 /// R722 length-selector, R723 char-length.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Length {
-    /// An expression.
+    /// A length that an expression specifies.
     Expression(Box<Expression>),
-    /// `*`.
+    /// An assumed length, `*`.
     Assumed,
-    /// `:`.
+    /// A deferred length, `:`.
     Deferred,
 }
 
@@ -125,7 +127,7 @@ pub enum Attribute {
     External,
     Intent(Intent),
     Intrinsic,
-    /// Type parameter attributes.
+    /// The KIND attribute of a type parameter.
     Kind,
     Len,
     NonOverridable,
@@ -171,9 +173,9 @@ pub enum Intent {
 pub struct ArraySpec {
     /// The dimensions; empty only for assumed rank `(..)`.
     pub dimensions: Vec<DimensionSpec>,
-    /// Whether it is R825 assumed-rank-spec `..`.
+    /// Whether the shape is R825 assumed-rank-spec `..`.
     pub assumed_rank: bool,
-    /// From the opening to the closing parenthesis.
+    /// The span from the opening to the closing parenthesis.
     pub span: Span,
 }
 
@@ -198,7 +200,7 @@ pub struct Coshape {
 /// R803 entity-decl, R739 component-decl, and the entities of attribute statements.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Entity {
-    /// The name.
+    /// The entity's name.
     pub name: Identifier,
     /// The shape after the name.
     pub shape: Option<ArraySpec>,
@@ -206,9 +208,9 @@ pub struct Entity {
     pub coshape: Option<Coshape>,
     /// `*length` after the name (for numeric types: bytes).
     pub length: Option<Length>,
-    /// Initial value.
+    /// The initial value, if there is one.
     pub initial: Option<Initializer>,
-    /// From the name to the end of the initial value.
+    /// The span from the name to the end of the initial value.
     pub span: Span,
 }
 
@@ -242,7 +244,7 @@ pub enum GenericSpec {
 }
 
 impl GenericSpec {
-    /// Returns the name under which the generic is declared and used. An operator and `=` are their own names; defined
+    /// Returns the name under which the generic is declared and used. For an operator or `=`, this is its text; defined
     /// input and output have no name.
     pub fn identifier(&self) -> Option<Identifier> {
         match self {
@@ -252,7 +254,7 @@ impl GenericSpec {
     }
 }
 
-/// A set of R838 data-stmt: objects and their values.
+/// One `objects /values/` group of a DATA statement (R838).
 #[derive(Clone, PartialEq, Debug)]
 pub struct DataSet {
     /// Variables and implied loops.
@@ -266,14 +268,14 @@ pub struct DataSet {
 pub struct NamedGroup {
     /// The name between slashes; `None` for blank common.
     pub name: Option<Identifier>,
-    /// Its objects.
+    /// The variables in the common block or namelist group.
     pub entities: Vec<Entity>,
 }
 
 /// R1411 rename, R1412 only.
 #[derive(Clone, PartialEq, Debug)]
 pub struct UseItem {
-    /// The name or generic as known here.
+    /// The local name or generic specification.
     pub local: GenericSpec,
     /// The name in the module, when it is renamed (`local => remote`).
     pub remote: Option<GenericSpec>,
@@ -291,7 +293,7 @@ pub enum Prefix {
     Pure,
     Recursive,
     Simple,
-    /// CUDA `attributes(…)` or an undefined macro.
+    /// CUDA Fortran's `attributes(…)`, or an undefined macro.
     Other(Identifier, Option<ArgumentList>),
 }
 
@@ -300,7 +302,7 @@ pub enum Prefix {
 pub struct Binding {
     /// The binding's name.
     pub name: Identifier,
-    /// The procedure, when it is named.
+    /// The procedure after `=>`, if there is one.
     pub target: Option<Identifier>,
 }
 
@@ -318,7 +320,7 @@ pub enum DummyArgument {
 pub struct Association {
     /// The associate name.
     pub name: Identifier,
-    /// Its coshape (in `change team`).
+    /// The associate name's coshape (in `change team`).
     pub coshape: Option<Coshape>,
     /// The expression that the name denotes.
     pub selector: Expression,

@@ -21,7 +21,7 @@ use crate::source::Span;
 pub struct Expression {
     /// The form of the expression.
     pub kind: ExpressionKind,
-    /// Its source span.
+    /// The expression's source span.
     pub span: Span,
 }
 
@@ -30,7 +30,7 @@ pub struct Expression {
 pub enum ExpressionKind {
     /// R605 literal-constant other than complex.
     Literal(Literal),
-    /// R718 complex-literal-constant, its parts any expressions (an extension allows that).
+    /// R718 complex-literal-constant. As an extension, its two parts may be any expressions.
     Complex(Box<(Expression, Expression)>),
     /// A designator (R901), function reference (R1520), substring (R908) or structure constructor (R756).
     Reference(Reference),
@@ -40,7 +40,7 @@ pub enum ExpressionKind {
     Parenthesised(Box<Expression>),
     /// A unary operation.
     Unary(UnaryOperator, Box<Expression>),
-    /// Operations of one precedence level.
+    /// A chain of binary operations of the same precedence, such as `a + b - c`.
     Binary(Box<Operations>),
     /// R769 array-constructor, `[…]` or `(/…/)`.
     ArrayConstructor {
@@ -51,26 +51,26 @@ pub enum ExpressionKind {
     },
     /// R774 ac-implied-do, R1218 io-implied-do, R840 data-implied-do.
     ImpliedDo(Box<ImpliedDo>),
-    /// F2023 R1002 conditional-expr: the tests with their values, then the last value.
+    /// F2023 R1002 conditional-expr: each condition with its value, then the value if no condition holds.
     Conditional(Vec<(Expression, Expression)>, Box<Expression>),
     /// DEC `%val(x)`, `%ref(x)`, `%loc(x)`, `%descr(x)`.
     PercentFunction(Identifier, Box<Expression>),
     /// F2023 `.nil.`: a conditional argument that is absent.
     Nil,
-    /// `*` where a list has it: a format or unit `*`, an assumed length.
+    /// A lone `*` in a list: a list-directed format, the default unit, or an assumed length.
     Star,
     /// `count * value` in a DATA value list (R843 data-stmt-value).
     Repeat(Box<Expression>, Box<Expression>),
 }
 
-/// Operations of one precedence level, left to right as written. The operators are all of one level: `**`; `*` and `/`;
-/// `+` and `-`; `//`; the relations; `.and.`; `.or.`; the equivalences; defined. They associate to the left, `**` to
-/// the right. A sign before the first operand is a [`ExpressionKind::Unary`] around that operand.
+/// A chain of binary operations of the same precedence, in source order. The precedence levels are: `**`; `*` and `/`;
+/// `+` and `-`; `//`; the relational operators; `.and.`; `.or.`; `.eqv.` and `.neqv.`; defined operators. All associate
+/// to the left, except `**`. A sign before the first operand is an [`ExpressionKind::Unary`] around that operand.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Operations {
     /// The first operand.
     pub first: Expression,
-    /// Each operator with the operand after it, at least one.
+    /// Each operator with the operand after it. There is at least one pair.
     pub rest: SmallVec<[(BinaryOperator, Expression); 1]>,
 }
 
@@ -86,7 +86,7 @@ impl Operations {
 pub struct Literal {
     /// Which kind of literal.
     pub kind: LiteralKind,
-    /// The cooked text, delimiters and kind included (bytes that are not UTF-8 read as Latin-1).
+    /// The cooked text, including delimiters and the kind. Bytes that are not UTF-8 are read as Latin-1.
     pub text: Name,
 }
 
@@ -103,7 +103,7 @@ pub fn string_contents(text: &str) -> Option<String> {
 pub enum LiteralKind {
     /// R708 int-literal-constant; `None` when it does not fit in 64 bits.
     Integer(Option<i64>),
-    /// R714 real-literal-constant, exponent letters d, e, q.
+    /// R714 real-literal-constant, with the exponent letter `d`, `e` or `q`, if any.
     Real,
     /// R725 logical-literal-constant.
     Logical(bool),
@@ -124,7 +124,7 @@ pub enum UnaryOperator {
     Minus,
     /// `.not.`
     Not,
-    /// R1003 defined-unary-op, dots excluded.
+    /// R1003 defined-unary-op: the operator's name without its dots.
     Defined(Name),
 }
 
@@ -148,12 +148,12 @@ pub enum BinaryOperator {
     Or,
     Equivalent,
     NotEquivalent,
-    /// R1023 defined-binary-op, dots excluded (`.xor.` too).
+    /// R1023 defined-binary-op: the operator's name without its dots. This includes `.xor.`.
     Defined(Name),
 }
 
 impl BinaryOperator {
-    /// Whether it is a numeric operator (R1009), whose operands and result are numbers.
+    /// Returns whether this is a numeric operator (R1009), whose operands and result are numbers.
     pub fn is_numeric(&self) -> bool {
         matches!(
             self,
@@ -165,7 +165,7 @@ impl BinaryOperator {
         )
     }
 
-    /// Whether it is a relational operator (R1014).
+    /// Returns whether this is a relational operator (R1014).
     pub fn is_relational(&self) -> bool {
         matches!(
             self,
@@ -182,7 +182,7 @@ impl BinaryOperator {
 /// R901 designator, R911 data-ref, or a call: parts joined by `%` (or DEC `.`).
 #[derive(Clone, PartialEq, Debug)]
 pub struct Reference {
-    /// The parts, at least one.
+    /// The parts, such as `a(i)` and `b` in `a(i)%b`. There is at least one.
     pub parts: SmallVec<[Part; 1]>,
 }
 
@@ -200,7 +200,8 @@ impl Reference {
         }
     }
 
-    /// Returns the arguments of a procedure that it calls.
+    /// Returns the items in the lists of the last part. For a call such as `a(i)%f(x, y)`, these are the actual
+    /// arguments `x` and `y`.
     pub fn arguments(&self) -> impl Iterator<Item = &Argument> {
         self.parts.last().into_iter().flat_map(|part| &part.lists).flat_map(|list| &list.items)
     }
@@ -209,7 +210,7 @@ impl Reference {
 /// R912 part-ref, with everything that may follow a name.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Part {
-    /// The name.
+    /// The name of the variable, component or procedure.
     pub name: Identifier,
     /// Parenthesised lists directly after the name: subscripts or arguments, then perhaps a substring range.
     pub lists: ThinVec<ArgumentList>,
@@ -218,7 +219,7 @@ pub struct Part {
 }
 
 impl Part {
-    /// Its bracketed lists and its image selector, in the order of the text.
+    /// Returns the part's parenthesised lists and its image selector, in source order.
     pub fn all_lists(&self) -> impl Iterator<Item = &ArgumentList> {
         self.lists.iter().chain(self.image.as_deref())
     }
@@ -227,14 +228,14 @@ impl Part {
 /// A list in parentheses: subscripts, arguments or a substring range.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ArgumentList {
-    /// The items.
+    /// The subscripts or arguments, in order.
     pub items: ThinVec<Argument>,
-    /// From the opening to the closing parenthesis.
+    /// The span from the opening to the closing parenthesis.
     pub span: Span,
 }
 
 impl ArgumentList {
-    /// Whether it may be a substring range (R910): one section without a stride.
+    /// Returns whether the list may be a substring range (R910): one section without a stride.
     pub fn is_range(&self) -> bool {
         matches!(self.items.as_slice(), [Argument { value: ArgumentValue::Section(section), .. }] if section.stride.is_none())
     }
@@ -243,7 +244,7 @@ impl ArgumentList {
 /// R1523 actual-arg-spec or R919 section-subscript.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Argument {
-    /// `keyword =`.
+    /// The keyword in `keyword = value`, if there is one.
     pub keyword: Option<Identifier>,
     /// The value that is passed.
     pub value: ArgumentValue,
@@ -252,7 +253,7 @@ pub struct Argument {
 }
 
 impl Argument {
-    /// Returns the argument's expression, if it is one.
+    /// Returns the argument's value if it is an expression, and not for example a section.
     pub fn expression(&self) -> Option<&Expression> {
         match &self.value {
             ArgumentValue::Expression(expression) => Some(expression),
@@ -263,7 +264,8 @@ impl Argument {
         }
     }
 
-    /// Returns the dummy argument, among these lower-case names, that matches the keyword or else the position.
+    /// Returns the index of the dummy argument that matches this actual argument: by keyword if there is one, or else
+    /// by `position`. `dummies` yields the lower-case names of the dummy arguments.
     pub fn dummy<'n>(
         &self,
         position: usize,
@@ -296,27 +298,27 @@ pub enum ArgumentValue {
 /// R921 subscript-triplet `[lower] : [upper] [: stride]`.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Section {
-    /// First index.
+    /// The lower bound, if it is written.
     pub lower: Option<Box<Expression>>,
-    /// Last index.
+    /// The upper bound, if it is written.
     pub upper: Option<Box<Expression>>,
-    /// Step.
+    /// The stride, if it is written.
     pub stride: Option<Box<Expression>>,
 }
 
-/// An implied do: items, then the control.
+/// An implied DO, such as `(a(i), i = 1, n)`.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ImpliedDo {
-    /// The items.
+    /// The items that are repeated: `a(i)` in `(a(i), i = 1, n)`.
     pub items: Vec<Expression>,
-    /// The variable.
+    /// The loop variable.
     pub variable: Identifier,
-    /// `integer ::` before the variable.
+    /// The loop variable's type, as in `integer :: i = 1, n`.
     pub type_spec: Option<Box<TypeSpec>>,
-    /// First value.
+    /// The loop variable's first value.
     pub lower: Expression,
-    /// Last value.
+    /// The loop variable's limit.
     pub upper: Expression,
-    /// Step.
+    /// The step, if it is written.
     pub step: Option<Expression>,
 }

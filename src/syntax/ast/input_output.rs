@@ -15,20 +15,21 @@ pub struct InputOutput {
     /// The control list: `unit=6`, or positional items without a keyword. It has one item for PRINT, `read f, …`,
     /// `type`, `accept` and `rewind 10`.
     pub control: Vec<IoControl>,
-    /// The items read or written. For DEFINE FILE [`DEFINED_FILE_ITEMS`] for each control.
+    /// The items read or written. DEFINE FILE has [`DEFINED_FILE_ITEMS`] items for each unit in `control`.
     pub items: Vec<Expression>,
 }
 
-/// The items after each unit of DEFINE FILE: records, length, `u`, and the variable for the number of the next record.
+/// The number of items after each unit in DEFINE FILE: the record count, the record length, `u`, and the variable that
+/// holds the number of the next record.
 pub const DEFINED_FILE_ITEMS: usize = 4;
 
 /// One item of an I/O control list.
 #[derive(Clone, PartialEq, Debug)]
 pub struct IoControl {
-    /// The keyword.
+    /// The keyword, such as `unit` in `unit=6`, or `None` for a positional item.
     pub keyword: Option<Identifier>,
-    /// The value, or `None` for a keyword without one (`readonly`, `shared`). A label is an integer literal. DEC
-    /// `unit'record` is two controls, the second with the keyword `rec`.
+    /// The value, or `None` for a keyword without a value (`readonly`, `shared`). A label is an integer literal. The
+    /// DEC form `unit'record` becomes two items, the second with the keyword `rec`.
     pub value: Option<Expression>,
 }
 
@@ -47,7 +48,7 @@ pub enum IoOperation {
     EndFile,
     Flush,
     Wait,
-    /// DEC `accept`, `type`, `encode`, `decode`, `rewrite`, `delete`, `find`, `define file`, `unlock` (of a unit).
+    /// ACCEPT. This variant and those up to `UnlockFile` are DEC extensions.
     Accept,
     Type,
     Encode,
@@ -64,7 +65,7 @@ pub enum IoOperation {
 }
 
 impl IoOperation {
-    /// Returns whether the statement assigns its items.
+    /// Returns whether the statement assigns to the variables in its item list, as READ does.
     pub fn is_input(self) -> bool {
         match self {
             IoOperation::Read | IoOperation::Accept | IoOperation::Decode | IoOperation::BufferIn => true,

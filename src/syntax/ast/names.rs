@@ -6,7 +6,7 @@ use string_interner::symbol::SymbolU32;
 
 use crate::source::Span;
 
-/// An interned lower-case name (or literal text) of one tree; meaningless in another tree.
+/// An interned lower-case name or literal text. It is valid only in the tree that created it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Name(SymbolU32);
 
@@ -43,6 +43,6 @@ impl NameTable {
 pub struct Identifier {
     /// The lower-case name.
     pub name: Name,
-    /// Its source span.
+    /// The name's source span.
     pub span: Span,
 }

@@ -53,9 +53,9 @@ macro_rules! shapeless_declarative {
     };
 }
 
-/// A pattern for the statements that are not executed. Most phases treat them alike in their exhaustive matches, so
-/// adding a kind here decides it for all of those phases. Cray pointers are excluded, because they have an effect
-/// without being executed.
+/// A pattern for the statements that are not executed. Most phases treat them alike in their exhaustive matches, so a
+/// statement kind that is added here is handled in all of those phases. Cray pointers are excluded, because they have
+/// an effect without being executed.
 macro_rules! declarative {
     () => {
         $crate::syntax::ast::statement::shapeless_declarative!()
@@ -108,51 +108,51 @@ pub(crate) use {construct_part, declarative, jump, shapeless_declarative};
 pub struct Statement {
     /// The form of the statement.
     pub kind: StatementKind,
-    /// From its label or first character to its last.
+    /// The span from the statement's label or first character to its last character.
     pub span: Span,
     /// R611 label.
     pub label: Option<u32>,
-    /// The construct name in front (`outer:`).
+    /// The construct name before the statement (`outer:`).
     pub construct_name: Option<Identifier>,
 }
 
-/// Every statement form.
+/// The form of a statement. A number of the form Rnnn refers to a syntax rule of the Fortran standard.
 #[derive(Clone, PartialEq, Debug)]
 #[allow(missing_docs, reason = "the fields of a variant are named after what the rule has there")]
 pub enum StatementKind {
     // Program units (clauses 14 and 15)
-    /// R1402.
+    /// PROGRAM (R1402).
     Program(Identifier),
-    /// R1405.
+    /// MODULE (R1405).
     Module(Identifier),
-    /// R1417: name, its ancestor module and its parent submodule.
+    /// SUBMODULE (R1417), with its name, its ancestor module and its parent submodule.
     Submodule { name: Identifier, ancestor: Identifier, parent: Option<Identifier> },
-    /// R1421.
+    /// BLOCK DATA (R1421).
     BlockData(Option<Identifier>),
-    /// R1535.
+    /// SUBROUTINE (R1535).
     Subroutine(Box<Subprogram>),
-    /// R1530.
+    /// FUNCTION (R1530).
     Function(Box<Subprogram>),
     /// R1539 `module procedure name` (a separate module procedure) or R1506 `[module] procedure [::] names` in an
     /// interface.
     ModuleProcedure { module: bool, names: Vec<Identifier> },
-    /// R1541.
+    /// ENTRY (R1541).
     Entry { name: Identifier, dummies: Vec<DummyArgument>, suffix: Suffix },
-    /// R1543.
+    /// CONTAINS (R1543).
     Contains,
     /// Every END statement: `end`, `end do`, `endprogram x`, …; not `endfile`. Only END TEAM has options (R1114).
     End { of: Option<EndOf>, options: Option<ArgumentList>, name: Option<Identifier> },
 
     // Specification part (clauses 7, 8, 14, 15)
-    /// R1409: nature (`intrinsic` or `non_intrinsic`), module, `only:` or not, items.
+    /// USE (R1409). `nature` is `intrinsic` or `non_intrinsic`, and `only` is set if there is an ONLY list.
     Use { nature: Option<Identifier>, module: Identifier, only: bool, items: Vec<UseItem> },
-    /// R867: the mode (`only`, `none`, `all`) and the names.
+    /// IMPORT (R867). `mode` is `only`, `none` or `all`.
     Import { mode: Option<Identifier>, names: Vec<Identifier> },
-    /// R863.
+    /// IMPLICIT (R863).
     Implicit(ImplicitRule),
-    /// R801, R737: a type declaration, also of components and DEC records.
+    /// A type declaration of variables (R801), components (R737) or DEC records.
     TypeDeclaration(Box<TypeDeclaration>),
-    /// DEC `record /a/ x, /b/ y`: records of several structures.
+    /// A DEC RECORD statement that names several structures: `record /a/ x, /b/ y`.
     Records(Vec<TypeDeclaration>),
     /// R1512, R741: `procedure(interface), attributes :: names`.
     ProcedureDeclaration {
@@ -160,50 +160,49 @@ pub enum StatementKind {
         attributes: ThinVec<Attribute>,
         entities: ThinVec<Entity>,
     },
-    /// R827-R862: `allocatable x(:)`, `save /c/, x`, `dimension a(3)`, `external f`, `private`, …: one attribute, the
-    /// entities. A common block in SAVE is in `blocks`.
+    /// A statement that gives one attribute to a list of entities (R827-R862), such as `allocatable x(:)`,
+    /// `save /c/, x`, `dimension a(3)`, `external f` or `private`. A common block in SAVE is in `blocks`.
     AttributeStatement {
         attribute: Attribute,
         entities: Vec<Entity>,
         blocks: ThinVec<Identifier>,
         generics: ThinVec<GenericSpec>,
     },
-    /// R851; the extension without parentheses too.
+    /// PARAMETER (R851), including the extension without parentheses.
     Parameter(Vec<(Identifier, Expression)>),
-    /// R837.
+    /// DATA (R837).
     Data(Vec<DataSet>),
-    /// R873.
+    /// COMMON (R873).
     Common(Vec<NamedGroup>),
-    /// R870.
+    /// EQUIVALENCE (R870).
     Equivalence(Vec<EquivalenceSet>),
-    /// R868.
+    /// NAMELIST (R868).
     Namelist(Vec<NamedGroup>),
-    /// R1503: `abstract` or not, generic spec.
+    /// INTERFACE or ABSTRACT INTERFACE (R1503), with its generic specification, if any.
     Interface { is_abstract: bool, generic: Option<GenericSpec> },
-    /// R727.
+    /// The TYPE statement that begins a derived type definition (R727).
     DerivedType { attributes: Vec<Attribute>, name: Identifier, parameters: Vec<Identifier> },
-    /// R731.
+    /// SEQUENCE (R731).
     Sequence,
     /// R749: `procedure(interface), attributes :: a => b, …` in a type's CONTAINS part.
     TypeBoundProcedure { interface: Option<Identifier>, attributes: Vec<Attribute>, bindings: Vec<Binding> },
-    /// R751, R1510.
+    /// GENERIC, in a type (R751) or in a specification part (R1510).
     Generic { attributes: Vec<Attribute>, spec: GenericSpec, targets: Vec<Identifier> },
-    /// R753.
+    /// FINAL (R753).
     Final(Vec<Identifier>),
-    /// R760 `enum, bind(c)`, F2023 with a name.
+    /// `enum, bind(c)` (R760). Fortran 2023 allows a name.
     Enum { attributes: Vec<Attribute>, name: Option<Identifier> },
-    /// R761.
+    /// ENUMERATOR (R761).
     Enumerator(Vec<(Identifier, Option<Expression>)>),
-    /// F2023 R766.
+    /// ENUMERATION TYPE (Fortran 2023, R766).
     EnumerationType { attributes: Vec<Attribute>, name: Identifier },
     /// F202Y `template name(parameters)` or `requirement name(parameters)`.
     Template { requirement: bool, name: Identifier, parameters: Vec<Identifier> },
-    /// F202Y `require addable(t, plus)`: the text after the keyword.
+    /// F202Y `require addable(t, plus)`, stored as the text after the keyword.
     Require(Name),
-    /// F202Y `instantiate add_t(real), only: add_real => addit`: the text after the keyword.
+    /// F202Y `instantiate add_t(real), only: add_real => addit`, stored as the text after the keyword.
     Instantiate(Name),
-    /// F202Y `type, deferred :: t`, `deferred procedure(f) :: g`: the text, less the keyword DEFERRED if that begins
-    /// it.
+    /// F202Y `type, deferred :: t` or `deferred procedure(f) :: g`, stored as text without a leading DEFERRED.
     Deferred(Name),
     /// DEC `structure /name/ entities`.
     Structure { name: Option<Identifier>, entities: Vec<Entity> },
@@ -217,85 +216,86 @@ pub enum StatementKind {
     Format(Name),
 
     // Actions (clauses 9 to 12)
-    /// R1032. A statement function (R1544) looks the same, and is distinguished after name resolution.
+    /// An assignment (R1032). A statement function (R1544) looks the same, and is distinguished after name resolution.
     Assignment { target: Reference, value: Expression },
-    /// R1033: bounds, if any, are the last list of the target.
+    /// A pointer assignment (R1033). Any bounds, as in `p(1:n) => a`, are the last parenthesised list of `target`.
     PointerAssignment { target: Reference, value: Expression },
-    /// R1521.
+    /// CALL (R1521).
     Call { procedure: Reference },
-    /// R927.
+    /// ALLOCATE (R927).
     Allocate { type_spec: Option<Box<TypeSpec>>, objects: Vec<Reference>, options: Vec<(Identifier, Expression)> },
-    /// R941.
+    /// DEALLOCATE (R941).
     Deallocate { objects: Vec<Reference>, options: Vec<(Identifier, Expression)> },
-    /// R939.
+    /// NULLIFY (R939).
     Nullify(Vec<Reference>),
-    /// R1157.
+    /// GO TO (R1157), with its label.
     GoTo(u32),
-    /// R1158: labels and the selecting expression.
+    /// A computed GO TO (R1158), with its labels and the selecting expression.
     ComputedGoTo(Vec<u32>, Box<Expression>),
-    /// Fortran 77 assigned GO TO with its optional list.
+    /// Fortran 77 assigned GO TO with its optional list of labels.
     AssignedGoTo(Identifier, Vec<u32>),
     /// Fortran 77 ASSIGN.
     Assign(u32, Identifier),
-    /// Fortran 77 arithmetic IF: negative, zero, positive.
+    /// Fortran 77 arithmetic IF, with the labels for a negative, zero and positive value.
     ArithmeticIf(Box<Expression>, [u32; 3]),
-    /// R1159.
+    /// CONTINUE (R1159).
     Continue,
-    /// R1133.
+    /// CYCLE (R1133), with its construct name, if any.
     Cycle(Option<Identifier>),
-    /// R1156.
+    /// EXIT (R1156), with its construct name, if any.
     Exit(Option<Identifier>),
-    /// R1542.
+    /// RETURN (R1542), with the index of an alternate return, if any.
     Return(Option<Box<Expression>>),
-    /// R1160, R1161: `error stop` or not, code, `quiet=`.
+    /// STOP (R1160) or ERROR STOP (R1161), with the stop code and the value of `quiet=`.
     Stop { error: bool, code: Option<Box<Expression>>, quiet: Option<Box<Expression>> },
     /// Fortran 77 PAUSE.
     Pause(Option<Box<Expression>>),
     /// READ, WRITE, PRINT, OPEN, CLOSE, … (clause 12).
     InputOutput(Box<InputOutput>),
-    /// SYNC, EVENT, LOCK, FORM TEAM, FAIL IMAGE, NOTIFY WAIT (clause 11.6): keywords joined by one blank, and the list.
+    /// SYNC, EVENT, LOCK, FORM TEAM, FAIL IMAGE, NOTIFY WAIT (clause 11.6). `keywords` holds the statement's keywords,
+    /// joined by one blank.
     ImageControl { keywords: Name, arguments: Option<ArgumentList> },
 
     // Constructs: headers and one-line forms (clause 11 and 10.2)
     /// R1139 one-line IF.
     If { condition: Expression, action: Box<Statement> },
-    /// R1135.
+    /// `if (…) then` (R1135).
     IfThen(Expression),
-    /// R1136.
+    /// ELSE IF (R1136).
     ElseIf(Expression, Option<Identifier>),
-    /// R1137.
+    /// ELSE (R1137).
     Else(Option<Identifier>),
-    /// R1121, R1122: the terminal label, if any, and the control.
+    /// DO (R1121, R1122), with the label of its terminal statement, if any, and the loop control.
     Do { label: Option<u32>, control: DoControl },
-    /// R1141.
+    /// SELECT CASE (R1141).
     SelectCase(Expression),
-    /// R1142; no ranges means DEFAULT.
+    /// CASE (R1142). An empty `ranges` means CASE DEFAULT.
     Case { ranges: Vec<CaseRange>, name: Option<Identifier> },
-    /// R1153.
+    /// SELECT TYPE (R1153).
     SelectType(Box<Selector>),
-    /// R1154.
+    /// TYPE IS, CLASS IS or CLASS DEFAULT (R1154).
     TypeGuard(TypeGuard, Option<Identifier>),
-    /// R1149.
+    /// SELECT RANK (R1149).
     SelectRank(Box<Selector>),
-    /// R1150.
+    /// A RANK case of SELECT RANK (R1150).
     RankCase(RankCase, Option<Identifier>),
     /// R1041 one-line WHERE.
     Where { mask: Expression, action: Box<Statement> },
-    /// R1043.
+    /// The WHERE that opens a construct (R1043).
     WhereConstruct(Expression),
-    /// R1047, R1048.
+    /// ELSEWHERE, with a mask (R1047) or without (R1048).
     ElseWhere(Option<Expression>, Option<Identifier>),
     /// R1055 one-line FORALL.
     Forall { header: Box<ConcurrentHeader>, action: Box<Statement> },
-    /// R1051.
+    /// The FORALL that opens a construct (R1051).
     ForallConstruct(Box<ConcurrentHeader>),
-    /// R1103.
+    /// ASSOCIATE (R1103).
     Associate(Vec<Association>),
-    /// R1108.
+    /// BLOCK (R1108).
     Block,
-    /// R1117, with its options.
+    /// CRITICAL (R1117), with its options.
     Critical(Option<ArgumentList>),
-    /// R1112.
+    /// CHANGE TEAM (R1112).
     ChangeTeam { team: Box<Expression>, associations: Vec<Association>, options: Vec<(Identifier, Expression)> },
 
     // Forms outside the standard
@@ -307,18 +307,18 @@ pub enum StatementKind {
 
 /// The parts of a statement that several phases need.
 enum StatementContent<'t> {
-    /// A statement inside it.
+    /// The statement that a one-line IF, WHERE or FORALL governs.
     Action(&'t Statement),
-    /// Names for expressions.
+    /// The `name => selector` pairs of ASSOCIATE or CHANGE TEAM.
     Associations(&'t [Association]),
-    /// One expression, perhaps with a name for it.
+    /// The selector of SELECT TYPE or SELECT RANK.
     Selector(&'t Selector),
-    /// Declared entities that may have shapes, and the attributes of all of them.
+    /// Type declarations, whose entities and attributes may specify shapes.
     Declarations(&'t [TypeDeclaration]),
     Attributed(&'t Attribute, &'t [Entity]),
     Groups(&'t [NamedGroup]),
     CrayPointers(&'t [CrayPointer]),
-    /// None of these.
+    /// The statement has none of the other parts.
     Other,
 }
 
@@ -342,7 +342,8 @@ impl StatementKind {
         associations.iter().map(|one| &one.selector).chain(selector)
     }
 
-    /// Returns the declared entities that have a shape (R815): their own, or else that of a DIMENSION attribute.
+    /// Returns the declared entities that have a shape (R815). The shape follows the entity's name, or else comes from
+    /// a DIMENSION attribute.
     pub fn shapes(&self) -> Vec<(&Entity, &ArraySpec)> {
         let (entities, of_all): (Vec<&Entity>, Option<&ArraySpec>) = match self.content() {
             StatementContent::Declarations(declarations) => {
@@ -424,7 +425,7 @@ impl StatementKind {
 pub struct Selector {
     /// The associate name.
     pub name: Option<Identifier>,
-    /// The selector.
+    /// The expression that is selected on.
     pub selector: Expression,
 }
 
@@ -440,24 +441,25 @@ pub enum TypeSpecOrName {
 /// A SUBROUTINE or FUNCTION statement.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Subprogram {
-    /// Prefixes in order, the type excepted.
+    /// The prefixes in order, such as PURE, excluding the result type.
     pub prefixes: Vec<Prefix>,
     /// The type before FUNCTION.
     pub result_type: Option<TypeSpec>,
-    /// The name.
+    /// The procedure's name.
     pub name: Identifier,
-    /// The deferred arguments in braces that make it a template procedure (F202Y).
+    /// The deferred arguments in braces that make the subprogram a template procedure (F202Y).
     pub deferred: Vec<Identifier>,
     /// `*8` after a function's name (an extension).
     pub length: Option<Length>,
     /// Dummy arguments.
     pub dummies: Vec<DummyArgument>,
-    /// RESULT and BIND.
+    /// The RESULT and BIND clauses.
     pub suffix: Suffix,
 }
 
 impl Subprogram {
-    /// Whether it is declared to be pure (R1527, clause 15.7): PURE, SIMPLE, or ELEMENTAL and not IMPURE.
+    /// Returns whether the subprogram is declared to be pure (R1527, clause 15.7): PURE, SIMPLE, or ELEMENTAL and not
+    /// IMPURE.
     pub fn is_pure(&self) -> bool {
         let has = |prefix: Prefix| self.prefixes.contains(&prefix);
         has(Prefix::Pure) || has(Prefix::Simple) || (has(Prefix::Elemental) && !has(Prefix::Impure))
@@ -516,11 +518,11 @@ pub enum ImplicitRule {
 /// R801 type-declaration-stmt.
 #[derive(Clone, PartialEq, Debug)]
 pub struct TypeDeclaration {
-    /// The type.
+    /// The declared type.
     pub type_spec: TypeSpec,
-    /// The attributes.
+    /// The attributes, which apply to all entities.
     pub attributes: Vec<Attribute>,
-    /// The entities.
+    /// The declared entities.
     pub entities: Vec<Entity>,
 }
 
@@ -531,13 +533,13 @@ pub enum DoControl {
     Forever,
     /// `variable = lower, upper [, step]`.
     Counted {
-        /// The variable.
+        /// The loop variable.
         variable: Reference,
-        /// First value.
+        /// The loop variable's first value.
         lower: Box<Expression>,
-        /// Last value.
+        /// The loop variable's limit.
         upper: Box<Expression>,
-        /// Step; 1 when absent.
+        /// The step, or `None` for the default of 1.
         step: Option<Box<Expression>>,
     },
     /// `while (condition)`.
@@ -549,11 +551,11 @@ pub enum DoControl {
 /// R1125 concurrent-header (of FORALL too), with R1129 locality.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ConcurrentHeader {
-    /// The type in `integer ::`.
+    /// The type of the indices, as in `integer :: i = 1:n`.
     pub type_spec: Option<TypeSpec>,
     /// R1126 concurrent-control.
     pub controls: Vec<ConcurrentControl>,
-    /// The mask.
+    /// The mask expression, if there is one.
     pub mask: Option<Expression>,
     /// R1130 locality-spec: keyword and list.
     pub locality: Vec<Locality>,
@@ -566,7 +568,7 @@ pub struct Locality {
     pub keyword: Identifier,
     /// The operation of REDUCE, as text.
     pub operation: Option<Name>,
-    /// The names.
+    /// The names in the parentheses.
     pub names: Vec<Identifier>,
 }
 
@@ -575,11 +577,11 @@ pub struct Locality {
 pub struct ConcurrentControl {
     /// The index name.
     pub variable: Identifier,
-    /// First value.
+    /// The index's first value.
     pub lower: Expression,
-    /// Last value.
+    /// The index's limit.
     pub upper: Expression,
-    /// Step.
+    /// The step, if it is written.
     pub step: Option<Expression>,
 }
 
@@ -588,7 +590,7 @@ pub struct ConcurrentControl {
 pub enum CaseRange {
     /// One value.
     Value(Expression),
-    /// `lower : upper`, one of them perhaps absent.
+    /// `lower : upper`. Either bound may be absent.
     Range(Option<Expression>, Option<Expression>),
 }
 

@@ -1,7 +1,7 @@
 //! The syntax tree of one file: a flat list of statements, and the constructs and program units that they form.
 //!
 //! Nesting is stored separately, as ranges and parent links. So building, walking and dropping a tree need no
-//! recursion, and the comment above statement *n* belongs to statement *n*.
+//! recursion, and statements have the same indices as in the prescanned source.
 
 use std::borrow::Cow;
 
@@ -36,17 +36,17 @@ pub struct Tree {
     pub constructs: IndexVec<ConstructId, Construct>,
     /// Program units, interface bodies and subprograms in the order of their first statements.
     pub units: IndexVec<UnitId, Unit>,
-    /// For each statement the innermost construct it belongs to; the header statements and the end of a construct
-    /// belong to it.
+    /// For each statement, the innermost construct that contains it. A construct's headers and END count as part of it.
     pub construct_of: IndexVec<StatementId, Option<ConstructId>>,
-    /// For each statement the innermost unit it belongs to (its opening and end statement included); `None` only for
-    /// stray statements between units that open none.
+    /// For each statement, the innermost unit that contains it. A unit's opening and END statements count as part of
+    /// it. This is `None` only for a stray statement between units.
     pub unit_of: IndexVec<StatementId, Option<UnitId>>,
     /// The interned names.
     pub names: NameTable,
-    /// F006: missing, surplus and mismatched ends, each with one sentence.
+    /// The missing, surplus and mismatched END statements (F006), each with a message.
     pub unbalanced: Vec<(Span, String)>,
-    /// The prescanned source, with its texts, comments and statement flags. Its statement indices are the same.
+    /// The prescanned source, with its texts, comments and statement flags. It uses the same statement indices as the
+    /// tree.
     pub source: Prescanned,
 }
 
@@ -70,7 +70,7 @@ impl Tree {
             .is_some_and(|of| matches!(self.constructs[of].kind, ConstructKind::Where | ConstructKind::Forall))
     }
 
-    /// Whether an expression is a character constant that ends with a blank.
+    /// Returns whether an expression is a character constant that ends with a blank.
     pub fn ends_with_blank(&self, expression: &Expression) -> bool {
         let ExpressionKind::Literal(literal) = &expression.kind else { return false };
         self.names.text(literal.text).strip_suffix(['\'', '"']).is_some_and(|text| text.ends_with(' '))
@@ -107,7 +107,7 @@ impl Tree {
         in_word(span.end) || span.start.checked_sub(1).is_some_and(in_word)
     }
 
-    /// Whether the file has a main program.
+    /// Returns whether the file has a main program.
     pub fn has_main_program(&self) -> bool {
         self.units.iter().any(|unit| unit.kind == UnitKind::MainProgram)
     }
@@ -185,17 +185,17 @@ impl Tree {
 pub struct Construct {
     /// The kind of construct.
     pub kind: ConstructKind,
-    /// Opening statement and the further headers (`else if`, `case`, `elsewhere`, `contains` of a type), in order.
+    /// The opening statement and the further headers (`else if`, `case`, `elsewhere`, a type's `contains`), in order.
     pub headers: Vec<StatementId>,
-    /// Its END statement. This is `None` if the end is missing, or if a labelled DO ends on a statement other than its
-    /// own END DO.
+    /// The construct's END statement. This is `None` if the end is missing, or if a labelled DO ends on a statement
+    /// other than its own END DO.
     pub end: Option<StatementId>,
-    /// The last statement that belongs to it (its end, the shared terminal statement, or the last before a missing
-    /// end).
+    /// The construct's last statement: its END, the terminal statement of a labelled DO, or the statement before a
+    /// missing END.
     pub last: StatementId,
     /// The enclosing construct within the same unit.
     pub parent: Option<ConstructId>,
-    /// The unit that contains it.
+    /// The unit that contains the construct.
     pub unit: UnitId,
 }
 
@@ -227,15 +227,15 @@ pub enum ConstructKind {
 pub struct Unit {
     /// The kind of program unit.
     pub kind: UnitKind,
-    /// Its opening statement; `None` for a main program without PROGRAM.
+    /// The unit's opening statement, or `None` for a main program without PROGRAM.
     pub opening: Option<StatementId>,
-    /// Its first statement (the opening one, if any).
+    /// The unit's first statement, which is the opening statement if there is one.
     pub first: StatementId,
-    /// Its last statement: its END, or the last before a missing one.
+    /// The unit's last statement: its END, or the statement before a missing END.
     pub last: StatementId,
-    /// Its CONTAINS statement.
+    /// The unit's CONTAINS statement, if it has one.
     pub contains: Option<StatementId>,
-    /// The unit that contains it (host), for an interface body the unit of the interface block.
+    /// The host unit. For an interface body, this is the unit that contains the interface block.
     pub parent: Option<UnitId>,
 }
 

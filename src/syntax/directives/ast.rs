@@ -18,33 +18,35 @@ define_index_type! {
 /// One directive.
 #[derive(Clone, Debug)]
 pub struct ParsedDirective {
-    /// Its standard.
+    /// Whether the directive is OpenMP or OpenACC.
     pub api: DirectiveApi,
-    /// Whether it starts with END.
+    /// Whether the directive starts with END.
     pub is_end: bool,
-    /// The parts of its name, outermost first. Empty if the name is not recognised.
+    /// The parts of the directive's name, outermost first: `parallel` and `do` for `parallel do`. Empty if the name is
+    /// not recognised.
     pub leaves: Vec<DirectiveLeaf>,
-    /// Its clauses. A list directly after the name, as in `threadprivate(a)`, is a clause with the directive's name.
+    /// The directive's clauses. A list directly after the name, as in `threadprivate(a)`, is a clause with the
+    /// directive's name.
     pub clauses: Vec<Clause>,
-    /// Its lines, each from the sentinel to the end of the line. There is at least one.
+    /// The directive's lines, each from the sentinel to the end of the line. There is at least one line.
     pub lines: Vec<Span>,
-    /// The text from its name to its last clause.
+    /// The span from the directive's name to its last clause.
     pub span: Span,
-    /// The statement after it. At the end of a file, this is the number of statements.
+    /// The statement after the directive. At the end of a file, this is the number of statements.
     pub next: StatementId,
-    /// Whether part of its text comes from a macro.
+    /// Whether part of the directive comes from a macro.
     pub is_from_macro: bool,
-    /// The reason why it could not be parsed. The clauses before the fault are kept.
+    /// The reason why the directive could not be parsed. The clauses before the error are kept.
     pub fault: Option<DirectiveFault>,
 }
 
 impl ParsedDirective {
-    /// Tests whether a leaf is part of the directive's name.
+    /// Returns whether `leaf` is part of the directive's name, as `do` is part of `parallel do`.
     pub fn has(&self, leaf: DirectiveLeaf) -> bool {
         self.leaves.contains(&leaf)
     }
 
-    /// Returns the first clause with a name.
+    /// Returns the first clause with this name.
     pub fn clause(&self, name: &str) -> Option<&Clause> {
         self.clauses.iter().find(|clause| clause.name == name)
     }
@@ -62,7 +64,7 @@ pub enum DirectiveFault {
     UnknownName(String),
     /// A clause is not in the standard.
     UnknownClause(String, Span),
-    /// The text breaks the grammar. The value is a sentence.
+    /// The directive has a syntax error. The value is the message.
     Syntax(String),
 }
 
@@ -76,11 +78,11 @@ pub struct Clause {
     pub modifiers: String,
     /// The variables, array sections or expressions.
     pub items: Vec<Expression>,
-    /// The common blocks in a list of variables.
+    /// The common blocks, written `/name/`, in the clause's list of variables.
     pub blocks: Vec<Identifier>,
     /// Whether the items are variables.
     pub lists_variables: bool,
-    /// From the name to the closing parenthesis.
+    /// The span from the clause's name to the closing parenthesis.
     pub span: Span,
 }
 
@@ -93,13 +95,13 @@ impl Clause {
         })
     }
 
-    /// Tests whether a word is one of the modifiers.
+    /// Returns whether a word is one of the modifiers.
     pub fn has_modifier(&self, word: &str) -> bool {
         self.modifiers.split([',', ' ']).any(|modifier| modifier == word)
     }
 }
 
-/// A directive name that is not combined.
+/// A single directive name. A combined directive such as `parallel do` consists of several leaves.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[allow(missing_docs, reason = "each is named after its directive")]
 pub enum DirectiveLeaf {
@@ -128,11 +130,11 @@ pub enum DirectiveLeaf {
     Teams,
     Threadprivate,
     Workshare,
-    /// Another directive that governs the statements up to its END directive, such as `target data`.
+    /// Any other directive that governs the statements up to its END directive, such as `target data`.
     OtherBlock(&'static str),
     /// A directive that transforms the loop after it: `tile` or `unroll`.
     Transformation(&'static str),
-    /// Another directive that governs no statements, such as `update`.
+    /// Any other directive that governs no statements, such as `update`.
     OtherStandalone(&'static str),
 }
 
@@ -171,7 +173,7 @@ impl DirectiveLeaf {
         }
     }
 
-    /// Tests whether the directive applies to the DO construct after it.
+    /// Returns whether the directive applies to the DO construct after it.
     pub fn governs_loop(self) -> bool {
         use DirectiveLeaf::{Distribute, Do, Loop, Simd, Taskloop, Transformation};
         matches!(self, Distribute | Do | Loop | Simd | Taskloop | Transformation(_))
@@ -187,7 +189,7 @@ pub struct DirectiveRegion {
     pub end: Option<DirectiveId>,
     /// The governed statements. For a loop directive, these are the statements of the DO construct.
     pub statements: Range<StatementId>,
-    /// The index of the innermost region of the same standard around it.
+    /// The index of the innermost enclosing region of the same kind (OpenMP or OpenACC).
     pub parent: Option<usize>,
     /// False if this region or an enclosing one is not properly nested, or has a directive that could not be parsed.
     pub is_understood: bool,

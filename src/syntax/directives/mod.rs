@@ -26,11 +26,12 @@ use crate::source::directives::join;
 /// The OpenMP and OpenACC directives of a file.
 #[derive(Clone, Debug, Default)]
 pub struct Directives {
-    /// All directives in source order. Between two statements, those of OpenMP come first.
+    /// All directives in source order. Between two statements, OpenMP directives come first.
     pub all: IndexVec<DirectiveId, ParsedDirective>,
     /// The regions, in the order of their opening directives.
     pub regions: Vec<DirectiveRegion>,
-    /// The names of the tree, with the same ids, and the names that only directives use. Empty if `all` is.
+    /// The tree's name table, extended by the names that only directives use. It is empty if the file has no
+    /// directives.
     pub names: NameTable,
 }
 

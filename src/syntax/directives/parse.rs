@@ -76,7 +76,7 @@ fn name_and_clauses(
     }
 }
 
-/// Eats words with optional blanks between and after them.
+/// Consumes the given words, with optional blanks between and after them.
 fn words<'i>(words: &str, input: Input<'i>) -> Option<Input<'i>> {
     words.split(' ').try_fold(input, |rest, word| rest.strip_prefix(word.as_bytes()).map(blank))
 }
@@ -90,7 +90,7 @@ fn first_word(input: Input<'_>) -> String {
     String::from_utf8_lossy(&input[..word_length(input).max(1).min(input.len())]).into_owned()
 }
 
-/// Eats the name of a clause. In free form it must be a whole word.
+/// Consumes the name of a clause. In free form it must be a whole word.
 fn clause_name<'i>(
     cx: &ParseContext<'_>,
     api: DirectiveApi,
@@ -107,7 +107,8 @@ fn clause_name<'i>(
     }
 }
 
-/// Parses the arguments of a clause and adds it to the directive. The inputs are before and after its name.
+/// Parses the arguments of a clause and adds it to the directive. The two inputs start before and after the clause's
+/// name.
 fn clause<'i>(
     cx: &ParseContext<'_>,
     name: &'static str,

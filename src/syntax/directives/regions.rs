@@ -37,11 +37,12 @@ pub(super) fn attach(tree: &Tree, directives: &IndexVec<DirectiveId, ParsedDirec
 /// A region that later directives may belong to.
 struct OpenRegion {
     index: usize,
-    /// Whether it lasts until its END directive. Otherwise its statements are known and the END directive is optional.
+    /// Whether the region lasts until its END directive. Otherwise its statements are known and the END directive is
+    /// optional.
     needs_end: bool,
 }
 
-/// The state of the attachment for one standard.
+/// The state for building the regions of either OpenMP or OpenACC.
 struct RegionBuilder<'b> {
     tree: &'b Tree,
     directives: &'b IndexVec<DirectiveId, ParsedDirective>,
@@ -88,7 +89,7 @@ impl RegionBuilder<'_> {
         }
     }
 
-    /// Tests whether an open region ends before a directive.
+    /// Returns whether an open region ends before a directive.
     fn has_ended(&self, open: &OpenRegion, directive: &ParsedDirective) -> bool {
         let region = &self.regions[open.index];
         let opening = &self.directives[region.directive];
@@ -162,20 +163,20 @@ impl RegionBuilder<'_> {
         end.filter(|_| opening.api == DirectiveApi::OpenMp && !is_divided)
     }
 
-    /// Returns the statement after a construct of some kind, if a statement opens one.
+    /// Returns the statement after the construct that `first` opens, if that construct has the given kind.
     fn construct_end(&self, first: StatementId, kind: ConstructKind) -> Option<StatementId> {
         let construct = &self.tree.constructs[(*self.tree.construct_of.get(first)?)?];
         (construct.kind == kind && construct.headers.first() == Some(&first)).then(|| construct.last + 1)
     }
 
-    /// Returns the statement after the unit of a statement.
+    /// Returns the first statement after the unit that contains `statement`.
     fn unit_end(&self, statement: StatementId) -> StatementId {
         let unit = self.tree.unit_of.get(statement).copied().flatten();
         unit.map_or(statement, |unit| self.tree.units[unit].last + 1)
     }
 }
 
-/// Tests whether a directive governs the statements up to its END directive.
+/// Returns whether a directive governs the statements up to its END directive.
 fn opens_block(directive: &ParsedDirective, last: DirectiveLeaf) -> bool {
     use DirectiveLeaf::{Barrier, Flush, Ordered, OtherStandalone, Taskwait, Threadprivate};
     let is_doacross = last == Ordered && directive.clause("depend").or(directive.clause("doacross")).is_some();

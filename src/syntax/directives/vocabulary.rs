@@ -1,4 +1,4 @@
-//! The names of the directives and clauses of both standards.
+//! The names of the directives and clauses of OpenMP and OpenACC.
 
 use super::ast::DirectiveLeaf::{self, *};
 use crate::source::directives::DirectiveApi;
@@ -116,7 +116,7 @@ pub(super) enum ClauseSyntax {
     Uninterpreted,
 }
 
-/// Names of clauses, separated by blanks, for each syntax.
+/// A table that lists, for each clause syntax, the names of the clauses that use it, separated by blanks.
 type ClauseTable = &'static [(ClauseSyntax, &'static str)];
 
 const OPENMP_CLAUSES: ClauseTable = &[
@@ -160,7 +160,7 @@ const OPENACC_CLAUSES: ClauseTable = &[
     (ClauseSyntax::Uninterpreted, "bind device_type dtype gang tile vector wait worker"),
 ];
 
-/// Returns the clauses of a standard.
+/// Returns the name and syntax of each clause of OpenMP or OpenACC.
 pub(super) fn clauses(api: DirectiveApi) -> impl Iterator<Item = (&'static str, ClauseSyntax)> {
     let table = match api {
         DirectiveApi::OpenMp => OPENMP_CLAUSES,
@@ -169,7 +169,7 @@ pub(super) fn clauses(api: DirectiveApi) -> impl Iterator<Item = (&'static str, 
     table.iter().flat_map(|&(syntax, names)| names.split(' ').map(move |name| (name, syntax)))
 }
 
-/// Returns the names of the clauses of a standard.
+/// Returns the names of the clauses of OpenMP or OpenACC.
 pub fn clause_names(api: DirectiveApi) -> Vec<&'static str> {
     clauses(api).map(|(name, _)| name).collect()
 }

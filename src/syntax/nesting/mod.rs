@@ -95,10 +95,10 @@ pub(super) struct Builder {
     pub(in crate::syntax::nesting) units: Vec<OpenUnit>,
     /// Open constructs of all open units, outermost first.
     pub(super) open: Vec<ConstructId>,
-    /// For each kind of END, the number of unparsed statements that may have opened it. That many surplus ends are not
-    /// reported. It is indexed by [`EndOf`].
+    /// For each kind of END, the number of unparsed statements that may have opened a matching construct or unit. That
+    /// many surplus END statements are not reported. The array is indexed by [`EndOf`].
     forgiven: [u32; END_KINDS],
-    /// The names of namelist groups so far.
+    /// The names of the namelist groups declared so far.
     namelists: FxHashSet<Name>,
 }
 
@@ -129,8 +129,8 @@ impl Builder {
         self.end_labelled_loops(id);
     }
 
-    /// Records the groups of a NAMELIST statement. A later `type group` is then DEC's output statement, and not a type
-    /// definition.
+    /// Records the groups of a NAMELIST statement. A later `type group` is then the DEC output statement TYPE, and not
+    /// a type definition.
     fn note_namelists(&mut self, id: StatementId) {
         let statement = &mut self.tree.statements[id];
         if let StatementKind::Namelist(groups) = &statement.kind {
@@ -145,7 +145,7 @@ impl Builder {
         }
     }
 
-    /// Makes a statement belong to the innermost unit and construct.
+    /// Assigns a statement to the innermost open unit and construct.
     pub(super) fn belong(&mut self, id: StatementId) {
         debug_assert_eq!(self.tree.unit_of.next_idx(), id, "every statement belongs once, in order");
         let construct = self.innermost();
@@ -165,7 +165,7 @@ impl Builder {
         self.belong(id);
     }
 
-    /// Rejects a declaration with a macro type (`helper x`) that follows executable statements.
+    /// Marks a declaration with a macro type (`helper x`) as unparsed if it follows executable statements.
     fn take_back_declaration(&mut self, id: StatementId) {
         let StatementKind::TypeDeclaration(declaration) = &self.tree.statements[id].kind else { return };
         let TypeSpecKind::Macro(name, _) = &declaration.type_spec.kind else { return };
@@ -275,8 +275,8 @@ impl Builder {
         self.belong(id);
     }
 
-    /// Closes constructs until the innermost one can be ended or continued by `id`, and returns it. Does nothing if no
-    /// such construct is open.
+    /// Closes constructs until the innermost one can be ended or continued by the statement `id`, and returns that
+    /// construct. Does nothing if no such construct is open.
     fn unwind_to(&mut self, id: StatementId, kinds: &[ConstructKind]) -> Option<ConstructId> {
         let unit = self.units.last()?;
         let statement = &self.tree.statements[id];
@@ -309,7 +309,7 @@ impl Builder {
         self.tree.constructs[construct].headers.first().copied().unwrap_or_default()
     }
 
-    /// Ends the labelled loops whose terminal statement `id` is. Several loops may share one.
+    /// Ends the labelled DO loops that terminate at the statement `id`. Several loops may share a terminal statement.
     fn end_labelled_loops(&mut self, id: StatementId) {
         let Some(label) = self.tree.statements[id].label else { return };
         while self.units.last().is_some_and(|unit| unit.has_label(label)) {
@@ -345,7 +345,7 @@ impl Builder {
     }
 }
 
-/// Returns the previous statement, or the first statement if there is none.
+/// Returns the statement before `id`, or `id` itself if it is the first statement.
 pub(super) fn before_it(id: StatementId) -> StatementId {
     StatementId::from_raw(id.raw().saturating_sub(1))
 }

@@ -11,14 +11,15 @@ use crate::syntax::parse::lexical::{Input, ParseContext, ParsedStatements, keywo
 /// The role of a statement in the block structure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum BlockRole {
-    /// No role. Outside all units, it begins a main program.
+    /// A statement that does not affect nesting. Outside all units, it begins a main program.
     Plain,
-    /// No role, and it begins no main program: an unparsed statement, or a macro that may appear anywhere.
+    /// A statement that does not affect nesting and never begins a main program: an unparsed statement, or a macro that
+    /// may appear anywhere.
     Stray,
-    /// An unparsed statement that may open the item that this END ends.
+    /// An unparsed statement that may open a construct or unit that needs this kind of END.
     Suspect(EndOf),
     Opens(ConstructKind),
-    /// A further header of a construct of this kind, and its keywords.
+    /// A statement such as ELSE or CASE that continues a construct of this kind, with the statement's keywords.
     Continues(ConstructKind, &'static str),
     /// CONTAINS, of a type or a unit.
     Contains,
@@ -26,9 +27,10 @@ pub enum BlockRole {
     Ends(Option<EndOf>),
     /// SUBROUTINE or FUNCTION.
     Procedure(UnitKind),
-    /// `module procedure name` or `procedure names`: names in an interface block, or else a separate module procedure.
+    /// `module procedure name` or `procedure names`. In an interface block it lists procedures. Elsewhere it opens a
+    /// separate module procedure.
     ProcedureNames {
-        /// Whether MODULE precedes it.
+        /// Whether the statement begins with MODULE.
         module: bool,
     },
     /// PROGRAM, MODULE, SUBMODULE, BLOCK DATA.
@@ -127,7 +129,7 @@ pub fn block_role(tree: &Tree, id: StatementId) -> BlockRole {
     }
 }
 
-/// Returns the constructs that an END of this kind ends, or none when it ends a unit.
+/// Returns the kinds of construct that this kind of END can close. The list is empty if it closes a program unit.
 pub fn construct_kinds(of: EndOf) -> &'static [ConstructKind] {
     match of {
         EndOf::Program
@@ -216,7 +218,7 @@ fn guess(tree: &Tree, id: StatementId) -> BlockRole {
     }
 }
 
-/// Returns whether a word that begins a header follows the prefixes and types in the text, in free form.
+/// Returns whether free-form text has the keyword `word`, such as FUNCTION, after its prefixes and types.
 fn has_word(text: Input<'_>, word: &[u8]) -> bool {
     memchr::memmem::find(text, word).is_some_and(|at| {
         let prefix = &text[..at];

@@ -13,8 +13,8 @@ fn tree(form: FormChoice, text: &str) -> Tree {
     parse(prescan("test.f90", text.as_bytes().to_vec(), &PrescanOptions { form, ..PrescanOptions::default() }))
 }
 
-/// A line for each unit (`Subroutine 2-5 in 0`, `contains 3`), construct (`If 2,4-6`, a missing end as `(6)`) and note,
-/// with lines for statements.
+/// Formats a tree with one line for each unit (`Subroutine 2-5 in 0`, `contains 3`), construct (`If 2,4-6`, with a
+/// missing END shown as `(6)`) and note. Statements are identified by their line numbers.
 fn outline(tree: &Tree) -> String {
     let line = |id: StatementId| tree.source.texts.locate(tree.statements[id].span).1.line;
     let mut text = String::new();
@@ -353,7 +353,7 @@ fn depth_costs_no_stack_and_little_time() {
     assert_eq!(tree.constructs[ConstructId::new(depth - 1)].parent, Some(ConstructId::new(depth - 2)));
 }
 
-/// Lines that open, continue, end, or do nothing.
+/// Source lines that open, continue or end a construct or unit, and lines that do not affect nesting.
 const LINES: &[&str] = &[
     "program p",
     "module m",

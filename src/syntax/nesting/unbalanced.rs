@@ -1,4 +1,4 @@
-//! The wording of F006: keywords in UPPER CASE, names in 'quotes'.
+//! The wording of messages about unbalanced constructs (F006). Keywords are in UPPER CASE and names in 'quotes'.
 
 use crate::syntax::ast::names::Name;
 use crate::syntax::ast::statement::{EndOf, StatementKind};

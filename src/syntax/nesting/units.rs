@@ -11,23 +11,23 @@ use crate::syntax::ast::tree::{ConstructKind, StatementId, Unit, UnitId, UnitKin
 /// Number of kinds in [`ConstructKind`], of which `Where` is the last.
 const CONSTRUCT_KINDS: usize = ConstructKind::Where as usize + 1;
 
-/// A unit that is not ended yet.
+/// A program unit whose END has not been reached yet.
 pub(super) struct OpenUnit {
     pub(super) id: UnitId,
-    /// How many open constructs lie outside it.
+    /// The number of open constructs outside the unit.
     pub(super) base: usize,
-    /// Whether it has had an executable statement.
+    /// Whether an executable statement has been seen in the unit.
     pub(super) executes: bool,
-    /// Its open constructs by kind, labelled loops excepted.
+    /// The number of open constructs of each kind in the unit, excluding labelled DO loops.
     constructs: [u32; CONSTRUCT_KINDS],
-    /// Its open labelled loops by label.
+    /// The number of open labelled DO loops in the unit, by label.
     labels: FxHashMap<u32, u32>,
-    /// Its open constructs by name.
+    /// The number of open constructs in the unit, by construct name.
     names: FxHashMap<Name, u32>,
 }
 
 impl OpenUnit {
-    /// Whether a construct of this kind is open, labelled loops excepted.
+    /// Returns whether a construct of this kind is open, ignoring labelled DO loops.
     pub(super) fn has(&self, kind: ConstructKind) -> bool {
         self.constructs[kind as usize] > 0
     }
@@ -107,7 +107,7 @@ impl Builder {
         self.belong(id);
     }
 
-    /// Opens a TEMPLATE or REQUIREMENT, which is a unit inside the specification part of another.
+    /// Opens a TEMPLATE or REQUIREMENT, which is a unit inside the specification part of another unit.
     pub(super) fn open_template(&mut self, id: StatementId) {
         while self.innermost().is_some() {
             self.close_unended(id);
@@ -116,7 +116,7 @@ impl Builder {
         self.belong(id);
     }
 
-    /// Moves a CONTAINS statement from a type without END TYPE back to its unit.
+    /// Reassigns a CONTAINS statement from a type definition that lacks END TYPE to the enclosing unit.
     fn take_contains_from_type(&mut self) {
         let (Some(construct), Some(unit)) = (self.innermost(), self.units.last()) else { return };
         let unit = &mut self.tree.units[unit.id];
@@ -126,7 +126,7 @@ impl Builder {
         }
     }
 
-    /// `module procedure …` and `procedure …`.
+    /// Handles `module procedure …` and `procedure …`.
     pub(super) fn procedure_names(&mut self, id: StatementId, module: bool) {
         let in_interface = self.innermost().is_some_and(|construct| self.kind(construct) == ConstructKind::Interface);
         let statement = &mut self.tree.statements[id];
@@ -213,8 +213,8 @@ impl Builder {
         }
     }
 
-    /// Returns the index of the open unit that this END ends. It is matched by kind and name, or else by kind. A
-    /// procedure with the wrong kind of END matches the innermost one.
+    /// Returns the index of the open unit that an END statement closes. The unit is matched by kind and name, or else
+    /// by kind. An END for the wrong kind of procedure closes the innermost procedure.
     fn unit_that_ends(&self, id: StatementId, of: EndOf) -> Option<usize> {
         let name = end_name(&self.tree.statements[id]);
         let fits = |unit: &OpenUnit| self.unit_end(unit.id) == of;
@@ -285,7 +285,7 @@ impl Builder {
         self.close_unit(before_it(before));
     }
 
-    /// Closes everything before statement `before`.
+    /// Closes all open units and constructs before statement `before`.
     pub(super) fn close_all(&mut self, before: StatementId) {
         while !self.units.is_empty() {
             self.close_unit_unended(before);

@@ -8,13 +8,13 @@ use crate::syntax::ast::expression::{Expression, Reference};
 use crate::syntax::ast::names::Identifier;
 use crate::syntax::ast::statement::StatementKind;
 
-/// An allocation or one of the options after the allocations.
+/// An item in an ALLOCATE or DEALLOCATE list: an object, or an option such as `stat=`.
 enum AllocationItem {
     Object(Reference),
     Option(Identifier, Expression),
 }
 
-/// R927 allocate-stmt, after the keyword. Bounds are the last list of an object.
+/// R927 allocate-stmt, after the keyword. An object's bounds are stored as its last parenthesised list.
 pub fn allocate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     parenthesised(cx, input, |inner| {
         let (rest, type_spec) = optional_type_spec(cx, inner)?;
@@ -39,7 +39,7 @@ pub fn nullify<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Statem
     })
 }
 
-/// Objects, one at least, and options (R928 alloc-opt, R942 dealloc-opt).
+/// Parses one or more objects, followed by options (R928 alloc-opt, R942 dealloc-opt).
 #[allow(clippy::type_complexity, reason = "the pair is taken apart at once")]
 fn items<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Vec<Reference>, Vec<(Identifier, Expression)>)> {
     let (rest, items) = comma_list(input, |item| allocation_item(cx, item))?;

@@ -10,7 +10,8 @@ use crate::syntax::ast::expression::Expression;
 use crate::syntax::ast::names::Identifier;
 use crate::syntax::ast::statement::{ConcurrentControl, ConcurrentHeader, Statement, StatementKind};
 
-/// R1032 assignment-stmt, R1033 pointer-assignment-stmt; R1544 stmt-function-stmt looks like the first.
+/// Parses an assignment (R1032) or a pointer assignment (R1033). A statement function (R1544) is parsed as an
+/// assignment.
 pub fn assignment<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, target) = reference(cx, input)?;
     if let Some(behind) = rest.strip_prefix(b"=>") {

@@ -44,7 +44,7 @@ fn several<'i>(cx: &ParseContext<'_>, input: Input<'i>, first: Expression) -> Pa
     }
 }
 
-/// Whether `name =` comes next, or a type and `::`: the control of an implied DO.
+/// Returns whether the control of an implied DO comes next: `name =`, or a type and `::`.
 fn control_ahead(input: Input<'_>) -> bool {
     if input.starts_with(b"integer") && type_spec_ahead(input) {
         return true;

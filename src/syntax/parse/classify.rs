@@ -8,7 +8,8 @@
 use super::literal::quoted_length;
 use crate::source::is_name_byte;
 
-/// Whether a statement is an assignment or a pointer assignment (or a statement function, which looks the same).
+/// Returns whether a statement is an assignment or a pointer assignment (or a statement function, which looks the
+/// same).
 pub fn is_assignment(text: &[u8]) -> bool {
     // Most other statements have no `=` at all.
     if memchr::memchr(b'=', text).is_none() {
@@ -22,7 +23,7 @@ pub fn is_assignment(text: &[u8]) -> bool {
 }
 
 /// Returns whether an executable statement, or the action of a one-line IF, is a CALL, READ, WRITE, PRINT, OPEN or
-/// CLOSE, or is not recognised. Other data transfers are not detected.
+/// CLOSE, or is not recognised. Other I/O statements are not detected.
 pub fn calls_or_transfers(text: &[u8]) -> bool {
     const BEGINNINGS: [&[u8]; 6] = [b"call", b"read", b"write(", b"print", b"open(", b"close("];
     if is_assignment(text) {
@@ -91,7 +92,7 @@ fn has_top_level_comma(text: &[u8]) -> bool {
     first_at_top_level(text, |rest| rest[0] == b',').is_some()
 }
 
-/// Whether a type-spec and `::` come next, in a list that ends at the first comma or closing parenthesis.
+/// Returns whether a type specification and `::` come next, before the first comma or closing parenthesis of the list.
 pub fn type_spec_ahead(text: &[u8]) -> bool {
     if !text.first().is_some_and(|&byte| byte.is_ascii_alphabetic() || byte == b'_') {
         return false;

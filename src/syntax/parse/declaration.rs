@@ -20,10 +20,10 @@ use crate::syntax::ast::declaration::{ArraySpec, Attribute, Coshape, Entity, Gen
 use crate::syntax::ast::names::Identifier;
 use crate::syntax::ast::statement::{StatementKind, TypeDeclaration};
 
-/// Parses a statement from its leading keyword on.
+/// A parser of a whole statement, including its leading keyword.
 type DeclarationParser = for<'a, 'c, 'i> fn(&'a ParseContext<'c>, Input<'i>) -> Parsed<'i, StatementKind>;
 
-/// One leading keyword: its words, whether the text after it fits, and the parser of the whole statement.
+/// A table entry for a leading keyword: its words, a test of the following text, and the parser of the whole statement.
 type DeclarationKeyword = (&'static str, Lookahead, DeclarationParser);
 
 /// The leading keywords. If one is a prefix of another, the longer comes first.
@@ -121,13 +121,13 @@ pub fn specification_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> O
     Some(parsed.and_then(|(rest, kind)| end_of_statement(rest).map(|(rest, ())| (rest, kind))))
 }
 
-/// Parses a declaration that begins with a macro that the user has configured as a type or, in fixed form, whose name
-/// begins with a keyword.
+/// Parses a declaration whose type is a macro. Either the user has configured the macro as a type, or the source is in
+/// fixed form and the macro's name begins with a keyword.
 pub fn declaration_by_macro<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
     declaration_of_named_type(cx, input).or_else(|| macro_led_by_keyword(cx, input, is_leading_keyword))
 }
 
-/// Whether a word alone begins a specification statement.
+/// Returns whether a word is a keyword that begins a specification statement.
 fn is_leading_keyword(word: &[u8]) -> bool {
     LEADS.iter().any(|(words, ..)| words.as_bytes() == word)
 }
@@ -146,7 +146,7 @@ fn type_declaration<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, S
     Ok((rest, StatementKind::TypeDeclaration(Box::new(TypeDeclaration { type_spec, attributes, entities }))))
 }
 
-/// DEC RECORD: records of one structure, or of several, each before its records.
+/// Parses the DEC RECORD statement, which may name several structures: `record /a/ x, y, /b/ z`.
 fn record<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let mut declarations = Vec::new();
     let mut rest = input;
@@ -178,7 +178,7 @@ fn records<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Entity
 }
 
 /// R829 allocatable-stmt, R831 asynchronous-stmt, R836, R850, R853, R855, R856, R859, R861, R862, R1511, R1519:
-/// `keyword [::] list`, with `/block/` among the items of SAVE and others.
+/// statements of the form `keyword [::] list`, with `/block/` among the items of SAVE and similar statements.
 fn attribute_statement<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
@@ -224,7 +224,7 @@ fn pointer_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
     entities_and_blocks(cx, rest, Attribute::Pointer)
 }
 
-/// Parses the text after the keyword of an attribute statement. SAVE may have none.
+/// Parses the text after the keyword of an attribute statement. For SAVE, the text may be empty.
 fn entities_and_blocks<'i>(cx: &ParseContext<'_>, input: Input<'i>, attribute: Attribute) -> Parsed<'i, StatementKind> {
     let (mut rest, colons) = optional("::", input);
     let (mut entities, mut blocks) = (Vec::new(), ThinVec::new());

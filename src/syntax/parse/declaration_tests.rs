@@ -7,7 +7,7 @@ use crate::syntax::print::{Style, form_name, statement_text};
 use crate::syntax::testing::with_cooked;
 use crate::syntax::{NameTable, StatementId, StatementKind};
 
-/// The name of a statement's form and its text.
+/// Returns the name of a statement's variant, followed by its fully parenthesised text.
 fn bracketed(kind: &StatementKind, names: &NameTable) -> String {
     format!("{}: {}", form_name(kind), statement_text(kind, names, Style::Bracketed))
 }

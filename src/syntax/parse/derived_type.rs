@@ -33,9 +33,9 @@ pub fn sequence<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, State
 /// Parses a statement that begins with PROCEDURE: R749 type-bound-procedure-stmt, R1512 procedure-declaration-stmt or
 /// R741 proc-component-def-stmt.
 ///
-/// An interface makes it a declaration, unless DEFERRED makes it a binding. `procedure [::] names` in an interface
-/// block (R1506) is parsed as a binding here. The block builder knows the context, and turns it into a
-/// [`StatementKind::ModuleProcedure`].
+/// A statement with an interface in parentheses is a declaration, unless it has DEFERRED, which makes it a binding.
+/// `procedure [::] names` in an interface block (R1506) is parsed as a binding here. The block builder knows the
+/// context, and turns it into a [`StatementKind::ModuleProcedure`].
 pub fn procedure<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "procedure", input)?;
     let bracketed = rest.first() == Some(&b'(');
@@ -144,7 +144,8 @@ pub fn enumeration_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
     Ok((rest, StatementKind::EnumerationType { attributes, name }))
 }
 
-/// DEC STRUCTURE: a name between slashes, then (in another structure) the fields of that type.
+/// Parses the DEC STRUCTURE statement: a name between slashes and, if the structure is nested, the fields that have its
+/// type.
 pub fn structure<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "structure", input)?;
     let (rest, name) = match rest.strip_prefix(b"/") {

@@ -13,7 +13,7 @@ use crate::syntax::ast::declaration::{
 use crate::syntax::ast::expression::{Expression, ExpressionKind};
 use crate::syntax::ast::names::Identifier;
 
-/// R803 entity-decl, R739 component-decl, with the initial values of R805 and DEC's `/ … /`.
+/// R803 entity-decl, R739 component-decl, with the initial values of R805 and the DEC form `/ … /`.
 pub fn entity<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Entity> {
     let (rest, mut entity) = plain_entity(cx, input)?;
     let (rest, initial) = initializer(cx, rest)?;
@@ -35,8 +35,8 @@ fn skip_initializer_macro<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option
     (is_macro && matches!(rest.first(), None | Some(b','))).then_some(rest)
 }
 
-/// Parses an entity without an initial value: R803 up to its char-length, R874 common-block-object. DEC and others also
-/// have the length before the shape (`name*8(3)`).
+/// Parses an entity without an initial value: R803 up to its char-length, R874 common-block-object. DEC and other
+/// compilers also allow the length before the shape (`name*8(3)`).
 pub fn plain_entity<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Entity> {
     let (rest, name) = entity_name(cx, input)?;
     let (rest, leading) = length_behind(cx, rest)?;
@@ -47,7 +47,7 @@ pub fn plain_entity<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, E
     Ok((rest, Entity { name, shape, coshape, length, initial: None, span: cx.span(input, rest) }))
 }
 
-/// Parses a name, or DEC's `%fill`.
+/// Parses a name, or the DEC placeholder `%fill`.
 fn entity_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Identifier> {
     match input.strip_prefix(b"%fill") {
         Some(rest) => {
@@ -131,7 +131,7 @@ fn optional_coshape<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, O
     Ok((rest, Some(coshape)))
 }
 
-/// R809 coarray-spec with its parentheses.
+/// R809 coarray-spec with its square brackets.
 pub fn coarray_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Coshape> {
     let (rest, ()) = symbol("[", input)?;
     let (rest, dimensions) = cx.nested(rest, |inner| comma_list(inner, |item| dimension_spec(cx, item)))?;
@@ -159,7 +159,7 @@ fn dimension_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Dim
 }
 
 /// R802 attr-spec, R738 component-attr-spec, R728 type-attr-spec, R742, R752 binding-attr, and extensions. An unknown
-/// one is a macro.
+/// attribute is taken to be a macro.
 pub fn attribute<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Attribute> {
     let (rest, name) = identifier(cx, input)?;
     let word = &input[..input.iter().position(|byte| !is_name_byte(*byte)).unwrap_or(input.len())];
@@ -205,7 +205,7 @@ pub fn attribute<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Attr
     }
 }
 
-/// Returns the attributes that are a word and nothing more.
+/// Returns the attribute for a keyword that takes no arguments, such as `save`.
 fn simple_attribute(word: &[u8]) -> Option<Attribute> {
     Some(match word {
         b"abstract" => Attribute::Abstract,

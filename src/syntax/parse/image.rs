@@ -6,7 +6,7 @@ use super::reference::argument_list;
 use crate::syntax::ast::expression::{ArgumentValue, ExpressionKind, LiteralKind};
 use crate::syntax::ast::statement::StatementKind;
 
-/// Makes the parser of an image control statement: its keywords, and whether its list must be there.
+/// Defines the parsers of image control statements, each from its keywords and whether a parenthesised list follows.
 macro_rules! image_control {
     ($($(#[$doc:meta])* $name:ident = $keywords:literal, $list:expr;)*) => {
         $($(#[$doc])*
@@ -68,7 +68,8 @@ fn image_control<'i>(
     Ok((rest, StatementKind::ImageControl { keywords, arguments: Some(arguments) }))
 }
 
-/// R1181 unlock-stmt, or DEC's UNLOCK of a unit: without parentheses, with a number, or with `unit=`.
+/// R1181 unlock-stmt, or the DEC statement that unlocks an I/O unit. The DEC form has no parentheses, or has a number
+/// or `unit=` in them.
 pub fn unlock<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     if input.first() != Some(&b'(') || input.starts_with(b"(unit=") {
         return unlock_file(cx, input);

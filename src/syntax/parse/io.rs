@@ -13,7 +13,8 @@ use crate::syntax::ast::input_output::{DEFINED_FILE_ITEMS, InputOutput, IoContro
 use crate::syntax::ast::names::Identifier;
 use crate::syntax::ast::statement::StatementKind;
 
-/// Makes the parsers of I/O statements: each is a function, an operation and the form after its keyword.
+/// Defines the parsers of I/O statements. Each entry names the function, the operation, and the parser of the text
+/// after the keyword.
 macro_rules! input_output {
     ($($(#[$doc:meta])* $name:ident = $operation:ident, $form:ident;)*) => {
         $($(#[$doc])*
@@ -30,15 +31,15 @@ input_output! {
     write = Write, list_with_items;
     /// R1212 print-stmt.
     print = Print, format_with_items;
-    /// DEC TYPE, another PRINT.
+    /// The DEC statement TYPE, which works like PRINT.
     type_output = Type, format_with_items;
-    /// DEC ACCEPT, a READ of the terminal.
+    /// The DEC statement ACCEPT, which reads from the terminal.
     accept = Accept, list_or_format;
     /// R1204 open-stmt.
     open = Open, list_only;
     /// R1208 close-stmt.
     close = Close, list_only;
-    /// R1230 inquire-stmt; the third form has items.
+    /// R1230 inquire-stmt; `inquire (iolength=n)` also has an item list.
     inquire = Inquire, list_with_items;
     /// R1226 rewind-stmt.
     rewind = Rewind, list_or_unit;
@@ -79,7 +80,7 @@ fn bare_statement(operation: IoOperation, value: Expression, items: Vec<Expressi
     StatementKind::InputOutput(Box::new(InputOutput { operation, bracketed: false, control, items }))
 }
 
-/// DEC `type group` of a namelist group.
+/// Builds the DEC output statement `type group`, which prints a namelist group.
 pub fn type_output_of(group: Identifier) -> StatementKind {
     let kind = ExpressionKind::Reference(Reference::of_name(group));
     bare_statement(IoOperation::Type, Expression { kind, span: group.span }, Vec::new())
@@ -131,7 +132,7 @@ fn format_with_items<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoO
     Ok((rest, bare_statement(operation, format, items)))
 }
 
-/// `(control list)`, a unit without parentheses, or for FLUSH nothing.
+/// Parses `(control list)` or a unit without parentheses. FLUSH may have neither.
 fn list_or_unit<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
     match input.first() {
         None if operation == IoOperation::Flush => Ok((input, statement(operation, Vec::new(), Vec::new()))),
@@ -143,7 +144,7 @@ fn list_or_unit<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperat
     }
 }
 
-/// R1216 input-item, R1217 output-item: a list, perhaps empty.
+/// Parses a possibly empty list of input items (R1216) or output items (R1217).
 fn items<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Expression>> {
     if input.is_empty() { Ok((input, Vec::new())) } else { comma_list(input, |item| expression(cx, item)) }
 }
@@ -155,7 +156,7 @@ fn star_or_expression<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i,
     }
 }
 
-/// R1213 io-control-spec and its like in parentheses.
+/// Parses a parenthesised list of specifiers: R1213 io-control-spec, or the equivalent for OPEN and other statements.
 fn control_list<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, Vec<IoControl>> {
     parenthesised(cx, input, |inner| {
         let mut controls = Vec::new();
@@ -170,7 +171,7 @@ fn control_list<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperat
     })
 }
 
-/// Parses one item of a control list, or the two of DEC's `unit'record`.
+/// Parses one item of a control list. The DEC form `unit'record` gives two items.
 fn control<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
@@ -198,7 +199,7 @@ fn control<'i>(
     Ok((next, ()))
 }
 
-/// Parses the value after `keyword=`; a label may have a `*` in front (an extension).
+/// Parses the value after `keyword=`; as an extension, a `*` may precede a label.
 fn keyword_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     match input {
         [b'*', b'0'..=b'9', ..] => number(cx, &input[1..]),
@@ -206,7 +207,7 @@ fn keyword_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expr
     }
 }
 
-/// Whether a name makes up a whole item: `readonly`, `shared`.
+/// Returns whether a name makes up a whole item: `readonly`, `shared`.
 fn is_lone_name(input: Input<'_>) -> bool {
     let length = word_length(input);
     input.first().is_some_and(u8::is_ascii_alphabetic) && matches!(input.get(length), Some(b',' | b')'))

@@ -23,9 +23,9 @@ pub const NESTING_LIMIT: u32 = 200;
 /// A parse error: the furthest position reached, and the text that was expected there.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ParserError {
-    /// Bytes of the statement that remained.
+    /// The number of bytes of the statement that remained unparsed.
     pub remaining: usize,
-    /// The expected text, as in "Expected {expected}".
+    /// A description of the expected input, for the message "Expected {expected}".
     pub expected: &'static str,
 }
 
@@ -49,10 +49,10 @@ pub fn fail<'i, T>(input: Input<'i>, expected: &'static str) -> Parsed<'i, T> {
     Err(Err::Error(ParserError { remaining: input.len(), expected }))
 }
 
-/// Which statements are parsed.
+/// A choice of the statements to parse.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ParsedStatements {
-    /// All.
+    /// All statements.
     All,
     /// Only the statements that are not executable.
     Declarations,
@@ -60,19 +60,19 @@ pub enum ParsedStatements {
 
 /// The state that the parsers of one file share.
 pub struct ParseContext<'a> {
-    /// The file.
+    /// The prescanned file that is being parsed.
     pub source: &'a Prescanned,
-    /// Where names are interned.
+    /// The table in which names are interned.
     pub names: RefCell<NameTable>,
     /// A cache of recent names, indexed by a cheap hash of their text. Most names recur soon.
     recent: Vec<Cell<Option<Name>>>,
-    /// A similar cache for short names, which are compared as numbers.
+    /// A cache of recent short names, whose bytes are packed into a number for fast comparison.
     recent_short: Vec<Cell<ShortName>>,
     /// Which statements are parsed.
     parsed_statements: ParsedStatements,
-    /// The offset of the end of the current statement, in the canonical text.
+    /// The offset of the end of the current statement, in the cooked text.
     statement_end: Cell<u32>,
-    /// The source form of the statement at hand.
+    /// The source form of the current statement.
     form: Cell<SourceForm>,
     /// The current nesting depth.
     depth: Cell<u32>,
@@ -97,8 +97,8 @@ impl<'a> ParseContext<'a> {
         }
     }
 
-    /// Returns whether executable statements are replaced by CONTINUE. BLOCK and its end are still parsed, because it
-    /// may contain declarations.
+    /// Returns whether executable statements are replaced by CONTINUE. BLOCK and END BLOCK are still parsed, because
+    /// the construct may contain declarations.
     pub fn leaves_out_actions(&self) -> bool {
         self.parsed_statements == ParsedStatements::Declarations
     }
@@ -115,12 +115,12 @@ impl<'a> ParseContext<'a> {
         self.form.set(statement.form);
     }
 
-    /// Whether keywords need not be followed by a blank.
+    /// Returns whether the current statement is in fixed form, where a keyword need not be followed by a blank.
     pub fn fixed_form(&self) -> bool {
         self.form.get() == SourceForm::Fixed
     }
 
-    /// Whether the file has a DEC RECORD statement, so that `a.b.c` is a chain of components.
+    /// Returns whether the file has a DEC RECORD statement, so that `a.b.c` is a chain of components.
     pub fn declares_records(&self) -> bool {
         let find = || memchr::memmem::find(&self.source.cooked, b"record/").is_some();
         *self.declares_records.get_or_init(find)
@@ -166,7 +166,7 @@ impl<'a> ParseContext<'a> {
         name
     }
 
-    /// Interns a short text, which is also passed as a number.
+    /// Interns a short text. `text` holds the same bytes as `bytes`, packed into a number.
     fn intern_short(&self, text: u64, bytes: &[u8]) -> Name {
         let slot = text.wrapping_mul(SPREAD) >> (u64::BITS - RECENT_NAMES.ilog2());
         let recent = &self.recent_short[slot as usize];
@@ -216,15 +216,15 @@ impl<'a> ParseContext<'a> {
     }
 }
 
-/// The maximum number of bytes in a text that fits into a number.
+/// The maximum length in bytes of a name that can be packed into a `u64`.
 const SHORT: usize = size_of::<u64>();
 
-/// Appends a byte to a text that is stored as a number.
+/// Appends a byte to a name that is packed into a `u64`.
 fn append(number: u64, byte: u8) -> u64 {
     number << 8 | u64::from(byte)
 }
 
-/// A short name, its text as a number.
+/// A cache entry for a short name, with its bytes packed into a number.
 #[derive(Clone, Copy, Default)]
 struct ShortName {
     text: u64,
@@ -234,7 +234,7 @@ struct ShortName {
 
 /// Size of the tables of recent names, a power of two.
 const RECENT_NAMES: usize = 512;
-/// The multiplier for hashing such numbers: 2 to the 64th divided by the golden ratio, made odd.
+/// The multiplier for hashing packed names: 2 to the 64th divided by the golden ratio, made odd.
 const SPREAD: u64 = 0x9e37_79b9_7f4a_7c15;
 
 /// Returns a hash that distinguishes most names of one file.
@@ -266,7 +266,7 @@ pub fn keyword<'i>(cx: &ParseContext<'_>, words: &'static str, input: Input<'i>)
     Ok((blank(rest), ()))
 }
 
-/// Consumes exactly these bytes, no blank around them.
+/// Consumes exactly these bytes, without skipping blanks before or after them.
 pub fn symbol<'i>(text: &'static str, input: Input<'i>) -> Parsed<'i, ()> {
     match input.strip_prefix(text.as_bytes()) {
         Some(rest) => Ok((rest, ())),
@@ -287,7 +287,7 @@ pub fn word_length(input: &[u8]) -> usize {
     input.iter().position(|&byte| !is_name_byte(byte)).unwrap_or(input.len())
 }
 
-/// R603 name, as long as it goes; a blank after it is consumed.
+/// Parses the longest possible name (R603), and consumes a blank after it.
 pub fn identifier<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Identifier> {
     let starts = input.first().is_some_and(|&byte| byte.is_ascii_alphabetic() || matches!(byte, b'_' | b'$'));
     if !starts {
@@ -304,7 +304,7 @@ pub fn identifier<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Ide
     Ok((blank(rest), Identifier { name, span: cx.span(input, rest) }))
 }
 
-/// Digits as a number (saturating); a blank after them is consumed.
+/// Parses digits as a number, which saturates on overflow, and consumes a blank after them.
 pub fn digits(input: Input<'_>) -> Parsed<'_, u64> {
     let length = input.iter().position(|byte| !byte.is_ascii_digit()).unwrap_or(input.len());
     if length == 0 {
@@ -338,7 +338,7 @@ pub fn comma_list<'i, T>(input: Input<'i>, mut item: impl FnMut(Input<'i>) -> Pa
     Ok((rest, items))
 }
 
-/// `( item )`, one nesting level deeper; a blank after it is consumed.
+/// Parses `( item )` one nesting level deeper, and consumes a blank after it.
 pub fn parenthesised<'i, T>(
     cx: &ParseContext<'_>,
     input: Input<'i>,

@@ -8,13 +8,13 @@ use super::lexical::{Input, ParseContext, Parsed, blank, fail, word_length};
 use crate::source::is_name_byte;
 use crate::syntax::ast::expression::{Expression, ExpressionKind, Literal, LiteralKind};
 
-/// Makes the literal that reaches from the beginning of `input` to `rest`.
+/// Builds the literal whose text runs from the start of `input` to the start of `rest`.
 fn literal<'i>(cx: &ParseContext<'_>, input: Input<'i>, rest: Input<'i>, kind: LiteralKind) -> Parsed<'i, Expression> {
     let text = cx.intern_between(input, rest);
     Ok((blank(rest), Expression { kind: ExpressionKind::Literal(Literal { kind, text }), span: cx.span(input, rest) }))
 }
 
-/// Returns the number of digits at the beginning.
+/// Returns the number of digits at the start of `input`.
 fn digit_count(input: Input<'_>) -> usize {
     input.iter().position(|byte| !byte.is_ascii_digit()).unwrap_or(input.len())
 }
@@ -31,7 +31,7 @@ fn kind_suffix(input: Input<'_>) -> Input<'_> {
 }
 
 /// R708 int-literal-constant, R714 real-literal-constant, a Hollerith constant, or a character constant whose kind is a
-/// number. Begins with a digit, or with a point and a digit.
+/// number. `input` begins with a digit, or with a point and a digit.
 pub fn number<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     let count = digit_count(input);
     let behind = &input[count..];
@@ -100,7 +100,8 @@ pub fn character<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expr
     }
 }
 
-/// Parses a character constant that begins at `input` and whose opening quote starts `quoted`.
+/// Parses a character constant. `input` starts at the kind prefix, if there is one, and `quoted` starts at the opening
+/// quote.
 fn character_behind<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
@@ -136,8 +137,8 @@ pub fn quoted_length(quoted: Input<'_>, quote: u8) -> Option<usize> {
     }
 }
 
-/// R764 boz-literal-constant (`z'ff'`), and a character constant with a name as kind (`c_'x'`): letters directly before
-/// a quote. `None` when `input` begins with no such thing.
+/// Parses a constant with letters directly before its quote: a BOZ constant such as `z'ff'` (R764), or a character
+/// constant with a named kind such as `c_'x'`. Returns `None` if `input` begins with neither.
 pub fn named_constant_prefix<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, Expression>> {
     let length = input.iter().position(|&byte| !is_name_byte(byte))?;
     let quoted = &input[length..];

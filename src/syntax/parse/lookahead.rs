@@ -38,8 +38,8 @@ pub fn not_double(rest: Input<'_>) -> bool {
     !(rest.starts_with(b"ubleprecision") || rest.starts_with(b"ublecomplex"))
 }
 
-/// The text after DEC's TYPE output statement, as opposed to a type declaration or definition. It is a format (`*`, a
-/// label or a character constant) with an optional comma, or a name followed by a comma and items.
+/// Accepts the text after TYPE in the DEC output statement, but not in a type declaration or definition. That text is a
+/// format (`*`, a label or a character constant) with an optional comma, or a name followed by a comma and items.
 pub fn output_list(rest: Input<'_>) -> bool {
     let length = word_length(rest);
     match rest.first() {
@@ -54,8 +54,8 @@ pub fn slash(rest: Input<'_>) -> bool {
     rest.first() == Some(&b'/')
 }
 
-/// `type name`, `type :: name`, `type, attributes :: name`, as opposed to `type is (…)` and DEC's `type *, x`, `type
-/// 10, x`.
+/// Accepts the text after TYPE in a type definition: `type name`, `type :: name` or `type, attributes :: name`. Rejects
+/// `type is (…)` and the DEC output statements `type *, x` and `type 10, x`.
 pub fn type_definition(rest: Input<'_>) -> bool {
     let guard = rest.strip_prefix(b"is").is_some_and(bracket);
     let name = rest.first().is_some_and(|byte| byte.is_ascii_alphabetic() || *byte == b'_');

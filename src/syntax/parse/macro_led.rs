@@ -16,8 +16,8 @@ use crate::syntax::ast::declaration::{Length, TypeSpec, TypeSpecKind};
 use crate::syntax::ast::names::Identifier;
 use crate::syntax::ast::statement::{StatementKind, TypeDeclaration};
 
-/// Parses a statement that begins with an undefined macro. Returns `None` if it begins with no macro, or with a word
-/// that `is_keyword` accepts.
+/// Parses a statement that begins with an undefined macro. Returns `None` if it does not begin with a macro, or begins
+/// with a word that `is_keyword` accepts.
 pub fn macro_led<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
@@ -43,7 +43,7 @@ pub fn macro_led<'i>(
     may_be_type(cx, word, behind).then(|| declaration(cx, word, behind))
 }
 
-/// Parses a declaration whose type is a macro that the user has named as one.
+/// Parses a declaration whose type is a macro that the user has configured as a type.
 pub fn declaration_of_named_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
     let ends_word = |length: usize| match input.get(length) {
         Some(b' ' | b'*' | b',' | b':') => true,
@@ -64,8 +64,8 @@ pub fn declaration_of_named_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) ->
     }
 }
 
-/// [`macro_led`] for a fixed-form statement that begins with a keyword only because blanks are insignificant: `REAL_T
-/// X` does not declare `_TX`.
+/// Like [`macro_led`], for a fixed-form statement that begins with a keyword only because blanks are insignificant:
+/// `REAL_T X` does not declare `_TX`.
 pub fn macro_led_by_keyword<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
@@ -122,7 +122,7 @@ fn declaration_with_arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Op
     Some(Ok((rest, StatementKind::TypeDeclaration(Box::new(declaration)))))
 }
 
-/// Whether a word of a preprocessed file is written as macros are.
+/// Returns whether a word looks like a macro: the file is preprocessed and the word has capital letters.
 fn is_written_as_macro(cx: &ParseContext<'_>, word: Identifier) -> bool {
     cx.preprocessed() && has_capitals(cx, word)
 }
@@ -131,7 +131,7 @@ fn has_capitals(cx: &ParseContext<'_>, word: Identifier) -> bool {
     cx.source.texts.bytes(word.span).iter().any(u8::is_ascii_uppercase)
 }
 
-/// `KPP_REAL t, u(3)`, `MYREAL*8 q`: the word stands for a type.
+/// Parses a declaration whose type is the macro `word`, such as `KPP_REAL t, u(3)` or `MYREAL*8 q`.
 fn declaration<'i>(cx: &ParseContext<'_>, word: Identifier, behind: Input<'i>) -> Parsed<'i, StatementKind> {
     let type_spec = TypeSpec { kind: TypeSpecKind::Macro(word, None), span: word.span };
     let (rest, length): (_, Option<Length>) = match behind.strip_prefix(b"*") {

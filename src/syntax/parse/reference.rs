@@ -14,8 +14,8 @@ use crate::syntax::ast::expression::{
 };
 use crate::syntax::ast::names::Identifier;
 
-/// R901 designator, R911 data-ref, R1520 function-reference, R1522 procedure-designator: parts joined by `%` or DEC's
-/// `.`.
+/// R901 designator, R911 data-ref, R1520 function-reference, R1522 procedure-designator: parts joined by `%` or by `.`
+/// (a DEC extension).
 pub fn reference<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Reference> {
     let (mut rest, first) = part(cx, input)?;
     let mut parts = smallvec![first];
@@ -31,7 +31,7 @@ pub fn reference<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Refe
     }
 }
 
-/// R912 part-ref: a name, bracketed lists, an image selector.
+/// R912 part-ref: a name, followed by optional parenthesised lists and an image selector.
 fn part<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Part> {
     let (mut rest, mut name) = identifier(cx, input)?;
     if let Some(behind) = behind_instantiation(cx, rest) {
@@ -58,8 +58,7 @@ fn part<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Part> {
     Ok((blank(rest), Part { name, lists, image }))
 }
 
-/// Returns the text after `{real, operator(+)}`, with which a template procedure is instantiated where it is used
-/// (F202Y).
+/// Skips the braces that instantiate a template procedure (F202Y), such as `{real, operator(+)}`, and returns the rest.
 fn behind_instantiation<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Input<'i>> {
     let inside = input.strip_prefix(b"{").filter(|_| !cx.fixed_form())?;
     let length = inside.iter().position(|&byte| !is_name_byte(byte) && !b" (),.:=<>+-*/".contains(&byte))?;
@@ -67,11 +66,12 @@ fn behind_instantiation<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<I
     inside[length..].strip_prefix(b"}").filter(|behind| behind.starts_with(b"("))
 }
 
-/// Whether the `.` at the beginning joins a component to a record (DEC), as opposed to opening an operator.
+/// Returns whether the `.` at the start of `input` selects a record component (a DEC extension) rather than opening an
+/// operator.
 ///
-/// `.name` without a second point is a component. `.name.` is an operator when the language has it, or when no name
-/// follows; a component when an operator of the language follows (`s.x.eq.y`). What remains (`a.b.c`) is a chain of
-/// components in files that declare records, and a defined operator in all others.
+/// `.name` without a second dot is a component. `.name.` is an operator if it is intrinsic or if no name follows. It is
+/// a component if an intrinsic operator follows (`s.x.eq.y`). The remaining case (`a.b.c`) is a chain of components in
+/// files that declare records, and a defined operator in all other files.
 fn component_behind_point(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     let Some((name, behind)) = dotted_name(input) else {
         return input.get(1).is_some_and(u8::is_ascii_alphabetic);
@@ -94,7 +94,7 @@ pub fn image_selector<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i,
     list_between(cx, input, "[", "]")
 }
 
-/// Subscripts, arguments or a substring range in parentheses, perhaps none: R920, R1523, R910.
+/// Parses a possibly empty parenthesised list of subscripts (R920), arguments (R1523) or a substring range (R910).
 pub fn argument_list<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ArgumentList> {
     list_between(cx, input, "(", ")")
 }
@@ -152,7 +152,7 @@ pub fn argument<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Argum
     Ok((rest, Argument { keyword, value, span: cx.span(input, rest) }))
 }
 
-/// Returns the length of the name before a `=` that makes it a keyword, if there is one.
+/// Returns the length of the keyword if `input` starts with `keyword =`.
 pub(super) fn keyword_length(input: Input<'_>) -> Option<usize> {
     let length = input.iter().position(|&byte| !is_name_byte(byte))?;
     let starts = input.first().is_some_and(|&byte| byte.is_ascii_alphabetic() || matches!(byte, b'_' | b'$'));
@@ -201,7 +201,7 @@ pub fn star<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expressio
     }
 }
 
-/// R921 subscript-triplet or R910 substring-range: at least its first colon.
+/// R921 subscript-triplet or R910 substring-range. Everything except the first colon is optional.
 pub fn section<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Section> {
     let (rest, lower) = bound(cx, input)?;
     section_behind(cx, rest, lower)

@@ -17,7 +17,7 @@ use crate::syntax::ast::expression::Expression;
 use crate::syntax::ast::names::Identifier;
 use crate::syntax::ast::statement::{ImplicitRule, StatementKind};
 
-/// R851 parameter-stmt; DEC's form has no parentheses.
+/// R851 parameter-stmt, or the DEC form without parentheses.
 pub fn parameter<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "parameter", input)?;
     let list = |inner| comma_list(inner, |item| named_constant(cx, item));
@@ -118,7 +118,7 @@ fn equivalence_set<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Eq
     parenthesised(cx, input, |inner| comma_list(inner, |item| reference(cx, item)))
 }
 
-/// R863 implicit-stmt. The older `implicit undefined (a-z)` says the same as NONE.
+/// R863 implicit-stmt. The older `implicit undefined (a-z)` means the same as IMPLICIT NONE.
 pub fn implicit<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "implicit", input)?;
     if let Ok((rest, ())) = keyword(cx, "none", rest) {

@@ -13,7 +13,7 @@ use crate::syntax::ast::declaration::Attribute;
 use crate::syntax::ast::names::Name;
 use crate::syntax::ast::statement::StatementKind;
 
-/// Parses a statement that belongs to templates or begins a generic subprogram; `None` if it is another one.
+/// Parses a statement that belongs to templates or begins a generic subprogram. Returns `None` for any other statement.
 pub fn template_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
     if cx.fixed_form() || !matches!(input.first(), Some(b't' | b'r' | b'i' | b'd' | b'g')) {
         return None;
@@ -45,7 +45,7 @@ fn begins_name(rest: Input<'_>) -> bool {
     rest.first().is_some_and(u8::is_ascii_alphabetic)
 }
 
-/// `template name(parameters)`, `requirement name(parameters)`, after its keyword.
+/// Parses `template name(parameters)` or `requirement name(parameters)`, after the keyword.
 fn template<'i>(cx: &ParseContext<'_>, input: Input<'i>, requirement: bool) -> Parsed<'i, StatementKind> {
     let (rest, name) = identifier(cx, input)?;
     let (rest, parameters) = match rest {
@@ -66,7 +66,7 @@ fn kept<'i>(
     Ok((&input[input.len()..], kind(cx.intern(input))))
 }
 
-/// `type, deferred :: t`, which defines no type and has no END.
+/// Returns whether the statement is `type, deferred :: t`, which does not define a type and has no END.
 fn is_deferred_type(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     let parsed = derived_type::derived_type(cx, input);
     let attributes = match &parsed {

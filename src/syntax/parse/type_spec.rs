@@ -12,7 +12,7 @@ use crate::syntax::ast::declaration::{IntrinsicType, KindSelector, Length, TypeS
 use crate::syntax::ast::expression::{ArgumentList, Expression, ExpressionKind, Literal, LiteralKind};
 use crate::syntax::ast::names::Identifier;
 
-/// The keywords of R704 intrinsic-type-spec, and DEC's.
+/// The keywords of the intrinsic types (R704 intrinsic-type-spec), including the DEC extensions.
 const INTRINSIC_TYPES: &[(&str, IntrinsicType)] = &[
     ("integer", IntrinsicType::Integer),
     ("real", IntrinsicType::Real),
@@ -69,7 +69,7 @@ pub fn macro_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i
     Ok((rest, TypeSpec { kind: TypeSpecKind::Macro(name, arguments), span: cx.span(input, rest) }))
 }
 
-/// Parses a name, perhaps with a list in parentheses: R754 derived-type-spec, a macro.
+/// Parses a name, perhaps with a list in parentheses: a derived type (R754 derived-type-spec) or a macro.
 pub fn name_with_arguments<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
@@ -99,7 +99,7 @@ fn intrinsic_keyword<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Inp
         .find_map(|(words, base)| keyword(cx, words, input).ok().map(|(rest, ())| (rest, *base)))
 }
 
-/// Returns whether the parenthesised group that starts here is followed by another one.
+/// Returns whether the parenthesised group that starts here is followed by a second group.
 fn bracket_behind_bracket(input: Input<'_>) -> bool {
     let mut depth = 0usize;
     for (at, byte) in input.iter().enumerate() {
@@ -241,7 +241,7 @@ fn derived<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpecKi
     }
 }
 
-/// DEC's `/structure/`, after RECORD.
+/// Parses the `/structure/` after the DEC keyword RECORD.
 pub fn record_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
     let (rest, ()) = symbol("/", input)?;
     let (rest, name) = identifier(cx, rest)?;
@@ -271,8 +271,8 @@ fn inside_class<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeS
     Ok((rest, TypeSpecKind::Class(name, parameters)))
 }
 
-/// Returns the types of a dummy argument of a generic subprogram: `type(integer, real)`, `real(kind=sp, dp)`, or `None`
-/// if it has one type only.
+/// Parses a type with several alternatives, for a dummy argument of a generic subprogram: `type(integer, real)` or
+/// `real(kind=sp, dp)`. Returns `None` if there is only one type.
 fn generic_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Input<'i>, TypeSpec)> {
     let open = memchr::memchr(b'(', input)?;
     let has_kinds_only = matches!(&input[..open], b"integer" | b"real" | b"complex" | b"logical");

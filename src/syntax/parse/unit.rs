@@ -29,7 +29,7 @@ const PREFIXES: &[(&str, Prefix)] = &[
     ("simple", Prefix::Simple),
 ];
 
-/// R1402 program-stmt. CDC's list of files after the name is ignored.
+/// R1402 program-stmt. A list of files after the name (a CDC extension) is ignored.
 pub fn program<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "program", input)?;
     let (rest, name) = identifier(cx, rest)?;
@@ -132,7 +132,8 @@ pub fn header<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stateme
     Ok((rest, kind))
 }
 
-/// `{t, plus}` after the name of a template procedure (F202Y), if that comes next.
+/// Parses the deferred arguments, such as `{t, plus}`, after the name of a template procedure (F202Y), if there are
+/// any.
 fn deferred_arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Identifier>> {
     let Some(inside) = input.strip_prefix(b"{") else { return Ok((input, Vec::new())) };
     let (rest, names) = comma_list(inside, |item| identifier(cx, item))?;
@@ -171,7 +172,8 @@ fn prefixes<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Vec<Pref
     Ok((rest, (prefixes, result_type)))
 }
 
-/// Whether prefixes, perhaps a type, and FUNCTION or SUBROUTINE with a name follow: a header, less its first prefix.
+/// Returns whether the text after a first prefix is the rest of a subprogram header: further prefixes, perhaps a type,
+/// and FUNCTION or SUBROUTINE with a name.
 pub fn header_behind_prefix(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     let rest = behind_prefixes(cx, input);
     // A module's name is a plain name, so there is no need to look for a type in it.
@@ -179,7 +181,7 @@ pub fn header_behind_prefix(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     subprogram_ahead(cx, rest) || !name_only && type_spec(cx, rest).is_ok_and(|(rest, _)| header_behind_type(cx, rest))
 }
 
-/// Whether a FUNCTION statement goes on here, after its type.
+/// Returns whether the text after a type is the rest of a FUNCTION statement.
 pub fn header_behind_type(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     subprogram_ahead(cx, behind_prefixes(cx, input))
 }
@@ -207,7 +209,8 @@ fn subprogram_ahead(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     named && (!cx.fixed_form() || dummies_ahead(&behind[length..]))
 }
 
-/// Whether the text is `[*length] ( names and stars ) [suffix]`.
+/// Returns whether the text is a dummy argument list of names and `*`, with an optional `*length` before it and an
+/// optional suffix after it.
 fn dummies_ahead(input: Input<'_>) -> bool {
     let rest = match input.strip_prefix(b"*") {
         Some(behind) => &behind[behind.iter().take_while(|byte| byte.is_ascii_digit()).count()..],
@@ -233,7 +236,7 @@ fn dummy_arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Ve
     }
 }
 
-/// R1536 dummy-arg; an alternate return is `*`, or DEC's `&`.
+/// R1536 dummy-arg; an alternate return is `*`, or `&` as a DEC extension.
 fn dummy_argument<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, DummyArgument> {
     match input {
         [b'*' | b'&', ..] => Ok((&input[1..], DummyArgument::Star)),

@@ -1,4 +1,4 @@
-//! Actions, and the headers of constructs (clauses 9 to 11).
+//! Prints action statements and the headers of constructs (clauses 9 to 11).
 
 use super::Writer;
 use crate::syntax::ast::declaration::{Association, TypeSpec};
@@ -105,7 +105,7 @@ impl Writer<'_> {
         self.put(")");
     }
 
-    /// `, keyword=value` for each option.
+    /// Prints `, keyword=value` for each option.
     fn options(&mut self, options: &[(Identifier, Expression)]) {
         for (keyword, value) in options {
             self.put(", ");

@@ -1,4 +1,4 @@
-//! Attributes and declared entities (clause 8).
+//! Prints attributes and declared entities (clause 8).
 
 use super::Writer;
 use crate::syntax::ast::declaration::*;
@@ -19,7 +19,7 @@ impl Writer<'_> {
         }
     }
 
-    /// R802 attr-spec. An empty shape is that of a DIMENSION or CODIMENSION statement.
+    /// R802 attr-spec. The shape is empty, and is omitted, in a DIMENSION or CODIMENSION statement.
     pub(super) fn attribute(&mut self, attribute: &Attribute) {
         match attribute {
             Attribute::Abstract => self.put("abstract"),

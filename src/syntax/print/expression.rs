@@ -1,4 +1,4 @@
-//! Expressions, designators and their lists (clauses 7, 9 and 10).
+//! Prints expressions, designators and their lists (clauses 7, 9 and 10).
 
 use super::{Style, Writer};
 use crate::syntax::ast::expression::*;
@@ -83,7 +83,8 @@ impl Writer<'_> {
         self.name(literal.text);
     }
 
-    /// R1001 `( expr )`. The parentheses of the source are distinguished from those of an operation.
+    /// R1001 `( expr )`. The bracketed style prints these source parentheses as `<…>`, to distinguish them from the
+    /// parentheses that it adds.
     fn parenthesised(&mut self, inner: &Expression) {
         let (open, close) = match self.style {
             Style::Fortran => ("(", ")"),
@@ -94,7 +95,7 @@ impl Writer<'_> {
         self.put(close);
     }
 
-    /// Operations of one precedence level.
+    /// Prints an operation by calling `write`. The bracketed style encloses it in parentheses.
     fn operation(&mut self, write: impl FnOnce(&mut Self)) {
         let is_bracketed = self.style == Style::Bracketed;
         self.put(if is_bracketed { "(" } else { "" });

@@ -1,4 +1,4 @@
-//! Input and output (clause 12 and extensions).
+//! Prints input/output statements (clause 12 and extensions).
 
 use super::Writer;
 use crate::syntax::ast::input_output::{DEFINED_FILE_ITEMS, InputOutput, IoControl, IoOperation};
@@ -35,7 +35,7 @@ impl Writer<'_> {
         control.value.iter().for_each(|value| self.expression(value));
     }
 
-    /// DEC DEFINE FILE: each unit with its items.
+    /// Prints the DEC statement DEFINE FILE: each unit with its items.
     fn defined_files(&mut self, statement: &InputOutput) {
         for (at, (unit, items)) in statement.control.iter().zip(statement.items.chunks(DEFINED_FILE_ITEMS)).enumerate()
         {

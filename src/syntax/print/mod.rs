@@ -34,7 +34,7 @@ use super::ast::names::{Identifier, Name, NameTable};
 use super::ast::statement::{Statement, StatementKind};
 use super::ast::tree::{StatementId, Tree};
 
-/// Deeper nesting is not indented further.
+/// The maximum nesting depth that is shown by indentation.
 const MAX_DEPTH: usize = 40;
 
 /// How expressions are written.
@@ -47,7 +47,7 @@ pub enum Style {
     Bracketed,
 }
 
-/// Returns the text of a tree, in the encoding of its source.
+/// Returns a tree as free-form Fortran, in the encoding of its source.
 pub fn unparse(tree: &Tree) -> Vec<u8> {
     let mut writer = Writer::new(&tree.names, Style::Fortran);
     writer.latin1 = std::str::from_utf8(&tree.source.cooked).is_err();
@@ -73,7 +73,7 @@ pub fn statement_text(kind: &StatementKind, names: &NameTable, style: Style) -> 
     writer.text()
 }
 
-/// Returns the nesting depth of each statement. Headers and ends are outside the items that they open and close.
+/// Returns the nesting depth of each statement. A header or END has the depth of the code around its construct or unit.
 fn depths(tree: &Tree) -> Vec<usize> {
     let count = tree.statements.len();
     let mut changes = index_vec![0_isize; count + 1];

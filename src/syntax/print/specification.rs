@@ -1,4 +1,4 @@
-//! Specification statements (clauses 8 and 14).
+//! Prints specification statements (clauses 8 and 14).
 
 use super::Writer;
 use crate::syntax::ast::declaration::*;
@@ -17,7 +17,7 @@ impl Writer<'_> {
         self.entities(&declaration.entities);
     }
 
-    /// DEC RECORD of several structures.
+    /// Prints a DEC RECORD statement that names several structures.
     pub(super) fn records(&mut self, declarations: &[TypeDeclaration]) {
         self.put("record ");
         self.separated(declarations, |writer, declaration| {
@@ -27,7 +27,7 @@ impl Writer<'_> {
         });
     }
 
-    /// R827 access-stmt to R862 volatile-stmt.
+    /// Prints an attribute statement (R827 access-stmt to R862 volatile-stmt).
     pub(super) fn attribute_statement(
         &mut self,
         attribute: &Attribute,

@@ -1,4 +1,4 @@
-//! Every statement form.
+//! Prints a statement by dispatching on its form.
 
 use super::Writer;
 use crate::syntax::ast::statement::StatementKind;

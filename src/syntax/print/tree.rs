@@ -12,7 +12,7 @@ use crate::syntax::ast::statement::StatementKind;
 use crate::syntax::ast::tree::Tree;
 use crate::syntax::directives::Directives;
 
-/// Returns the text of a tree.
+/// Returns a listing of a tree that shows its structure, with one line per statement.
 pub fn tree_text(tree: &Tree) -> String {
     let mut text = String::new();
     let directives = Directives::parse(tree);

@@ -1,4 +1,4 @@
-//! Types, and the statements that define them (clause 7).
+//! Prints types, and the statements that define them (clause 7).
 
 use super::Writer;
 use crate::syntax::ast::declaration::*;

@@ -1,4 +1,4 @@
-//! The headers and END statements of program units and their parts (clauses 14 and 15).
+//! Prints the headers and END statements of program units and their parts (clauses 14 and 15).
 
 use super::Writer;
 use crate::syntax::ast::declaration::{DummyArgument, GenericSpec, Prefix};

@@ -8,13 +8,13 @@
 /// mentioned.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Access {
-    /// Its value is used. Only name resolution can determine whether `f(x)` is an array element or a function call.
+    /// The value is read. Only name resolution can determine whether `f(x)` is an array element or a function call.
     Read,
-    /// R1217 output-item: its value is used. The variable of an implied DO around it is defined.
+    /// An output item (R1217), whose value is read. The variable of an enclosing implied DO is defined.
     Output,
-    /// R1032: the variable of an assignment; the one of ASSIGN.
+    /// The variable on the left side of an assignment (R1032), or the variable of an ASSIGN statement.
     Assigned,
-    /// R1033: the object of a pointer assignment.
+    /// The pointer on the left side of a pointer assignment (R1033).
     PointerAssigned,
     /// R940: an object of NULLIFY.
     Nullified,
@@ -22,17 +22,18 @@ pub enum Access {
     Allocated,
     /// R932: an object of DEALLOCATE.
     Deallocated,
-    /// R1216: an input-item. The variable of an implied DO around it is defined.
+    /// An input item (R1216). The variable of an enclosing implied DO is defined.
     Input,
-    /// R1124 do-variable, also of an io-implied-do (R1220).
+    /// The variable of a DO loop (R1124 do-variable), or of an implied DO in an I/O list (R1220).
     DoVariable,
-    /// R1126 index-name, R776 ac-do-variable, R840 data-i-do-variable: an entity of its construct or its list (19.4).
+    /// An index that is local to its construct or implied DO (19.4): R1126 index-name, R776 ac-do-variable or R840
+    /// data-i-do-variable.
     Index,
     /// A variable that a specifier defines, perhaps only on an error: STAT=, ERRMSG=, IOSTAT=, IOMSG=, SIZE=, ID=,
     /// NEWUNIT=, ACQUIRED_LOCK=, the results of INQUIRE, the buffer of ENCODE, and the associated variable of DEFINE
     /// FILE.
     Specifier,
-    /// R1201 io-unit of WRITE: an internal-file-variable is defined, a unit number is read.
+    /// The unit of a WRITE statement (R1201 io-unit). An internal file is defined, whereas a unit number is read.
     OutputUnit,
     /// R1171 event-variable, R1180 lock-variable, R1176 team-variable, F2023 notify-variable: read and defined.
     Synchronized,
@@ -41,15 +42,15 @@ pub enum Access {
     Argument,
     /// R1521 procedure-designator of a CALL, or the name of an undefined macro.
     Called,
-    /// R1105 selector: every access to the associate name is an access to it.
+    /// A selector (R1105). Every access to the associate name is an access to the selector.
     Selector,
-    /// R839 data-stmt-object: it has its value when execution begins.
+    /// An object in a DATA statement (R839), which has its value when execution begins.
     Initialized,
-    /// R871 equivalence-object: it shares its storage.
+    /// An object in an EQUIVALENCE statement (R871), which shares its storage with other objects.
     Equivalenced,
     /// R869 namelist-group-object, R1130 locality: a variable that is mentioned without being used here.
     Listed,
-    /// R1104 associate-name: an entity of its construct (19.4).
+    /// An associate name (R1104), which is local to its construct (19.4).
     Bound,
     /// R803 entity-decl, or any other name that a declaration, a heading or a USE introduces.
     Declared,

@@ -54,7 +54,8 @@ fn status_access(keyword: &str) -> Access {
     }
 }
 
-/// R1164 to R1181: the variables by which images wait for each other are read and defined.
+/// Visits the arguments of an image control statement (R1164 to R1181). The variables that synchronise images are both
+/// read and defined.
 pub(super) fn walk_image_control<'t, V: StatementVisitor<'t> + ?Sized>(
     visitor: &mut V,
     keywords: Name,
@@ -94,7 +95,7 @@ pub(super) fn walk_input_output<'t, V: StatementVisitor<'t> + ?Sized>(visitor: &
     }
 }
 
-/// Returns the access mode of a statement's items.
+/// Returns the access mode of the items of an I/O statement.
 fn item_access(operation: IoOperation) -> Access {
     match operation {
         IoOperation::Read | IoOperation::Accept | IoOperation::Decode | IoOperation::BufferIn => Access::Input,
@@ -119,7 +120,7 @@ fn item_access(operation: IoOperation) -> Access {
     }
 }
 
-/// Returns the access mode of a control without a keyword.
+/// Returns the access mode of an item without a keyword in an I/O control list.
 fn positional_access(operation: IoOperation, position: usize) -> Access {
     match (operation, position) {
         (IoOperation::Write | IoOperation::Rewrite, 0) => Access::OutputUnit,

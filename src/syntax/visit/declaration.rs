@@ -97,7 +97,7 @@ pub(super) fn walk_equivalence<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, set
     sets.iter().flatten().for_each(|object| visitor.reference(object, Access::Equivalenced));
 }
 
-/// R1508 generic-spec; operators have no name.
+/// Visits a generic specification (R1508). An operator has no name to visit.
 pub(super) fn walk_generic_spec<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, spec: &'t GenericSpec, access: Access) {
     match spec {
         GenericSpec::Name(name) => visitor.name(*name, access),
@@ -112,7 +112,7 @@ pub(super) fn walk_bindings<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, bindin
     }
 }
 
-/// Names with initial values: R852 named-constant-def, R762 enumerator.
+/// Visits a name with its value: R852 named-constant-def or R762 enumerator.
 pub(super) fn walk_constant<'t, V: Visitor<'t> + ?Sized>(
     visitor: &mut V,
     name: Identifier,

@@ -26,7 +26,7 @@ use super::ast::statement::{Statement, StatementKind};
 use action::*;
 use declaration::*;
 
-/// Visits all that a statement accesses.
+/// Visits every name and expression that a statement accesses.
 pub fn walk_statement<'t, V: StatementVisitor<'t> + ?Sized>(visitor: &mut V, kind: &'t StatementKind) {
     use StatementKind as Kind;
     match kind {
@@ -202,8 +202,8 @@ pub fn walk_statement<'t, V: StatementVisitor<'t> + ?Sized>(visitor: &mut V, kin
     }
 }
 
-/// Calls `visit` with every designator, function reference and call of a statement, outer ones first, in the order of
-/// the text.
+/// Calls `visit` with every designator, function reference and call of a statement, in source order and outermost
+/// first.
 pub fn walk_references<'t>(
     names: &'t NameTable,
     kind: &'t StatementKind,
@@ -243,7 +243,7 @@ impl<'t> StatementVisitor<'t> for ReferenceWalker<'_, 't> {
     fn not_understood(&mut self) {}
 }
 
-/// Calls `visit` with every expression of a statement, outer ones first, in the order of the text.
+/// Calls `visit` with every expression of a statement, in source order and outermost first.
 pub fn walk_expressions<'t>(names: &'t NameTable, kind: &'t StatementKind, visit: &mut dyn FnMut(&'t Expression)) {
     walk_statement(&mut Expressions { names, visit }, kind);
 }
@@ -279,17 +279,17 @@ impl<'t> StatementVisitor<'t> for Expressions<'_, 't> {
     fn not_understood(&mut self) {}
 }
 
-/// Calls `visit` with an expression and every expression inside it, outer ones first, in the order of the text.
+/// Calls `visit` with an expression and every expression inside it, in source order and outermost first.
 pub fn walk_subexpressions<'t>(expression: &'t Expression, visit: &mut dyn FnMut(&'t Expression)) {
     Subexpressions(visit).expression(expression, Access::Read);
 }
 
-/// Calls `visit` with every expression inside the subscripts and arguments of a reference, outer ones first.
+/// Calls `visit` with every expression inside the subscripts and arguments of a reference, outermost first.
 pub fn walk_indices<'t>(reference: &'t Reference, visit: &mut dyn FnMut(&'t Expression)) {
     walk_reference(&mut Subexpressions(visit), reference, Access::Read);
 }
 
-/// Visits every expression, whatever its access mode.
+/// A visitor that receives every expression, whatever its access mode.
 struct Subexpressions<'v, 't>(&'v mut dyn FnMut(&'t Expression));
 
 impl<'t> Visitor<'t> for Subexpressions<'_, 't> {

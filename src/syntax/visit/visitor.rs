@@ -6,7 +6,8 @@ use crate::syntax::ast::names::{Identifier, NameTable};
 use crate::syntax::ast::statement::Statement;
 
 /// Receives the names and expressions of an expression, a declaration or a statement. A walk does not descend into the
-/// nodes that it passes to the visitor. The visitor does that itself, so it can act before, after or instead.
+/// nodes that it passes to the visitor. The visitor does that itself, so it can act before or after descending, or not
+/// descend at all.
 pub trait Visitor<'t> {
     /// Visits a name that is not part of a designator.
     fn name(&mut self, name: Identifier, access: Access);

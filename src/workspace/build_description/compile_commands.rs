@@ -8,7 +8,7 @@ use serde::Deserialize;
 use super::command_line::{CompilerOptions, split_command};
 use crate::diagnostics::paths;
 
-/// The name of the database.
+/// The file name of a compilation database.
 const FILE_NAME: &str = "compile_commands.json";
 
 #[derive(Deserialize)]
@@ -20,7 +20,7 @@ struct DatabaseEntry {
     output: Option<PathBuf>,
 }
 
-/// An entry that has a command.
+/// A database entry that is known to have a compiler command.
 #[derive(Deserialize)]
 #[serde(try_from = "DatabaseEntry")]
 struct CheckedEntry(DatabaseEntry);
@@ -34,7 +34,8 @@ impl TryFrom<DatabaseEntry> for CheckedEntry {
     }
 }
 
-/// Returns the database of a project: the one in its root, or else the one in the first of its `build*` directories.
+/// Returns the path of a project's compilation database. The project root is searched first, then its `build*`
+/// directories.
 pub fn find(project: &Path) -> Option<PathBuf> {
     let entries = std::fs::read_dir(project).into_iter().flatten().flatten();
     let is_build = |name: &str| name.trim_start_matches('_').starts_with("build");

@@ -14,7 +14,7 @@ use crate::names::{BuildTarget, BuildTargets};
 use crate::workspace::digest::digest;
 use crate::workspace::{discovery, files};
 
-/// The build's options for each file. The default knows of no file.
+/// The compiler options that the build uses for each file. The default value has no entries.
 #[derive(Debug, Default)]
 pub struct BuildDescription {
     /// The options of each compilation of a file, by the file's real path.
@@ -23,7 +23,7 @@ pub struct BuildDescription {
     packages: Vec<(PathBuf, CompilerOptions)>,
     /// The compilation databases that were read.
     pub databases: Vec<PathBuf>,
-    /// A sentence for each part of the description that was skipped.
+    /// A warning message for each part of the build description that was skipped.
     pub warnings: Vec<String>,
 }
 
@@ -87,7 +87,8 @@ impl BuildDescription {
         directories
     }
 
-    /// Returns the options of a file: those of its first entry in a database, or else those of its fpm package.
+    /// Returns the compiler options of a file, from its first entry in a compilation database or else from its fpm
+    /// package.
     pub(in crate::workspace) fn options(&self, file: &Path) -> Option<&CompilerOptions> {
         if self.compilations.is_empty() && self.packages.is_empty() {
             return None;

@@ -27,7 +27,7 @@ pub fn parse(directory: &Path, manifest: &str) -> Option<CompilerOptions> {
     })
 }
 
-/// Returns a string, or the strings in an array.
+/// Returns the strings in a TOML value that is either one string or an array of strings.
 fn strings(value: &Value) -> Vec<&str> {
     value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice).iter().filter_map(Value::as_str).collect()
 }

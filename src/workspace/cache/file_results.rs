@@ -1,4 +1,4 @@
-//! Stored results of single files, which remain valid while statements in other files are edited.
+//! The cache of per-file results. An entry remains valid when executable statements in other files are edited.
 
 use std::any::type_name;
 use std::path::{Path, PathBuf};
@@ -14,7 +14,7 @@ use crate::workspace::digest::digest;
 use crate::workspace::project::Project;
 use crate::workspace::view::FileView;
 
-/// Results that depend only on one file, the files that it includes, and the declarations in the project.
+/// A cache of results that depend only on one file, the files that it includes, and the declarations in the project.
 #[derive(Debug)]
 pub struct FileCache<'c>(FileStore<'c>);
 
@@ -22,7 +22,7 @@ pub struct FileCache<'c>(FileStore<'c>);
 enum FileStore<'c> {
     /// `environment` is a hash of the project's declarations, and of the included files that were read to find them.
     Disk { cache: &'c Cache, environment: u128 },
-    /// The encoded entries, which are valid for one project.
+    /// The serialised entries in memory. They are valid for one project only.
     Memory(Mutex<FxHashMap<u128, Vec<u8>>>),
 }
 
@@ -30,7 +30,7 @@ enum FileStore<'c> {
 type SourceDigests = (u128, Vec<(PathBuf, TextDigest)>);
 
 impl<'c> FileCache<'c> {
-    /// Creates the cache for a project that has just been indexed with the options of `log`.
+    /// Creates the cache for a project that has just been indexed. `log` holds the files that the indexing read.
     pub fn new(cache: &'c Cache, project: &Project, log: &InputLog) -> Self {
         let included = log.record(&project.all_paths().collect());
         FileCache(FileStore::Disk { cache, environment: digest(&(project.declarations_digest(), included)) })

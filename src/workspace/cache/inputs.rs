@@ -19,7 +19,7 @@ pub(super) fn text_digest(files: &Files, path: &Path) -> TextDigest {
     files.read(path).as_ref().ok().map(digest)
 }
 
-/// A log of the source files and included files that are read, and of those that are looked for in vain.
+/// A log of the source files and included files that a run reads or fails to find.
 #[derive(Clone, Debug)]
 pub struct InputLog {
     files: Arc<Mutex<FxHashMap<PathBuf, TextDigest>>>,
@@ -31,7 +31,8 @@ pub struct InputLog {
 pub struct InputRecord {
     /// The files that were read, with their digests, sorted by path.
     files: Vec<(PathBuf, TextDigest)>,
-    /// The names of the included files that were searched for in the project, each with a hash of its candidates.
+    /// The names of the included files that were searched for in the project, each with a hash of the files that have
+    /// that name.
     headers: Vec<(String, u128)>,
 }
 

@@ -1,4 +1,4 @@
-//! Results that outlive a run: the store, the record of a run's inputs, and the results of single files.
+//! The cache that persists between runs: the on-disk store, the record of a run's inputs, and per-file results.
 
 mod file_results;
 mod inputs;

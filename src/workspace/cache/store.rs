@@ -1,8 +1,8 @@
 //! A store for results that outlive a run, in the user's cache directory.
 //!
 //! Each entry is a file whose name is a hash of everything that the result depends on, so an entry is never out of
-//! date: it is only no longer asked for. Entries are written under a temporary name and then renamed, so several runs
-//! can share the store. An entry begins with a checksum, and a damaged one counts as absent. No failure of the store
+//! date: it just stops being looked up. Entries are written under a temporary name and then renamed, so several runs
+//! can share the store. An entry begins with a checksum, and a damaged entry counts as absent. No failure of the store
 //! stops a run.
 
 use std::ffi::OsStr;
@@ -21,18 +21,18 @@ use serde::de::DeserializeOwned;
 use crate::workspace::digest::digest;
 use crate::workspace::files;
 
-/// The environment variable that names another directory for the store.
+/// The environment variable that overrides the cache directory.
 const DIRECTORY_VARIABLE: &str = "CAMFORT_CACHE_DIR";
-/// The extension of entries. No other file of the directory is ever removed.
+/// The file extension of cache entries. Files with other extensions are never removed.
 const EXTENSION: &str = "camfort-cache";
 /// The maximum total size of the entries at the end of a run, in bytes.
 const MAX_BYTES: u64 = 512 << 20;
 
-/// The entries that this build of the program writes for one set of settings.
+/// The on-disk cache, as seen by this executable with one set of settings.
 #[derive(Debug)]
 pub struct Cache {
     directory: PathBuf,
-    /// A part of every key: identifies the executable and the settings.
+    /// A hash of the executable and the settings. It is part of every key.
     scope: u128,
     has_grown: AtomicBool,
     first_failure: OnceLock<io::Error>,
@@ -125,7 +125,8 @@ fn create_private_directory(directory: &Path) -> io::Result<()> {
     builder.recursive(true).create(directory)
 }
 
-/// Removes the oldest entries until the others take at most `limit` bytes. Returns the number of bytes removed.
+/// Removes the oldest entries until the remaining entries take at most `limit` bytes. Returns the number of bytes
+/// removed.
 fn shrink(directory: &Path, limit: u64) -> io::Result<u64> {
     let listing = match fs::read_dir(directory) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(0),

@@ -10,7 +10,7 @@ use rustc_hash::FxHashMap;
 
 use crate::limits;
 
-/// Maximum number of inputs that are tried for one gate.
+/// The maximum number of input assignments that the search tries for one gate.
 const MAX_DECISIONS: usize = 256;
 /// The cost of a node whose value cannot be changed.
 const IMPOSSIBLE: u32 = u32::MAX;
@@ -40,7 +40,7 @@ impl Not for Gate {
 enum CircuitNode {
     False,
     Input,
-    /// The second operand is the newer one.
+    /// The conjunction of two gates. The second operand was created later than the first.
     And(Gate, Gate),
 }
 
@@ -95,7 +95,7 @@ impl Circuit {
 #[derive(Clone, Copy, Debug)]
 struct NodeState {
     value: bool,
-    /// An estimate of the number of inputs that must be set to change the value.
+    /// An estimate of the number of inputs that must be set to change the node's value.
     cost: u32,
 }
 
@@ -103,7 +103,7 @@ const FREE: NodeState = NodeState { value: false, cost: 1 };
 const SET: NodeState = NodeState { value: true, cost: IMPOSSIBLE };
 const CLEARED: NodeState = NodeState { value: false, cost: IMPOSSIBLE };
 
-/// Values for the inputs of a circuit, and the gates that they must keep true.
+/// The state of a search: a value for each input of a circuit, and the gates that must stay true.
 #[derive(Debug)]
 pub struct CircuitSearch<'c> {
     circuit: &'c Circuit,
@@ -131,7 +131,7 @@ impl<'c> CircuitSearch<'c> {
         search
     }
 
-    /// Forgets all requirements, and sets exactly these inputs.
+    /// Forgets all requirements, and makes exactly these inputs true.
     pub fn restart(&mut self, inputs: &[Gate]) {
         self.required.clear();
         self.states.fill(FREE);
@@ -150,7 +150,7 @@ impl<'c> CircuitSearch<'c> {
         self.is_needed[input.node()]
     }
 
-    /// Sets further inputs so that these gates and all those required earlier are true. Returns false, and changes
+    /// Sets further inputs so that these gates and all gates required earlier are true. Returns false, and changes
     /// nothing, if no such inputs are found.
     pub fn require(&mut self, gates: &[Gate]) -> bool {
         let earlier = self.required.len();

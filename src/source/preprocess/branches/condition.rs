@@ -1,8 +1,9 @@
-//! The Boolean structure of the condition of a conditional.
+//! The Boolean structure of the condition in a preprocessor `#if`.
 
 use crate::source::preprocess::identifier::{is_word_byte, split_word};
 
-/// Deeper conditions are left to the evaluator as a whole.
+/// The maximum depth to which a condition is split into Boolean operations. A deeper part is evaluated as one integer
+/// expression.
 const MAX_DEPTH: u32 = 32;
 
 /// A condition of `#if`, `#ifdef`, `#ifndef` or `#elif`.

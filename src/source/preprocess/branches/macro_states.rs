@@ -1,4 +1,5 @@
-//! The symbolic table of macros: for each macro, the overrides under which it has each definition.
+//! The symbolic macro table. For each possible definition of a macro, it records which macro overrides lead to that
+//! definition.
 
 use std::path::PathBuf;
 use std::rc::Rc;
@@ -37,16 +38,18 @@ enum MacroValue {
 struct SymbolicMacro {
     is_defined: Gate,
     is_overridden: Gate,
-    /// Its values, under mutually exclusive conditions. Empty unless an integer condition may read the macro.
+    /// The macro's possible values, under mutually exclusive conditions. Empty unless an integer condition may read the
+    /// macro.
     values: Vec<(Gate, MacroValue)>,
 }
 
 /// The states of all macros, and the circuit that expresses them.
 pub struct MacroStates<'u> {
     pub circuit: Circuit,
-    /// The inputs of the circuit. Of several overrides of one macro, the first whose input is set applies.
+    /// The inputs of the circuit, each with the macro override that it enables. If several overrides of one macro are
+    /// enabled, the first applies.
     pub inputs: Vec<(Gate, MacroOverride)>,
-    /// The values in the primary configuration at the start of the file.
+    /// The macros' values in the primary configuration at the start of the file.
     predefined: FxHashMap<&'u [u8], MacroValue>,
     /// The macros that integer conditions may read, with the values that are worth trying.
     candidates: FxHashMap<&'u [u8], Vec<MacroSetting>>,
@@ -57,7 +60,7 @@ pub struct MacroStates<'u> {
 }
 
 impl<'u> MacroStates<'u> {
-    /// Returns the states at the start of a file. `defines` are the macros of `-D`.
+    /// Returns the states of all macros at the start of a file. `defines` are the macros defined with `-D`.
     pub fn new(unit: &'u UnitOutline, defines: &'u [String]) -> Self {
         let defines = defines.iter().map(|define| define.split_once('=').unwrap_or((define, "1")));
         let defines: Vec<(&[u8], &[u8])> =
@@ -198,7 +201,7 @@ impl<'u> MacroStates<'u> {
     }
 }
 
-/// Gives a macro a value under a condition. It keeps its other values where the condition does not hold.
+/// Gives a macro a value under a condition. The macro keeps its other values where the condition does not hold.
 fn assign(circuit: &mut Circuit, values: &mut Vec<(Gate, MacroValue)>, applies: Gate, value: MacroValue) {
     values.iter_mut().for_each(|(gate, _)| *gate = circuit.and(*gate, !applies));
     values.retain(|(gate, _)| *gate != Gate::FALSE);
@@ -260,7 +263,8 @@ fn candidate_settings<'u>(
     numbers
 }
 
-/// Returns the settings with distinct numbers, followed by examples that satisfy the other comparisons.
+/// Returns the settings without duplicate numbers, followed by neighbouring numbers as examples that satisfy other
+/// comparisons, such as `<` and `>`.
 fn with_neighbours(settings: &[MacroSetting]) -> Vec<MacroSetting> {
     let number = |setting: &MacroSetting| match *setting {
         MacroSetting::Exact(number) | MacroSetting::Example(number) => number,

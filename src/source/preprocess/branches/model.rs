@@ -1,4 +1,4 @@
-//! The presence conditions of the lines of a translation unit.
+//! The presence condition of each line of a translation unit: the macro settings under which the line is compiled.
 
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
@@ -14,7 +14,7 @@ use crate::source::configuration::MacroOverride;
 use crate::source::prescan::PrescanOptions;
 use crate::source::prescanned::SourceForm;
 
-/// The branches that a set of configurations is to activate. Each scope includes the one before it.
+/// The preprocessor branches that a set of configurations should activate. Each variant includes the previous variant.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum BranchScope {
     /// The text of the file itself, and of included files that hold procedures. Headers of declarations are omitted,
@@ -32,7 +32,7 @@ pub(super) struct GuardedLines {
     pub lines: RangeInclusive<u32>,
     pub code_lines: usize,
     pub is_active: Gate,
-    /// The smallest scope that has these lines.
+    /// The smallest `BranchScope` that includes these lines.
     pub scope: BranchScope,
 }
 
@@ -49,9 +49,9 @@ pub struct BranchModel {
 
 /// A conditional whose `#endif` has not been reached.
 struct OpenConditional {
-    /// The presence condition of the lines around it.
+    /// The presence condition of the lines around the conditional.
     outside: Gate,
-    /// The condition under which it is reached and none of its branches so far is taken.
+    /// The condition under which the conditional is reached and none of its branches so far is taken.
     remaining: Gate,
 }
 

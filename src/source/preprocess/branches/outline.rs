@@ -1,4 +1,4 @@
-//! The outline of one text: its directives in all branches, and the runs of lines between them.
+//! The outline of one source file: its preprocessor directives in all branches, and the runs of lines between them.
 
 use std::ops::RangeInclusive;
 
@@ -12,7 +12,7 @@ use crate::source::preprocess::{is_directive_line, without_c_comments};
 use crate::source::prescanned::SourceForm;
 use crate::source::span::line_end;
 
-/// The first words of lines which show that an included file holds more than declarations.
+/// The keywords that, at the start of a line, show that an included file holds more than declarations.
 const PROCEDURE_WORDS: [&[u8]; 6] = [b"call", b"do", b"function", b"module", b"program", b"subroutine"];
 
 /// The significance of a line for the choice of configurations.
@@ -50,12 +50,12 @@ pub struct MacroDirective {
     /// The byte offset of the line.
     pub offset: u32,
     pub line: u32,
-    /// Whether it selects an option that users are meant to edit, if the text is a header.
+    /// Whether the directive sets a build option that users are meant to edit. This matters only in a header.
     pub is_option: bool,
 }
 
 impl MacroDirective {
-    /// Returns the parameters and the body.
+    /// Returns the macro's parameter list and body.
     pub fn value(&self) -> &[u8] {
         self.definition.as_ref().map_or(&[], |definition| &definition[self.name.len()..])
     }
@@ -73,8 +73,8 @@ pub enum OutlineItem {
     Include(Vec<u8>),
     /// `#error`, or a character constant that stops the compiler in the same way.
     Error,
-    /// Lines with code or annotations. Only the code is counted, so that the comments which `infer` inserts do not
-    /// change the choice of configurations.
+    /// A run of lines with code or annotations. Only code lines are counted, so that the comments which `infer` inserts
+    /// do not change the choice of configurations.
     Text {
         lines: RangeInclusive<u32>,
         code_lines: usize,
@@ -182,8 +182,9 @@ impl TextOutline {
         self.items.push(item);
     }
 
-    /// Finds the options: macros that are set once, without a value, in the main part of the text. A directive in a
-    /// smaller branch derives one macro from another, and overriding it would give an inconsistent configuration.
+    /// Marks the directives that set build options: macros that are set once, without a value, outside any small `#if`
+    /// branch. A directive in a small branch derives one macro from another, and overriding it would give an
+    /// inconsistent configuration.
     fn mark_options(&mut self) {
         let lengths = branch_lengths(&self.items);
         let mut in_main_part: Vec<usize> = Vec::new();

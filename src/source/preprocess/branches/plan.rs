@@ -1,4 +1,4 @@
-//! Chooses configurations from the presence conditions.
+//! Chooses the macro overrides that activate a file's preprocessor branches.
 
 use std::cmp::Reverse;
 use std::path::Path;
@@ -10,14 +10,15 @@ use super::model::{BranchModel, BranchScope, GuardedLines};
 use crate::limits;
 use crate::source::configuration::{Configuration, MacroOverride};
 
-/// Maximum number of gates that are evaluated for one question about a file.
+/// Maximum number of gates that are evaluated for one search in a file's circuit.
 const MAX_SEARCH_STEPS: usize = 100_000_000;
-/// Maximum number of combinations that are proposed as the cause of one finding.
+/// Maximum number of macro combinations that are proposed as the cause of one finding.
 const MAX_NAMED_COMBINATIONS: usize = 6;
 
 impl BranchModel {
-    /// Returns further configurations, at most `max_configurations`. Each activates as many lines as possible that are
-    /// inactive in the primary configuration and in the ones before it. None reaches an `#error` that can be avoided.
+    /// Returns further configurations, at most `max_configurations`. Each configuration activates as many lines as
+    /// possible that are inactive in the primary configuration and in the earlier results. No configuration reaches an
+    /// `#error` that can be avoided.
     pub fn further_configurations(&self, scope: BranchScope, max_configurations: usize) -> Vec<Configuration> {
         let mut unseen = self.goals(scope);
         let (mut search, constraints) = self.search(&unseen);
@@ -47,11 +48,11 @@ impl BranchModel {
         configurations
     }
 
-    /// Returns the parts of a configuration that may cause a finding, the likeliest first.
+    /// Returns the subsets of a configuration's macro overrides that may cause a finding, the likeliest first.
     ///
-    /// Each part is a minimal set of overrides that activates one branch, so a conditional of the file *names* that
-    /// combination. `places` are the files and lines that the finding refers to. The first is its own location, which
-    /// is active in every part.
+    /// Each subset is a minimal set of overrides that activates one `#if` branch, so the file itself *names* that
+    /// combination. `places` lists the files and lines that the finding refers to. The first entry is the finding's own
+    /// location, which every subset activates.
     pub fn named_combinations(&self, configuration: &Configuration, places: &[(&Path, u32)]) -> Vec<Configuration> {
         let distance = |run: &GuardedLines, &(path, line): &(&Path, u32)| {
             let distance = run.lines.start().saturating_sub(line).max(line.saturating_sub(*run.lines.end()));
@@ -97,7 +98,8 @@ impl BranchModel {
         goals
     }
 
-    /// Returns a search in the primary configuration, and the constraints that avoid the avoidable `#error` lines.
+    /// Returns a search that starts from the primary configuration, and the constraints that avoid the avoidable
+    /// `#error` lines.
     fn search(&self, goals: &[Gate]) -> (CircuitSearch<'_>, Vec<Gate>) {
         let mut search = CircuitSearch::new(&self.circuit, &[goals, &self.errors].concat());
         let (mut constraints, violated): (Vec<Gate>, Vec<Gate>) =
@@ -121,7 +123,7 @@ impl BranchModel {
 }
 
 /// Returns a subset of the inputs that keeps the gates true and from which no single input can be removed. The search
-/// is left with that subset.
+/// ends with exactly that subset set to true.
 fn minimal_inputs(search: &mut CircuitSearch<'_>, inputs: &[Gate], gates: &[Gate]) -> Vec<Gate> {
     let mut needed = inputs.to_vec();
     for index in (0..inputs.len()).rev() {

@@ -17,21 +17,21 @@ const MAX_STEPS: usize = 200_000;
 /// Maximum depth of inclusion.
 const MAX_DEPTH: usize = 32;
 
-/// A step through the translation unit.
+/// One step in reading a translation unit: entering an included file, an item, or leaving the file.
 #[derive(Clone, Copy, Debug)]
 pub enum UnitStep {
-    /// An included text begins.
+    /// An included file begins.
     Enter,
     /// An item of a text: indices into [`UnitOutline::texts`] and into that text's items.
     Item(usize, usize),
-    /// An included text ends.
+    /// An included file ends.
     Leave,
 }
 
 /// The outline of a translation unit.
 #[derive(Debug)]
 pub struct UnitOutline {
-    /// The named file first, then each included file once.
+    /// The outline of the main file, then the outline of each included file, once.
     pub texts: Vec<(PathBuf, Rc<TextOutline>)>,
     /// The items in the order in which the preprocessor would see them if all branches were active.
     pub steps: Vec<UnitStep>,
@@ -67,9 +67,9 @@ struct OutlineReader<'o> {
     form: SourceForm,
     options: &'o PrescanOptions,
     known_texts: KnownTexts,
-    /// The latest values of the macros that may name a file in `#include MACRO`.
+    /// The latest definition of each macro that may name a file in `#include MACRO`.
     file_macros: FxHashMap<Vec<u8>, Vec<u8>>,
-    /// The texts that are being read, outermost first.
+    /// The indices of the files that are being read, outermost first.
     open: Vec<usize>,
 }
 
@@ -98,7 +98,7 @@ impl OutlineReader<'_> {
         self.open.pop();
     }
 
-    /// Returns the index of the text that an include line refers to.
+    /// Returns the index of the file that an include line refers to.
     fn find(&mut self, including: usize, operand: &[u8]) -> Option<usize> {
         let name = unquoted_name(self.file_macros.get(operand).map_or(operand, Vec::as_slice))?;
         let (name, texts) = (String::from_utf8_lossy(name), &mut self.unit.texts);

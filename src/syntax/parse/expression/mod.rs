@@ -25,7 +25,7 @@ const CONCATENATION: u8 = 7;
 const ADDITION: u8 = 8;
 const MULTIPLICATION: u8 = 9;
 const POWER: u8 = 10;
-/// Above every operator: a lone operand.
+/// The level of a lone operand, which binds more tightly than any operator.
 const OPERAND: u8 = 11;
 
 /// R1022 expr.
@@ -39,23 +39,24 @@ pub fn operand<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expres
     climb(cx, input, OPERAND)
 }
 
-/// An operator that waits for its last operand. Each binds more tightly than the one below it on the stack.
+/// An operator that waits for its last operand. Each operator binds more tightly than the operator below it on the
+/// stack.
 enum PendingOperator<'i> {
     /// A prefix operator; operators of level `floor` and above belong to its operand.
     Unary { start: Input<'i>, operator: UnaryOperator, floor: u8 },
-    /// Operators of one level, all but the last with both operands.
+    /// A chain of binary operators of one precedence level. Only the last operator still lacks its right operand.
     Binary { start: Input<'i>, operations: Box<Operations>, operator: BinaryOperator, level: u8 },
 }
 
 /// The left operand of an operator.
 enum Left {
-    /// An operand that the operator begins a node with.
+    /// A plain operand. The operator starts a new chain of operations.
     Operand(Expression),
-    /// A node that the operator continues.
+    /// A chain of operations of the operator's own precedence level, which the operator extends.
     Operations(Box<Operations>),
 }
 
-/// The waiting operators, innermost last. There are rarely more than two.
+/// The pending operators, innermost last. There are rarely more than two.
 type Stack<'i> = SmallVec<[PendingOperator<'i>; 2]>;
 
 /// Parses an operand and all following operators of level `floor` and above. It uses an explicit stack, so only
@@ -223,7 +224,7 @@ fn primary<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression
     }
 }
 
-/// Parses a constant, or R908 substring of one.
+/// Takes the parsed `constant`, and parses the substring range after it if there is one (R908): `'abc'(1:2)`.
 fn substring<'i>(cx: &ParseContext<'_>, input: Input<'i>, constant: Parsed<'i, Expression>) -> Parsed<'i, Expression> {
     let (rest, constant) = constant?;
     let is_text = matches!(&constant.kind, ExpressionKind::Literal(literal) if literal.kind == LiteralKind::Character);

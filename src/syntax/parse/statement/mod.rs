@@ -24,8 +24,8 @@ type StatementParser = for<'a, 'c, 'i> fn(&'a ParseContext<'c>, Input<'i>) -> Pa
 /// A leading keyword: its words, a test of the following text, and the parser of that text.
 type StatementKeyword = (&'static str, Lookahead, StatementParser);
 
-/// Returns the actions and construct headers that begin with a letter. If one keyword is a prefix of another, the
-/// longer comes first.
+/// Returns the keywords of the executable statements that begin with `first_letter`. If one keyword is a prefix of
+/// another, the longer comes first.
 fn leads(first_letter: u8) -> &'static [StatementKeyword] {
     match first_letter {
         b'a' => &[
@@ -118,7 +118,7 @@ fn behind_keyword<'i>(cx: &ParseContext<'_>, words: &str, input: Input<'i>) -> O
     (cx.fixed_form() || ends()).then(|| blank(rest))
 }
 
-/// Runs the parser of the leading keyword, if it is one of an action or of a construct header.
+/// Parses a statement if its leading keyword begins an executable statement or a construct.
 fn keyword_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
     leads(*input.first()?).iter().find_map(|(words, fits, parser)| {
         let rest = behind_keyword(cx, words, input)?;
@@ -201,7 +201,8 @@ fn ends_action(of: EndOf) -> bool {
     matches!(of, If | Do | Select | Where | Forall | Associate | Critical | Team)
 }
 
-/// `parameter x = 1` in fixed form, which reads like an assignment to `parameterx` but for the blank in the source.
+/// Returns whether a fixed-form statement is `parameter x = 1`. Only the blank in the source distinguishes it from an
+/// assignment to `parameterx`.
 fn is_parameter_without_brackets(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     let Some(name) = input.strip_prefix(b"parameter") else { return false };
     let gap = |at: u32| cx.source.span(at - 1, at).end < cx.source.span(at, at + 1).start;
@@ -220,17 +221,18 @@ fn construct_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> (Option<Identi
     }
 }
 
-/// Returns whether the statement begins with a name that cannot be a keyword: one with an underscore, other than
+/// Returns whether the statement begins with a name that cannot be a keyword because it has an underscore and is not
 /// NON_RECURSIVE.
 fn has_macro_name(input: Input<'_>) -> bool {
     let name = &input[..word_length(input)];
     name.contains(&b'_') && name != b"non_recursive"
 }
 
-/// An undefined macro used as a statement: a name, perhaps with arguments, and nothing else.
+/// Parses an undefined macro that is used as a statement: a name, perhaps with arguments, and nothing else.
 ///
-/// In a preprocessed file any name may be one. In other files a statement `foo(x)` is more likely a CALL without its
-/// keyword, so only names that are written as macros are (`FATAL_ERROR(msg)` in capitals in free form, `__Iam__('x')`).
+/// In a preprocessed file, any name may be such a macro. In other files, `foo(x)` is more likely a CALL without its
+/// keyword, so only names in the style of a macro are accepted: `FATAL_ERROR(msg)` in capitals in free form, or
+/// `__Iam__('x')`.
 fn macro_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     if input == HIDDEN_STATEMENT {
         return reference(cx, input).map(|(rest, name)| (rest, StatementKind::MacroStatement(name)));
@@ -254,7 +256,7 @@ fn macro_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, St
     Ok((rest, StatementKind::MacroStatement(call)))
 }
 
-/// Returns a sentence that names the expected text and its position.
+/// Formats a parse error as a message that names the expected text and its position.
 fn sentence(input: Input<'_>, trouble: ParserError) -> String {
     const SHOWN: usize = 20;
     let ParserError { remaining, expected } = trouble;
