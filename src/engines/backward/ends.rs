@@ -48,7 +48,7 @@ pub fn normal_ends(unit: &BackwardUnit<'_>, failures: &Failures) -> Vec<NormalEn
 }
 
 /// Returns whether a call invokes the intrinsic subroutine EXIT.
-fn is_exit(unit: &BackwardUnit<'_>, id: StatementId, procedure: &Reference) -> bool {
+pub(super) fn is_exit(unit: &BackwardUnit<'_>, id: StatementId, procedure: &Reference) -> bool {
     let [part] = procedure.parts.as_slice() else { return false };
     let symbol = unit.resolved.symbol_at(id, part.name.name);
     unit.tree.names.text(part.name.name) == "exit"

@@ -31,6 +31,8 @@ pub struct ProcedureContract {
     pub result: Option<Formula>,
     /// Whether the procedure only checks and reports, as an assertion or an abort routine does.
     pub only_reports: bool,
+    /// Whether the procedure ends the program on every path, normally or not, without computing a result.
+    pub only_stops: bool,
     /// Whether this contract merges several possible callees. It then only shows which variables none of them changes.
     pub is_one_of_several: bool,
 }

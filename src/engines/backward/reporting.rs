@@ -2,6 +2,7 @@
 
 use super::build;
 use super::designator::base;
+use super::ends::is_exit;
 use super::failure::Failures;
 use super::formula::{Type, VariableRoot};
 use super::procedure::ProcedureContract;
@@ -14,8 +15,8 @@ use crate::syntax::{Intent, StatementId, StatementKind, UnitKind};
 /// There are three kinds: a procedure that only stops, a subroutine without lasting side effects, and an error handler.
 /// An error handler flushes logs and shuts down MPI, so the side effects of the procedures that it calls do not count.
 /// It is recognised by having no result, taking a message and assigning only its own variables.
-pub fn only_reports(unit: &BackwardUnit<'_>, procedure: &ProcedureContract, failures: &Failures) -> bool {
-    if only_stops(unit, failures) {
+pub fn only_reports(unit: &BackwardUnit<'_>, procedure: &ProcedureContract) -> bool {
+    if procedure.only_stops {
         return true;
     }
     if unit.tree.units[unit.flow.unit].kind != UnitKind::Subroutine {
@@ -36,7 +37,7 @@ pub fn takes_message(procedure: &ProcedureContract) -> bool {
 }
 
 /// Returns whether a unit is a procedure that stops the program on every path, without computing a result first.
-fn only_stops(unit: &BackwardUnit<'_>, failures: &Failures) -> bool {
+pub fn only_stops(unit: &BackwardUnit<'_>, failures: &Failures) -> bool {
     let control = &unit.flow.control;
     if failures.all.is_empty() || unit.tree.subprogram(unit.flow.unit).is_none() {
         return false;
@@ -51,7 +52,8 @@ fn only_stops(unit: &BackwardUnit<'_>, failures: &Failures) -> bool {
         for position in (first.index()..=last.index()).map(FlowPosition::new) {
             let id = unit.flow.statements[position];
             let kind = &unit.tree.statements[id].kind;
-            if matches!(kind, StatementKind::Stop { .. }) || failures.certain.get(&position) == Some(&false) {
+            let exits = matches!(kind, StatementKind::Call { procedure } if is_exit(unit, id, procedure));
+            if exits || matches!(kind, StatementKind::Stop { .. }) || failures.certain.get(&position) == Some(&false) {
                 continue 'blocks;
             }
             if matches!(kind.executed(), StatementKind::Return(_)) || computes_result(unit, id) {

@@ -17,7 +17,7 @@ use super::formula::{Formula, Kind, SourceLocation, Type, VariableRoot};
 use super::given_back::{is_known_in_part, known_choices};
 use super::procedure::{Ends, GivenUp, ProcedureContract, Requirement, Undecided};
 use super::propagate::{BackwardAnalysis, Goal, Precondition};
-use super::reporting::{only_reports, takes_message};
+use super::reporting::{only_reports, only_stops, takes_message};
 use super::unit::{BackwardUnit, on_entry};
 use crate::flow::FlowPosition;
 use crate::limits;
@@ -80,7 +80,8 @@ pub fn summarise(
     let backward = BackwardAnalysis::new(unit, failures);
     let recursed = backward.at_or_after(recursive);
     procedure.always_fails = backward.always_fails();
-    procedure.only_reports = only_reports(unit, &procedure, failures);
+    procedure.only_stops = only_stops(unit, failures);
+    procedure.only_reports = only_reports(unit, &procedure);
     let mut met: BTreeSet<(String, SourceLocation)> = BTreeSet::new();
     let mut preconditions: Vec<Option<Formula>> = Vec::with_capacity(failures.all.len());
     for (failure, need) in failures.all.iter().zip(needs(&backward, failures)) {
@@ -236,7 +237,7 @@ fn failing_calls(
                 is_report: callee.is_some_and(|callee| callee.only_reports),
                 has_message: callee.is_some_and(takes_message),
                 is_unavoidable: callee
-                    .is_some_and(|it| it.requirements.iter().any(|it| it.condition.is_logical(false))),
+                    .is_some_and(|it| it.only_stops || it.requirements.iter().any(|it| it.condition.is_logical(false))),
                 requirements,
             });
         }

@@ -389,7 +389,16 @@ impl<'t> VariableUseCollector<'_, 't> {
                 walk_argument(self, argument, Access::Read);
                 continue;
             }
-            let Some(used) = self.passed_variable(argument) else { continue };
+            let first = self.found.uses.len();
+            let Some(used) = self.passed_variable(argument) else {
+                // An inquiry need not evaluate an expression, as in `epsilon(x - 1.0)` or `size(shape(a))`.
+                for operand in self.found.uses[first..].iter_mut().filter(|_| is_inquired) {
+                    if matches!(operand.kind, AccessKind::Read | AccessKind::Inquire) {
+                        operand.kind = AccessKind::MayRead;
+                    }
+                }
+                continue;
+            };
             match (intent, intrinsic.name) {
                 (Intent::Out, _) => self.deferred.push(VariableUse { kind: AccessKind::Write, ..used }),
                 (Intent::InOut, _) => {
