@@ -168,7 +168,7 @@ struct Extra {
 pub struct ConfigFile {
     /// The absolute directory to which its paths are relative.
     pub directory: PathBuf,
-    /// Its contents.
+    /// The file's contents.
     pub config: Config,
     /// Whether the user named it. Its contents then count as the user's choice, unlike those of a file that was found.
     pub is_named: bool,

@@ -37,11 +37,11 @@ pub struct ArrayRecord<'a> {
 struct DeclarationRecord<'a> {
     /// The name of the array in that version.
     name: String,
-    /// Its bounds: `(10,0:n)`.
+    /// The array's bounds: `(10,0:n)`.
     bounds: String,
     /// `explicit shape`, `assumed shape`, `allocatable` and the like.
     kind: &'a str,
-    /// Its type: `real(8)`.
+    /// The array's type: `real(8)`.
     #[serde(rename = "type")]
     type_: String,
 }

@@ -15,7 +15,7 @@ use crate::source::{SourceTexts, Span};
 /// The requirements of a procedure on entry.
 #[derive(Clone, Debug)]
 pub struct ProcedureRequirements {
-    /// Its name, lower case.
+    /// The procedure's name, in lower case.
     pub name: String,
     /// The qualified name of the unit.
     pub path: String,
@@ -37,7 +37,7 @@ pub struct ProcedureRequirements {
 /// An input argument of a procedure.
 #[derive(Clone, Debug)]
 pub struct ArgumentRecord {
-    /// Its name, lower case.
+    /// The argument's name, in lower case.
     pub name: String,
     /// The argument's type.
     pub type_: SchemaType,
@@ -113,7 +113,7 @@ const WIDEST: usize = 60;
 pub struct ProcedureRecord<'p> {
     /// The file.
     path: String,
-    /// Its name, lower case.
+    /// The procedure's name, in lower case.
     procedure: &'p str,
     /// The qualified name of the unit: `module::procedure`.
     unit: &'p str,

@@ -187,7 +187,7 @@ struct AssumptionRecord<'p> {
     rule: &'p str,
     /// The file of the statement that requires it.
     path: String,
-    /// Its line.
+    /// The assumption's line.
     line: u32,
     /// Whether the statement fails exactly when the condition does not hold. Otherwise it only may fail.
     exact: bool,

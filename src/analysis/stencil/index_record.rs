@@ -28,7 +28,7 @@ pub enum IndexRecord {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(untagged)]
 pub enum FixedRecord {
-    /// Its value.
+    /// The index's value.
     Value(i64),
     /// The name of a constant.
     Name(String),

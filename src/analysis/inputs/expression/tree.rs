@@ -25,9 +25,9 @@ impl DataVariableId {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct DataVariable {
-    /// Its name, with components (`grid%nx`), in lower case.
+    /// The variable's name, with components (`grid%nx`), in lower case.
     pub name: String,
-    /// Its type; absent for one that is not represented.
+    /// The variable's type, unless plans cannot represent it.
     #[serde(rename = "type", default, skip_serializing_if = "Option::is_none")]
     pub data_type: Option<DataType>,
     /// The bounds of its dimensions; empty for a scalar.
@@ -73,11 +73,11 @@ pub enum DataExpression {
     All {
         /// The variable.
         variable: DataVariableId,
-        /// Its first value.
+        /// The counter's first value.
         lower: Box<DataExpression>,
-        /// Its limit.
+        /// The counter's limit.
         upper: Box<DataExpression>,
-        /// Its step.
+        /// The counter's step.
         step: i64,
         /// The condition that must hold.
         condition: Box<DataExpression>,

@@ -18,7 +18,7 @@ pub struct Plan {
     pub files: Vec<PlanFile>,
     /// The variables.
     pub variables: Vec<DataVariable>,
-    /// Its steps, in order.
+    /// The plan's steps, in order.
     pub steps: Vec<Step>,
     /// The procedures that it calls and that are not among the files.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -67,9 +67,9 @@ pub struct PlanSite {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct FailurePoint {
-    /// Its location.
+    /// The failing statement's location.
     pub at: PlanSite,
-    /// Its message.
+    /// The failing statement's message.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub message: String,
 }
@@ -185,11 +185,11 @@ pub struct Repeat {
 pub struct Count {
     /// The variable.
     pub variable: DataVariableId,
-    /// Its first value.
+    /// The counter's first value.
     pub lower: DataExpression,
-    /// Its limit.
+    /// The counter's limit.
     pub upper: DataExpression,
-    /// Its step.
+    /// The counter's step.
     pub step: i64,
 }
 
@@ -197,9 +197,9 @@ pub struct Count {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Branch {
-    /// Its condition.
+    /// The branch's condition.
     pub when: DataExpression,
-    /// Its steps.
+    /// The branch's steps.
     pub of: Vec<Step>,
 }
 
@@ -208,7 +208,7 @@ pub struct Branch {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct ReadStep {
-    /// Its location.
+    /// The READ statement's location.
     pub at: PlanSite,
     /// The index of its file in `files`.
     pub file: usize,
@@ -239,11 +239,11 @@ pub struct ReadStep {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub enum Caught {
-    /// It fails.
+    /// The program fails.
     Fails(FailurePoint),
-    /// It continues with these steps.
+    /// The program continues with these steps.
     Steps(Vec<Step>),
-    /// It continues or fails, depending on an unknown value.
+    /// The program continues or fails, depending on an unknown value.
     Perhaps(Vec<Step>),
 }
 
@@ -284,7 +284,7 @@ pub enum PlannedForm {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PlanGroupVariable {
-    /// Its name and components.
+    /// The variable's name and components.
     pub name: String,
     /// The variable.
     pub variable: DataVariableId,

@@ -48,7 +48,7 @@ pub struct StudyTables {
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(test, derive(JsonSchema))]
 pub struct Hypothesis {
-    /// Its number in the paper.
+    /// The hypothesis's number in the paper.
     #[cfg_attr(test, schemars(range(min = 1, max = 5)))]
     pub number: u8,
     /// The property that the hypothesis claims is common.
