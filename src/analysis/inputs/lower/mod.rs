@@ -13,5 +13,5 @@ mod references;
 mod stops;
 mod unit;
 
-pub use expression::{character, data_type};
+pub use expression::data_type;
 pub use unit::lower_file;

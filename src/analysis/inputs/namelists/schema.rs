@@ -9,8 +9,8 @@ use super::catalogue::Catalogue;
 use super::group::{GroupMember, NamelistGroup};
 use super::table::origin;
 use crate::analysis::inputs::expression::DataType;
-use crate::analysis::inputs::lower::character;
 use crate::diagnostics::counts::capitalised;
+use crate::syntax::string_contents;
 
 /// Builds the schema of the namelist files of a project.
 pub fn reference_schema(catalogue: &Catalogue) -> Value {
@@ -99,7 +99,7 @@ fn literal_default(member: &GroupMember) -> Option<Value> {
             without_kind.strip_prefix('.')?.strip_suffix('.')?.parse::<bool>().ok().map(Value::from)
         }
         DataType::Character(_) if text.starts_with(['\'', '"']) && !text.contains(" // ") => {
-            Some(String::from_utf8_lossy(&character(text)?).trim_end().into())
+            Some(string_contents(text)?.trim_end().into())
         }
         DataType::Character(_) | DataType::Complex(_) => None,
     }

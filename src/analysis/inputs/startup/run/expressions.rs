@@ -24,7 +24,7 @@ impl MergeContext for Machine<'_, '_> {
         let declared = self.program.initial_value(declaration).filter(|_| is_start || !declaration.is_shared);
         let value = match (declared, declaration.variable.data_type) {
             _ if slot % 2 == 1 && is_start => SymbolicValue::OMITTED,
-            (Some(declared), Some(data_type)) if slot % 2 == 0 => {
+            (Some(declared), Some(data_type)) if slot.is_multiple_of(2) => {
                 let value = self.value(&PathState::default(), declared);
                 let value = self.converted(value, data_type);
                 match self.constant_bounds(&declaration.variable) {
