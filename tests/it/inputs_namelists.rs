@@ -216,7 +216,8 @@ fn tester(reading: &str) -> String {
 #[test]
 fn a_file_of_defaults_may_set_what_the_checked_file_omits() {
     let source = tester("open (10, file='defaults.nml')\nread (10, g)\nopen (11, file='run.nml')\nread (11, g)");
-    assert_findings(&[("p.f90", &source)], &[("&g k = 1 /\n", ""), ("&g n = 0 /\n", "1:8 I002 error")]);
+    // The second finding is a warning, because the program may already stop while it reads the unknown file.
+    assert_findings(&[("p.f90", &source)], &[("&g k = 1 /\n", ""), ("&g n = 0 /\n", "1:8 I002 warning")]);
 }
 
 #[test]
