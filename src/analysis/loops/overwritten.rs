@@ -18,7 +18,15 @@ const MAX_DISTANCE: usize = 4;
 /// Returns the L006 findings of a unit.
 pub fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
     let stores = unit.mentions.all().iter().filter(|mention| mention.access == Access::Assigned);
-    stores.filter_map(|first| finding(unit, first, overwriting_store(unit, first)?)).collect()
+    let pairs: Vec<_> = stores.filter_map(|first| Some((first, overwriting_store(unit, first)?))).collect();
+    let findings = pairs.iter().enumerate().filter_map(|(index, &(first, second))| {
+        let interleaves = |(other, its_second): &(&Mention<'_>, &Mention<'_>)| {
+            other.symbol == first.symbol && other.position < second.position && first.position < its_second.position
+        };
+        let mut neighbours = [index.wrapping_sub(1), index + 1].into_iter().filter_map(|other| pairs.get(other));
+        finding(unit, first, second, neighbours.any(interleaves))
+    });
+    findings.collect()
 }
 
 /// Returns the right side of an unconditional assignment without side effects.
@@ -71,17 +79,19 @@ fn overwriting_store<'u, 't>(unit: &'u LoopUnit<'_, 't>, first: &Mention<'t>) ->
     (range.start().index()..=range.end().index()).map(FlowPosition::new).all(is_transparent).then_some(second)
 }
 
-fn finding(unit: &LoopUnit<'_, '_>, first: &Mention<'_>, second: &Mention<'_>) -> Option<Finding> {
+/// Reports a lost value. `is_in_list` says whether the assignments belong to two lists for the same elements, as in
+/// `a(1) = p; a(2) = q; a(1) = r; a(2) = s`.
+fn finding(unit: &LoopUnit<'_, '_>, first: &Mention<'_>, second: &Mention<'_>, is_in_list: bool) -> Option<Finding> {
     let (file, statement) = (unit.file, unit.flow.statements[second.position]);
     let (old, new) = (plain_value(unit, first.position)?, plain_value(unit, second.position)?);
     if is_default(unit, first, old) || file.tree.is_from_macro(statement) {
         return None;
     }
-    // Authors often keep an alternative formula above the one in use. A list with a wrong slot, or one formula for two
-    // directions, has two values of the same structure.
+    // Authors often keep an alternative formula or list above the one in use. A list with a wrong slot, or one formula
+    // for two directions, has two values of the same structure.
     let is_strong = differences(old, new).is_some_and(|found| {
         let is_mirrored = found.leaves == 0 && found.subscripts > 1;
-        is_mirrored || found.leaves + found.subscripts > 0 && has_fixed_slot(unit, first)
+        is_mirrored || (found.subscripts > 0 || found.leaves > 0 && !is_in_list) && has_fixed_slot(unit, first)
     });
     let span = span_of(second.reference);
     let message = format!("'{}' is assigned again before its value is used", file.quote(statement, span));

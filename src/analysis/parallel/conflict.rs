@@ -177,6 +177,10 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
                 self.ranges.push(Condition::at_most(&constant(LONG_LOOP.checked_mul(step.checked_abs()?)?), &length)?);
             }
         }
+        // A limit that each iteration computes may be the size of a block, so only the first two steps are certain.
+        if !is_parallel && self.has_varying_value(&limit) {
+            self.ranges.push(Condition::at_most(&place_term(own), &constant(1))?);
+        }
         if self.is_extensible(&first, &limit) {
             self.steps.push(own);
         }
@@ -189,11 +193,13 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
     fn is_extensible(&self, first: &Term, limit: &Term) -> bool {
         let has_step = |term: &Term| any_place(term, &mut |variable| self.steps.contains(&variable));
         let has_other = |term: &Term| any_place(term, &mut |variable| !self.steps.contains(&variable));
-        let is_varying = |variable| {
-            !self.steps.contains(&variable) && self.invariance.representative(self.original(variable)).is_none()
-        };
         let is_block = has_step(limit) && difference(limit, first).is_none_or(|length| has_other(&length));
-        !(is_block || has_step(first) && any_place(limit, &mut { is_varying }))
+        !(is_block || has_step(first) && self.has_varying_value(limit))
+    }
+
+    /// Tests whether a term uses a value, other than a loop counter, that differs between threads or iterations.
+    fn has_varying_value(&self, term: &Term) -> bool {
+        any_place(term, &mut |variable| !self.steps.contains(&variable) && self.is_varying(self.original(variable)))
     }
 
     fn own(&self, variable: SymbolicVariable) -> SymbolicVariable {
