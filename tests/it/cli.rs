@@ -479,7 +479,7 @@ fn the_report_says_that_a_border_is_left_out() {
     a.f90:5:5  step
        5 | b(i) = a(i) + a(min(i+1, n))
          = stencil readOnce, forward(depth=1, dim=1) :: a
-         = interior only: the boundary value of 'min(i+1, n)' is ignored for 'a'
+         = the specification of 'a' covers interior points only: 'min(i+1, n)' differs at the boundary
     ");
 }
 

@@ -115,7 +115,7 @@ pub fn repeated_subscripts(file: &AxisFile<'_>) -> Vec<Finding> {
         let (start, end) = (tuple.indices[first].span.start, tuple.indices[second].span.end);
         finding.blame(file.location(Span::new(start, end.max(start))), "on the diagonal");
         finding.cite(file.location(omitted.span), "this loop variable is missing from the reference");
-        finding.remark(format!("Other references to '{array}' index these two dimensions along different axes"));
+        finding.remark(format!("Elsewhere, these subscripts of '{array}' run in two directions, such as x and y"));
         findings.push(finding);
     }
     findings

@@ -68,10 +68,10 @@ impl<'p> RequirementLine<'p> {
             return condition.clone();
         }
         let (least, most) = (self.parts.start(), self.parts.end());
-        let parts = if least == most { format!("{least} parts") } else { format!("{least} to {most} parts") };
+        let parts = if least == most { format!("{least} terms") } else { format!("{least} to {most} terms") };
         match self.requirements.len() {
-            1 => format!("a condition of {parts}, see --format json"),
-            count => format!("{count} conditions of {parts}, see --format json"),
+            1 => format!("a condition that is too long to print ({parts}), see --format json"),
+            count => format!("{count} conditions that are too long to print ({parts}), see --format json"),
         }
     }
 

@@ -92,7 +92,8 @@ impl Entry for ListedComputation<'_> {
 /// Describes the boundary value that is ignored for an array.
 fn border_text(texts: &SourceTexts, border: &Border) -> String {
     let index = quoted(texts.bytes(border.span)).unwrap_or_else(|| "its index".to_owned());
-    format!("interior only: the boundary value of {index} is ignored for '{}'", border.variable)
+    let array = &border.variable;
+    format!("the specification of '{array}' covers interior points only: {index} differs at the boundary")
 }
 
 /// Groups the arrays without a specification by their reason and its location, in order.
