@@ -1,5 +1,5 @@
-//! Finds the files and uses that a change can affect, so that guard's time and memory grow with the change and not with
-//! the program.
+//! Finds the files and array uses that a change can affect, so that guard's time and memory grow with the change and
+//! not with the program.
 //!
 //! The search compares words, not statements, so it may find more files than necessary. It finds every file that
 //! mentions a name defined in a changed file, and every file that defines a procedure or module mentioned in a changed
@@ -23,7 +23,7 @@ pub struct Words {
 }
 
 impl Words {
-    /// Collects the words of a text, ignoring letter case.
+    /// Collects the words of a source file, ignoring letter case.
     pub fn new(bytes: &[u8]) -> Self {
         let mut words = Words::default();
         let mut before = Vec::new();
@@ -76,7 +76,7 @@ fn hash(word: &[u8]) -> u64 {
     hasher.finish()
 }
 
-/// The work that is needed for an unchanged file.
+/// The amount of analysis that an unchanged file needs, given the changes to other files.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Concern {
     /// The file can be ignored.
@@ -89,7 +89,8 @@ pub enum Concern {
     Compared,
 }
 
-/// Classifies each unchanged file. `of_changed` contains the words of both versions of all changed files.
+/// Decides how much analysis each unchanged file needs. `of_changed` contains the words of both versions of all changed
+/// files.
 pub fn concerns(of_changed: &Words, unchanged: &[Words]) -> Vec<Concern> {
     let mut concerns = vec![Concern::None; unchanged.len()];
     // A module re-exports the modules that it uses, so a file that mentions an affected module is affected too.
@@ -128,9 +129,9 @@ pub fn concerns(of_changed: &Words, unchanged: &[Words]) -> Vec<Concern> {
     concerns
 }
 
-/// Reduces the units of an unchanged file to the uses that another file's change can affect, with their enclosing
-/// loops. The retained uses are those of non-local arrays whose name occurs in a changed file, and arguments of
-/// procedures that a changed file defines. `of_changed` contains the words of both versions of all changed files.
+/// Reduces the units of an unchanged file to the array uses that another file's change can affect, with their enclosing
+/// loops. A use is retained if its array is non-local and is named in a changed file, or if it is an argument of a
+/// procedure that a changed file defines. `of_changed` contains the words of both versions of all changed files.
 pub fn keep_concerned(units: &mut [UnitSnapshot], of_changed: &Words) {
     let own: FxHashSet<String> = units.iter().map(|unit| top_name(&unit.name).to_owned()).collect();
     let is_concerned = |used: &ArrayUse| match &used.role {

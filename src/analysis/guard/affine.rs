@@ -16,15 +16,15 @@ use crate::syntax::{
     NameTable, Section, UnaryOperator,
 };
 
-/// A sum whose atoms are strings.
+/// An affine sum such as `2*i+n-1`, whose variables are represented by their source text.
 pub type TextualSum = Affine<String>;
 
-/// Converts an expression to a sum. If a number overflows, the whole expression becomes one atom.
+/// Converts an expression to an affine sum. If a number overflows, the whole expression becomes a single opaque term.
 pub fn sum_of(expression: &Expression, names: &NameTable) -> TextualSum {
     add(TextualSum::default(), expression, 1, names).unwrap_or_else(|| TextualSum::atom(text_of(expression, names)))
 }
 
-/// Adds `factor` times an expression. Returns `None` on overflow.
+/// Returns `sum + factor * expression`, or `None` on overflow.
 fn add(sum: TextualSum, expression: &Expression, factor: i64, names: &NameTable) -> Option<TextualSum> {
     let atom = |sum: TextualSum| sum.checked_add_multiple(&TextualSum::atom(text_of(expression, names)), factor);
     match &expression.kind {
@@ -173,8 +173,8 @@ fn sum_of_terms(terms: Vec<&str>) -> Option<TextualSum> {
     Some(sum)
 }
 
-/// Iterates over the bytes outside character constants, with their offsets and nesting depths. A parenthesis counts as
-/// inside its own pair.
+/// Iterates over the bytes outside character constants, with their offsets and nesting depths. A parenthesis has the
+/// same depth as the text that it encloses.
 fn nested_bytes(text: &str) -> impl Iterator<Item = (usize, u8, i32)> {
     let (mut depth, mut quote) = (0, None);
     text.bytes().enumerate().filter_map(move |(at, byte)| {
@@ -263,7 +263,7 @@ fn ends_operand(text: &str) -> bool {
 pub enum SymbolicSubscript {
     /// A single index. In a declaration or allocation, it is the upper bound.
     Index(TextualSum),
-    /// `lower:upper:stride`, where each part is optional.
+    /// A section `lower:upper:stride`, in which each of the three expressions is optional.
     Section(Option<TextualSum>, Option<TextualSum>, Option<TextualSum>),
     /// `*`, `lower:*`: the last dimension of an assumed-size array.
     Star(Option<TextualSum>),
@@ -297,7 +297,7 @@ impl SymbolicSubscript {
         }
     }
 
-    /// Returns the lower bound of a declared or allocated dimension, which defaults to 1.
+    /// Returns the lower bound of a declared or allocated dimension. The default is 1.
     pub fn lower(&self) -> TextualSum {
         match self {
             SymbolicSubscript::Section(Some(lower), ..) | SymbolicSubscript::Star(Some(lower)) => lower.clone(),
@@ -315,7 +315,7 @@ impl SymbolicSubscript {
         }
     }
 
-    /// Parses the output of `Display`.
+    /// Parses a subscript from the text that its `Display` implementation writes.
     pub fn parse(text: &str) -> Self {
         let parts = split(text, ':');
         let bound = |at: usize| parts.get(at).filter(|text| !text.is_empty()).map(|text| parse_sum(text));

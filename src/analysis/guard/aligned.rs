@@ -28,11 +28,11 @@ impl<'s> UseSite<'s> {
     }
 }
 
-/// The old counterpart of each statement of a new unit.
+/// For each statement in the new version of a program unit, the corresponding statement in the old version.
 pub(super) enum StatementPairs {
     /// No statement was added or removed, so the indices are equal.
     InOrder,
-    /// A map from new indices to old ones.
+    /// A map from the indices of new statements to the indices of old statements.
     ByNew(HashMap<usize, usize>),
 }
 
@@ -46,27 +46,27 @@ impl StatementPairs {
     }
 }
 
-/// A new unit, its old counterpart, and their matched statements.
+/// The new version of a program unit, its old version, and the pairs of matching statements.
 type MatchedUnit<'a, 's> = (&'s UnitSnapshot, &'s UnitSnapshot, &'a StatementPairs);
 
-/// Two versions of a program, with their corresponding parts matched.
+/// Two versions of a program, with their corresponding units, statements and arrays matched.
 pub(super) struct Aligned<'s> {
     pub old: &'s Snapshot,
     pub new: &'s Snapshot,
     /// The indices of the matched units, as (old, new).
     pub units: Vec<(usize, usize)>,
-    /// The old counterpart of each new unit, and of each of its statements.
+    /// For each unit of the new version, the corresponding old unit and the pairs of matching statements.
     pub statements: Vec<Option<(&'s UnitSnapshot, StatementPairs)>>,
-    /// The new names of old arrays.
+    /// The new names of the units and arrays that were renamed.
     pub names: Renamings,
 }
 
 /// The units and arrays that were renamed.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Renamings {
-    /// A map from old unit names to new ones.
+    /// A map from old unit names to new unit names.
     units: HashMap<String, String>,
-    /// A map from old array names to new ones.
+    /// A map from old array names to new array names.
     arrays: HashMap<String, String>,
 }
 
@@ -76,7 +76,7 @@ impl Renamings {
         self.units.is_empty() && self.arrays.is_empty()
     }
 
-    /// Returns the current name of an old array.
+    /// Returns the current name of an array, given its name in the old version.
     pub fn current(&self, array: &str) -> String {
         if let Some(now) = self.arrays.get(array) {
             return now.clone();
@@ -92,7 +92,7 @@ impl Renamings {
 }
 
 impl<'s> Aligned<'s> {
-    /// Aligns two programs whose units have been matched (old, new).
+    /// Aligns the old and new versions of a program. `units` holds the indices of the matched units as (old, new).
     pub fn new(old: &'s Snapshot, new: &'s Snapshot, units: Vec<(usize, usize)>) -> Self {
         let mut aligned = Aligned {
             old,
@@ -114,9 +114,10 @@ impl<'s> Aligned<'s> {
         aligned
     }
 
-    /// Aligns the statements. If the layout changes are known, statements whose array uses were all updated correctly
-    /// are matched first. This distinguishes statements that differ only in their subscripts. Without layouts,
-    /// subscripts would mislead, because after a swap `a(1,j)` corresponds to the old `a(j,1)`.
+    /// Matches the old statements to the new statements. If the layout changes are known, statements whose array uses
+    /// were all updated correctly are matched first. This distinguishes statements that differ only in their
+    /// subscripts. Without layouts, subscripts would mislead, because after a swap `a(1,j)` corresponds to the old
+    /// `a(j,1)`.
     pub fn align(&mut self, layouts: Option<&BTreeMap<String, Layout>>) {
         for &(was, now) in &self.units {
             let (old_unit, new_unit) = (&self.old.units[was], &self.new.units[now]);
@@ -164,8 +165,8 @@ impl<'s> Aligned<'s> {
         }
     }
 
-    /// Finds the renamed arrays of a unit. A removed array and an added one are paired if they are the only two with
-    /// the same type, kind and bounds.
+    /// Finds the renamed arrays of a unit. A removed array and an added array are paired if they have the same type,
+    /// kind and bounds, and no other removed or added array does.
     fn renamed_in(&self, old: &'s UnitSnapshot, new: &'s UnitSnapshot) -> Vec<(String, String)> {
         let is_in = |unit: &UnitSnapshot, array: &str| unit.arrays.iter().any(|declared| declared.array == array);
         let gone: Vec<&ArrayDeclaration> =
@@ -192,7 +193,7 @@ impl<'s> Aligned<'s> {
         gone.iter().filter_map(pair).collect()
     }
 
-    /// Returns the current names of the arrays that have a use with changed subscripts.
+    /// Returns the current names of the arrays for which the subscripts of at least one use changed.
     pub fn moved(&self) -> HashSet<&'s str> {
         let mut moved = HashSet::new();
         for (unit, was, pairs) in self.matched_units() {
@@ -209,8 +210,8 @@ impl<'s> Aligned<'s> {
         moved
     }
 
-    /// Returns the matched uses as (old, new), grouped by array. Only the wanted arrays are included, because the uses
-    /// of all arrays would need too much memory.
+    /// Returns the matched uses as (old, new), grouped by array. Only the arrays that `is_wanted` accepts are included,
+    /// because the uses of all arrays would need too much memory.
     pub fn uses(&self, is_wanted: &dyn Fn(&str) -> bool) -> HashMap<&'s str, Vec<(UseSite<'s>, UseSite<'s>)>> {
         let mut uses: HashMap<&str, Vec<(UseSite<'s>, UseSite<'s>)>> = HashMap::new();
         for matched in self.matched_units() {
@@ -229,7 +230,8 @@ impl<'s> Aligned<'s> {
         units.filter_map(|(unit, statements)| statements.as_ref().map(|(was, pairs)| (unit, *was, pairs)))
     }
 
-    /// Visits the matched uses of a unit as (old, new), in the statements that now use a wanted array.
+    /// Visits the matched array uses of a unit as (old, new). Only statements whose new version uses a wanted array are
+    /// visited.
     fn visit_uses(
         &self,
         (unit, was, pairs): MatchedUnit<'_, 's>,

@@ -1,4 +1,4 @@
-//! The base of a comparison: a lock file, another directory, or a git revision.
+//! The old version that `guard` compares a program with: a lock file, another directory, or a git revision.
 
 use std::path::{Path, PathBuf};
 
@@ -18,7 +18,8 @@ pub enum Base {
     Program(Box<Program>),
 }
 
-/// Opens the base that `--base` names, and names the files of the current program to match it.
+/// Opens the old version that `--base` specifies. The files of the current program are given names that match the file
+/// names in that version.
 ///
 /// # Errors
 ///

@@ -7,7 +7,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::snapshot::{StatementSnapshot, UnitSnapshot};
 
 /// Adds the units, arrays and statements that occur only in another preprocessor configuration. If several
-/// configurations have a declaration or statement, the version from the first is retained.
+/// configurations have a declaration or statement, the version from the first configuration is retained.
 pub(super) fn add_configuration(units: &mut Vec<UnitSnapshot>, further: Vec<UnitSnapshot>) {
     for mut new in further {
         let Some(unit) = units.iter_mut().find(|unit| unit.name == new.name && unit.kind == new.kind) else {

@@ -43,7 +43,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         dummy.is_some_and(|dummy| effective_rank(used, 0) != Some(dummy.bounds.len()))
     }
 
-    /// Returns the declarations in an interface body that were not updated along with the procedure.
+    /// Returns the array declarations in an interface body that were not updated when the procedure itself changed.
     pub fn interfaces_left_behind(&self, unit: &UnitSnapshot) -> Vec<(&'s ArrayDeclaration, String)> {
         if unit.kind != INTERFACE_BODY {
             return Vec::new();
@@ -143,8 +143,8 @@ fn by_name(snapshot: &Snapshot) -> HashMap<&str, Vec<&UnitSnapshot>> {
     by_name
 }
 
-/// Returns the declaration of the dummy array at a position. The procedure is looked up in the nearest host, or else in
-/// the nearest file.
+/// Returns the declaration of a procedure's dummy array at the given argument position. The procedure is looked up in
+/// the innermost host scope, or else in the file whose path is closest.
 fn dummy<'s>(
     procedures: &HashMap<&'s str, Vec<&'s UnitSnapshot>>,
     from: &UnitSnapshot,

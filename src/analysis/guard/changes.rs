@@ -1,4 +1,4 @@
-//! The arrays that changed: their old and new declarations and allocations, and the change of their layouts.
+//! The arrays that changed: their old and new declarations and allocations, and the changes to their dimensions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,13 +24,13 @@ struct DeclarationPair<'s> {
     now: ProgramDeclarations<'s>,
 }
 
-/// The arrays that changed.
+/// The arrays whose declarations or allocations differ between the two program versions.
 pub(super) struct ChangedArrays<'s> {
     declared: BTreeMap<String, DeclarationPair<'s>>,
     layouts: BTreeMap<String, Layout>,
-    /// The old and new bounds.
+    /// The old and new bounds of each array, keyed by the array's name.
     pub bounds: BTreeMap<String, (Vec<SymbolicSubscript>, Vec<SymbolicSubscript>)>,
-    /// The new names of old arrays.
+    /// The new names of the units and arrays that were renamed.
     pub names: Renamings,
 }
 
@@ -57,18 +57,20 @@ impl<'s> ChangedArrays<'s> {
         ChangedArrays { declared, layouts, bounds, names: aligned.names.clone() }
     }
 
-    /// Returns the arrays whose layout changed and is known.
+    /// Returns the change of dimensions for each array that changed, omitting the arrays whose dimensions cannot be
+    /// matched.
     pub fn changed_layouts(&self) -> BTreeMap<String, Layout> {
         let changed = self.layouts.iter().filter(|(_, layout)| layout.is_known && !layout.is_same());
         changed.map(|(array, layout)| (array.clone(), layout.clone())).collect()
     }
 
-    /// Whether the layout of an array changed.
+    /// Returns whether the dimensions of an array changed.
     pub fn is_changed(&self, array: &str) -> bool {
         self.layouts.get(array).is_some_and(|layout| !layout.is_same())
     }
 
-    /// Returns the change of layout for an array of this rank.
+    /// Returns the mapping from an array's old dimensions to its new dimensions. `rank` is the rank to assume if the
+    /// array did not change.
     pub fn layout(&self, array: &str, rank: usize) -> Layout {
         self.layouts.get(array).cloned().unwrap_or_else(|| Layout::same(rank))
     }
@@ -79,7 +81,7 @@ impl<'s> ChangedArrays<'s> {
         Some((declared.bounds_before()?.len(), declared.bounds_now()?.len()))
     }
 
-    /// Returns the arrays whose declaration changed.
+    /// Returns a report for each array whose declaration changed.
     pub fn reported(&self) -> BTreeMap<String, ArrayReport> {
         let mut arrays = BTreeMap::new();
         for (name, declared) in &self.declared {
@@ -116,14 +118,15 @@ impl<'s> DeclarationPair<'s> {
         Some(self.before.allocations_of(declared).next().unwrap_or(declared))
     }
 
-    /// Returns current bounds that the old version does not have.
+    /// Returns bounds of the array that occur in the current version but not in the old version, if there are any.
     fn bounds_now(&self) -> Option<&'s [SymbolicSubscript]> {
         let declared = self.changed_now()?.bounds.as_ref();
         let new = self.now.allocations_of(declared).find(|bounds| !self.before.allocated.contains(bounds));
         Some(new.or_else(|| self.now.allocations_of(declared).next()).unwrap_or(declared))
     }
 
-    /// Returns the declarations of a COMMON array that were not updated along with the others.
+    /// Reports the declarations of a COMMON array that still have the old bounds, although the declaration `changed`
+    /// has new bounds.
     fn left_behind(&self, changed: &'s ArrayDeclaration) -> Vec<ComparedUse> {
         let is_old = |now: &&&ArrayDeclaration| {
             now.bounds != changed.bounds && self.before.all.iter().any(|before| before.bounds == now.bounds)
@@ -159,8 +162,8 @@ fn add_declarations<'s>(
 }
 
 impl<'s> ProgramDeclarations<'s> {
-    /// Returns the bounds from the ALLOCATE statements that have the declared rank. There are none unless the declared
-    /// shape is deferred.
+    /// Returns the bounds from the array's ALLOCATE statements, if they have the declared rank. The result is empty
+    /// unless the declared shape is deferred.
     fn allocations_of(&self, declared: &[SymbolicSubscript]) -> impl Iterator<Item = &'s [SymbolicSubscript]> {
         let (rank, is_deferred) = (declared.len(), is_deferred(declared));
         self.allocated.iter().copied().filter(move |bounds| is_deferred && bounds.len() == rank)
@@ -178,7 +181,7 @@ fn allocations(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &[SymbolicSub
         .filter_map(|used| Some((&*used.array, used.subscripts.as_deref()?)))
 }
 
-/// Counts the uses whose subscripts changed as a candidate layout predicts.
+/// Counts the array uses whose subscripts changed in the way that the candidate mapping `layout` predicts.
 fn votes(layout: &Layout, uses: &[(UseSite<'_>, UseSite<'_>)]) -> usize {
     let no_loops = LoopChange::default();
     let follows = |(before, now): &&(UseSite<'_>, UseSite<'_>)| {

@@ -234,7 +234,8 @@ impl<'r, 't> UseCollector<'r, 't> {
         }
     }
 
-    /// Visits lists that may be subscripts. Arrays that are read in them are used as indices.
+    /// Visits parenthesised lists that may be subscripts. An array that is read inside such a list is recorded as
+    /// `UseKind::Index`.
     fn indices(&mut self, lists: &'t [ArgumentList]) {
         let before = std::mem::replace(&mut self.reading, UseKind::Index);
         lists.iter().for_each(|list| walk_list(self, list, Access::Read));
@@ -363,8 +364,8 @@ impl<'r, 't> UseCollector<'r, 't> {
         self.reading = reading;
     }
 
-    /// Visits a reference to an intrinsic function. If it names one dimension of an array, the use records that
-    /// dimension.
+    /// Visits a reference to an intrinsic function. If the call names one dimension of an array, as `size(a, 2)` does,
+    /// the recorded use includes that dimension.
     fn intrinsic(&mut self, name: &str, part: &'t Part) {
         let names = &self.recorder.tree.names;
         let Some(list) = part.lists.first() else { return };
@@ -428,7 +429,8 @@ fn asked_dimension<'l>(
     (number > 0).then_some((number, Some(value)))
 }
 
-/// Returns the shape in `target = reshape(source, [shape])`, if it is written out and the target is a whole array.
+/// Returns the shape in `target = reshape(source, [shape])`, if the shape is an array constructor and the target is a
+/// whole array.
 fn reshaped(value: &Expression, target: &Reference, names: &NameTable) -> Option<Vec<SymbolicSubscript>> {
     let ExpressionKind::Reference(Reference { parts }) = &value.kind else { return None };
     let [part] = parts.as_slice() else { return None };
@@ -444,7 +446,7 @@ fn reshaped(value: &Expression, target: &Reference, names: &NameTable) -> Option
     values.iter().all(is_plain).then(|| extents.collect())
 }
 
-/// Returns the key of a component, qualified by its type if that is known.
+/// Returns the name that identifies a component across files: `type%component` if the derived type is known.
 fn component_key(resolved: &Resolved, owner: Option<SymbolType>, name: &str) -> String {
     let mut at = owner.and_then(|owner| owner.derived());
     // Find the ancestor type that declares the component. The limit guards against cyclic extension.

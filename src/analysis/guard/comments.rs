@@ -22,7 +22,7 @@ use crate::syntax::{StatementId, UnitId, UnitKind};
 pub struct FileComments {
     /// The file.
     pub path: PathBuf,
-    /// The specifications that are attached to a statement.
+    /// The stencil specifications that are attached to a statement.
     pub comments: Vec<SpecificationComment>,
     /// The region variables that the file declares.
     pub regions: Vec<RecordedRegion>,
@@ -38,7 +38,7 @@ pub struct SpecificationComment {
     pub names: BTreeSet<RegionVariableId>,
     /// The specified region, evaluated for an array of the maximum rank, or `None` if it is invalid.
     pub meaning: Option<Unf<Interval>>,
-    /// The specification's claim about each array that it names.
+    /// One entry for each array that the specification names, with the array's reads and whether they match.
     pub claims: Vec<CommentClaim>,
 }
 
@@ -62,7 +62,8 @@ pub struct CommentPlace {
     pub location: Location,
     /// The lines of the comment, if it does not share them with other text.
     pub lines: Option<CommentLines>,
-    /// Whether both the comment and its statement are in the input file itself.
+    /// Whether both the comment and its statement are in the source file itself, and not in an included file or a
+    /// macro.
     pub is_editable: bool,
 }
 
@@ -74,42 +75,43 @@ pub struct RegionVariableId {
     pub unit: String,
     /// The declaring file, or `None` if the unit is a module.
     pub file: Option<PathBuf>,
-    /// The name.
+    /// The name of the region variable, in lower case.
     pub name: String,
 }
 
-/// The claim of a specification about one array.
+/// A specification comment as applied to one of the arrays that it names.
 #[derive(Clone, Debug)]
 pub struct CommentClaim {
     /// The reads of the array, or `None` if it is not read or its reads cannot be specified.
     pub read: Option<ReadArray>,
-    /// Whether the claim holds.
+    /// Whether the reads of the array match the specification.
     pub holds: bool,
 }
 
-/// For one dimension of an array, the dimension of the left side whose loop variable the reads use.
+/// The dimension of the assigned array whose loop variable indexes one dimension of an array that is read. In
+/// `b(i,j) = a(j,i)`, dimension 1 of `a` follows dimension 2 of `b`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FollowedDimension {
-    /// The default dimension, or none.
+    /// The reads use the loop variable of the default dimension, or no loop variable.
     Usual,
-    /// The dimension with this number, from 1.
+    /// The reads use the loop variable of this dimension of the assigned array, counted from 1.
     Along(usize),
     /// Different reads use the loop variables of different dimensions.
     Several,
 }
 
-/// An array as a computation reads it.
+/// The reads of one array in a stencil computation.
 #[derive(Clone, Debug)]
 pub struct ReadArray {
     /// The array's name as written in the source, in lower case.
     pub name: String,
-    /// The statement of the computation.
+    /// The location of the stencil computation's statement.
     pub root: Location,
     /// For each read, the locations of its statement and of the reference.
     pub reads: Vec<(Location, Location)>,
     /// The offsets of each read, ignoring their directions.
     pub offsets: Vec<Offsets>,
-    /// For each dimension of the array, the dimension of the left side whose loop variable the reads use.
+    /// For each dimension of the array, the dimension of the assignment's left side whose loop variable the reads use.
     pub followed: Vec<FollowedDimension>,
     /// Whether no element is read twice.
     pub read_once: bool,
@@ -196,8 +198,8 @@ fn followed(access: &ArrayAccess) -> Vec<FollowedDimension> {
     (0..access.usual.len()).map(in_dimension).collect()
 }
 
-/// Resolves the region variables in a region expression, given its unit and the number of specification comments before
-/// it.
+/// Resolves the region variables in a region expression. `unit` contains the expression, and `order` is the number of
+/// specification comments before the expression.
 fn names(scopes: &RegionScopes<'_>, region: &Region, unit: Option<UnitId>, order: usize) -> BTreeSet<RegionVariableId> {
     let of = |(name, source): (String, RegionSource<'_>)| match source {
         RegionSource::Here(declared) => id(scopes, declared),

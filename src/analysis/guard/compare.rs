@@ -1,4 +1,4 @@
-//! Compares two snapshots: finds the arrays that changed and classifies their uses.
+//! Compares the snapshots of two program versions: finds the arrays that changed and classifies their uses.
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
@@ -15,9 +15,9 @@ use super::statement::{ComparedStatement, UnitLoops};
 /// The result of comparing two programs.
 #[derive(Clone, Debug, Default)]
 pub struct ProgramComparison {
-    /// The arrays whose layout or declaration changed, or that have a use to report, sorted by name.
+    /// The arrays whose dimensions or declaration changed, or that have a use to report, sorted by name.
     pub arrays: Vec<ArrayReport>,
-    /// The number of matched units.
+    /// The number of program units that were matched between the two versions.
     pub units: usize,
     /// The units that were removed.
     pub gone: Vec<String>,
@@ -27,7 +27,8 @@ pub struct ProgramComparison {
     pub not_understood: usize,
 }
 
-/// Compares two programs. Entities that have the same name in several files are first renamed in both.
+/// Compares two versions of a program. If several files define the same name, the entities are first given unique names
+/// in both versions.
 pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
     disambiguate::units(old, new);
     let units = matching::units(old, new);

@@ -14,7 +14,8 @@ use super::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, list, top_name}
 /// The `kind` string of a unit that is an interface body.
 pub const INTERFACE_BODY: &str = "interface body";
 
-/// Returns the name of a unit without its hosts and without the disambiguating suffix.
+/// Returns the name of a program unit without the names of its hosts and without the ` (file)` suffix that makes it
+/// unique.
 pub fn plain_name(unit: &str) -> &str {
     let own = unit.rsplit("::").next().unwrap_or(unit);
     own.split_once(" (").map_or(own, |(name, _)| name)
@@ -74,14 +75,15 @@ fn owners(snapshot: &Snapshot) -> BTreeMap<String, BTreeSet<String>> {
     owners
 }
 
-/// One of the two programs.
+/// The old or the new version of a program.
 #[derive(Clone, Copy)]
 enum ProgramVersion {
     Old,
     New,
 }
 
-/// Returns the new name of an array in a unit of one program version, if it is renamed.
+/// A callback that returns the replacement name for an array in a unit of one program version, or `None` to keep the
+/// name.
 type NewName<'n> = &'n dyn Fn(ProgramVersion, &UnitSnapshot, &str) -> Option<String>;
 
 /// Renames arrays throughout both snapshots. Statement lists that the snapshots share in memory stay shared if the same
@@ -131,7 +133,7 @@ fn names_in(unit: &UnitSnapshot, side: ProgramVersion, new_name: NewName<'_>) ->
     names
 }
 
-/// Renames the arrays that a unit declares, and applies the given renamings to those that it uses.
+/// Renames the arrays that a unit declares, and applies the given renamings to the arrays that the unit uses.
 fn rename_arrays_in(
     unit: &mut UnitSnapshot,
     names: &ArrayRenamings,
@@ -154,7 +156,8 @@ fn rename_arrays_in(
     }
 }
 
-/// Disambiguates COMMON blocks that had different declarations. `pairs` lists the matched units.
+/// Gives distinct names to COMMON blocks that share a name but were declared differently in the old version. `pairs`
+/// lists the matched units.
 pub fn common_blocks(old: &mut Snapshot, new: &mut Snapshot, pairs: &[(usize, usize)]) {
     let old_of: HashMap<usize, usize> = pairs.iter().map(|&(old, new)| (new, old)).collect();
     let bounds = |unit: &UnitSnapshot, array: &str| {

@@ -62,7 +62,7 @@ pub struct UseRecord<'a> {
 }
 
 impl<'a> ArrayRecord<'a> {
-    /// The name of the record.
+    /// The name of the record in the JSON output.
     const NAME: &'static str = "array";
 
     fn new(report: &'a ArrayReport, speller: Speller<'_>, place: &Location) -> Self {
@@ -84,11 +84,12 @@ impl<'a> ArrayRecord<'a> {
 }
 
 impl UseRecord<'_> {
-    /// The name of the record.
+    /// The name of the record in the JSON output.
     const NAME: &'static str = "use";
 }
 
-/// The findings about one array: its change, followed by its uses.
+/// The findings about one array: the finding that describes the array's change, followed by the findings about its
+/// uses.
 #[derive(Clone, Debug)]
 pub struct ArrayFindings {
     /// The G001 finding that describes the change of the array, unless an `allow` comment suppresses it.
@@ -157,7 +158,7 @@ fn headline(array: &ArrayReport) -> String {
     what.join("; ")
 }
 
-/// Formats the number of uses in each class that occurs.
+/// Formats the number of array uses with each verdict. Verdicts that do not occur are omitted.
 fn counts_in_words(count: impl Fn(UseClass) -> usize) -> String {
     let of = |class: UseClass, one: &str, several: &str| match count(class) {
         0 => None,
@@ -212,7 +213,7 @@ fn finding(array: &ArrayReport, used: &ComparedUse, speller: Speller<'_>) -> Opt
     Some(finding)
 }
 
-/// Returns the closing sentence of a comparison.
+/// Returns the summary sentence that ends the output of `guard`.
 pub fn closing(comparison: &ProgramComparison) -> String {
     let count = |class: UseClass| comparison.arrays.iter().map(|array| array.count(class)).sum::<usize>();
     let changed = comparison.arrays.iter().filter(|array| array.is_changed()).count();

@@ -1,9 +1,9 @@
-//! Finds the comments that a change of layout makes out of date, and computes their new text.
+//! Finds the specification comments that a change of array dimensions makes out of date, and computes their new text.
 //!
 //! The declaration of a region variable is rewritten if all arrays that depend on it changed in the same way
 //! ([`renewals`]) and all specifications hold afterwards. Any other specification whose uses are up to date is replaced
-//! by the inferred one, as `check` would do. Comments on code from an included file or a macro are reported but not
-//! edited.
+//! by the inferred specification, as `check` would do. Comments on code from an included file or a macro are reported
+//! but not edited.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
@@ -34,8 +34,8 @@ pub struct Comments<'c> {
 }
 
 impl Comments<'_> {
-    /// Returns a G007 finding for each specification comment that is out of date although the code below it was
-    /// updated. `project` contains the recorded files.
+    /// Returns a G007 finding for each specification comment that is out of date although the code below the comment
+    /// was updated. `project` contains the recorded files.
     pub fn out_of_date(&self, project: &Project, now: &Snapshot, comparison: &ProgramComparison) -> Vec<Finding> {
         let session = Session::new(project, self.options.clone());
         let judgement = UseOutcomes::new(comparison);
@@ -93,7 +93,8 @@ impl Comments<'_> {
         self.driver.map(paths, one).into_iter().flatten().collect()
     }
 
-    /// Adds the other files that use an exported region variable that may have to change.
+    /// Adds to `files` the other files that use an exported region variable, if the variable's declaration may have to
+    /// change.
     fn add_sharing(&self, files: &mut Vec<FileComments>, judgement: &UseOutcomes<'_>) {
         let is_old = |file: &FileComments| {
             file.comments.iter().any(|comment| {
@@ -130,8 +131,8 @@ impl Comments<'_> {
         }
     }
 
-    /// Splits the proposed updates of region variables into those whose specifications all hold after the edit, and the
-    /// rest.
+    /// Splits the proposed updates of region variables into two lists. The first holds the updates after which all
+    /// affected specifications hold, and the second holds the rest.
     fn verified(&self, files: &[FileComments], renewals: Vec<Renewal>) -> (Vec<Renewal>, Vec<Renewal>) {
         let (possible, not_made): (Vec<Renewal>, Vec<Renewal>) = renewals.into_iter().partition(|renewal| {
             renewal.vanishing.is_empty() && renewal.texts.iter().all(|text| text.place.lines.is_some())
@@ -209,7 +210,7 @@ fn of_renewal(renewal: &Renewal) -> Vec<Finding> {
     renewal.texts.iter().map(of_text).collect()
 }
 
-/// Returns the findings for region variables that would become empty.
+/// Returns the findings for region variables that would have no constraint left after an update.
 fn vanishing(renewal: &Renewal) -> Vec<Finding> {
     let stale = |(place, name): &(CommentPlace, String)| {
         let message = format!("Region variable '{name}' describes only the dimension that was removed");
@@ -222,7 +223,7 @@ fn vanishing(renewal: &Renewal) -> Vec<Finding> {
 
 const OLD: &str = "The specification is out of date: the array and its uses have a new layout";
 
-/// Returns the findings for the specifications of a file that must be replaced by inferred ones.
+/// Returns the findings for the specifications of a file that must be replaced by inferred specifications.
 fn expanded(
     session: &Session<'_, Check>,
     file: &FileComments,
@@ -246,7 +247,7 @@ fn expanded(
     result.findings.iter().filter(|finding| is_about_code(finding)).map(out_of_date).collect()
 }
 
-/// Returns whether a finding reports a mismatch between code and comment.
+/// Returns whether a finding reports a mismatch between the code and its specification comment.
 fn is_about_code(finding: &Finding) -> bool {
     let about = [
         &rules::INVALID_DIMENSION,

@@ -7,8 +7,8 @@
 use super::affine::{SymbolicSubscript, TextualSum};
 use crate::limits;
 
-/// The highest rank for which every permutation is tried. For higher ranks, only order-preserving mappings and single
-/// swaps are.
+/// The highest array rank for which every permutation of the dimensions is tried. For higher ranks, only
+/// order-preserving mappings and single swaps are tried.
 const EVERY_ORDER: usize = 4;
 
 /// The change of an array's dimensions.
@@ -23,13 +23,13 @@ pub struct Layout {
     pub grown: Vec<i64>,
     /// The old rank.
     pub old_rank: usize,
-    /// Whether the extents or a use support this mapping. If not, the rank changed and the dimensions cannot be
-    /// matched.
+    /// Whether the extents or some use of the array support this mapping. If false, the rank changed and the dimensions
+    /// cannot be matched.
     pub is_known: bool,
 }
 
 impl Layout {
-    /// Returns the layout of an unchanged array with the given rank.
+    /// Returns the identity mapping, which describes an unchanged array of the given rank.
     pub fn same(rank: usize) -> Self {
         Layout {
             from: (0..rank).map(Some).collect(),
@@ -40,7 +40,7 @@ impl Layout {
         }
     }
 
-    /// Returns the new rank.
+    /// Returns the rank of the array after the change.
     pub fn rank(&self) -> usize {
         self.from.len()
     }
@@ -72,7 +72,7 @@ impl Layout {
         self.from.iter().position(|&from| from == Some(old))
     }
 
-    /// Returns the surviving dimensions as (old, new), in their current order.
+    /// Returns the dimensions that exist in both versions as (old index, new index), in their current order.
     pub fn kept(&self) -> Vec<(usize, usize)> {
         self.from.iter().enumerate().filter_map(|(new, old)| old.map(|old| (old, new))).collect()
     }
@@ -118,8 +118,8 @@ fn direction(shift: i64) -> &'static str {
     if shift < 0 { "lower" } else { "higher" }
 }
 
-/// Returns the most likely change of layout between two declarations. `votes` counts the uses that agree with a
-/// candidate.
+/// Returns the most likely mapping between the old and new dimensions of an array. `votes` counts the uses that agree
+/// with a candidate mapping.
 pub fn deduce(old: &[SymbolicSubscript], new: &[SymbolicSubscript], votes: &dyn Fn(&Layout) -> usize) -> Layout {
     let mut ways = candidates(old.len(), new.len());
     ways.push(by_extents(old, new));
@@ -183,7 +183,8 @@ fn candidates(old: usize, new: usize) -> Vec<Vec<Option<usize>>> {
     found
 }
 
-/// Maps each dimension to the first old one with the same extent, and the remaining ones in order.
+/// Maps each new dimension to the first old dimension with the same extent. The remaining dimensions are matched in
+/// order.
 fn by_extents(old: &[SymbolicSubscript], new: &[SymbolicSubscript]) -> Vec<Option<usize>> {
     let mut left: Vec<usize> = (0..old.len()).collect();
     let mut from: Vec<Option<usize>> = new
@@ -239,7 +240,8 @@ pub fn shift(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
     }
 }
 
-/// Returns the number of elements that a dimension gained at its lower end, if its upper bound is unchanged.
+/// Returns the number of elements that a dimension gained at its lower end, such as 1 for a change from `1:n` to `0:n`.
+/// The upper bound must be unchanged.
 fn grown(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
     match (old.upper(), new.upper(), new.lower().distance_from(&old.lower())) {
         (Some(before), Some(now), Some(lower)) if before == now => lower.saturating_neg(),

@@ -1,4 +1,4 @@
-//! Lock files: snapshots in a text form that can be committed.
+//! Lock files: the recorded arrays and uses of a program, in a text form that can be committed to version control.
 //!
 //! The format is JSON with one line per array and per statement. It has no line numbers, and its order depends only on
 //! the program, so a change of the program changes only the corresponding lines.

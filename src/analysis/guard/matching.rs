@@ -1,9 +1,9 @@
-//! Matches the units and statements of the old program to those of the new one.
+//! Matches the units and statements of the old program to the units and statements of the new program.
 //!
 //! Units match if their name, kind and file are equal. The remaining units are matched by name, and then by the share
 //! of statements that they have in common. Statements are aligned by their text without subscripts, which a refactoring
-//! leaves unchanged. Statements between two aligned ones are matched by a short description such as `call step`, and
-//! moved statements by their text.
+//! leaves unchanged. Statements between two aligned statements are matched by a short description such as `call step`,
+//! and moved statements by their text.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet, VecDeque};
 use std::hash::Hash;
@@ -18,10 +18,10 @@ use super::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, UseKind, own_na
 use crate::diagnostics::edit::differences;
 use crate::diagnostics::fingerprint::fnv1a;
 
-/// The minimum share of common statements for two units to match.
+/// The minimum fraction of statements that two program units must have in common to be matched.
 const LEAST_SHARED: f64 = 0.5;
 
-/// Returns the indices of the matching units as (old, new), in the order of the new ones.
+/// Returns the indices of the matching program units as (old, new), in the order of the new units.
 pub fn units(old: &Snapshot, new: &Snapshot) -> Vec<(usize, usize)> {
     let mut matching = UnitMatching {
         old: &old.units,
@@ -53,7 +53,8 @@ impl UnitMatching<'_> {
         self.pairs.push((old, new));
     }
 
-    /// Pairs the units with equal keys in order, if both versions have the same number of units with that key.
+    /// Pairs old and new program units that have equal keys, in order. A key is used only if both versions have the
+    /// same number of units with that key.
     fn by_key(&mut self, key: impl Fn(&UnitSnapshot) -> (String, String, String)) {
         let by_key = |units: &[UnitSnapshot], free: &[bool]| {
             let mut by_key: BTreeMap<_, Vec<usize>> = BTreeMap::new();
@@ -70,7 +71,8 @@ impl UnitMatching<'_> {
         }
     }
 
-    /// Pairs renamed units: those that share most of their statements, the most similar first.
+    /// Pairs the program units that were renamed, which are recognised by sharing most of their statements. The most
+    /// similar units are paired first.
     fn by_contents(&mut self) {
         let mut with: HashMap<u64, Vec<usize>> = HashMap::new();
         for (at, unit) in self.new.iter().enumerate().filter(|(at, _)| self.new_free[*at]) {
@@ -116,8 +118,8 @@ impl UnitMatching<'_> {
     }
 }
 
-/// Returns whether at least half of the array names in each of two units also occur in the other. This test is needed
-/// because a short unit shares its statements with many unrelated units.
+/// Returns whether at least half of the array names in each of two units also occur in the other unit. This test is
+/// needed because a short unit shares its statements with many unrelated units.
 fn has_arrays_of(old: &UnitSnapshot, new: &UnitSnapshot) -> bool {
     let names = |unit: &UnitSnapshot| -> BTreeSet<String> {
         unit.arrays.iter().map(|declared| own_name(&declared.array).to_owned()).collect()
@@ -133,7 +135,7 @@ struct StatementMatching<'s> {
     /// The hashes of the old and new statements. Two hashes are equal if every array use in the statement was updated
     /// correctly.
     tokens: (&'s [u64], &'s [u64]),
-    /// The arrays that were renamed.
+    /// The new name of each array that was renamed.
     names: &'s BTreeMap<String, String>,
     pairs: Vec<(usize, usize)>,
     old_left: Vec<usize>,
@@ -141,8 +143,8 @@ struct StatementMatching<'s> {
 }
 
 /// The key by which statements are aligned. Each level matches statements that the previous level left unmatched. The
-/// first compares hashes that include the subscripts, the second the text without subscripts, and the third a short
-/// description such as `call step`.
+/// first level compares hashes that include the subscripts, the second compares the text without subscripts, and the
+/// third compares a short description such as `call step`.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum AlignmentLevel {
     Token,
@@ -150,8 +152,9 @@ enum AlignmentLevel {
     Head,
 }
 
-/// Returns the indices of the matching statements of two units as (old, new), in the order of the new ones. The tokens
-/// are statement hashes, which are equal if every array use was updated correctly. `names` lists the renamed arrays.
+/// Returns the indices of the matching statements of two units as (old, new), in the order of the new statements. The
+/// tokens are statement hashes, which are equal if every array use was updated correctly. `names` lists the renamed
+/// arrays.
 pub fn statements(
     (old, old_tokens): (&[StatementSnapshot], &[u64]),
     (new, new_tokens): (&[StatementSnapshot], &[u64]),
@@ -214,7 +217,7 @@ impl<'s> StatementMatching<'s> {
         }
     }
 
-    /// Pairs the remaining statements with equal keys, in order.
+    /// Pairs the old and new statements that are still unmatched and have equal keys, in order.
     fn pair_left<K: Hash + Eq>(&mut self, key: impl Fn(&'s StatementSnapshot, &BTreeMap<String, String>) -> K) {
         let mut by_key: HashMap<K, VecDeque<usize>> = HashMap::new();
         for &at in &self.old_left {
@@ -232,7 +235,7 @@ impl<'s> StatementMatching<'s> {
     }
 }
 
-/// Pairs the uses of two matched statements, in order for each array.
+/// Pairs the array uses of two matched statements. The uses of each array are paired in source order.
 pub fn uses(
     old: &StatementSnapshot,
     new: &StatementSnapshot,
@@ -245,7 +248,8 @@ pub fn uses(
     equal.flat_map(|op| op.old_range().zip(op.new_range())).collect()
 }
 
-/// Returns the part of a use kind that must be equal for two uses to match.
+/// Maps a `UseKind` to a coarser kind, which must be equal for two uses to match. For example, arguments and I/O items
+/// count as reads.
 fn kind_group(role: &UseKind) -> UseKind {
     match role {
         UseKind::Argument(..) | UseKind::InputOutput => UseKind::Read,

@@ -1,4 +1,4 @@
-//! `guard`: finds the array uses that were not updated after a change of layout.
+//! `guard`: finds the array uses that were not updated after a change of an array's dimensions.
 //!
 //! When an array gains a dimension, two dimensions are swapped or a lower bound moves, every use must be updated. Guard
 //! compares each use before and after the change.
@@ -11,7 +11,7 @@
 //!   *changed unexpectedly* if the layout does not explain its change.
 //!
 //! Entry point: [`examine`]; result: [`GuardOutcome`]. Subscripts are first compared as sums with a constant. If they
-//! were rewritten, the inferred specifications decide. These also reveal changes outside the subscripts.
+//! were rewritten, the inferred specifications decide. The specifications also reveal changes outside the subscripts.
 
 pub mod affected;
 mod affine;

@@ -1,4 +1,4 @@
-//! Decides whether a change of layout has made a specification out of date.
+//! Decides whether a change of array dimensions has made a stencil specification out of date.
 //!
 //! A specification's claim about an array is *out of date* if it is wrong now, all uses of the array were updated
 //! correctly, and the claim would be right without the change. A claim that was already wrong is not reported.
@@ -16,7 +16,7 @@ use crate::diagnostics::Location;
 use crate::region::{Budget, Component, IntegerSet, Interval, Scheme, Unf};
 use crate::source::LineColumn;
 
-/// A position in some file.
+/// A file path with a line and column.
 type SourcePosition = (PathBuf, LineColumn);
 
 fn position(location: &Location) -> SourcePosition {
@@ -26,11 +26,11 @@ fn position(location: &Location) -> SourcePosition {
 /// The results of a comparison, indexed by the statements and references of the new program.
 pub struct UseOutcomes<'c> {
     statements: HashMap<SourcePosition, StatementOutcome>,
-    /// The layout change of the array in each reference, by the reference's position.
+    /// The change of dimensions for the array in each reference, keyed by the reference's position.
     references: HashMap<SourcePosition, &'c Layout>,
 }
 
-/// The result for one statement.
+/// The result of comparing the array uses of one statement with their old versions.
 #[derive(Clone, Copy)]
 struct StatementOutcome {
     /// Whether all array uses in the statement were updated correctly.
@@ -39,16 +39,16 @@ struct StatementOutcome {
     shift: bool,
 }
 
-/// The effect of the change on the array of a claim.
+/// The effect of the program's change on the reads of one array that a specification comment names.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ReadChange {
-    /// The change affects no statement of the computation.
+    /// The change affects no statement of the stencil computation.
     Nothing,
     /// Every use is up to date.
     Follows {
         /// The change of the array's dimensions.
         layout: Layout,
-        /// Whether shifted indices may have changed the offsets relative to the left side.
+        /// Whether shifted indices may have changed the offsets relative to the left side of the assignment.
         shift: bool,
     },
     /// At least one use was not updated correctly.
@@ -56,7 +56,7 @@ pub enum ReadChange {
 }
 
 impl<'c> UseOutcomes<'c> {
-    /// Indexes the compared uses.
+    /// Indexes the array uses of a comparison by their source positions.
     pub fn new(comparison: &'c ProgramComparison) -> Self {
         let mut judgement = UseOutcomes { statements: HashMap::new(), references: HashMap::new() };
         for array in &comparison.arrays {
@@ -78,7 +78,7 @@ impl<'c> UseOutcomes<'c> {
         judgement
     }
 
-    /// Returns the effect of the change on an array that is read.
+    /// Returns the effect of the program's change on the reads of one array in a stencil computation.
     pub fn change(&self, read: &ReadArray) -> ReadChange {
         let statements = read.reads.iter().map(|(statement, _)| statement).chain([&read.root]);
         let outcome: Vec<StatementOutcome> =
@@ -97,7 +97,7 @@ impl<'c> UseOutcomes<'c> {
         }
     }
 
-    /// Returns whether a claim of a comment is out of date.
+    /// Returns whether a specification comment is out of date for the array in `claim`.
     pub fn is_old(&self, comment: &SpecificationComment, claim: &CommentClaim) -> bool {
         let Some(read) = claim.read.as_ref().filter(|_| !claim.holds) else { return false };
         match self.change(read) {
@@ -107,8 +107,8 @@ impl<'c> UseOutcomes<'c> {
     }
 }
 
-/// Returns whether a comment would match the reads without the change of layout. Only the surviving dimensions are
-/// compared.
+/// Returns whether a specification comment would match the reads if the array's dimensions had not changed. Only the
+/// dimensions that exist in both versions are compared.
 fn was_right(comment: &SpecificationComment, read: &ReadArray, layout: &Layout, shift: bool) -> bool {
     let said = &comment.specification;
     let is_of_rank = read.offsets.iter().all(|offsets| offsets.len() == layout.rank());
@@ -150,7 +150,8 @@ fn was_right(comment: &SpecificationComment, read: &ReadArray, layout: &Layout, 
     is_lower && is_upper
 }
 
-/// Returns the lowest specified offset in a dimension.
+/// Returns the lowest offset that a stencil region allows in one dimension, ignoring the terms that leave the dimension
+/// unconstrained.
 fn lowest(region: &Unf<IntegerSet>, dimension: usize) -> Option<i64> {
     let of_scheme = |scheme: &Scheme<IntegerSet>| match &scheme.components[dimension] {
         Component::Within(set) => set.ranges().first().map(|range| range.0),

@@ -22,7 +22,8 @@ pub struct GuardOutcome {
     pub unused_allowances: Vec<Finding>,
 }
 
-/// Compares the two versions. `program` is the current one, and its comments are checked with `options`.
+/// Compares the old and new versions of a program. `program` is the new version, whose specification comments are
+/// checked with `options`.
 pub fn examine(driver: &Driver, sides: &mut Sides, program: &Program, options: CheckOptions) -> GuardOutcome {
     let comparison = driver.install(|| compare(&mut sides.before.snapshot, &mut sides.now.snapshot));
     let mut comments =

@@ -19,8 +19,8 @@ use crate::names::{BaseType, Resolved, ScopeKind, Symbol, SymbolId, SymbolType};
 use crate::source::Span;
 use crate::syntax::*;
 
-/// Records the units of a file. `file` is its name in the comparison, and `inference` contains its inferred
-/// specifications.
+/// Records the program units of a file. `file` is the name by which the comparison knows the file, and `inference`
+/// contains the file's inferred specifications.
 pub fn units(tree: &Tree, resolved: &Resolved, inference: &Inference, file: &str) -> Vec<UnitSnapshot> {
     let (texts, subscripts, bounds) = (Pool::default(), Pool::default(), Pool::default());
     let recorder =
@@ -111,7 +111,7 @@ pub(super) struct FileRecorder<'t> {
     pub resolved: &'t Resolved,
     blocks: HashMap<(UnitId, Name), String>,
     paths: Vec<(u32, Arc<PathBuf>)>,
-    /// The interned strings of all uses.
+    /// The interned strings of all array uses in the file.
     pub texts: Pool<str>,
     /// The interned subscripts and array bounds.
     pub subscripts: Pool<[SymbolicSubscript]>,
@@ -159,8 +159,8 @@ impl FileRecorder<'_> {
         name.to_owned()
     }
 
-    /// Returns the name of the unit that declares a symbol. This may differ from `unit`: the dummy arguments of a
-    /// separate module procedure are declared in the module (15.6.2.5).
+    /// Returns the name of the unit that declares a symbol. The declaring unit may differ from `unit`: the dummy
+    /// arguments of a separate module procedure are declared in the module (Fortran standard, 15.6.2.5).
     fn declaring_unit(&self, unit: UnitId, symbol: &Symbol) -> String {
         let of = &self.tree.units[unit];
         if of.kind != UnitKind::ModuleProcedure || symbol.declared.is_some() {

@@ -1,4 +1,4 @@
-//! The per-file analysis of `guard`, and the recording of the parts of two program versions that a change affects.
+//! The per-file analysis of `guard`. Also records the files that a change affects, in both program versions.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::ops::ControlFlow;
@@ -23,7 +23,7 @@ use crate::workspace::{Coverage, Driver, FileView, OtherFiles, Project, SummaryL
 /// The options of `guard`.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct GuardOptions {
-    /// Whether to infer specifications as the paper and CamFort do.
+    /// Whether to infer stencil specifications exactly as the original CamFort tool and its paper do.
     pub paper: bool,
     /// The rules that `allow` comments can name.
     pub rules: Registry,
@@ -90,7 +90,7 @@ impl Analysis for Guard {
 /// The snapshot of one program version, with the errors for any files that could not be recorded.
 #[derive(Debug, Default)]
 pub struct Recorded {
-    /// The units.
+    /// The recorded program units.
     pub snapshot: Snapshot,
     /// The letter case of the program's names. It is empty for a lock file.
     pub spellings: ProgramSpellings,
@@ -115,7 +115,7 @@ pub struct Sides {
 }
 
 impl Sides {
-    /// Returns the speller that restores the letter case of names from both versions.
+    /// Returns a `Speller`, which restores the letter case of names from both program versions.
     pub fn speller(&self) -> Speller<'_> {
         Speller { now: &self.now.spellings, before: &self.before.spellings }
     }
@@ -132,13 +132,13 @@ pub struct ProgramRecorder<'r> {
 }
 
 impl ProgramRecorder<'_> {
-    /// Records all files of a program, visiting each one twice.
+    /// Records all files of a program, visiting each file twice.
     pub fn program(&mut self, program: &Program) -> (Recorded, Project) {
         self.files(program, &program.paths(), &program.files, &|_, _| {})
     }
 
-    /// Records the given files of a program, using the modules of other files too. `reduce` removes the irrelevant
-    /// parts from the units of a file.
+    /// Records the given files of a program. Modules that other files define are available during the analysis.
+    /// `reduce` removes the irrelevant statements and uses from the units of a file.
     fn files(
         &mut self,
         program: &Program,
@@ -182,7 +182,7 @@ impl ProgramRecorder<'_> {
         (recorded, project)
     }
 
-    /// Records the files of two program versions that the change affects, visiting each one at most three times.
+    /// Records both versions of the files that the change affects. Each file is visited at most three times.
     pub fn versions(&mut self, Versions { before, now }: &Versions) -> Sides {
         let (concern_of, of_changed) = self.concerns(before, now);
         let concern = |file: &SourceFile| concern_of.get(&file.name).copied().unwrap_or(Concern::Compared);
@@ -209,7 +209,8 @@ impl ProgramRecorder<'_> {
         Sides { before: recorded_before, now: recorded_now, project, unchanged }
     }
 
-    /// Returns the effect of the change on each unchanged file, by name, and the words of the changed files.
+    /// Returns the amount of analysis that each unchanged file needs, keyed by file name. Also returns the words that
+    /// occur in the changed files.
     fn concerns(&mut self, before: &Program, now: &Program) -> (BTreeMap<String, Concern>, Words) {
         let old_by_name: HashMap<&String, usize> =
             before.files.iter().enumerate().map(|(at, file)| (&file.name, at)).collect();
@@ -261,7 +262,8 @@ fn by_key(snapshot: &Snapshot) -> HashMap<UnitKey<'_>, &UnitSnapshot> {
     snapshot.units.iter().map(|unit| (key(unit), unit)).collect()
 }
 
-/// Makes an old unit share the statements of the new one if they are equal. This saves most of the memory.
+/// Makes the old version of a unit share the statement list of the new version, if the lists are equal. This saves most
+/// of the memory.
 fn share_statements(unit: &mut UnitSnapshot, now: &HashMap<UnitKey<'_>, &UnitSnapshot>) {
     if let Some(now) = now.get(&key(unit))
         && now.statements == unit.statements

@@ -1,4 +1,4 @@
-//! Transforms a specification according to a change of layout.
+//! Transforms a stencil specification according to a change of the array's dimensions.
 
 use super::layout::Layout;
 use crate::analysis::stencil::spec::{
@@ -6,30 +6,31 @@ use crate::analysis::stencil::spec::{
 };
 use crate::region::{Budget, Component, IntegerSet, Scheme, Unf};
 
-/// The step limit for comparing two regions.
+/// The maximum number of computation steps for comparing two stencil regions.
 pub const STEPS: u64 = 1 << 20;
 
-/// The specification of one array: whether it has `readOnce`, and its exact region or bounds.
+/// The stencil specification of one array: whether it has `readOnce`, and either its exact region or its `atLeast` and
+/// `atMost` regions.
 #[derive(Clone, Debug)]
 pub struct Specified {
     /// Whether no element is read twice.
     pub read_once: bool,
-    /// The exact region, or the lower and upper bounds that are specified.
+    /// The exact region, or the `atLeast` and `atMost` regions of the specification.
     pub regions: Vec<(Approximation, Unf<IntegerSet>)>,
     /// The text of the specification, without the array names.
     pub text: String,
 }
 
 impl Specified {
-    /// Returns whether every term of every region constrains a dimension. If so, all reads have a relative index in
-    /// that dimension.
+    /// Returns whether every term of every region in the specification constrains `dimension`. If so, all reads have a
+    /// relative index in that dimension.
     pub fn is_constrained(&self, dimension: usize) -> bool {
         let mut schemes = self.regions.iter().flat_map(|(_, region)| region.schemes());
         schemes.all(|scheme| scheme.components.get(dimension).is_some_and(|component| !component.is_every()))
     }
 }
 
-/// Parses the specifications of an array of this rank.
+/// Parses the stencil specifications of the array `name`, which has the given rank.
 pub fn specified(specifications: &[String], name: &str, rank: usize) -> Option<Specified> {
     let mut found = Specified { read_once: false, regions: Vec::new(), text: String::new() };
     for text in specifications {
@@ -55,8 +56,9 @@ fn without_names(specification: &Specification) -> String {
     text.split(" :: ").next().unwrap_or_default().to_owned()
 }
 
-/// Returns whether the new specification is the old one transformed by the layout, or `None` if that is unknown.
-/// `shift` is the increase of the offsets in each current dimension. A new dimension may be pointed or unconstrained.
+/// Returns whether the new specification equals the old specification with its dimensions mapped by `layout`, or `None`
+/// if that is unknown. `shift` is the increase of the offsets in each current dimension. A new dimension may be
+/// `pointed` or unconstrained.
 pub fn follows(old: &Specified, new: &Specified, layout: &Layout, shift: &[i64]) -> Option<bool> {
     let is_exact = |one: &Specified| matches!(one.regions.as_slice(), [(Approximation::Exact, _)]);
     // A bound is the nearest expressible set, which depends on the position of the origin.
@@ -90,8 +92,8 @@ fn is_transformed(before: &Unf<IntegerSet>, now: &Unf<IntegerSet>, layout: &Layo
     expected.is_same_set(&now, &mut Budget::new(STEPS)).ok()
 }
 
-/// Projects a region onto the given dimensions, in the given order and with the given shifts. Returns `None` if that is
-/// impossible.
+/// Projects a stencil region onto the dimensions in `moves`. Each entry of `moves` is a dimension and the shift of its
+/// offsets, in the order of the result. Returns `None` if the projection is impossible.
 pub fn in_dimensions(region: &Unf<IntegerSet>, moves: &[(usize, i64)]) -> Option<Unf<IntegerSet>> {
     let mut schemes = Vec::new();
     for scheme in region.schemes() {

@@ -8,7 +8,7 @@ use super::snapshot::{ArrayDeclaration, ArrayUse, Provenance, list};
 /// The possible verdicts on an array use, the most suspicious first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum UseClass {
-    /// The use changed in a way that the layout does not explain.
+    /// The use changed in a way that the change of the array's dimensions does not explain.
     DiffersOtherwise,
     /// The use is stale: it is unchanged but should have changed.
     StillOld,
@@ -40,7 +40,7 @@ pub struct ComparedUse {
     pub class: UseClass,
     /// The unit that contains the use.
     pub unit: String,
-    /// The message, which is empty if the use was updated correctly.
+    /// The message that explains the verdict. It is empty if the use was updated correctly.
     pub why: String,
     /// Additional remarks.
     pub notes: Vec<String>,
@@ -53,7 +53,7 @@ pub struct ComparedUse {
 }
 
 impl ComparedUse {
-    /// Creates the report for a stale declaration.
+    /// Creates the report for a declaration that should have been updated but was not.
     pub(super) fn of_declaration(declared: &ArrayDeclaration, unit: &str, why: String) -> Self {
         ComparedUse {
             class: UseClass::StillOld,
@@ -90,7 +90,8 @@ impl ArrayReport {
         self.uses.iter().filter(|used| used.class == class).count()
     }
 
-    /// Returns whether nothing must be done, because the declaration changed but every subscript keeps its meaning.
+    /// Returns whether the array's declaration changed in a way that needs no further edits, because every subscript
+    /// keeps its meaning.
     pub fn is_harmless(&self) -> bool {
         !self.is_changed() && self.uses.iter().all(|used| used.class >= UseClass::NotCompared)
     }

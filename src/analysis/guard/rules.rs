@@ -13,8 +13,8 @@ pub const ALL: &[&Rule] = &[
     &SPECIFICATION_OUT_OF_DATE,
 ];
 
-/// Builds a loop over an array from its declaration, its reads, and optional lines above the statement and below the
-/// loop.
+/// Builds the source of an example loop, given the array's declaration, the expression that reads the array, and
+/// optional lines above the statement and below the loop.
 macro_rules! step {
     ($declared:literal, $reads:literal) => {
         step!($declared, $reads, "", "")
@@ -40,10 +40,10 @@ macro_rules! step {
     };
 }
 
-/// The old version of the loop.
+/// The old version of the example loop.
 const BEFORE: &str = step!("temp(nx,ny)", "temp(i,j) - temp(i-1,j)");
 
-/// Builds a caller and a callee from the shapes of the actual and the dummy argument.
+/// Builds the source of an example caller and callee, given the shapes of the actual and the dummy argument.
 macro_rules! call {
     ($actual:literal, $dummy:literal, $element:literal) => {
         concat!(
@@ -67,7 +67,7 @@ macro_rules! call {
     };
 }
 
-/// The loop after a third dimension was added, everywhere.
+/// The example loop after a third dimension was added to the declaration and to all uses.
 const FOLLOWED: Example =
     Example::Versions { before: BEFORE, now: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j,1)") };
 

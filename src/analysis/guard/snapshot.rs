@@ -1,4 +1,5 @@
-//! The data that guard records about a program: every array, every statement that uses one, and every specification.
+//! The data that guard records about a program: every array, every statement that uses an array, and every
+//! specification.
 //!
 //! Only [`Snapshot`]s are compared, whether they come from sources or from a lock file ([`super::lock`]). A snapshot
 //! from sources also has source locations, which are ignored when testing for equality.
@@ -40,7 +41,7 @@ pub struct UnitSnapshot {
     /// The arrays that the unit declares, in source order.
     pub arrays: Vec<ArrayDeclaration>,
     /// The statements that use an array or open a loop, in source order. If the old and new versions of a unit are
-    /// identical, they share this list, which then has the new locations.
+    /// identical, they share this list, and the list holds the locations in the new version.
     #[serde(deserialize_with = "shared::deserialize")]
     pub statements: Arc<Vec<StatementSnapshot>>,
     /// The number of unparsed statements. A lock file does not record it.
@@ -53,7 +54,7 @@ pub struct UnitSnapshot {
 pub struct Provenance(pub Option<(Arc<PathBuf>, LineColumn, LineColumn)>);
 
 impl PartialEq for Provenance {
-    /// Locations are ignored in comparisons.
+    /// Always returns true, so that locations do not affect the comparison of snapshots.
     fn eq(&self, _: &Provenance) -> bool {
         true
     }
@@ -106,7 +107,7 @@ pub struct StatementSnapshot {
     /// The specifications that are inferred for the statement.
     #[serde(default, skip_serializing_if = "ThinVec::is_empty")]
     pub specifications: ThinVec<String>,
-    /// The name of each array without a specification, and the reason.
+    /// The arrays for which no stencil specification could be inferred, each with the reason.
     #[serde(default, skip_serializing_if = "ThinVec::is_empty")]
     pub unspecified: ThinVec<(String, String)>,
     /// The location of the statement.
@@ -114,7 +115,7 @@ pub struct StatementSnapshot {
     pub place: Provenance,
 }
 
-/// A loop with bounds.
+/// The variable and bounds of a loop.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
 pub struct LoopBounds {
@@ -139,7 +140,7 @@ impl TryFrom<String> for LoopBounds {
     }
 }
 
-/// One reference to an array. As in the other snapshot types, strings and sums are interned per file.
+/// One reference to an array. Strings and subscripts are interned per file.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
 pub struct ArrayUse {
@@ -179,7 +180,8 @@ impl<T: ?Sized + Hash + Eq> Pool<T> {
     }
 }
 
-/// Collects items without spare capacity, because there are many lists and none of them grows.
+/// Collects items into a vector without spare capacity. This saves memory, because a snapshot has many lists and none
+/// of them grows.
 pub(super) fn exact<T>(items: impl ExactSizeIterator<Item = T>) -> ThinVec<T> {
     let mut list = ThinVec::with_capacity(items.len());
     list.extend(items);
@@ -189,13 +191,13 @@ pub(super) fn exact<T>(items: impl ExactSizeIterator<Item = T>) -> ThinVec<T> {
 /// The ways in which an array can be used.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum UseKind {
-    /// The array's value is read, element by element if the reference is an array.
+    /// The array's value is read. This includes a whole array or a section in an elementwise expression.
     Read,
     /// The array appears in a subscript.
     Index,
     /// The array is assigned to.
     Write,
-    /// The array is allocated with these bounds.
+    /// The array is allocated. The subscripts of the use are the bounds.
     Allocate,
     /// The array is an actual argument. The fields are the procedure's name, and the argument's keyword or position
     /// (from 1).
@@ -208,13 +210,13 @@ pub enum UseKind {
     Data,
     /// The array appears in an EQUIVALENCE statement.
     Equivalence,
-    /// The array is assigned the result of RESHAPE with this shape.
+    /// The array is assigned the result of RESHAPE. The subscripts of the use are the requested shape.
     Reshape,
     /// The array is named in an unparsed statement.
     NotUnderstood,
 }
 
-/// The kinds of use that are written as a single word.
+/// The kinds of array use that a lock file represents by a single word, each with that word.
 const USE_KINDS: [(UseKind, &str); 9] = [
     (UseKind::Read, "read"),
     (UseKind::Index, "index"),
@@ -238,7 +240,7 @@ impl Display for UseKind {
 }
 
 impl UseKind {
-    /// Parses the output of `Display`.
+    /// Parses a kind of use from the text that its `Display` implementation writes.
     fn parse(text: &str) -> Option<Self> {
         let parts: Vec<&str> = text.split(',').collect();
         match parts.as_slice() {
@@ -250,7 +252,7 @@ impl UseKind {
     }
 }
 
-/// Returns the last part of an array's qualified name.
+/// Returns the last part of an array's qualified name: `temp` for `heat::temp`.
 pub fn own_name(array: &str) -> &str {
     array.rsplit(['%', '/', ':']).next().unwrap_or(array)
 }
@@ -274,7 +276,7 @@ pub fn parse_list(text: &str) -> Option<Vec<SymbolicSubscript>> {
 }
 
 impl ArrayUse {
-    /// Returns the reference as it is shown: `temp(i,j)`.
+    /// Returns the text of the reference for messages, such as `temp(i,j)`.
     pub fn text(&self) -> String {
         format!("{}{}", self.name, list(self.subscripts.as_deref()))
     }
@@ -304,7 +306,7 @@ impl TryFrom<String> for ArrayUse {
 }
 
 impl ArrayUse {
-    /// Parses the output of `Display`.
+    /// Parses an array use from the text that its `Display` implementation writes.
     fn parse(text: &str) -> Option<Self> {
         let (role, rest) = text.split_once(' ')?;
         let (reference, name) =

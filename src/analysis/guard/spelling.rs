@@ -15,7 +15,7 @@ use crate::source::{LineColumn, is_name_byte};
 use crate::syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
 use crate::syntax::{Expression, Identifier, Name, NameTable, Reference, Statement, StatementId, Tree};
 
-/// The letter case of a name in a file, from a given position until the next different spelling.
+/// The letter case with which a file spells a name, from one position up to the next different spelling.
 #[derive(PartialEq, Eq, Debug)]
 pub struct NameSpelling {
     text: Box<str>,
@@ -83,11 +83,11 @@ impl<'t> StatementVisitor<'t> for SpellingCollector<'t> {
         walk_statement(self, &action.kind);
     }
 
-    /// The names in an unparsed statement are unknown.
+    /// Does nothing, because the names in an unparsed statement are unknown.
     fn not_understood(&mut self) {}
 }
 
-/// The spellings of a program, sorted by name and location.
+/// The letter case of all names in a program, sorted by name and location.
 #[derive(Debug, Default)]
 pub struct ProgramSpellings(Vec<NameSpelling>);
 
@@ -102,8 +102,8 @@ impl ProgramSpellings {
         ProgramSpellings(all)
     }
 
-    /// Returns the last spelling of a name up to the end of a location. Falls back to a later spelling in that file,
-    /// and then to a spelling in another file.
+    /// Returns the last spelling of `name` before the end of `place`. If there is none, returns a later spelling in the
+    /// same file, or else a spelling in another file.
     fn nearest(&self, name: &str, place: &Location) -> Option<&str> {
         let rest = &self.0[self.0.partition_point(|one| caseless_order(&one.text, name).is_lt())..];
         let of_name = &rest[..rest.partition_point(|one| one.text.eq_ignore_ascii_case(name))];

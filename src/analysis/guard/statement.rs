@@ -1,5 +1,5 @@
-//! Classifies the uses in a statement whose arrays changed their layout. It compares the subscripts first, then the way
-//! the uses are combined, and finally the specifications of the whole statement.
+//! Classifies the array uses in a statement after the dimensions of its arrays changed. The subscripts are compared
+//! first, then the way in which the uses are combined, and finally the stencil specifications of the whole statement.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -37,7 +37,7 @@ impl<'s> UnitLoops<'s> {
         UnitLoops { unit, around }
     }
 
-    /// Returns the loops around a statement and those that it opens, outermost first.
+    /// Returns the loops that enclose a statement and the loops that the statement opens, outermost first.
     fn around(&self, at: usize) -> Vec<&'s LoopBounds> {
         let groups = std::iter::successors(Some(at), |&at| self.around[at]).map(|at| &self.unit.statements[at].loops);
         let groups: Vec<&ThinVec<LoopBounds>> = groups.collect();
@@ -45,7 +45,7 @@ impl<'s> UnitLoops<'s> {
     }
 }
 
-/// A statement that uses an array whose layout changed.
+/// A statement that uses an array whose dimensions changed.
 pub(super) struct ComparedStatement<'a, 's> {
     pub changes: &'a ChangedArrays<'s>,
     pub calls: &'a ProceduresByName<'a, 's>,
@@ -54,17 +54,17 @@ pub(super) struct ComparedStatement<'a, 's> {
     pub at: usize,
     /// The old version of the statement's unit, and the statement's index in that unit.
     pub before: Option<(&'s UnitSnapshot, usize)>,
-    /// The loops of the old unit and of the new one.
+    /// The loops in the old and in the new version of the statement's unit.
     pub loops: (&'a UnitLoops<'s>, &'a UnitLoops<'s>),
 }
 
-/// The context that the uses of a statement share.
+/// The context that all array uses of one statement share.
 struct UseContext<'a> {
     /// The loops around the old statement.
     old: &'a [&'a LoopBounds],
     /// The loops around the new statement.
     new: &'a [&'a LoopBounds],
-    /// The change of these loops.
+    /// The change from the old enclosing loops to the new enclosing loops.
     change: &'a LoopChange,
     /// The changed arrays that appear in the subscripts of the new statement.
     in_subscripts: &'a [&'a str],
@@ -75,8 +75,8 @@ impl<'s> ComparedStatement<'_, 's> {
         &self.unit.statements[self.at]
     }
 
-    /// Classifies every use of the statement. A use of an unchanged array is reported only if it differs. Returns the
-    /// arrays whose specification changed unexpectedly.
+    /// Classifies every array use in the statement. A use of an unchanged array is reported only if the use differs
+    /// from its old version. Returns the arrays whose specification changed unexpectedly.
     pub fn into_arrays(self, arrays: &mut BTreeMap<String, ArrayReport>) -> Vec<Suspicion> {
         let mut verdicts = self.verdicts();
         let suspicions = self.by_regions(&mut verdicts);
@@ -177,7 +177,7 @@ impl<'s> ComparedStatement<'_, 's> {
         }
     }
 
-    /// Classifies a use of a whole array whose old counterpart also used the whole array.
+    /// Classifies a reference to a whole array, if the old version of the statement also referred to the whole array.
     fn whole(&self, new: &ArrayUse) -> UseVerdict {
         let layout = self.changes.layout(&new.array, 0);
         let is_grown = layout.grown.iter().any(|&grown| grown != 0);
@@ -199,7 +199,8 @@ impl<'s> ComparedStatement<'_, 's> {
         UseVerdict::new(UseClass::NotCompared, why)
     }
 
-    /// Classifies an argument whose dummy argument is unknown, or that is passed by sequence association.
+    /// Classifies an actual argument that cannot be compared with its dummy argument, because the dummy argument is
+    /// unknown or sequence association is used.
     fn handed_on(&self, new: &ArrayUse) -> UseVerdict {
         let UseKind::Argument(procedure, _) = &new.role else { return UseVerdict::follows() };
         if self.calls.is_indifferent(procedure) || !self.changes.layout(&new.array, 0).moves_dimensions() {
@@ -250,7 +251,8 @@ impl<'s> ComparedStatement<'_, 's> {
         }
     }
 
-    /// Returns how the dimensions that a section or whole-array use spans have changed.
+    /// Returns the change in the dimensions that a section or whole-array reference spans. For example, `a(:,j,:)`
+    /// spans dimensions 1 and 3.
     fn run(&self, old: &ArrayUse, new: &ArrayUse) -> Option<ElementwiseShape> {
         let rank = new
             .subscripts
@@ -278,8 +280,8 @@ impl<'s> ComparedStatement<'_, 's> {
         Some(ElementwiseShape { now: now.collect(), grown, before: before.len() })
     }
 
-    /// Compares the old and new specifications. The comparison determines the verdict for subscripts that were
-    /// rewritten, and may reveal a change where the subscripts look right.
+    /// Compares the old and new stencil specifications of the statement. The comparison determines the verdict for
+    /// subscripts that were rewritten, and may reveal a change where the subscripts look right.
     fn by_regions(&self, verdicts: &mut [UseVerdict]) -> Vec<Suspicion> {
         let mut suspicions = Vec::new();
         let Some((old_unit, old_at)) = self.before else { return suspicions };
@@ -312,8 +314,9 @@ impl<'s> ComparedStatement<'_, 's> {
         suspicions
     }
 
-    /// Builds the report for a new specification that the layout change does not explain. The report blames the uses
-    /// whose index in a new dimension differs from most uses in the unit, or else the whole statement.
+    /// Builds the report for a stencil specification that changed more than the array's new dimensions explain. The
+    /// report blames the uses whose index in a new dimension differs from most uses in the unit, or else the whole
+    /// statement.
     fn suspicion(&self, used: &ArrayUse, before: &Specified, now: &Specified, layout: &Layout) -> Suspicion {
         let notes = vec![format!("old specification: '{}'", before.text), format!("new specification: '{}'", now.text)];
         let mut reported: Vec<ComparedUse> = Vec::new();
@@ -360,7 +363,7 @@ impl<'s> ComparedStatement<'_, 's> {
     }
 
     /// Returns the old and new specification of an array in this statement, and the shift of its indices relative to
-    /// the left side.
+    /// the left side of the assignment.
     fn specified(
         &self,
         old: &StatementSnapshot,
@@ -399,7 +402,8 @@ impl<'s> ComparedStatement<'_, 's> {
 /// The dimensions that a section or whole-array use spans, before and after the change.
 #[derive(PartialEq, Eq)]
 struct ElementwiseShape {
-    /// For each dimension that the new use spans, its index among the dimensions that the old use spanned.
+    /// For each dimension that the new reference spans, the position of that dimension among the dimensions that the
+    /// old reference spanned.
     now: Vec<Option<usize>>,
     /// The number of elements that each dimension gained.
     grown: Vec<i64>,
@@ -407,7 +411,8 @@ struct ElementwiseShape {
     before: usize,
 }
 
-/// An array whose specification changed more than its new layout explains, although its subscripts are up to date.
+/// An array whose stencil specification changed more than its new dimensions explain, although the subscripts are up to
+/// date.
 pub(super) struct Suspicion {
     used: ArrayUse,
     unit: String,
@@ -430,8 +435,8 @@ impl Suspicion {
     }
 }
 
-/// Returns whether an index is a constant, or a loop variable with an optional offset. Its text then determines the
-/// element.
+/// Returns whether a subscript is a constant, or a loop variable with an optional offset. The text of such a subscript
+/// determines which element is accessed.
 fn is_plain(index: &SymbolicSubscript, loops: &[&LoopBounds]) -> bool {
     match index {
         SymbolicSubscript::Index(index) => {

@@ -91,7 +91,7 @@ subroutine step(temp, new, nx, ny)
 end subroutine
 ";
 
-/// A procedure with a loop over one dimension.
+/// The source of a test procedure with a loop over one dimension.
 const LOOP: &str = "\
 subroutine step(a, b, n)
   integer :: n, i

@@ -1,9 +1,9 @@
-//! Finds the region variables that a change of layout makes out of date.
+//! Finds the region variables that a change of array dimensions makes out of date.
 //!
 //! A region variable is shared, so its declaration may change only if all its users change in the same way. Comments
 //! and region variables are therefore grouped into connected components ([`Renewal`]). A comment is connected to the
 //! region variables that it names and to the other comments on its arrays. If all uses in a component follow the same
-//! change, all its regions are renumbered. The caller must verify that they hold in the edited text.
+//! change, all its regions are renumbered. The caller must verify that the specifications hold in the edited text.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,7 +21,7 @@ use crate::source::LineColumn;
 pub struct NewText {
     /// The location of the comment.
     pub place: CommentPlace,
-    /// The new text, from the keyword onward.
+    /// The new text of the comment, from its keyword (such as `stencil`) onward.
     pub text: String,
     /// The region variable that the comment declares, if any.
     pub declared: Option<String>,
@@ -32,9 +32,9 @@ pub struct NewText {
 pub struct Renewal {
     /// The new texts of the comments that change.
     pub texts: Vec<NewText>,
-    /// The comments that must hold afterwards, as indices (file, comment).
+    /// The specifications that must hold after the update, each as the index of its file and its index in that file.
     pub comments: Vec<(usize, usize)>,
-    /// The region variables that would become empty.
+    /// The region variables that would have no constraint left after the update.
     pub vanishing: Vec<(CommentPlace, String)>,
 }
 
@@ -65,7 +65,7 @@ struct Network<'f> {
     on: BTreeMap<(usize, (LineColumn, &'f str)), Vec<usize>>,
 }
 
-/// A connected component of the graph.
+/// A group of comments and region variables that refer to each other, directly or indirectly.
 #[derive(Default)]
 struct Connected<'f> {
     comments: BTreeSet<usize>,
@@ -123,7 +123,8 @@ impl<'f> Network<'f> {
         }
     }
 
-    /// Returns the changes for a component, or `None` unless all its members change in the same way.
+    /// Returns the update for a connected group of comments and region variables, or `None` unless all members change
+    /// in the same way.
     fn renewal(&self, connected: &Connected<'f>, judgement: &UseOutcomes<'_>) -> Option<Renewal> {
         let comments: Vec<(usize, usize, &SpecificationComment)> =
             connected.comments.iter().map(|&number| self.comments[number]).collect();
@@ -171,23 +172,24 @@ fn key(file: usize, read: &ReadArray) -> (usize, (LineColumn, &str)) {
     (file, (read.root.start, read.name.as_str()))
 }
 
-/// A renumbering of the dimensions in regions.
+/// A renumbering of the dimensions in stencil regions.
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct Renumbering {
-    /// For each old dimension, its current number from 0 and the corresponding dimension of the left side. A removed
-    /// dimension has `None`.
+    /// For each old dimension, its current index (from 0) and the dimension of the assignment's left side that it
+    /// follows. The entry is `None` for a removed dimension.
     now: Vec<Option<(usize, FollowedDimension)>>,
-    /// The new dimensions, from 0, in which every read has offset 0, each with the corresponding dimension of the left
-    /// side.
+    /// The indices (from 0) of the new dimensions in which every read has offset 0. Each is paired with the dimension
+    /// of the assignment's left side that it follows.
     pointed: Vec<(usize, FollowedDimension)>,
 }
 
-/// The error for a region that names a dimension that the old array did not have.
+/// The error for a stencil region that names a dimension beyond the rank of the old array.
 struct NoSuchDimension;
 
 impl Renumbering {
-    /// Derives the renumbering from a change of layout and the reads of the array. Returns `None` if no region constant
-    /// describes a new dimension, or if the reads in one dimension follow several dimensions of the left side.
+    /// Derives the renumbering from a change of dimensions and the reads of the array. Returns `None` if no region
+    /// constant describes a new dimension, or if the reads in one dimension follow several dimensions of the
+    /// assignment's left side.
     fn new(layout: &Layout, read: &ReadArray) -> Option<Self> {
         if read.followed.contains(&FollowedDimension::Several) {
             return None;
@@ -207,7 +209,7 @@ impl Renumbering {
         Some(Renumbering { now: now.collect(), pointed })
     }
 
-    /// Renumbers a region. Returns `None` if no constraint remains.
+    /// Renumbers the dimensions in a stencil region. Returns `None` if no constraint remains.
     ///
     /// # Errors
     ///
@@ -258,8 +260,8 @@ impl Renumbering {
     }
 }
 
-/// Sets the `along` attribute of a region constant to the dimension of the left side that the reads use, unless the
-/// constant is `free`.
+/// Sets the `along` attribute of a region constant to `followed`, the dimension of the assignment's left side that the
+/// reads use. A `free` constant is unchanged.
 fn following(constant: RegionConstant, followed: FollowedDimension) -> RegionConstant {
     let direction = match followed {
         FollowedDimension::Along(dimension) => Direction::Along(dimension),

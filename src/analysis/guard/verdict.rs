@@ -1,4 +1,4 @@
-//! Decides whether one use of an array was updated correctly for the array's new layout.
+//! Decides whether one use of an array was updated correctly for the array's new dimensions.
 
 use std::collections::BTreeMap;
 
@@ -8,11 +8,11 @@ use super::report::UseClass;
 use super::snapshot::{ArrayUse, LoopBounds, UseKind};
 use crate::diagnostics::counts::counted;
 
-/// The verdict on one use.
+/// The verdict on one use of an array.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct UseVerdict {
     pub class: UseClass,
-    /// The message, which is empty if the use was updated correctly.
+    /// The message that explains the verdict. It is empty if the use was updated correctly.
     pub why: String,
     /// The index of each wrong subscript, from 0, with a label that gives the expected subscript.
     pub subscripts: Vec<(usize, String)>,
@@ -35,14 +35,14 @@ impl UseVerdict {
 /// How the loops around a statement changed.
 #[derive(Clone, Debug, Default)]
 pub struct LoopChange {
-    /// The loop variables that were renamed.
+    /// The new name of each loop variable that was renamed.
     pub names: BTreeMap<String, String>,
-    /// The increase in the values of each loop variable, by its current name.
+    /// The amount by which the values of each loop variable increased, keyed by the variable's current name.
     pub shift: BTreeMap<String, i64>,
 }
 
 impl LoopChange {
-    /// Computes the change from the old loops to the new ones. Loops are matched by variable and bounds, then by
+    /// Computes the change from the old loops to the new loops. Loops are matched by variable and bounds, then by
     /// bounds, and then by variable.
     pub fn between(old: &[&LoopBounds], new: &[&LoopBounds]) -> Self {
         let mut change = LoopChange::default();
@@ -76,7 +76,7 @@ impl LoopChange {
         }
     }
 
-    /// Returns the expected form of an old index, in an array whose indices increased by `shift`.
+    /// Returns the subscript that should replace `old`, in an array whose indices increased by `shift`.
     fn expected(&self, old: &TextualSum, shift: i64) -> TextualSum {
         let now = renamed_sum(old, &self.names);
         let of_loop = self.shift.iter().find(|(variable, _)| is_over(&now, variable)).map_or(0, |(_, shift)| *shift);
@@ -84,7 +84,7 @@ impl LoopChange {
     }
 }
 
-/// The old and new version of a use, with the change of its array.
+/// The old and new version of an array use, with the change to the array's dimensions.
 #[derive(Clone, Copy, Debug)]
 pub struct Pair<'s> {
     pub old: &'s ArrayUse,
@@ -100,8 +100,8 @@ pub struct Pair<'s> {
 }
 
 impl Pair<'_> {
-    /// Classifies a use that has or had subscripts. Whole-array uses are classified elsewhere, with the rest of the
-    /// statement.
+    /// Classifies an array use that has subscripts in the old or the new version. Whole-array uses are classified
+    /// elsewhere, with the rest of the statement.
     pub fn verdict(self) -> UseVerdict {
         let (layout, new) = (self.layout, self.new);
         if let (UseKind::Inquiry(_, old), UseKind::Inquiry(_, now)) = (&self.old.role, &new.role) {
@@ -219,7 +219,7 @@ impl Pair<'_> {
     }
 }
 
-/// Removes the parenthesised lists that follow the given names.
+/// Removes the subscripts that follow each of the given names in `text`. Only the opening parenthesis remains.
 fn without_lists(text: &str, names: &[&str]) -> String {
     let mut result = String::with_capacity(text.len());
     let mut rest = text;
@@ -239,7 +239,7 @@ fn without_lists(text: &str, names: &[&str]) -> String {
     result + rest
 }
 
-/// Shifts the bounds of an allocation.
+/// Adds `shift` to both bounds of one dimension in an ALLOCATE statement. With a shift of -1, `n` becomes `0:n-1`.
 fn moved_bounds(old: &SymbolicSubscript, shift: i64) -> SymbolicSubscript {
     match (shift, old) {
         (0, _) => old.clone(),

@@ -27,12 +27,12 @@ use crate::workspace::{FileSummaries, FileView, SummaryLookup};
 pub struct InputOptions {
     /// The statements and calls that count as a failure.
     pub failures: FailureOptions,
-    /// Whether a plan includes conditions that are partly unknown.
+    /// Whether a reading plan includes conditions that are partly unknown.
     pub approximate: bool,
     /// Whether the namelist groups of the project are collected.
     pub namelists: bool,
-    /// Whether the plans of all programs are built in advance and cached. This saves time when only the data files
-    /// change between runs.
+    /// Whether the reading plans of all programs are built in advance and cached. This saves time when only the data
+    /// files change between runs.
     pub caches_plans: bool,
 }
 
@@ -49,22 +49,23 @@ pub struct Inputs {
     options: InputOptions,
     program: ProgramCalls,
     catalogue: Catalogue,
-    /// The plans that were built in advance, by the file of their main programs.
+    /// The reading plans that were built in advance, keyed by the file of their main programs.
     plans: FxHashMap<PathBuf, Vec<Plan>>,
 }
 
-/// The plans of each file with a main program. They are stored as JSON, because the cache's own format cannot omit
-/// fields.
+/// The reading plans of each file with a main program. They are stored as JSON, because the cache's own format cannot
+/// omit fields.
 #[derive(Default, Serialize, Deserialize)]
 struct StoredPlans(Vec<(PathBuf, String)>);
 
 impl Inputs {
-    /// Returns the namelist groups of the project. There are none unless [`InputOptions::namelists`] is set.
+    /// Returns the namelist groups of the project. The catalogue is empty unless [`InputOptions::namelists`] is set.
     pub fn catalogue(&self) -> &Catalogue {
         &self.catalogue
     }
 
-    /// Builds the plans of the files that the user named. Also returns the included files, on which the plans depend.
+    /// Builds the reading plans of the files that the user named. Also returns the included files, on which the plans
+    /// depend.
     fn build_plans(&self, collector: &Collector<'_, '_>) -> (StoredPlans, Vec<PathBuf>) {
         let (project, summaries) = (collector.project(), FileSummaries::default());
         let summarise = |view: &FileView<'_>, others: &SummaryLookup<'_, FileCode>| self.summarise(view, others);
@@ -148,7 +149,7 @@ impl Analysis for Inputs {
     }
 }
 
-/// The code of a project as the main programs of one file see it.
+/// The code of a project, as it would be linked with the main programs of one file.
 struct ProjectCode<'c> {
     context: &'c Context<'c, FileCode>,
     externals: &'c ExternalProcedures,

@@ -15,7 +15,8 @@ pub const ALL: &[&Rule] = &[
     &NAMELIST_VARIABLE_UNDEFINED,
 ];
 
-/// The fields that these rules share. Their findings are in data files, where no comment can suppress them.
+/// The fields that the I rules share. The findings of these rules are in data files, where no comment can suppress
+/// them.
 const OF_INPUTS: Rule = Rule { commands: &["inputs"], is_silenceable: false, ..Rule::DEFAULT };
 
 /// The rule I001, `not-a-value-of-its-type`.

@@ -1,9 +1,9 @@
-//! Validates the files that a user names, by combining the checks that apply to each.
+//! Validates the files that a user names, by combining the checks that apply to each file.
 //!
 //! The [catalogue](super::namelists) checks the names and values of namelist groups. The [plans](super::check) check
-//! everything else: other records, and groups that are missing. A plan also reads the groups, because later records
-//! depend on their values. A fault that a plan finds in a group is reported only if the program certainly fails and the
-//! catalogue found no error.
+//! everything else: other records, and namelist groups that are missing. A plan also reads the groups, because later
+//! records depend on their values. A fault that a plan finds in a group is reported only if the program certainly fails
+//! and the catalogue found no error.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -29,17 +29,17 @@ pub struct InputFile {
     pub path: PathBuf,
     /// The file's contents, unless the file is too large or cannot be read.
     pub bytes: Option<Vec<u8>>,
-    /// The text that a plan reads instead of the file on disk.
+    /// The text that is checked instead of the file on disk.
     text: Option<Arc<str>>,
     outline: NamelistOutline,
-    /// Whether it is a regular file that is too large to be held in memory.
+    /// Whether the path names a regular file that is too large to be held in memory.
     is_large: bool,
     /// The reason why the file cannot be read.
     failure: Option<String>,
 }
 
 impl InputFile {
-    /// Loads a file from disk. A failure to read it is reported when it is validated.
+    /// Loads a file from disk. A read error is stored, and is reported when the file is validated.
     pub fn load(name: Option<&str>, path: PathBuf) -> Self {
         let metadata = std::fs::metadata(&path);
         let is_large = metadata.as_ref().is_ok_and(|file| file.len() > MAX_LOADED_BYTES);
@@ -52,7 +52,7 @@ impl InputFile {
         InputFile { name: name.map(str::to_owned), path, bytes, text: None, outline, is_large, failure }
     }
 
-    /// Creates an input file whose text is given, and may differ from the contents on disk.
+    /// Creates an input file from `text`, which may differ from the contents on disk.
     pub fn with_text(name: Option<&str>, path: PathBuf, text: Arc<str>) -> Self {
         let (bytes, outline) = (Some(text.as_bytes().to_vec()), NamelistOutline::new(text.as_bytes()));
         InputFile {
@@ -75,7 +75,8 @@ impl InputFile {
         self.outline.groups.iter().any(|group| !catalogue.named(&group.name.text).is_empty())
     }
 
-    /// Returns the first line from `first` on that is outside all groups and is neither blank nor a comment.
+    /// Returns the first line, from line `first` onward, that is outside all namelist groups and is neither blank nor a
+    /// comment.
     fn other_text_from(&self, first: u32) -> Option<u32> {
         let (mut start, mut groups) = (0, self.outline.groups.iter().peekable());
         for (line, text) in (1..).zip(self.bytes.as_deref()?.split_inclusive(|&byte| byte == b'\n')) {
@@ -95,24 +96,26 @@ impl InputFile {
 pub struct Validation {
     /// The result for each file, in the order of the request.
     pub files: Vec<FileValidation>,
-    /// The indices of the plans that were skipped because a file without groups matches none of their inputs.
+    /// The indices of the reading plans that were skipped. A plan is skipped if a file without namelist groups matches
+    /// none of the plan's input files.
     pub skipped_plans: Vec<usize>,
 }
 
-/// The result for one file.
+/// The result of validating one file.
 #[derive(Debug, Default)]
 pub struct FileValidation {
     /// The findings, sorted by position.
     pub findings: Vec<Finding>,
     /// The parts of the namelist groups that were checked, if the file is a namelist file.
     pub namelists: Option<NamelistCoverage>,
-    /// Whether the file was matched to an input of a plan.
+    /// Whether the file was matched to an input file in the reading plan of some program.
     pub has_plan: bool,
-    /// Whether executing a plan actually read from the file.
+    /// Whether the READ statements of some program actually read from the file during the check.
     is_read_by_plan: bool,
-    /// Whether the programs read only namelist groups from it, but no group was found in it.
+    /// Whether the programs read only namelist groups from the file, but the file contains no group.
     pub lacks_groups: bool,
-    /// The first line that no plan checked. In a namelist file, only lines outside the groups count.
+    /// The first line that was not checked against the READ statements of any program. In a namelist file, only lines
+    /// outside the groups count.
     pub unchecked_from: Option<u32>,
     /// The reason why the file could not be read.
     pub failure: Option<String>,
@@ -125,20 +128,20 @@ impl FileValidation {
     }
 }
 
-/// The faults that one plan finds in one file.
+/// The faults that the reading plan of one program finds in one file.
 struct PlanOutcome<'p> {
     plan: &'p Plan,
-    /// The namelist READs with which the plan reads this file.
+    /// The namelist READs with which the program reads this file.
     group_reads: Vec<&'p ReadStep>,
-    /// Whether the matched input also has READs of other records.
+    /// Whether the program also reads this file with READs that are not namelist READs.
     has_other_reads: bool,
     faults: Vec<(DataFault, Finding)>,
     unchecked_from: Option<u32>,
     failure: Option<String>,
 }
 
-/// Validates files against the plans of a project's programs and against its namelist groups. Without a catalogue, the
-/// plans check the groups too.
+/// Validates files against the reading plans of a project's programs and against the project's namelist groups. If
+/// `catalogue` is `None`, the namelist groups are checked with the reading plans too.
 pub fn validate(catalogue: Option<&Catalogue>, plans: &[&Plan], files: &[InputFile]) -> Validation {
     let mut validation = Validation::default();
     let mut outcomes: Vec<Vec<PlanOutcome<'_>>> = files.iter().map(|_| Vec::new()).collect();
@@ -176,7 +179,7 @@ fn is_group_read(read: &ReadStep) -> bool {
     matches!(read.form, PlannedForm::Namelist(..))
 }
 
-/// Matches a file to an input of each plan. `reads` holds the READs of each plan.
+/// Matches a data file to an input file of each reading plan. `reads` holds the READs of each plan.
 ///
 /// A namelist file is not matched merely because a plan has only one input: the input must have the file's name. If no
 /// plan has such an input, the file is matched to the input from which one of its groups is read, provided that all
@@ -208,8 +211,8 @@ fn matched_inputs(
     inputs
 }
 
-/// Executes a plan on the files that are matched to its inputs. If several files are matched to one input, the plan is
-/// executed once for each, together with the first file of every other input.
+/// Executes a reading plan on the data files that are matched to its input files. If several files are matched to one
+/// input, the plan is executed once for each of those files, together with the first file of every other input.
 fn execute<'p>(
     plan: &'p Plan,
     reads: &[&'p ReadStep],
@@ -243,7 +246,7 @@ fn execute<'p>(
     }
 }
 
-/// Combines the outcomes of the plans for a file with the check of its groups.
+/// Combines the faults that the reading plans find in a file with the result of checking the file's namelist groups.
 fn combine(catalogue: Option<&Catalogue>, file: &InputFile, outcomes: Vec<PlanOutcome<'_>>) -> FileValidation {
     let furthest = outcomes.iter().map(|outcome| outcome.unchecked_from.unwrap_or(u32::MAX)).max();
     let mut result = FileValidation {
@@ -288,9 +291,9 @@ fn combine(catalogue: Option<&Catalogue>, file: &InputFile, outcomes: Vec<PlanOu
     result
 }
 
-/// Returns whether the catalogue has already reported a failure that a plan finds in a namelist group. If the two blame
-/// different values, the plan's finding replaces the catalogue's, so that checking against a saved plan gives the same
-/// result.
+/// Returns whether the namelist check has already reported a failure that a reading plan finds in a group. If the two
+/// checks blame different values, the plan's finding replaces the earlier finding, so that checking against a saved
+/// plan gives the same result.
 fn merge_violation(
     known: &mut [Finding],
     failing_places: &[(DataPosition, String)],
@@ -315,8 +318,8 @@ fn merge_violation(
     true
 }
 
-/// Returns whether a fault that a plan finds in a namelist file adds information to the findings of the catalogue.
-/// `knows_types` says whether the types of all variables in the file are known.
+/// Returns whether a fault that a reading plan finds in a namelist file adds information to the findings of the
+/// namelist check. `knows_types` says whether the types of all variables in the file are known.
 fn adds_to(
     known: &[Finding],
     knows_types: bool,

@@ -23,7 +23,7 @@ pub struct LintOptions {
     pub shapes: ShapeOptions,
     /// The options for rule R001.
     pub requires: RequireOptions,
-    /// The axes that the user has stated, for the X rules.
+    /// The meanings of array dimensions (axes) that the user has stated, for the X rules.
     pub axes: StatedAxes,
 }
 
@@ -63,7 +63,7 @@ impl Analysis for Lint {
         }
     }
 
-    /// Collects the facts of all families in one pass over the files.
+    /// Collects the whole-program information for all rule families in one pass over the files.
     fn prepare(&mut self, collector: &mut Collector<'_, '_>) {
         let needs_axes = collector.project().paths().iter().any(|path| self.levels.is_any_on(axes::RULES, path));
         let program = Arc::new(if needs_axes {
@@ -102,12 +102,13 @@ impl Analysis for Lint {
 }
 
 impl Lint {
-    /// Returns the axes of the program. None are known if the X rules are turned off.
+    /// Returns the axes of the program's arrays, which the X rules use. The result is empty if the X rules are turned
+    /// off.
     pub fn axes(&self) -> &Arc<ProgramAxes> {
         &self.axes
     }
 
-    /// Returns the findings of the families that need facts from other files. Each family repeats the front end's
+    /// Returns the findings of the rule families that need facts from other files. Each family repeats the front end's
     /// findings, so the result contains duplicates.
     pub fn interprocedural_findings(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> Vec<Finding> {
         let needs_shapes = self.levels.is_any_on(Shapes::RULES, view.path());
@@ -131,8 +132,8 @@ impl Lint {
     }
 }
 
-/// Adds the findings of the file-local families to those of other analyses. Returns them all in source order, with
-/// their configured severities, and with one rule for each token.
+/// Adds the findings of the file-local rule families to the findings of other analyses. Returns all findings in source
+/// order and with their configured severities. At most one rule reports on each token.
 pub fn with_local_findings(
     view: &FileView<'_>,
     registry: Registry,

@@ -2,7 +2,7 @@
 //!
 //! The twin rules (family T) have already decided that the statements correspond, and have marked one token in each.
 //! The alignment here only guides the reader's eye. It puts the marked tokens into one column, and aligns the text on
-//! each side of them by a diff in which all operands are equal.
+//! each side of them by a diff in which all operands count as equal.
 
 use std::cell::LazyCell;
 use std::ops::Range;
@@ -18,7 +18,8 @@ use crate::syntax::{StatementId, Tree};
 /// The first letter of the codes of the twin rules.
 const TWIN_FAMILY: char = 'T';
 
-/// Adds a comparison to each twin finding whose first primary mark and first secondary mark lie in two statements.
+/// Adds an aligned view of the two similar statements to each finding of a twin rule (family T). The finding's first
+/// primary mark and first secondary mark must lie in two different statements.
 pub fn compare_twins(tree: &Tree, findings: &mut [Finding]) {
     let statements: LazyCell<Vec<(StatementId, Location)>, _> = LazyCell::new(|| {
         tree.statements
@@ -42,14 +43,14 @@ pub fn compare_twins(tree: &Tree, findings: &mut [Finding]) {
 
 /// A name, a number, a whole array element, or one other character.
 struct DisplayToken {
-    /// The spelling, with a leading blank if the source has white space before the token.
+    /// The token's text, with a leading blank if the source has white space before the token.
     text: String,
     span: Span,
-    /// Tokens of the same class can be aligned.
+    /// The token's class. Only tokens of the same class can be aligned.
     class: u8,
 }
 
-/// The class of all names, numbers and array elements.
+/// The token class that all names, numbers and array elements share.
 const OPERAND: u8 = b'a';
 
 /// A statement in which a finding marks some tokens.
@@ -80,7 +81,8 @@ impl MarkedStatement {
         self.tokens[self.marked.clone()].iter().map(|token| token.text.as_str()).collect()
     }
 
-    /// Returns the array element that is marked, and all elements of the statement.
+    /// Returns the array element that the finding marks, and all array elements in the statement. Returns `None` unless
+    /// exactly one array element is marked.
     fn marked_element(&self) -> Option<(&SubscriptedElement, &[SubscriptedElement])> {
         let [token] = &self.tokens[self.marked.clone()] else { return None };
         let element = self.elements.iter().find(|element| element.span.start == token.span.start)?;
@@ -88,7 +90,7 @@ impl MarkedStatement {
     }
 }
 
-/// Splits the prescanned text of a statement into tokens, which are spelt as in the source.
+/// Splits the prescanned text of a statement into tokens. Each token keeps its spelling from the source.
 fn tokens(source: &Prescanned, statement: &LogicalStatement, elements: &[SubscriptedElement]) -> Vec<DisplayToken> {
     let is_in_word = |byte: u8| byte.is_ascii_alphanumeric() || !byte.is_ascii() || b"_$%.".contains(&byte);
     let mut tokens: Vec<DisplayToken> = Vec::new();

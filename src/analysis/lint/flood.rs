@@ -52,8 +52,9 @@ pub fn one_rule_per_token(tree: &Tree, findings: Vec<Finding>) -> Vec<Finding> {
 
 /// Merges each large group of findings into its first finding, which then lists the other locations.
 ///
-/// The findings of a group have the same rule, severity and file. They suggest a change at the same location, as when
-/// one directive lacks many private variables, or their messages quote the same names, or they are on one statement.
+/// The findings of a group have the same rule, severity and file. They also have a common cause: their messages quote
+/// the same names, they are on one statement, or they suggest a change at the same location (as when one directive
+/// lacks many private variables).
 pub fn merge_repeats(findings: Vec<Finding>) -> Vec<Finding> {
     let by_change =
         merge_groups(findings, &|finding| Some(FloodCause::Change(finding.replacement()?.location.clone())));
@@ -66,7 +67,7 @@ pub fn merge_repeats(findings: Vec<Finding>) -> Vec<Finding> {
     })
 }
 
-/// The property that the findings of a group have in common.
+/// The common cause by which repeated findings are grouped for merging.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum FloodCause {
     Change(Location),
@@ -108,7 +109,7 @@ fn is_about_code(finding: &Finding) -> bool {
     !rules::ALL.contains(&finding.rule)
 }
 
-/// Returns the name at the start of each quotation in a message, in lower case: `g%dx` for `'G%dx(i,j-1)'`.
+/// Returns the leading name of each quoted piece of code in a message, in lower case: `g%dx` for `'G%dx(i,j-1)'`.
 fn quoted_names(message: &str) -> BTreeSet<String> {
     let is_in_name = |character: char| character.is_ascii_alphanumeric() || matches!(character, '_' | '%' | '$');
     // An apostrophe inside a word ("the dummy's") does not open a quotation.

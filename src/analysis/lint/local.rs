@@ -1,4 +1,4 @@
-//! The rule families that need only one file and the declarations that it uses.
+//! The rule families that need only one file and the declarations that the file uses.
 
 use crate::analysis::{loops, parallel, twins, undefined};
 use crate::diagnostics::{Allowances, Finding, Levels, Location, Registry, Rule};
@@ -8,13 +8,14 @@ use crate::workspace::{FileView, findings_in_all_branches};
 /// A family of file-local rules.
 struct LocalFamily {
     rules: &'static [&'static Rule],
-    /// Returns all findings in a file. Levels and `allow` comments are applied afterwards.
+    /// Returns all findings in a file. Configured severities and `allow` comments are applied afterwards.
     findings: fn(&FileView<'_>) -> Vec<Finding>,
     /// Whether the family analyses the file as it is compiled with OpenMP enabled.
     needs_openmp: bool,
 }
 
-/// The file-local families. If two of them report the same token with equal certainty, the family listed first wins.
+/// The file-local rule families. If two families report the same token with equal certainty, the family listed first
+/// wins.
 const FAMILIES: &[LocalFamily] = &[
     LocalFamily { rules: loops::RULES, findings: loops::findings, needs_openmp: false },
     LocalFamily { rules: twins::RULES, findings: twins::findings, needs_openmp: false },
@@ -22,8 +23,8 @@ const FAMILIES: &[LocalFamily] = &[
     LocalFamily { rules: undefined::RULES, findings: undefined::findings, needs_openmp: false },
 ];
 
-/// Returns the findings of the file-local rules that are neither turned off nor allowed by a comment. Unnecessary
-/// `allow` comments for these rules are reported too.
+/// Returns the findings of the file-local rules that are neither turned off nor suppressed by an `allow` comment.
+/// Unnecessary `allow` comments for these rules are reported too.
 pub fn findings(view: &FileView<'_>, registry: Registry, levels: &Levels) -> Vec<Finding> {
     let is_on = |family: &&LocalFamily| levels.is_any_on(family.rules, view.path());
     let (parallel, serial): (Vec<_>, Vec<_>) = FAMILIES.iter().filter(is_on).partition(|family| family.needs_openmp);
@@ -34,7 +35,8 @@ pub fn findings(view: &FileView<'_>, registry: Registry, levels: &Levels) -> Vec
     findings
 }
 
-/// Runs the given families on a view, and applies the `allow` comments that are active in that view.
+/// Runs the given rule families on one preprocessor configuration of a file, and applies the `allow` comments that are
+/// active in that configuration.
 fn unsuppressed(view: &FileView<'_>, families: &[&LocalFamily], registry: Registry, levels: &Levels) -> Vec<Finding> {
     if families.is_empty() {
         return Vec::new();
@@ -44,9 +46,9 @@ fn unsuppressed(view: &FileView<'_>, families: &[&LocalFamily], registry: Regist
     Allowances::unsuppressed(&view.tree().source, registry, levels, findings, is_judged)
 }
 
-/// Returns the findings of the twin rules (family T) within the given statements, unless they are turned off or allowed
-/// by a comment. `infer` reports them, because a specification inferred from such a statement would record the mistake
-/// as intended.
+/// Returns the findings of the twin rules (family T) within the given statements, unless the rules are turned off or
+/// suppressed by an `allow` comment. `infer` reports these findings, because a specification inferred from such a
+/// statement would record the mistake as intended.
 pub fn twin_findings_in(view: &FileView<'_>, statements: &[Span], registry: Registry, levels: &Levels) -> Vec<Finding> {
     if statements.is_empty() || !levels.is_any_on(twins::RULES, view.path()) {
         return Vec::new();

@@ -1,4 +1,5 @@
-//! `lint`: every rule family that needs no annotation, and the specifications that are present.
+//! `lint`: runs every rule family that needs no annotation, and checks any stencil specifications that the source
+//! contains.
 //!
 //! [`Lint`] finds nothing by itself. It passes one view of each file to the other analyses and combines their findings.
 //!

@@ -11,12 +11,13 @@ use crate::syntax::forms::Shifted;
 use crate::syntax::visit::walk_references;
 use crate::syntax::{Argument, StatementId, Tree};
 
-/// The number of dimensions that a picture can show.
+/// The maximum number of dimensions that a stencil picture can show.
 const MAX_AXES: usize = 3;
 
-/// A reference whose subscripts hold no further parentheses, such as `g%dx(i,j-1)`. It may also be a call.
+/// A reference whose subscripts hold no further parentheses, such as `g%dx(i,j-1)`. The reference may also be a
+/// function call.
 pub struct SubscriptedElement {
-    /// The whole reference.
+    /// The span of the whole reference.
     pub span: Span,
     /// The name of the array in lower case.
     array: String,
@@ -24,7 +25,7 @@ pub struct SubscriptedElement {
     subscripts: Vec<Option<(String, i64)>>,
 }
 
-/// Returns the array elements of a statement in source order.
+/// Returns the references to array elements in a statement, in source order.
 pub fn elements(tree: &Tree, statement: StatementId) -> Vec<SubscriptedElement> {
     let mut elements: Vec<SubscriptedElement> = Vec::new();
     walk_references(&tree.names, &tree.statements[statement].kind, &mut |reference, _| {
@@ -45,14 +46,14 @@ fn variable_and_offset(tree: &Tree, subscript: &Argument) -> Option<(String, i64
     Some((tree.names.text(name?).to_owned(), offset))
 }
 
-/// A marked element, and all elements of its statement.
+/// The array element that a finding marks, and all array elements in the same statement.
 type MarkedElement<'e> = (&'e SubscriptedElement, &'e [SubscriptedElement]);
 
 /// The name of an array, and its stencil.
 type Sketch = (String, StencilGrid);
 
-/// Returns the stencils of two marked arrays, drawn over the same dimensions. Returns `None` if either has no stencil,
-/// or if neither has a non-zero offset.
+/// Returns the stencils of the two arrays that a twin finding marks, drawn over the same dimensions. Returns `None` if
+/// either array has no stencil, or if neither has a non-zero offset.
 pub fn sketches(left: MarkedElement<'_>, right: MarkedElement<'_>) -> Option<(Sketch, Sketch)> {
     let has_offset = |dimension: &usize| {
         let mut elements = same_array(left).chain(same_array(right));

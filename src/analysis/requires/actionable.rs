@@ -12,7 +12,8 @@ use crate::flow::canonical;
 use crate::syntax::{ExpressionKind, Name, NameTable, Reference, StatementId, StatementKind};
 use crate::workspace::FileView;
 
-/// The customary names of status codes. A name may add digits, or a prefix that ends with an underscore.
+/// The customary names of status variables. A name also matches with added digits, or with a prefix that ends with an
+/// underscore.
 const STATUS_NAMES: &[&str] = &[
     "err", "errcode", "errflg", "errno", "error", "ier", "ierr", "ierror", "info", "ios", "iostat", "iret", "istat",
     "istatus", "mpierr", "ncerr", "rc", "rcode", "retcode", "retval", "stat", "status",
@@ -87,7 +88,7 @@ impl GlobalInputs {
         condition.any_node(&mut |node| self.source(node) == Some(source))
     }
 
-    /// Returns the source of a variable or an unknown value, and `None` for any other node.
+    /// Returns the `ValueSource` of a node that is a variable or an unknown value, and `None` for any other node.
     fn source(&self, node: &Formula) -> Option<ValueSource> {
         let variable = match node.kind() {
             Kind::Value(variable) => variable,

@@ -31,9 +31,9 @@ pub struct RequireOptions {
     pub rules: Registry,
     /// The severities of the rules.
     pub levels: Levels,
-    /// The lower-case name of the procedure for which a schema is wanted. The types of arguments and namelist groups
-    /// are collected only for this procedure. Collecting them for all procedures could take gigabytes if types are
-    /// deeply nested.
+    /// The lower-case name of the procedure for which a JSON Schema is requested. The types of arguments and namelist
+    /// groups are collected only for this procedure. Collecting them for all procedures could take gigabytes if types
+    /// are deeply nested.
     pub schema_entry: Option<String>,
 }
 
@@ -44,7 +44,7 @@ pub struct RequiresOutcome {
     pub findings: Vec<Finding>,
     /// The requirements of the procedures, in source order.
     pub procedures: Vec<ProcedureRequirements>,
-    /// The variables of the whole program that are set from outside it: namelist variables and MPI ranks.
+    /// The variables of the whole program whose values come from outside the program: namelist variables and MPI ranks.
     pub inputs: Arc<GlobalInputs>,
 }
 

@@ -79,7 +79,8 @@ impl ConditionRecord {
     }
 }
 
-/// Converts a formula to its JSON record. `counters` has the numbers and names of the enclosing quantifiers.
+/// Converts a formula to its JSON record. `counters` holds the number and name of the counter of each enclosing
+/// `forAll`.
 fn record(formula: &Formula, counters: &mut Vec<(u32, String)>) -> ConditionRecord {
     let mut go = |part: &Formula| Box::new(record(part, counters));
     match formula.kind() {

@@ -10,7 +10,7 @@ pub struct RequirementCounts {
     pub(super) omitted: ExactnessCounts,
 }
 
-/// The numbers of requirements, by exactness.
+/// The numbers of exact, approximate and undecided requirements.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(super) struct ExactnessCounts {
     /// The number of requirements that are violated exactly when the program stops.

@@ -7,7 +7,7 @@ use crate::names::{Resolved, Shape, SymbolId, SymbolType};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SchemaType {
     pub base: ElementType,
-    /// The extent of each dimension, if it is constant.
+    /// The extent of each dimension, or `None` for an extent that is not constant.
     pub extents: Vec<Option<i64>>,
 }
 

@@ -1,4 +1,5 @@
-//! The listing of a procedure's requirements. Human-readable formats list the selected ones, and JSON lists all.
+//! The listing of a procedure's requirements. Human-readable formats list only the selected requirements, and JSON
+//! lists all of them.
 
 use serde::Serialize;
 
@@ -12,22 +13,22 @@ use crate::engines::backward::text::text;
 use crate::engines::backward::{Requirement, SourceLocation, Undecided};
 use crate::source::{SourceTexts, Span};
 
-/// The requirements of a procedure on entry.
+/// The conditions that must hold on entry to a procedure for it not to stop the program.
 #[derive(Clone, Debug)]
 pub struct ProcedureRequirements {
     /// The procedure's name, in lower case.
     pub name: String,
     /// The qualified name of the unit.
     pub path: String,
-    /// The statement that opens it.
+    /// The span of the procedure's SUBROUTINE, FUNCTION or PROGRAM statement.
     pub span: Span,
-    /// Whether no other procedure of the file calls it.
+    /// Whether no other procedure in the same file calls this procedure.
     pub is_outermost: bool,
     /// The requirements, in the order of the failing statements.
     pub requirements: Vec<Requirement>,
     /// The failure points whose condition could not be computed.
     pub undecided: Vec<Undecided>,
-    /// The input arguments. It is empty unless a schema of this procedure was requested.
+    /// The procedure's input arguments. The list is empty unless a JSON Schema of this procedure was requested.
     pub arguments: Vec<ArgumentRecord>,
     /// The namelist groups that the procedure reads, each with its variables. The list is empty unless a schema of this
     /// procedure was requested.
@@ -52,7 +53,7 @@ pub struct RequirementsEntry<'p> {
     pub(super) inputs: &'p GlobalInputs,
     /// The requirements that human-readable formats list.
     pub(super) requirements: Vec<&'p Requirement>,
-    /// The undecided failure points that human-readable formats list.
+    /// The failure points whose condition could not be computed, and that human-readable formats list.
     pub(super) undecided: &'p [Undecided],
 }
 

@@ -8,7 +8,7 @@ use super::counts::RequirementCounts;
 use super::entry::{ProcedureRequirements, RequirementsEntry};
 use crate::engines::backward::{Requirement, SourceLocation};
 
-/// A failure point with the calls that lead to it from one procedure.
+/// A failure point, with the chain of calls that leads from one procedure to that point.
 type FailurePath<'p> = (&'p SourceLocation, &'p [SourceLocation]);
 
 /// The options that select the printed requirements.
@@ -19,9 +19,9 @@ pub struct RequirementSelection {
     /// Whether procedures that have a caller in their own file are listed in full, like procedures without such a
     /// caller.
     pub inner_procedures: bool,
-    /// Whether the requirements that nobody can act on are listed too.
+    /// Whether to list also the requirements that no caller or user can act on.
     pub all: bool,
-    /// Whether the failure points without a condition are listed.
+    /// Whether to list the failure points whose condition could not be computed.
     pub undecided: bool,
 }
 
@@ -63,7 +63,7 @@ impl RequirementSelection {
     }
 }
 
-/// Returns the call paths from procedures to failure points that an actionable requirement of a caller already covers.
+/// Returns the failure points, each with its chain of calls, that an actionable requirement of a caller already covers.
 fn passed_on<'p>(procedures: &'p [ProcedureRequirements], inputs: &GlobalInputs) -> FxHashSet<FailurePath<'p>> {
     let mut paths = FxHashSet::default();
     for Requirement { condition, at, via, .. } in procedures.iter().flat_map(|procedure| &procedure.requirements) {

@@ -12,7 +12,7 @@ use crate::engines::backward::{Formula, Kind, Requirement, SourceLocation, Undec
 /// number is printed.
 const MAX_LENGTH: usize = 80;
 
-/// The maximum printed length of a condition that is alone at its failure point.
+/// The maximum printed length of a condition, if its failure point has no other condition.
 const MAX_ALONE_LENGTH: usize = 400;
 
 /// The key that groups requirements into a line: exactness, the condition if it is printed, the failure point and the
@@ -22,16 +22,18 @@ type Key<'p> = (bool, Option<String>, &'p SourceLocation, Option<&'p str>);
 /// One line of a listing.
 #[derive(Debug)]
 pub struct RequirementLine<'p> {
-    /// The requirements of this line, which share a failure point, in the order of the procedure.
+    /// The requirements that this line shows, in the order in which the procedure tests them. They share a failure
+    /// point.
     requirements: Vec<&'p Requirement>,
-    /// The text of the condition, if the requirements share one and it is short enough.
+    /// The text of the condition, if all requirements of the line have the same condition and it is short enough to
+    /// print.
     condition: Option<String>,
     /// The smallest and largest number of atomic conditions among the conditions that are not printed.
     parts: RangeInclusive<usize>,
 }
 
 impl<'p> RequirementLine<'p> {
-    /// Groups requirements into lines, ordered by their first requirement.
+    /// Groups requirements into printed lines. The lines are ordered by their first requirement.
     pub fn all(requirements: &[&'p Requirement]) -> Vec<RequirementLine<'p>> {
         let mut lines: Vec<RequirementLine<'p>> = Vec::new();
         let mut known: HashMap<Key<'_>, usize> = HashMap::new();
@@ -75,8 +77,8 @@ impl<'p> RequirementLine<'p> {
         }
     }
 
-    /// Formats the rest of the line: whether the condition is exact, and the failure's location, message and call
-    /// paths.
+    /// Formats the part of the line after the condition: whether the condition is exact, and the failure's location,
+    /// message and call paths.
     pub fn source(&self) -> String {
         let Some(Requirement { condition, at, message, via, .. }) = self.requirements.first() else {
             return String::new();
@@ -104,7 +106,7 @@ impl<'p> RequirementLine<'p> {
     }
 }
 
-/// Returns the placeholder for the parts of a condition that are not shown.
+/// Returns the suffix ` .or. ?` or ` .and. ?` if `shown` omits operands of `condition`, and otherwise an empty string.
 fn left_out(condition: &Formula, shown: &Formula) -> &'static str {
     match condition.kind() {
         Kind::Any(_) if condition != shown => " .or. ?",

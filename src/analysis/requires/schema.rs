@@ -85,9 +85,9 @@ struct PropertyNames<'p> {
 
 /// The path to a value in the JSON document that the schema describes.
 struct Path {
-    /// The names of the objects, outermost first.
+    /// The names of the nested JSON properties that lead to the value, outermost first.
     steps: Vec<String>,
-    /// The default of the value.
+    /// The value that the namelist variable has before the READ, if that value is constant.
     default: Option<Formula>,
 }
 
@@ -118,8 +118,8 @@ impl PropertyNames<'_> {
         made
     }
 
-    /// Converts a condition to a schema, or returns `None` if no keyword expresses it. `is_alternative` is set inside a
-    /// disjunction, where an absent value must not satisfy the schema.
+    /// Converts a condition to a JSON Schema, or returns `None` if no schema keyword can express the condition.
+    /// `is_alternative` is set inside a disjunction, where an absent value must not satisfy the schema.
     fn schema(&self, condition: &Formula, is_alternative: bool) -> Option<Value> {
         match condition.kind() {
             Kind::Logical(true) => Some(json!({})),
@@ -210,7 +210,7 @@ impl PropertyNames<'_> {
         self.value(left, schema, is_alternative, holds)
     }
 
-    /// Converts a comparison between a call of an intrinsic function and a number to a schema.
+    /// Converts a comparison such as `size(a) > 2`, between an intrinsic function and a number, to a JSON Schema.
     fn comparison_of_call(
         &self,
         relation: RelationalOperator,
@@ -302,7 +302,7 @@ impl PropertyNames<'_> {
         Some(nested_schema(&path.steps, schema, is_alternative && breaks))
     }
 
-    /// Returns the path of a variable in the document, if it has one.
+    /// Returns the path of a variable in the JSON document, or `None` if the document does not contain the variable.
     fn path(&self, value: &Formula) -> Option<Path> {
         match value.kind() {
             Kind::Value(variable) => {
@@ -345,7 +345,7 @@ impl PropertyNames<'_> {
     }
 }
 
-/// Nests a schema inside objects along a path. `is_required` is whether the last property must be present.
+/// Nests a schema inside objects along a path. `is_required` is true if the last property must be present.
 fn nested_schema(steps: &[String], schema: Value, is_required: bool) -> Value {
     let mut made = schema;
     for (number, step) in steps.iter().enumerate().rev() {
@@ -358,7 +358,7 @@ fn nested_schema(steps: &[String], schema: Value, is_required: bool) -> Value {
     made
 }
 
-/// Returns the value that a condition compares for equality with a constant string or number.
+/// Returns `x` if a condition has the form `x == constant`.
 fn equal_constant(condition: &Formula) -> Option<&Formula> {
     match condition.kind() {
         Kind::Compare(of, left, right)
@@ -375,14 +375,14 @@ fn right_constant(condition: &Formula) -> Option<Value> {
     constant(right, left.type_())
 }
 
-/// Returns whether a comparison with a constant is true when `value` is its left operand.
+/// Returns whether a comparison with a constant is true after its left operand is replaced by `value`.
 fn holds_for(condition: &Formula, value: &Formula) -> bool {
     let Kind::Compare(of, _, right) = condition.kind() else { return false };
     build::comparison(*of, value.clone(), right.clone()).is_logical(true)
 }
 
-/// Converts a constant that is compared with a value of the given type. A single-precision number becomes the shortest
-/// decimal that converts back to the same number, so that `0.1` in the source equals `0.1` in the input.
+/// Converts a constant to JSON, for comparison with a value of the given type. A single-precision number becomes the
+/// shortest decimal that converts back to the same number, so that `0.1` in the source equals `0.1` in the input.
 fn constant(of: &Formula, type_: Type) -> Option<Value> {
     match of.kind() {
         Kind::Integer(value) => Some((*value).into()),

@@ -1,7 +1,7 @@
-//! Validates data files against a reading plan: executes its steps, reads the data and reports the faults.
+//! Validates data files against a reading plan: executes the plan's steps, reads the data and reports the faults.
 //!
-//! An invalid value is treated as unknown from then on. Checking of a file stops once the position in it is unknown,
-//! for example after a loop count or a branch condition that could not be read.
+//! An invalid value is treated as unknown from then on. Checking of a file stops once the position in that file is
+//! unknown, for example after a loop count or a branch condition that could not be read.
 
 use std::fs::File;
 use std::path::PathBuf;
@@ -26,9 +26,9 @@ pub(super) enum Go {
     Exit(usize),
     /// Start the next iteration of the enclosing loop that is this many levels out.
     Cycle(usize),
-    /// The plan has ended.
+    /// The reading plan has ended.
     End,
-    /// The rest of the enclosing steps cannot be checked.
+    /// The remaining steps of the enclosing sequence cannot be checked.
     Abort,
     /// Nothing further can be checked.
     Lost,
@@ -48,11 +48,11 @@ pub(super) struct OpenDataFile<'d> {
     pub(super) is_lost: bool,
     /// Whether the program may have written or replaced the file, so that REWIND does not restore a known state.
     is_changed: bool,
-    /// Whether the end of the file was reached and the program handled that.
+    /// Whether a READ reached the end of the file and the program handled that condition.
     pub(super) is_ended: bool,
     /// Whether the last operation on the file read whole records.
     pub(super) is_behind_record: bool,
-    /// The number of times that BACKSPACE has returned to the same line, and that line.
+    /// The number of times that BACKSPACE has returned to the same line, and the number of that line.
     backspaces: (usize, u32),
     /// The furthest line from which REWIND or BACKSPACE moved back. All earlier lines have been read.
     furthest: u32,
@@ -61,13 +61,13 @@ pub(super) struct OpenDataFile<'d> {
 }
 
 impl OpenDataFile<'_> {
-    /// Records the furthest position before moving back.
+    /// Records the furthest line that has been read, before REWIND or BACKSPACE moves back.
     fn note_furthest(&mut self) {
         let may_be_at_end = self.is_lost || self.cursor.peek().is_none();
         self.furthest = if may_be_at_end { u32::MAX } else { self.furthest.max(self.cursor.place().line) };
     }
 
-    /// Executes BACKSPACE. The file position becomes unknown unless the last operation was a READ, or if the program
+    /// Executes BACKSPACE. The file position becomes unknown if the last operation was not a READ, or if the program
     /// returns to the same line too often.
     fn go_back(&mut self) {
         self.note_furthest();
@@ -78,12 +78,12 @@ impl OpenDataFile<'_> {
     }
 }
 
-/// The result of checking data against a plan.
+/// The result of checking data files against a reading plan.
 #[derive(Debug, Default)]
 pub struct CheckedData {
     /// The faults in the data.
     pub facts: Vec<DataFault>,
-    /// Files that can't be read, and why.
+    /// The files that cannot be read, each with the reason.
     pub unreadable: Vec<(PathBuf, String)>,
     /// The files from which the program may read more than was checked, each with the first unchecked line.
     pub unchecked: Vec<(PathBuf, u32)>,
@@ -91,14 +91,14 @@ pub struct CheckedData {
 
 /// The number of bits of `ReadOrigin::order` that are reserved for numbering the elements of a namelist variable.
 pub(super) const GROUP_BITS: u32 = 24;
-/// The maximum number of backspaces to one record.
+/// The maximum number of times that BACKSPACE may return to the same record.
 const MAX_BACKSPACES: usize = 1000;
-/// The maximum number of consecutive iterations of a loop without a trip count that consume no data.
+/// The maximum number of consecutive iterations that consume no data, in a loop without a trip count.
 const MAX_IDLE_ROUNDS: usize = 1000;
 /// The maximum number of faults that are reported.
 pub(super) const MAX_FACTS: usize = 1000;
 
-/// Checks data files against a plan.
+/// Checks data files against a program's reading plan.
 pub fn check(plan: &Plan, data: &[DataPath]) -> CheckedData {
     let mut checked = CheckedData::default();
     let mut files: Vec<Option<(usize, OpenDataFile<'_>)>> = plan.files.iter().map(|_| None).collect();
@@ -185,7 +185,7 @@ pub(super) struct Checker<'p, 'd> {
     repetitions: usize,
     /// The variable and the upper limit of each enclosing counted loop and implied DO.
     pub(super) limits: Vec<(DataVariableId, &'p DataExpression)>,
-    /// The unknown conditions that were assumed to hold.
+    /// The branch conditions that were assumed to be true although their values are unknown.
     guessed: Vec<&'p DataExpression>,
     /// Whether the checker took a branch with an unknown condition, so that the real program may follow another path.
     is_guessing: bool,
@@ -196,8 +196,8 @@ impl<'p> Checker<'p, '_> {
         DataEvaluator { variables: &self.plan.variables, cells: &self.cells, counts_broken, bound: None }
     }
 
-    /// Executes the top-level steps of the plan. If a step cannot be checked, the values that it would have read become
-    /// unknown and checking continues with the next step. Returns whether the end of the plan was reached.
+    /// Executes the top-level steps of the reading plan. If a step cannot be checked, the values that it would have
+    /// read become unknown and checking continues with the next step. Returns whether the end of the plan was reached.
     fn outermost(&mut self, steps: &'p [Step]) -> bool {
         for (index, step) in steps.iter().enumerate() {
             match self.step(step) {
@@ -352,7 +352,8 @@ impl<'p> Checker<'p, '_> {
         self.files.iter().flatten().any(|(_, file)| file.was_read)
     }
 
-    /// Returns whether a file of the plan is being checked and has certainly not been read yet.
+    /// Returns whether the input file with this index in the reading plan is being checked and has certainly not been
+    /// read yet.
     fn is_untouched(&self, file: usize) -> bool {
         matches!(&self.files[file], Some((_, file)) if !file.is_lost && !file.was_read)
     }
@@ -409,7 +410,7 @@ impl<'p> Checker<'p, '_> {
         }
     }
 
-    /// Marks everything that a step might have changed as unknown.
+    /// Marks as unknown everything that a plan step might have changed.
     fn give_up(&mut self, step: &'p Step) {
         match step {
             Step::Read(read) => {
@@ -543,7 +544,7 @@ fn goes_back(steps: &[Step]) -> bool {
     steps.iter().any(|step| matches!(step, Step::Back(_)) || step.parts().into_iter().any(goes_back))
 }
 
-/// Returns whether a step may end the program, or leave more than `around` enclosing repetitions and blocks.
+/// Returns whether a plan step may end the program, or jump out of more than `around` enclosing loops and blocks.
 fn may_leave(step: &Step, around: usize) -> bool {
     let inside = around + usize::from(matches!(step, Step::Repeat(_) | Step::Block(_)));
     match step {
@@ -552,7 +553,7 @@ fn may_leave(step: &Step, around: usize) -> bool {
     }
 }
 
-/// Returns whether a step reads or may transfer control.
+/// Returns whether a plan step reads input or may jump.
 fn may_read(step: &Step) -> bool {
     match step {
         Step::Set(..) | Step::Allocate(..) | Step::Forget(_) => false,

@@ -1,4 +1,5 @@
-//! Checks the values that a READ has stored against the plan's conditions, and its items against their array bounds.
+//! Checks the values that a READ has stored against the conditions in the reading plan, and checks the READ's items
+//! against their array bounds.
 
 use super::checker::{Checker, MAX_FACTS};
 use super::facts::{Catches, DataFault, FactKind};
@@ -53,8 +54,8 @@ impl<'p> Checker<'p, '_> {
         String::new()
     }
 
-    /// Finds an internal READ in a condition that takes a value from the string at `origin`, or fails on it. Returns
-    /// the position and the text of that value, and its fault if it is invalid.
+    /// Searches a condition for an internal READ that takes a value from the string read at `origin`, or that fails on
+    /// this string. Returns the position and the text of the value, and the fault if the value is invalid.
     fn item_in_string(
         &self,
         condition: &DataExpression,
@@ -86,8 +87,8 @@ impl<'p> Checker<'p, '_> {
         (evaluator.witness(&read.text) == Some(origin)).then_some((place, found, fault))
     }
 
-    /// Reports the value that makes an input item exceed an upper bound of its array: a subscript, or the count of a
-    /// loop over the subscript.
+    /// Reports the data value that makes an input item exceed an upper bound of its array. In `(a(i), i = 1, n)`, that
+    /// value is the loop limit `n`; in `a(k)`, it is the subscript `k`.
     pub(super) fn check_capacity(&mut self, read: &'p ReadStep, place: &'p DataExpression) {
         let last = |subscript: &'p DataSubscript| match subscript {
             DataSubscript::Index(index) => Some(index),

@@ -1,4 +1,4 @@
-//! The data files that are checked against a plan, and the faults found in them.
+//! The data files that are checked against a reading plan, and the faults found in them.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -7,12 +7,12 @@ use crate::analysis::inputs::data::{DataPosition, FaultKind, NamelistEvent, Name
 use crate::analysis::inputs::expression::DataType;
 use crate::analysis::inputs::plan::{Caught, FailurePoint, PlanSite, Step};
 
-/// A data file to be checked against a plan.
+/// A data file to be checked against a reading plan.
 #[derive(Clone, Debug)]
 pub struct DataPath {
-    /// The index of the corresponding file in the plan.
+    /// The index of the corresponding input file in the reading plan.
     pub file: usize,
-    /// The path.
+    /// The path of the data file.
     pub path: PathBuf,
     /// The text to check, if it differs from the contents on disk.
     pub text: Option<Arc<str>>,
@@ -21,17 +21,17 @@ pub struct DataPath {
 /// A fault in a data file.
 #[derive(Clone, PartialEq, Debug)]
 pub struct DataFault {
-    /// The index of the data file.
+    /// The index of the data file in the list of files being checked.
     pub data: usize,
     /// The position of the fault.
     pub place: DataPosition,
-    /// The text at that position.
+    /// The text at the position of the fault.
     pub found: String,
     /// The kind of fault.
     pub kind: FactKind,
     /// The location of the READ statement that encounters the fault.
     pub read: PlanSite,
-    /// The resulting failure of the program.
+    /// The failure that the fault causes in the program, if any.
     pub failure: Option<FailurePoint>,
     /// The program's reaction to the failed READ.
     pub catches: Catches,
@@ -69,11 +69,11 @@ impl Catches {
 /// A kind of fault in data.
 #[derive(Clone, PartialEq, Debug)]
 pub enum FactKind {
-    /// I001: not a valid value for the variable's type.
+    /// I001: the text is not a valid value for the variable's type. Holds the variable's name and type.
     NotAValue(String, Option<DataType>),
     /// I002: a condition on a variable does not hold.
     Breaks(String),
-    /// I003: the data ends before a variable or namelist group.
+    /// I003: the data ends before a variable or namelist group that the program reads.
     EndsEarly(String),
     /// I004: data remains unread.
     LeftOver,
@@ -122,7 +122,8 @@ impl FactKind {
     }
 }
 
-/// Returns the name that is most similar to `found`, ignoring case, if it is similar enough to be the intended one.
+/// Returns the name in `names` that is most similar to `found`, ignoring case. Returns `None` if no name is similar
+/// enough to be the intended name.
 pub fn nearest_name<'n>(found: &str, names: &mut dyn Iterator<Item = &'n str>) -> Option<&'n str> {
     let found = found.to_ascii_lowercase();
     let (distance, name) =

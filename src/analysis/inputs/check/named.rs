@@ -1,14 +1,15 @@
-//! Matches the data files on the command line to the files of a plan.
+//! Matches the data files on the command line to the input files of a reading plan.
 
 use std::path::{Path, PathBuf};
 
 use super::facts::DataPath;
 use crate::analysis::inputs::plan::Plan;
 
-/// A file that a plan reads: its index in the plan, its unit and its name. The unit and the name may be empty.
+/// An input file of a reading plan: the file's index in the plan, its I/O unit and its name. The unit and the name may
+/// be empty.
 pub type NamedFile<'p> = (usize, &'p str, &'p str);
 
-/// Returns the files that a plan reads.
+/// Returns the input files of a reading plan.
 pub fn files(plan: &Plan) -> Vec<NamedFile<'_>> {
     let files = plan.files.iter().enumerate();
     files.map(|(index, file)| (index, file.unit.as_str(), file.name.as_deref().unwrap_or(""))).collect()
@@ -23,8 +24,9 @@ pub fn split(typed: &str) -> (Option<&str>, &str) {
     }
 }
 
-/// Finds the file of the plan that a data file stands for. `name`, if specified, restricts the candidates to that unit
-/// or file name. The result is the candidate with the same file name as `path`, or else the only candidate.
+/// Finds the input file of a reading plan that corresponds to the data file `path`. `name`, if specified, restricts the
+/// candidates to that unit or file name. The result is the candidate with the same file name as `path`, or else the
+/// only candidate.
 pub fn data_path(plan: &Plan, name: Option<&str>, path: PathBuf) -> Option<DataPath> {
     let files = files(plan);
     let is_named = |it: &&NamedFile<'_>| match name {

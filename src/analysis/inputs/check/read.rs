@@ -1,4 +1,4 @@
-//! Executes one READ step: reads its items or its namelist group, and stores the values.
+//! Executes one READ step of a reading plan: reads the input items or the namelist group, and stores the values.
 
 use std::rc::Rc;
 
@@ -81,7 +81,7 @@ impl<'p> Checker<'p, '_> {
         Go::Abort
     }
 
-    /// Describes the items that a READ expects.
+    /// Describes the first thing that a READ expects, for a message: `'nx'`, `the namelist group 'grid'` or `a record`.
     fn wanted(&self, read: &ReadStep) -> String {
         match (&read.form, read.items.first()) {
             (PlannedForm::Namelist(group, _), _) => format!("the namelist group '{group}'"),
@@ -220,7 +220,7 @@ impl<'p> Checker<'p, '_> {
         Ended::Read
     }
 
-    /// Stores a value that was read in its variable or array element.
+    /// Stores an input value in the variable or array element that the READ names.
     fn store(
         &mut self,
         read: &ReadStep,
@@ -401,7 +401,8 @@ fn unknown_field() -> Field {
     Field { value: None, place: DataPosition { line: 1, column: 1 }, loss: None }
 }
 
-/// Replaces the characters `first` to `last` of a string, if both the string and the new part are known.
+/// Replaces the characters `first` to `last` of a string with `part`. Returns `None` unless both the string and `part`
+/// are known.
 fn with_part(old: Option<&Value>, of: DataType, (first, last): (usize, usize), part: Option<&Value>) -> Option<Value> {
     let (DataType::Character(Some(length)), Some(Value::Character(old)), Some(Value::Character(part))) =
         (of, old, part)

@@ -24,13 +24,13 @@ pub type CodeNodeId = usize;
 /// The scope or storage to which a variable belongs.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Owner {
-    /// A program unit, identified by a key for its scope.
+    /// A program unit, identified by the key of its scope.
     Unit(String),
     /// A module, by name.
     Module(String),
     /// A COMMON block, by name. The variable's path begins with its position in the block.
     Common(String),
-    /// The procedure's caller: the dummy argument at this position.
+    /// The caller of the procedure. The variable is the dummy argument at this position.
     Dummy(usize),
 }
 
@@ -40,7 +40,8 @@ pub struct CodeVariable {
     /// The variable's name, type and bounds.
     pub variable: DataVariable,
     pub owner: Owner,
-    /// The variable's name within its owner. For a dummy argument, this holds only the component names.
+    /// The variable's name within its module, unit or COMMON block. For a dummy argument, the path holds only the
+    /// component names.
     pub path: String,
     /// Whether the variable is non-local, so that an unknown procedure may change it.
     pub is_shared: bool,
@@ -53,7 +54,7 @@ pub struct CodeVariable {
 /// The procedures and main programs of a file.
 #[derive(Clone, Debug, Default)]
 pub struct FileCode {
-    /// The file.
+    /// The path of the source file.
     pub path: String,
     /// The procedures, in source order.
     pub procedures: Vec<ProcedureCode>,
@@ -99,19 +100,19 @@ pub struct UsedGroup {
 /// A procedure, or a main program.
 #[derive(Clone, Debug)]
 pub struct ProcedureCode {
-    /// The name in lower case. It may be empty for a main program.
+    /// The procedure's name in lower case. It may be empty for a main program.
     pub name: String,
     /// The module that the procedure belongs to.
     pub module: Option<String>,
-    /// The key that identifies the unit within its file, made of its line and its name.
+    /// The key that identifies the procedure within its file. The key consists of the procedure's line and name.
     pub key: String,
-    /// Whether it is a main program.
+    /// Whether this is a main program.
     pub is_main: bool,
-    /// Whether it is an external procedure, which other files may call by its name alone.
+    /// Whether this is an external procedure, which other files may call by its name alone.
     pub is_external: bool,
-    /// The file.
+    /// The path of the source file.
     pub path: String,
-    /// The file and its included files, once per inclusion.
+    /// The paths of the source file and of its included files. A file is listed once for each inclusion.
     pub paths: Arc<[String]>,
     pub variables: Vec<CodeVariable>,
     /// The name and the layout of each COMMON block that the procedure declares.
@@ -122,18 +123,19 @@ pub struct ProcedureCode {
     pub result: Option<DataVariableId>,
     /// The names of the procedure's ENTRY statements.
     pub entries: Vec<String>,
-    /// The message that is printed first on the true or false side of a branch.
+    /// The first message that is printed on one side of a branch, keyed by the branch's node and the side (true or
+    /// false).
     pub messages: FxHashMap<(CodeNodeId, bool), String>,
-    /// The [`NodeKind::Stop`] nodes that follow a printed message that indicates neither an error nor success.
+    /// The [`NodeKind::Stop`] nodes whose preceding message indicates neither an error nor success.
     pub unclear_stops: Vec<CodeNodeId>,
     /// Whether the declared bounds of the procedure's arrays may be wrong.
     pub has_doubtful_bounds: bool,
-    /// The graph.
+    /// The nodes of the procedure's control-flow graph.
     pub nodes: Vec<CodeNode>,
     pub entry: CodeNodeId,
 }
 
-/// A statement and its successors.
+/// A node of a control-flow graph: a statement and its successors.
 #[derive(Clone, PartialEq, Debug)]
 pub struct CodeNode {
     /// The statement's source line.
@@ -142,7 +144,7 @@ pub struct CodeNode {
     pub kind: NodeKind,
 }
 
-/// The operation of a node.
+/// The operation of a node in a control-flow graph.
 #[derive(Clone, PartialEq, Debug)]
 pub enum NodeKind {
     /// Does nothing.
@@ -157,7 +159,7 @@ pub enum NodeKind {
     Branch(DataExpression, CodeNodeId, CodeNodeId),
     /// Begins a DO loop.
     Do(DoLoop),
-    /// Ends an iteration of the loop that begins at this node.
+    /// Ends an iteration of a loop. Holds the node at which the loop begins.
     Again(CodeNodeId),
     /// Executes a READ statement.
     Read(Box<ReadStatement>),
@@ -185,7 +187,7 @@ pub struct DoLoop {
     pub lower: DataExpression,
     /// The loop's limit.
     pub upper: DataExpression,
-    /// The loop's step, or `None` if that is not a constant.
+    /// The loop's step, or `None` if the step is not a constant.
     pub step: Option<i64>,
     /// The first node of the body.
     pub body: CodeNodeId,
@@ -212,21 +214,21 @@ pub struct ReadStatement {
     /// The unit: an integer, or `None` for standard input.
     pub unit: Option<DataExpression>,
     /// Whether the statement reads a namelist group from an internal file. Such a READ has no unit, and is not part of
-    /// a plan.
+    /// a reading plan.
     pub is_internal: bool,
     /// The form of the input.
     pub form: ReadForm,
     pub items: Vec<InputItem>,
-    /// Whether `,` is the decimal symbol, if the statement specifies that.
+    /// Whether `,` is the decimal symbol, or `None` if the statement does not specify `DECIMAL=`.
     pub decimal_comma: Option<bool>,
     pub next: CodeNodeId,
-    /// The next node at the end of the file, if the program handles that.
+    /// The node at which execution continues after an end-of-file condition, if the program handles that condition.
     pub end: Option<CodeNodeId>,
-    /// The next node after an invalid value, if the program handles that.
+    /// The node at which execution continues after an invalid value, if the program handles that error.
     pub error: Option<CodeNodeId>,
 }
 
-/// The form of a READ's input.
+/// The way in which a READ interprets its input: list-directed, formatted or namelist.
 #[derive(Clone, PartialEq, Debug)]
 pub enum ReadForm {
     /// List-directed.
@@ -235,14 +237,14 @@ pub enum ReadForm {
     Formatted(String),
     /// A namelist group and its variables.
     Namelist(String, Vec<GroupVariable>),
-    /// A namelist group of a module. Its variables are filled in when the program is inlined.
+    /// A namelist group of a module. The group's variables are filled in when the program is inlined.
     UsedNamelist(UsedGroup),
     /// A form of input that is not modelled, such as unformatted, direct-access or non-advancing input. Holds a
     /// description.
     Other(&'static str),
 }
 
-/// A namelist group with unknown variables.
+/// The input form for a namelist group whose variables are unknown.
 pub const UNKNOWN_GROUP: ReadForm = ReadForm::Other("a namelist group");
 
 /// A variable of a namelist group.
@@ -290,9 +292,9 @@ impl InputItem {
 #[derive(Clone, PartialEq, Debug)]
 pub struct Open {
     pub unit: Option<DataExpression>,
-    /// The variable of NEWUNIT=.
+    /// The variable that `NEWUNIT=` names, if any.
     pub new_unit: Option<DataVariableId>,
-    /// The value of `FILE=`, if it is present.
+    /// The value of `FILE=`, if the statement has that specifier.
     pub file: Option<DataExpression>,
     /// The source text of the file name.
     pub file_text: Option<String>,
@@ -302,7 +304,7 @@ pub struct Open {
     pub decimal_comma: bool,
     /// Whether the statement has `BLANK='ZERO'`.
     pub blank_zero: bool,
-    /// Whether the statement opens a text file at its start.
+    /// Whether the statement opens a text file and positions it at the start.
     pub is_text: bool,
     pub next: CodeNodeId,
 }
@@ -323,7 +325,7 @@ pub enum CallKind {
 }
 
 impl CallKind {
-    /// Returns `Reference` in place of `Call`, for a call that cannot be inlined. Other kinds are unchanged.
+    /// Converts `Call` to `Reference`, for a call that cannot be inlined. Other kinds are returned unchanged.
     pub fn not_inlined(self) -> CallKind {
         if self == CallKind::Call { CallKind::Reference } else { self }
     }
@@ -335,13 +337,14 @@ pub struct Invocation {
     /// The file that defines the callee. It is empty for an external procedure whose file is not known yet.
     pub file: String,
     pub module: Option<String>,
-    /// The callee's name, or its key if it is defined in the caller's file. Empty if the callee is unknown.
+    /// The callee's name, or the callee's `ProcedureCode::key` if it is defined in the caller's file. Empty if the
+    /// callee is unknown.
     pub name: String,
     /// The callee's name as written in the call, unless that is the name of an intrinsic procedure.
     pub written: String,
     /// The actual arguments, by position.
     pub arguments: Vec<ActualArgument>,
-    /// Whether each argument is present, by position, and one entry that applies to all further arguments.
+    /// Whether each argument is present, by position. The second field applies to all arguments beyond that list.
     pub presence: (Vec<Presence>, Presence),
     /// The variables that the call may change if it is not inlined.
     pub changes: Vec<DataVariableId>,
@@ -351,7 +354,7 @@ pub struct Invocation {
     pub result: Option<DataVariableId>,
     /// The string that is passed to the callee, if any. It serves as the message if the callee fails.
     pub message: String,
-    /// Whether the callee takes arguments, and may be declared in a module or an included file that is missing.
+    /// Whether the callee takes arguments and may be declared in a missing module or a missing include file.
     pub may_be_library: bool,
     /// The kind of reference.
     pub kind: CallKind,
@@ -365,7 +368,7 @@ pub enum Presence {
     Given,
     /// The argument is omitted.
     Absent,
-    /// The argument is present if the caller's dummy argument at this position is.
+    /// The argument is present exactly if the caller's dummy argument at this position is present.
     As(usize),
     /// The argument's presence is unknown.
     Unknown,

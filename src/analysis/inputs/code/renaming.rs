@@ -3,7 +3,8 @@
 use super::graph::InputItem;
 use crate::analysis::inputs::expression::{DataExpression, DataSubscript, DataType, DataVariable, DataVariableId};
 
-/// Returns whether an array element has the same position in array element order under both declarations.
+/// Returns whether two declarations agree in type and rank, and put each array element at the same position in array
+/// element order.
 pub fn is_alike(one: &DataVariable, other: &DataVariable) -> bool {
     let is_bound_alike = |one: Option<i64>, other: Option<i64>| one == other || one.is_none() || other.is_none();
     let types = match (one.data_type, other.data_type) {

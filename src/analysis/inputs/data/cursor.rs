@@ -1,4 +1,4 @@
-//! A sequential reader of a file: a window of bytes, with the line and column of its first byte.
+//! A sequential reader of a file. It buffers a window of bytes and tracks the current line and column.
 //!
 //! Memory does not grow with the file, because consumed bytes are dropped when the window is refilled. Only the
 //! lookahead is retained, or one record for formatted input.
@@ -21,15 +21,16 @@ pub struct DataPosition {
 pub struct Cursor<'r> {
     reader: Box<dyn Read + Send + 'r>,
     window: Vec<u8>,
-    /// The first byte of the window that was not consumed.
+    /// The offset in the buffer of the next byte to consume.
     at: usize,
     is_exhausted: bool,
     line: u32,
-    /// The offset in the window of the first byte of the current line. It is negative if that byte has been dropped.
+    /// The offset in the buffer of the first byte of the current line. The offset is negative if that byte has been
+    /// dropped.
     line_start: isize,
-    /// The offset in the window of the first byte of the previous line, if it is known.
+    /// The offset in the buffer of the first byte of the previous line, if known.
     line_before: Option<isize>,
-    /// Whether the previous line stays in the window.
+    /// Whether the previous line stays in the buffer, so that BACKSPACE can return to it.
     keeps_lines: bool,
     /// The I/O error that stopped the reading, if any.
     failure: Option<std::io::Error>,
@@ -61,8 +62,8 @@ impl<'r> Cursor<'r> {
         self.keeps_lines
     }
 
-    /// Moves to the start of the previous line, or of the last line if that line has no line end. Returns false if the
-    /// position is unknown.
+    /// Moves to the start of the previous line. At the end of a file whose last line is unterminated, moves to the
+    /// start of that last line. Returns false if the new position is unknown.
     pub fn back(&mut self) -> bool {
         let is_line_begun = self.at as isize != self.line_start;
         let start = match (is_line_begun, self.peek()) {
@@ -193,7 +194,7 @@ impl<'r> Cursor<'r> {
         }
     }
 
-    /// Reads more bytes into the window. Returns false if there are none.
+    /// Reads more bytes into the buffer. Returns false if no bytes remain.
     #[cold]
     fn fill(&mut self) -> bool {
         if self.is_exhausted {

@@ -7,10 +7,10 @@ pub struct FormatSpecification {
     pub items: Vec<FormatItem>,
 }
 
-/// An item of a format, with its repeat count; `None` repeats without limit.
+/// An item of a format, with its repeat count.
 #[derive(Clone, PartialEq, Debug)]
 pub struct FormatItem {
-    /// The repeat count.
+    /// The repeat count, or `None` for unlimited repetition.
     pub repeat: Option<u32>,
     /// The edit descriptor.
     pub edit: EditDescriptor,
@@ -222,12 +222,13 @@ impl FormatParser<'_> {
 }
 
 impl FormatSpecification {
-    /// Returns the index at which format reversion restarts: the last outermost group, or else the beginning.
+    /// Returns the index of the item at which format reversion restarts: the last top-level group, or else the first
+    /// item.
     pub fn reversion(&self) -> usize {
         self.items.iter().rposition(|item| matches!(item.edit, EditDescriptor::Group(_))).unwrap_or(0)
     }
 
-    /// Returns whether there is a data edit descriptor in the outermost items from index `from` on.
+    /// Returns whether the top-level items from index `from` onward contain a data edit descriptor.
     pub fn has_data(&self, from: usize) -> bool {
         fn any(items: &[FormatItem]) -> bool {
             items.iter().any(|item| match &item.edit {

@@ -12,21 +12,21 @@ use crate::analysis::inputs::expression::{DataType, Value, trimmed};
 #[derive(Clone, PartialEq, Debug)]
 pub struct FormatSteps {
     steps: Vec<FormatAction>,
-    /// The step at which format reversion restarts, or `None` if reversion would reach no data edit descriptor.
+    /// The step at which format reversion restarts, or `None` if no data edit descriptor follows that step.
     again: Option<usize>,
 }
 
 #[derive(Clone, PartialEq, Debug)]
 enum FormatAction {
     Edit(EditDescriptor),
-    /// Begins a group with this repeat count.
+    /// Begins a parenthesised group with this repeat count.
     Open(u32),
-    /// Ends the group that begins at this step.
+    /// Ends a parenthesised group. Holds the index of the step that begins the group.
     Close(usize),
 }
 
 impl FormatSteps {
-    /// Flattens a format.
+    /// Converts a parsed format to a flat sequence of steps.
     pub fn new(format: &FormatSpecification) -> Self {
         let mut steps = Vec::new();
         let mut again = 0;
@@ -59,9 +59,9 @@ fn push(steps: &mut Vec<FormatAction>, item: &FormatItem) {
 #[derive(Debug)]
 pub struct FormattedReader {
     record: Vec<u8>,
-    /// The position of the record's first character, or `None` before it is read.
+    /// The position of the record's first character, or `None` if the record has not been read yet.
     start: Option<DataPosition>,
-    /// Whether the record is the file's last and is unterminated.
+    /// Whether the record is the last in the file and has no line terminator.
     is_open: bool,
     /// Whether anything was read from the current record.
     is_used: bool,
@@ -71,11 +71,11 @@ pub struct FormattedReader {
     /// columns.
     commas: usize,
     step: usize,
-    /// The remaining repetitions of each open group.
+    /// The number of remaining repetitions of each format group that is being executed.
     rounds: Vec<u32>,
     blank_zero: bool,
     decimal_comma: bool,
-    /// Whether an item has been requested.
+    /// Whether the READ has requested at least one input item.
     has_begun: bool,
     scale: i32,
 }
@@ -207,7 +207,7 @@ impl FormattedReader {
         }
     }
 
-    /// Skips a group that has just been opened.
+    /// Skips the parenthesised format group that has just been entered.
     fn skip_group(&mut self, format: &FormatSteps) {
         let open = self.step - 1;
         let is_end = |step: &FormatAction| *step == FormatAction::Close(open);
@@ -333,7 +333,7 @@ impl FormattedReader {
         }
     }
 
-    /// Reads a string. If the field is wider than the variable, its last characters are used.
+    /// Reads a string. If the field is wider than the variable, the last characters of the field are used.
     fn text(&self, text: &[u8], start: usize, length: Option<u32>) -> Scanned {
         let skipped = length.map_or(0, |length| text.len().saturating_sub(length as usize));
         let (cut, kept) = text.split_at(skipped);
@@ -516,7 +516,7 @@ fn column(edit: &EditDescriptor) -> u32 {
     if let EditDescriptor::Tab(column) = edit { *column } else { 1 }
 }
 
-/// Returns the default width of a descriptor.
+/// Returns the field width for an edit descriptor that specifies no width, such as `A`.
 fn default_width(edit: DataEdit, item: DataType) -> usize {
     match (edit.letter, item) {
         (b'a' | b'g', DataType::Character(Some(length))) => length as usize,

@@ -5,10 +5,10 @@ use std::ops::Range;
 use super::cursor::DataPosition;
 use crate::analysis::inputs::expression::Value;
 
-/// One occurrence of a known group in a file.
+/// One occurrence of a declared namelist group in a data file.
 #[derive(Clone, PartialEq, Debug)]
 pub struct GivenGroup {
-    /// The name, in lower case.
+    /// The group's name, in lower case.
     pub name: String,
     /// The position of the `&` that opens the group.
     pub place: DataPosition,
@@ -19,7 +19,7 @@ pub struct GivenGroup {
     pub is_complete: bool,
 }
 
-/// The value for a scalar or for one element of an array.
+/// The value that a namelist file assigns to a scalar or to one array element.
 #[derive(Clone, PartialEq, Debug)]
 pub struct GivenValue {
     /// The lower-case name of the variable with its components, such as `grid%nx`.
@@ -28,7 +28,7 @@ pub struct GivenValue {
     pub number: Option<usize>,
     /// The first and last character that are set, from 1, if the name has a substring range.
     pub substring: Option<(usize, usize)>,
-    /// The value, or `None` if `Value` cannot represent its kind.
+    /// The value, or `None` if `Value` cannot represent its Fortran kind.
     pub value: Option<Value>,
     /// The position of the value's first character.
     pub place: DataPosition,

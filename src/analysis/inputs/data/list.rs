@@ -1,8 +1,8 @@
 //! List-directed input (Fortran 2023, 13.10.3), as gfortran's runtime reads it.
 //!
 //! The standard defines only valid values. The runtime decides where an invalid value ends, at which record the next
-//! READ begins, and what counts as the end of the file. This module reproduces that behaviour, and tests compare the
-//! two on random records.
+//! READ begins, and what counts as the end of the file. This module reproduces that behaviour, and tests compare it
+//! with the runtime on random records.
 
 use super::cursor::{Cursor, DataPosition};
 use super::scanned::{Fault, FaultKind, Field, Loss, Scanned, quoted};
@@ -19,7 +19,7 @@ pub struct ListReader {
     /// Whether the values belong to a namelist, which allows comments and spans records.
     pub(super) in_namelist: bool,
     is_first: bool,
-    /// Whether a slash was seen. The remaining items keep their values.
+    /// Whether a slash has ended the input. The remaining items of the READ keep their values.
     is_complete: bool,
     pub(super) met_line_end: bool,
     met_comma: bool,
@@ -61,7 +61,7 @@ pub(super) enum ReadEnd {
 /// The result of reading part of a value.
 pub(super) type PartResult<T> = Result<T, ReadEnd>;
 
-/// Returns whether a byte, or the end of the file, ends a value.
+/// Returns whether a byte is a value separator. `None`, the end of the file, also counts as a separator.
 pub fn is_separator(byte: Option<u8>) -> bool {
     matches!(byte, None | Some(b' ' | b',' | b'/' | b'\n' | b'\t' | b'\r' | b';'))
 }
@@ -197,7 +197,7 @@ impl ListReader {
         }
     }
 
-    /// Repeats the last value for one more item.
+    /// Returns the last value again for the next item, as a repeat count such as `3*1.0` requires.
     fn repeated(&mut self, item: DataType) -> Scanned {
         self.repeat -= 1;
         let Some((of, field)) = &self.saved else { return Scanned::Null };
@@ -243,7 +243,7 @@ impl ListReader {
         true
     }
 
-    /// Ends a READ that failed at a value as the runtime does, usually by skipping the rest of the line.
+    /// Ends a READ that failed at an invalid value. Like the runtime, this usually skips the rest of the line.
     pub fn abandon(&mut self, cursor: &mut Cursor<'_>) {
         match std::mem::replace(&mut self.unread, Unread::Nothing) {
             Unread::Line => {
@@ -255,7 +255,7 @@ impl ListReader {
         }
     }
 
-    /// Continues after a bad value as if it were valid.
+    /// Skips a bad value, so that reading continues as if the value had been valid.
     pub fn recover(&mut self, cursor: &mut Cursor<'_>) {
         if std::mem::replace(&mut self.unread, Unread::Nothing) == Unread::Nothing {
             return;
@@ -279,7 +279,7 @@ impl ListReader {
         self.met_line_end = matches!(cursor.peek(), None | Some(b'\n'));
     }
 
-    /// Returns whether the line end that was seen has not been consumed yet.
+    /// Returns whether a line end has been seen but not yet consumed.
     fn is_line_end_ahead(&self, cursor: &mut Cursor<'_>) -> bool {
         self.met_comma && cursor.peek() == Some(b'\n')
     }
@@ -378,13 +378,13 @@ impl ListReader {
         Scanned::Bad(Fault { place: self.start, text: quoted(&self.token), kind })
     }
 
-    /// Fails with a malformed value. The next character is the offending one.
+    /// Fails with a malformed value. The next character in the file is the first invalid character.
     pub(super) fn malformed<T>(&mut self, cursor: &mut Cursor<'_>) -> PartResult<T> {
         self.unread = Unread::Line;
         Err(if cursor.peek().is_none() { ReadEnd::End } else { ReadEnd::Bad(FaultKind::Malformed) })
     }
 
-    /// Ends with a null value.
+    /// Ends the reading of an item with a null value, which leaves the variable unchanged.
     pub(super) fn null<T>(&mut self, cursor: &mut Cursor<'_>) -> PartResult<T> {
         if cursor.peek().is_none() {
             return Err(ReadEnd::End);
@@ -397,7 +397,7 @@ impl ListReader {
         Field { value, place: self.start, loss: None }
     }
 
-    /// Appends the next character to the value.
+    /// Consumes the next character and appends it to the text of the current value.
     #[inline]
     pub(super) fn take(&mut self, cursor: &mut Cursor<'_>) -> Option<u8> {
         let byte = cursor.next_byte();
@@ -405,7 +405,7 @@ impl ListReader {
         byte
     }
 
-    /// Appends digits to the value.
+    /// Consumes digits and appends them to the text of the current value.
     #[inline]
     pub(super) fn digits(&mut self, cursor: &mut Cursor<'_>) -> usize {
         let before = self.token.len();
@@ -413,7 +413,7 @@ impl ListReader {
         self.token.len() - before
     }
 
-    /// Returns whether a byte ends a value that is not a real.
+    /// Returns whether a byte ends a value of any type other than real.
     pub(super) fn ends_word(&self, byte: Option<u8>) -> bool {
         is_separator(byte) || (self.in_namelist && byte == Some(b'!'))
     }

@@ -100,7 +100,7 @@ impl ListReader {
         Ok(Field { value: number::real_value(value, kind), place: self.start, loss })
     }
 
-    /// Reads a sign, followed by a number, an infinity or a NaN.
+    /// Reads an optional sign, followed by a number, an infinity or a NaN.
     fn real_text(&mut self, cursor: &mut Cursor<'_>, from: usize) -> PartResult<()> {
         if matches!(cursor.peek(), Some(b'+' | b'-')) {
             self.take(cursor);
@@ -290,7 +290,7 @@ impl ListReader {
         Ok(Field { value, place: self.start, loss: first.or(second) })
     }
 
-    /// Reads one part of a complex value, with the blanks and line ends around it.
+    /// Reads the real or imaginary part of a complex value, with the blanks and line ends around it.
     fn part(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> PartResult<(Option<f64>, Option<Loss>)> {
         self.skip_blanks_and_lines(cursor);
         let from = self.token.len();

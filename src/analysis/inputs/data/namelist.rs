@@ -10,7 +10,7 @@ use crate::analysis::inputs::expression::DataType;
 /// The variable, array element or substring to which a namelist value is assigned.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct NamelistElement {
-    /// The index of the variable.
+    /// The index of the variable in the namelist group.
     pub variable: usize,
     /// The index of the element in array element order, if it is known.
     pub number: Option<usize>,
@@ -23,8 +23,8 @@ pub struct NamelistElement {
 pub enum NamelistEvent {
     /// The value for an element of a variable.
     Value(NamelistElement, Scanned),
-    /// An invalid value for a variable that the runtime skips without an error, because a name or the end of the group
-    /// follows it. A null value is reported next.
+    /// An invalid value that the runtime skips without an error, because a name or the end of the group follows the
+    /// value. The next event is a null value.
     Ignored(usize, Fault),
     /// A name that is not in the group.
     UnknownName(DataPosition, String),
@@ -32,11 +32,11 @@ pub enum NamelistEvent {
     Subscript(usize, DataPosition, String),
     /// More values than a variable has elements.
     TooMany(usize, DataPosition, String),
-    /// Something that is neither a name nor a value.
+    /// Text that is neither a name nor a value.
     Malformed(DataPosition, String),
 }
 
-/// How reading a group ended.
+/// The way in which the reading of a namelist group ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum GroupEnd {
     /// The group was read to its end.
@@ -61,7 +61,7 @@ pub enum Fails {
 pub struct GroupRead {
     /// How the group ended.
     pub end: GroupEnd,
-    /// The condition that the runtime raises at the first fault, if any.
+    /// The I/O condition (error or end of file) that the runtime raises at the first fault, if any.
     pub fails: Option<Fails>,
 }
 
@@ -88,7 +88,7 @@ pub fn read_group(
     GroupRead { end: if is_complete { GroupEnd::Complete } else { GroupEnd::Open }, fails }
 }
 
-/// Finds the start of a group and moves past its name.
+/// Finds the start of a namelist group and moves past the group's name.
 fn find_group(cursor: &mut Cursor<'_>, group: &str) -> bool {
     while let Some(byte) = cursor.next_byte() {
         match byte {
@@ -116,13 +116,13 @@ struct GroupReader<'g, 'r> {
     list: ListReader,
     variables: &'g [NamelistVariable],
     meet: &'g mut dyn FnMut(NamelistEvent),
-    /// The input that precedes the next word.
+    /// The kind of input that precedes the next word.
     behind: Behind,
-    /// The condition that the runtime raises at the first fault.
+    /// The I/O condition (error or end of file) that the runtime raises at the first fault, if any.
     fails: Option<Fails>,
 }
 
-/// The input that precedes a word.
+/// The kind of input that precedes a word in a namelist group.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Behind {
     Nothing,
@@ -206,7 +206,7 @@ impl GroupReader<'_, '_> {
         quoted(&text)
     }
 
-    /// Reads a name and its values. Returns false if the file ends first.
+    /// Reads a variable name and the values assigned to it. Returns false if the file ends first.
     fn object(&mut self) -> bool {
         let ahead = name_ahead(self.cursor, 0);
         let is_name = ahead.as_ref().is_some_and(|ahead| {
@@ -245,7 +245,7 @@ impl GroupReader<'_, '_> {
         true
     }
 
-    /// Reports a faulty name and moves past its `=`.
+    /// Reports an invalid variable name and moves past the `=` that follows it.
     fn faulty(&mut self, fault: NameFault, place: DataPosition, word: String) {
         self.emit(match fault {
             NameFault::Unknown(path) => {
@@ -276,7 +276,7 @@ impl GroupReader<'_, '_> {
         self.behind = Behind::Fault;
     }
 
-    /// Skips a value for which the variable has no element left. Only the first such value is reported.
+    /// Skips a surplus value, for which the variable has no element left. Only the first surplus value is reported.
     fn surplus(&mut self, first: usize) {
         self.note_fault();
         self.cursor.skip(first);
@@ -318,7 +318,7 @@ impl GroupReader<'_, '_> {
         }
     }
 
-    /// Reads values for the elements that a name denotes. `has_more` says whether further elements may follow these.
+    /// Reads values for the array elements that a name denotes. `has_more` is true if further elements may follow.
     fn fill(&mut self, targets: &NameMeaning, has_more: bool) {
         for (at, run) in targets.runs.iter().enumerate() {
             let is_last = at + 1 == targets.runs.len() && !has_more;
@@ -427,7 +427,7 @@ impl GroupReader<'_, '_> {
         }
     }
 
-    /// Returns the offset at which the separators end.
+    /// Looks ahead, and returns the offset of the first byte after the next value separators.
     fn separators_ahead(&mut self) -> usize {
         let mut offset = self.blanks_ahead(0);
         let mut has_comma = false;
@@ -461,7 +461,7 @@ impl GroupReader<'_, '_> {
         offset
     }
 
-    /// Returns the offset at which blanks, line ends and comments end.
+    /// Looks ahead from `offset`, and returns the offset of the first byte after any blanks, line ends and comments.
     fn lines_ahead(&mut self, mut offset: usize) -> usize {
         loop {
             offset = self.blanks_ahead(offset);
@@ -473,7 +473,7 @@ impl GroupReader<'_, '_> {
         }
     }
 
-    /// Returns the offset at which the blanks from `offset` end.
+    /// Looks ahead from `offset`, and returns the offset of the first byte that is not a blank.
     fn blanks_ahead(&mut self, mut offset: usize) -> usize {
         while matches!(self.cursor.ahead(offset), Some(b' ' | b'\t' | b'\r')) {
             offset += 1;
@@ -481,7 +481,7 @@ impl GroupReader<'_, '_> {
         offset
     }
 
-    /// Returns the offset of the next line.
+    /// Looks ahead from `offset`, and returns the offset at which the next line starts.
     fn line_ahead(&mut self, mut offset: usize) -> usize {
         while let Some(byte) = self.cursor.ahead(offset) {
             offset += 1;
@@ -539,7 +539,8 @@ impl GroupReader<'_, '_> {
         self.is_assigned(0) || (!may_be_value && name_ahead(self.cursor, 0).is_some_and(is_known))
     }
 
-    /// Returns whether a real is expected but the next word is not an infinity or NaN.
+    /// Returns whether a real is expected but the input continues with letters other than `inf`, `infinity` or `nan`.
+    /// Such letters must be a variable name.
     fn is_word_of_a_name(&mut self, of: DataType) -> bool {
         let letters = self.letters_ahead();
         let is_number = matches!(letters.as_str(), "" | "inf" | "infinity" | "nan");

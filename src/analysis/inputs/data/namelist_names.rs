@@ -1,25 +1,25 @@
-//! Resolves a name in a namelist, with its components and subscripts, to elements in the order in which gfortran's
-//! runtime assigns them.
+//! Resolves a name in a namelist file, such as `s(2)%v`, to the elements that it denotes. The elements are in the order
+//! in which gfortran's runtime assigns them.
 
 use super::cursor::{Cursor, DataPosition};
 use super::list::is_separator;
 use crate::analysis::inputs::expression::DataType;
 
-/// The maximum number of elements that a name denotes.
+/// The maximum number of array elements that one name in a namelist file may denote.
 const MAX_ELEMENTS: usize = 1 << 22;
 /// The maximum number of bytes of lookahead for a name.
 const MAX_NAME_LENGTH: usize = 200;
 /// The maximum number of digits in a subscript.
 const MAX_DIGITS: usize = 18;
 
-/// A variable of a group: a scalar or an array of an intrinsic type.
+/// A variable of a namelist group: a scalar or an array of an intrinsic type.
 #[derive(Clone, PartialEq, Debug)]
 pub struct NamelistVariable {
     /// The variable's name, with components: `grid%spacing`.
     pub name: String,
     /// The variable's type.
     pub data_type: DataType,
-    /// The bounds of all the variable's dimensions; `None` where they are not known.
+    /// The lower and upper bound of each dimension, or `None` for a dimension whose bounds are unknown.
     pub bounds: Vec<Option<(i64, i64)>>,
     /// The number of dimensions that belong to each part of the name: `[1, 1]` for `s(2)%v(3)`.
     pub dimensions: Vec<usize>,
@@ -36,7 +36,7 @@ pub(super) struct Triplet {
     is_open: bool,
 }
 
-/// The indices of a dimension: the first, the last, and the step.
+/// The indices that a subscript selects in one dimension: the first, the last, and the step.
 #[derive(Clone, Copy, Debug)]
 struct Indices {
     start: i64,
@@ -44,28 +44,29 @@ struct Indices {
     step: i64,
 }
 
-/// Consecutive elements of a variable. A repeat count does not extend beyond them.
+/// Consecutive elements of one variable. A repeat count such as `3*` cannot extend past the last of these elements.
 #[derive(Clone, Debug)]
 pub(super) struct ElementRun {
-    /// The index of the variable.
+    /// The index of the variable in the namelist group.
     pub variable: usize,
     /// The elements' indices in array element order. An index is `None` if the bounds are unknown, and the whole list
     /// is `None` if the number of elements is unknown too.
     pub elements: Option<Vec<Option<usize>>>,
 }
 
-/// The elements that a name denotes.
+/// The elements that a name in a namelist file denotes, such as `a(2:4)` or `grid`.
 #[derive(Clone, Debug, Default)]
 pub(super) struct NameMeaning {
-    /// The runs of elements, in the order in which they receive values.
+    /// The sequences of consecutive elements, in the order in which they receive values.
     pub runs: Vec<ElementRun>,
     /// The substring range of each element, if any: its first and last character, from 1.
     pub substring: Option<(usize, usize)>,
-    /// Whether the runs describe one element of an array of structures whose size is unknown, so that they may repeat.
+    /// Whether `runs` describes one element of an array of structures whose size is unknown. The runs may then repeat
+    /// any number of times.
     pub is_endless: bool,
 }
 
-/// A fault in a name.
+/// A fault in a variable name in a namelist file.
 #[derive(Clone, PartialEq, Debug)]
 pub(super) enum NameFault {
     /// The name is not in the group.
@@ -88,8 +89,8 @@ pub(super) struct NameAhead {
     pub end: usize,
 }
 
-/// Peeks at the name that begins `from` bytes ahead, skipping separators in it as the runtime does. Returns `None` if
-/// the file ends inside the name.
+/// Peeks at the name that begins `from` bytes ahead. Like the runtime, this skips separators inside the name. Returns
+/// `None` if the file ends inside the name.
 pub(super) fn name_ahead(cursor: &mut Cursor<'_>, from: usize) -> Option<NameAhead> {
     let mut ahead = NameAhead { text: String::new(), first: from, end: from };
     loop {
@@ -161,11 +162,11 @@ pub(super) fn read_name(cursor: &mut Cursor<'_>, variables: &[NamelistVariable])
 
 /// A variable, or a structure whose components are variables.
 struct NamelistNode {
-    /// The index of the first variable that belongs to this node.
+    /// The index of the first namelist variable that belongs to this variable or structure.
     variable: usize,
     is_leaf: bool,
     rank: usize,
-    /// The index of this node's first dimension among the dimensions of that variable.
+    /// The index of this node's first dimension among all dimensions of the namelist variable `variable`.
     dimension: usize,
 }
 
@@ -284,7 +285,7 @@ impl Triplet {
     ///
     /// # Errors
     ///
-    /// When an index is out of bounds. The error has its text and position.
+    /// When an index is out of bounds. The error holds the text and position of that index.
     fn check(&self, (lowest, highest): (i64, i64)) -> Result<(), (String, Option<DataPosition>)> {
         for (value, place) in [self.start, self.end].into_iter().flatten() {
             if !(lowest..=highest).contains(&value) {
@@ -296,8 +297,8 @@ impl Triplet {
         if is_wrong { Err((format!("{start}:{end}:{step}"), self.start.map(|it| it.1))) } else { Ok(()) }
     }
 
-    /// Returns the indices that the triplet denotes. With `is_expanded`, further values after a single element go to
-    /// the following elements.
+    /// Returns the indices that the triplet denotes. With `is_expanded`, a single index extends to the following
+    /// elements, so that `a(2) = 1, 2` sets `a(2)` and `a(3)`.
     fn indices(&self, (lowest, highest): (i64, i64), is_expanded: bool) -> Indices {
         let start = self.start.map_or(lowest, |it| it.0);
         let end = match self.end {
@@ -334,8 +335,8 @@ fn substring(cursor: &mut Cursor<'_>, variable: usize, length: u32) -> Result<(u
     }
 }
 
-/// Adds the elements of all variables that a path with subscripts denotes. Structures come one after the other, each
-/// with its components in order, and the first subscript varies fastest.
+/// Adds to `targets` the elements that a name with subscripts denotes. The elements of an array of structures are
+/// listed one after the other, each with its components in order. The first subscript varies fastest.
 fn expand(variables: &[NamelistVariable], path: &str, given: &[Option<Vec<Triplet>>], targets: &mut NameMeaning) {
     let mut room = MAX_ELEMENTS;
     let mut expansion = NameExpansion { variables, path, given, targets, room: &mut room };
@@ -352,7 +353,7 @@ struct NameExpansion<'e> {
 }
 
 impl NameExpansion<'_> {
-    /// Adds the elements of a node. `indices` are the subscripts of the enclosing structures.
+    /// Adds the elements of one variable or structure. `indices` are the subscripts of the enclosing structures.
     fn node(&mut self, name: &str, depth: usize, indices: &mut Vec<i64>) {
         let Some(node) = NamelistNode::from_variables(self.variables, name, depth) else { return };
         let of = &self.variables[node.variable];
@@ -406,7 +407,8 @@ impl NameExpansion<'_> {
     }
 }
 
-/// Returns all tuples of indices, the first varying fastest, up to the limit `room`.
+/// Returns all combinations of the indices in `ranges`, with the first index varying fastest. `room` limits their
+/// number.
 fn tuples(ranges: &[Indices], room: &mut usize) -> Vec<Vec<i64>> {
     let mut found = Vec::new();
     let mut tuple: Vec<i64> = ranges.iter().map(|range| range.start).collect();

@@ -1,4 +1,4 @@
-//! The result of reading one item.
+//! The result of reading one input item from a data file.
 
 use super::cursor::DataPosition;
 use crate::analysis::inputs::expression::{DataType, Value};
@@ -16,14 +16,14 @@ pub enum Scanned {
     End,
 }
 
-/// A value and its position.
+/// A value that was read, and its position in the data file.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Field {
-    /// The value, or `None` if `Value` cannot represent its kind.
+    /// The value, or `None` if `Value` cannot represent its Fortran kind.
     pub value: Option<Value>,
     /// The position of the value's first character, or of the first column if the field is blank.
     pub place: DataPosition,
-    /// The information that is lost although the value is valid.
+    /// The information that is lost when the value is stored, if any.
     pub loss: Option<Loss>,
 }
 
@@ -36,7 +36,7 @@ pub enum Loss {
     Infinite,
 }
 
-/// A value that the runtime refuses.
+/// An input value that the Fortran runtime rejects.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Fault {
     /// The position of the value's first character.

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::analysis::inputs::expression::{DataOperator, Value};
 use crate::intrinsics::{IntegerOperation, compare_strings};
 
-/// A value of any rank; elements in array element order.
+/// A scalar or array value. The elements of an array are in array element order.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Data {
     /// A scalar, if it is known.
@@ -16,7 +16,7 @@ pub enum Data {
     Array(Vec<Option<Value>>),
 }
 
-/// Applies a function to each element.
+/// Applies a function to a scalar, or to each element of an array.
 pub fn each(data: Data, function: &impl Fn(&Value) -> Option<Value>) -> Data {
     match data {
         Data::Scalar(value) => Data::Scalar(value.as_ref().and_then(function)),
@@ -24,7 +24,7 @@ pub fn each(data: Data, function: &impl Fn(&Value) -> Option<Value>) -> Data {
     }
 }
 
-/// Applies a function to each pair of elements.
+/// Applies a binary function to two values, element by element for arrays.
 pub fn both(left: Data, right: Data, function: &impl Fn(&Value, &Value) -> Option<Value>) -> Data {
     let pair = |left: &Option<Value>, right: &Option<Value>| function(left.as_ref()?, right.as_ref()?);
     match (left, right) {
@@ -38,7 +38,7 @@ pub fn both(left: Data, right: Data, function: &impl Fn(&Value, &Value) -> Optio
     }
 }
 
-/// Returns the kind of the result of an operation with a real operand.
+/// Returns the Fortran kind of the result of a binary operation that has a real operand.
 fn real_kind(left: &Value, right: &Value) -> u8 {
     let kind = |value: &Value| match value {
         Value::Real(_, kind) | Value::Complex(_, _, kind) => *kind,
@@ -56,7 +56,7 @@ pub fn as_real(value: &Value, kind: u8) -> Option<f64> {
     }
 }
 
-/// Rounds a real result to its kind.
+/// Rounds a real result to the precision of the given kind.
 pub fn rounded(value: f64, kind: u8) -> Value {
     Value::Real(if kind == 4 { f64::from(value as f32) } else { value }, kind)
 }

@@ -18,7 +18,7 @@ pub struct ReadOrigin {
     pub place: DataPosition,
 }
 
-/// The state of a scalar or an element.
+/// The state of a scalar variable or of one array element.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Cell {
     /// The value, if it is known.
@@ -29,11 +29,11 @@ pub struct Cell {
     pub is_broken: bool,
 }
 
-/// The state of a variable.
+/// The stored values of one scalar or array variable.
 #[derive(Clone, Debug)]
 enum Storage {
     Scalar(Cell),
-    /// The elements in array element order, up to the last one that was defined.
+    /// The elements in array element order, up to the last element that was defined.
     Array(Vec<Cell>),
 }
 
@@ -62,7 +62,7 @@ impl Store {
         self.bounds.get(variable.index()).map_or(&[], Vec::as_slice)
     }
 
-    /// Sets the bounds of an array and forgets its elements.
+    /// Sets the bounds of an array and makes its elements unknown.
     pub fn allocate(&mut self, variable: DataVariableId, bounds: Vec<[Option<i64>; 2]>) {
         self.forget(variable);
         if let Some(there) = self.bounds.get_mut(variable.index()).filter(|there| there.len() == bounds.len()) {
@@ -70,7 +70,7 @@ impl Store {
         }
     }
 
-    /// Returns the scalar or array element of a variable whose value was read at `origin`.
+    /// Returns the scalar or array element of `variable` that holds the value read at `origin`.
     pub fn find(&mut self, variable: DataVariableId, origin: ReadOrigin) -> Option<&mut Cell> {
         let cells = match self.storage.get_mut(variable.index())? {
             Storage::Scalar(cell) => std::slice::from_mut(cell),
@@ -103,7 +103,7 @@ impl Store {
         }
     }
 
-    /// Forgets the value of a variable.
+    /// Makes the value of a variable unknown.
     pub fn forget(&mut self, variable: DataVariableId) {
         match self.storage.get_mut(variable.index()) {
             Some(Storage::Scalar(cell)) => *cell = Cell::default(),

@@ -15,23 +15,23 @@ use crate::analysis::inputs::expression::{
 };
 use crate::limits;
 
-/// The maximum number of elements for which a condition is evaluated.
+/// The maximum number of array elements or loop iterations for which a condition is evaluated.
 const MAX_ELEMENTS: i128 = 1 << 22;
 
-/// Evaluates expressions.
+/// Evaluates expressions on the values that have been read from data files.
 #[derive(Clone, Copy, Debug)]
 pub struct DataEvaluator<'c> {
-    /// The variables.
+    /// The declarations of the program's variables.
     pub variables: &'c [DataVariable],
     /// The known values of the variables.
     pub cells: &'c Store,
     /// Whether to use values that have already violated a condition. If false, such values are treated as unknown.
     pub counts_broken: bool,
-    /// The variables of the enclosing quantifiers.
+    /// The current values of the counters of the enclosing `DataExpression::All` conditions.
     pub bound: Option<&'c BoundVariable<'c>>,
 }
 
-/// The value of the variable of a quantifier.
+/// The current value of the counter of a `DataExpression::All` condition.
 #[derive(Clone, Copy, Debug)]
 pub struct BoundVariable<'b> {
     variable: DataVariableId,
@@ -40,7 +40,7 @@ pub struct BoundVariable<'b> {
 }
 
 impl<'c> DataEvaluator<'c> {
-    /// Returns an evaluator with one more bound variable.
+    /// Returns an evaluator that also knows the value of one more quantified counter.
     fn with_bound<'b>(&self, bound: &'b BoundVariable<'b>) -> DataEvaluator<'b>
     where
         'c: 'b,
@@ -53,7 +53,7 @@ impl<'c> DataEvaluator<'c> {
         }
     }
 
-    /// Returns the value of a variable that a quantifier binds.
+    /// Returns the current value of a variable, if it is the counter of an enclosing `DataExpression::All` condition.
     fn bound_value(&self, variable: DataVariableId) -> Option<i64> {
         let mut bound = self.bound;
         while let Some(one) = bound {
@@ -90,7 +90,8 @@ impl<'c> DataEvaluator<'c> {
         }
     }
 
-    /// Returns the values of a quantifier's variable.
+    /// Returns the values that a counter takes from `lower` to `upper` by `step`. Returns `None` if a bound is unknown
+    /// or there are too many values.
     fn range(
         &self,
         lower: &DataExpression,
@@ -104,7 +105,7 @@ impl<'c> DataEvaluator<'c> {
         Some((0..count).map(move |round| lower + round * step))
     }
 
-    /// Evaluates a conjunction (`decides` is false) or a disjunction (true).
+    /// Evaluates the conjunction of `parts` if `decides` is false, and their disjunction if `decides` is true.
     fn connected(&self, parts: &[DataExpression], decides: bool) -> Option<bool> {
         let mut result = Some(!decides);
         for part in parts {
@@ -137,13 +138,13 @@ impl<'c> DataEvaluator<'c> {
         self.variables.get(variable.index())
     }
 
-    /// Returns an element by its index.
+    /// Returns the value of an array element, given its index in array element order.
     fn element(&self, variable: DataVariableId, number: usize) -> Option<Value> {
         let cell = self.cells.element(variable, number)?;
         if cell.is_broken && !self.counts_broken { None } else { cell.value.clone() }
     }
 
-    /// Returns the index of the element with these subscripts, if they are known.
+    /// Returns the index in array element order of the element with the given subscripts, if the subscripts are known.
     pub fn element_of(&self, variable: DataVariableId, subscripts: &[DataExpression]) -> Option<usize> {
         let subscripts: Option<SmallVec<[i128; 4]>> = subscripts.iter().map(|it| self.integer(it)).collect();
         element_number(self.cells.bounds(variable), &subscripts?)
@@ -292,7 +293,8 @@ impl<'c> DataEvaluator<'c> {
         }
     }
 
-    /// Returns the origin of the most recently read value in the first false element of a mask.
+    /// Finds the first false element of a logical array expression, and returns the origin of the most recently read
+    /// value in that element.
     fn element_witness(&self, mask: &DataExpression) -> Option<ReadOrigin> {
         let Data::Array(elements) = self.data(mask) else { return self.last_origin(mask) };
         let broken = elements.iter().position(|it| *it == Some(Value::Logical(false)))?;
@@ -307,7 +309,7 @@ impl<'c> DataEvaluator<'c> {
         self.last_origin(&single)
     }
 
-    /// Returns the subscripts of an element.
+    /// Returns the subscripts of an array element, given its index in array element order.
     fn subscripts(&self, variable: DataVariableId, number: usize) -> Option<Vec<DataExpression>> {
         let mut left = i64::try_from(number).ok()?;
         let mut subscripts = Vec::new();

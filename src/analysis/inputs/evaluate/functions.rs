@@ -1,4 +1,4 @@
-//! Evaluates the intrinsic functions in conditions on data, where their results are exact.
+//! Evaluates intrinsic functions in the conditions on input data. Only results that can be computed exactly are known.
 
 use super::arithmetic::{Data, as_real, both, each, operation, rounded};
 use crate::analysis::inputs::expression::{CONCATENATE, DataOperator, DataType, Value};
@@ -86,8 +86,8 @@ fn count(mask: &Data) -> Option<Value> {
     Some(Value::Integer(count))
 }
 
-/// Returns whether the sum of some reals is the same in any order. This holds if all are multiples of a power of two
-/// that is large enough that no partial sum is rounded.
+/// Returns whether the sum of some reals is the same in any order of addition. This holds if all terms are multiples of
+/// a power of two that is so large that no partial sum is rounded.
 fn is_sum_exact(elements: &[Option<Value>]) -> bool {
     let real = |element: &Option<Value>| match element {
         Some(Value::Real(value, kind)) => Some((value.abs(), *kind)),
@@ -122,7 +122,7 @@ fn reduced(name: &str, of: &Data) -> Option<Value> {
     Some(result)
 }
 
-/// Returns the larger or smaller of two numbers, or `None` if one is a NaN.
+/// Returns the larger or smaller of two numbers, or `None` if either is a NaN.
 fn extreme(one: &Value, other: &Value, is_max: bool) -> Option<Value> {
     let is_nan = |value: &Value| matches!(value, Value::Real(value, _) if value.is_nan());
     if is_nan(one) || is_nan(other) {

@@ -5,7 +5,7 @@ use crate::analysis::inputs::expression::{InternalRead, Value};
 
 /// The value of IOSTAT at the end of a file.
 pub const END_OF_FILE: i64 = -1;
-/// A value of IOSTAT after an error.
+/// The value that IOSTAT is given after an error.
 pub const READ_ERROR: i64 = 5010;
 
 /// Reads items from a string until one fails. Returns the index and the result of the last item that was tried, or

@@ -77,7 +77,7 @@ impl Simplifier<'_> {
         }
     }
 
-    /// Splits an integer expression into a term and a constant offset.
+    /// Splits an integer expression into a term and a constant offset: `n` and 1 for `n + 1`.
     fn split<'e>(&self, of: &'e DataExpression) -> (&'e DataExpression, i128) {
         if let DataExpression::Binary(operator @ (DataOperator::Add | DataOperator::Subtract), left, right) = of
             && let DataExpression::Constant(Value::Integer(constant)) = right.as_ref()
@@ -94,7 +94,8 @@ impl Simplifier<'_> {
         matches!(type_of(of, self.variables), Some(DataType::Integer(_)))
     }
 
-    /// Converts a comparison of an integer with a constant to the ranges that satisfy it.
+    /// Converts a comparison of an integer expression with a constant to the ranges of integers that satisfy the
+    /// comparison.
     fn ranges<'e>(&self, of: &'e DataExpression) -> Option<(&'e DataExpression, Ranges)> {
         let (operator, left, right) = match of {
             DataExpression::Binary(operator, left, right) => (*operator, left, right),
@@ -193,7 +194,8 @@ fn union(ranges: impl Iterator<Item = (i128, i128)>) -> Ranges {
     found
 }
 
-/// Returns a single comparison that tests whether an integer is in the ranges, if there is one.
+/// Returns a single comparison that is true exactly if `term` lies in `ranges`, or `None` if there is no such
+/// comparison.
 fn comparison(term: &DataExpression, ranges: &[(i128, i128)]) -> Option<DataExpression> {
     let (operator, value) = match ranges {
         [(LEAST, to)] => (DataOperator::LessEqual, *to),

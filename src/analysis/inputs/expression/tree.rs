@@ -88,7 +88,8 @@ pub enum DataExpression {
     Unknown,
 }
 
-/// The name of the function for `//`. Its arguments are the left operand, that operand's length, and the right operand.
+/// The name of the pseudo-function that represents `//`. The arguments are the left operand, that operand's length, and
+/// the right operand.
 pub const CONCATENATE: &str = "concatenate";
 
 /// A READ of scalars from a string.
@@ -264,7 +265,8 @@ impl DataExpression {
         }
     }
 
-    /// Builds the negation. It is pushed through connectives, and into comparisons that cannot involve a NaN.
+    /// Builds the negation of the condition. The negation is pushed through `.and.` and `.or.`, and into comparisons
+    /// that cannot involve a NaN.
     #[allow(clippy::should_implement_trait, reason = "it is a condition's negation, not the operator `!`")]
     pub fn not(self) -> Self {
         match self {
@@ -348,7 +350,8 @@ impl DataExpression {
         }
     }
 
-    /// Returns the variable that this node itself names.
+    /// Returns the variable at the root of the expression, ignoring subexpressions: `a` for `a(i)`, and `None` for
+    /// `a + 1`.
     fn own_variable(&self) -> Option<DataVariableId> {
         match self {
             DataExpression::Variable(variable)
@@ -359,7 +362,7 @@ impl DataExpression {
         }
     }
 
-    /// Calls `each` with every variable, in order.
+    /// Calls `each` with every variable that occurs in the expression, in order.
     pub fn variables(&self, each: &mut dyn FnMut(DataVariableId)) {
         if let Some(variable) = self.own_variable() {
             each(variable);
@@ -367,7 +370,7 @@ impl DataExpression {
         self.each_part(&mut |part| part.variables(each));
     }
 
-    /// Returns whether any of its nodes satisfies a predicate.
+    /// Returns whether the expression or any subexpression satisfies `test`.
     fn any_node(&self, test: &dyn Fn(&DataExpression) -> bool) -> bool {
         let mut found = test(self);
         if !found {
@@ -376,7 +379,7 @@ impl DataExpression {
         found
     }
 
-    /// Returns whether the expression mentions one of the variables.
+    /// Returns whether the expression mentions a variable for which `is_one` returns true.
     pub fn mentions(&self, is_one: &dyn Fn(DataVariableId) -> bool) -> bool {
         self.any_node(&|node| node.own_variable().is_some_and(is_one))
     }
@@ -393,7 +396,8 @@ impl DataExpression {
         size
     }
 
-    /// Rewrites the expression. `replace` returns the replacement for a node, or `None` to descend into its parts.
+    /// Rewrites the expression. `replace` returns the replacement for a node, or `None` to descend into the node's
+    /// operands.
     pub fn replaced(&self, replace: &impl Fn(&DataExpression) -> Option<DataExpression>) -> DataExpression {
         if let Some(other) = replace(self) {
             return other;
@@ -446,7 +450,7 @@ impl DataExpression {
         })
     }
 
-    /// Replaces the given variables by unknown values.
+    /// Replaces each variable for which `is_one` returns true by an unknown value.
     pub fn without(&self, is_one: &impl Fn(DataVariableId) -> bool) -> DataExpression {
         self.replaced(&|part| match part {
             DataExpression::Variable(it) | DataExpression::Element(it, _) | DataExpression::Section(it, _)
@@ -459,7 +463,7 @@ impl DataExpression {
     }
 }
 
-/// Folds a sum, difference or comparison of integers within the default integer range.
+/// Evaluates a sum, difference or comparison of two integer constants, if they are within the default integer range.
 fn of_integers(operator: DataOperator, one: i128, other: i128) -> Option<Value> {
     let number = |value: i128| i32::try_from(value).ok().map(|value| Value::Integer(value.into()));
     match operator {

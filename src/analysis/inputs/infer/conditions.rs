@@ -1,9 +1,9 @@
 //! Computes the conditions that must hold after each READ for the program not to fail. They are weakest preconditions,
 //! propagated backward over the program's graph until they reach a READ.
 //!
-//! Each failure point is analysed separately, assuming that the others pass. So the second of two consecutive tests
-//! does not mention the first. A condition moves above a READ only if the READ assigns none of its variables and an
-//! error in the READ stops the program.
+//! Each failure point is analysed separately, assuming that the program does not fail at the other points. So the
+//! second of two consecutive tests does not mention the first. A condition moves above a READ only if the READ assigns
+//! none of the condition's variables and an error in the READ stops the program.
 //!
 //! A condition is propagated only a fixed number of times around a loop that contains READs. This limit can only weaken
 //! the condition, so a reported violation is always real. A loop without READs yields a condition for all values of its
@@ -27,7 +27,7 @@ use crate::limits;
 
 /// The maximum number of passes that propagate conditions around loops.
 const PASSES: usize = 3;
-/// The maximum number of nodes in a condition. Larger ones are dropped.
+/// The maximum number of nodes in a condition. Larger conditions are dropped.
 const MAX_SIZE: usize = 200;
 
 /// A condition that must hold after a READ, and the failure that occurs otherwise.
@@ -42,24 +42,24 @@ pub struct DataCondition {
     pub is_approximate: bool,
 }
 
-/// The conditions after each READ.
+/// The conditions that must hold after each READ.
 pub type Needs = FxHashMap<CodeNodeId, Vec<DataCondition>>;
 
-/// A program with the control-flow information that is needed to compute its conditions.
+/// An inlined program, with the control-flow information that is needed to compute the conditions on its input.
 pub struct Flow<'p> {
-    /// The program.
+    /// The inlined program.
     pub program: &'p InlinedProgram,
     /// The reachable nodes, in topological order apart from loops.
     pub order: Vec<CodeNodeId>,
     /// The position of each node in `order`.
     pub position: Vec<usize>,
-    /// The nodes from which every path leads to a failure without a READ.
+    /// For each node, whether every path from the node leads to a failure without passing a READ.
     pub is_dead: Vec<bool>,
-    /// The nodes after which nothing is read.
+    /// For each node, whether no input is read after the node.
     pub is_end: Vec<bool>,
     /// The predecessors of each node.
     pub predecessors: Vec<Vec<CodeNodeId>>,
-    /// The DO loops by their heads.
+    /// The DO loops, keyed by their head nodes.
     loops: FxHashMap<CodeNodeId, Rounds>,
 }
 
@@ -130,8 +130,8 @@ impl<'p> Flow<'p> {
         found
     }
 
-    /// Returns the nodes whose conditions depend on the condition of `node`: its predecessors and, for a predecessor
-    /// that is a loop head, the ends of the loop's body.
+    /// Returns the nodes whose preconditions depend on the precondition of `node`. These are the predecessors of `node`
+    /// and, for a predecessor that is a loop head, the last nodes of the loop's body.
     fn depending(&self, node: CodeNodeId) -> impl Iterator<Item = CodeNodeId> {
         self.predecessors[node].iter().flat_map(|&before| self.ends_of_rounds(before).chain([before]))
     }
@@ -160,7 +160,7 @@ impl<'p> Flow<'p> {
         self.loops.get(&head).is_some_and(|rounds| rounds.reads)
     }
 
-    /// Returns the variables that nodes may change.
+    /// Returns the variables that the given nodes may change.
     pub fn changed(&self, nodes: &FxHashSet<CodeNodeId>) -> FxHashSet<DataVariableId> {
         nodes.iter().flat_map(|&node| changed_variables(&self.program.nodes[node].kind)).collect()
     }
@@ -175,7 +175,8 @@ impl<'p> Flow<'p> {
         })
     }
 
-    /// Returns the failure sites with their nodes. A line with several messages counts as several sites.
+    /// Returns each source line at which the program may fail, with the failing nodes on that line. A line with several
+    /// messages is listed once for each message.
     fn failures(&self) -> Vec<(CodeLine, Vec<CodeNodeId>)> {
         let mut found: Vec<(CodeLine, Vec<CodeNodeId>)> = Vec::new();
         let mut known: FxHashMap<(CodeLine, &str), usize> = FxHashMap::default();
@@ -204,7 +205,8 @@ impl<'p> Flow<'p> {
         found
     }
 
-    /// Returns the conditions after all READs. With `approximate`, partly unknown conditions are included.
+    /// Returns the conditions that must hold after each READ. With `approximate`, partly unknown conditions are
+    /// included.
     pub fn needs(&self, approximate: bool) -> Needs {
         let mut needs = Needs::default();
         let behind_reads = self.behind_reads();
@@ -243,11 +245,11 @@ impl<'p> Flow<'p> {
 struct FailurePropagation<'f, 'p> {
     flow: &'f Flow<'p>,
     targets: &'f [CodeNodeId],
-    /// The conditions before nodes. Most nodes have none.
+    /// The condition that must hold before each node. Most nodes have no entry.
     conditions: FxHashMap<CodeNodeId, Rc<DataExpression>>,
     /// The conditions that are attached to READs.
     kept: BTreeMap<CodeNodeId, Vec<DataExpression>>,
-    /// The trivial condition, shared by all nodes that are not visited.
+    /// The condition `.true.`, shared by all nodes that are not visited.
     nothing: Rc<DataExpression>,
 }
 
@@ -282,7 +284,7 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         backward.kept
     }
 
-    /// Recomputes the condition before a node, and returns whether it changed.
+    /// Recomputes the condition that must hold before a node, and returns whether that condition changed.
     fn update(&mut self, node: CodeNodeId, approximate: bool) -> bool {
         let mut condition = self.before(node);
         let is_new = Rc::strong_count(&condition) == 1;
@@ -294,12 +296,13 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         has_changed
     }
 
-    /// Returns the current condition before a node.
+    /// Returns the condition that must hold before a node, as computed so far.
     fn condition_before(&self, node: CodeNodeId) -> Rc<DataExpression> {
         Rc::clone(self.conditions.get(&node).unwrap_or(&self.nothing))
     }
 
-    /// Returns the condition before a node, with the given variables made unknown.
+    /// Returns the condition that must hold before a node. Variables for which `is_one` returns true are replaced by
+    /// unknown values.
     fn without(&self, node: CodeNodeId, is_one: &impl Fn(DataVariableId) -> bool) -> Rc<DataExpression> {
         let condition = self.condition_before(node);
         if condition.mentions(is_one) { Rc::new(condition.without(is_one)) } else { condition }
@@ -385,7 +388,7 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         Rc::new(first.and(second))
     }
 
-    /// Returns the condition before a loop.
+    /// Returns the condition that must hold before a DO loop.
     fn loop_of(&self, head: CodeNodeId, of: &DoLoop) -> DataExpression {
         let is_own = |it: DataVariableId| it == of.variable;
         if of.lower.mentions(&is_own) || of.upper.mentions(&is_own) {
@@ -440,8 +443,9 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         guarded(|| runs().not(), &body).and(guarded(runs, &after))
     }
 
-    /// Returns the condition before a READ: the conjuncts whose variables the READ does not define. The other conjuncts
-    /// are attached to the READ, as are all conjuncts if the program handles a failure of the READ.
+    /// Returns the condition that must hold before a READ: the conjuncts whose variables the READ does not define. The
+    /// other conjuncts are attached to the READ. If the program handles a failure of the READ, all conjuncts are
+    /// attached.
     fn read(&mut self, node: CodeNodeId, read: &ReadStatement) -> DataExpression {
         self.kept.remove(&node);
         let defined = defined_variables(read);
@@ -458,7 +462,7 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
     }
 }
 
-/// Returns whether a condition holds for all values, as when it tests a default value.
+/// Returns whether a condition is true whatever the input is, for example because it tests only a default value.
 fn always_holds(condition: &DataExpression) -> bool {
     DataEvaluator { variables: &[], cells: &Store::new(&[]), counts_broken: true, bound: None }
         .truth(&condition.without(&|_| true))
@@ -487,7 +491,8 @@ fn guarded(guard: impl FnOnce() -> DataExpression, condition: &DataExpression) -
     parts.fold(DataExpression::logical(true), |all, part| all.and(guard.clone().or(part)))
 }
 
-/// Quantifies a condition over the values of a loop variable, conjunct by conjunct.
+/// Builds the condition that `condition` holds for every value of a loop variable. Each conjunct is quantified
+/// separately.
 fn every(of: &DoLoop, step: i64, condition: DataExpression) -> DataExpression {
     let parts = condition.conjuncts().into_iter();
     parts.fold(DataExpression::logical(true), |all, condition| {

@@ -14,20 +14,20 @@ use crate::analysis::inputs::inline::InlinedProgram;
 pub enum IoUnit {
     /// A unit with a known number.
     Number(i128),
-    /// A unit whose number is unknown, identified by the node that assigned it (for example by NEWUNIT) and the
-    /// variable.
+    /// A unit whose number is unknown, such as a unit from NEWUNIT. It is identified by the node that assigned the
+    /// number and the variable that received it.
     Given(CodeNodeId, DataVariableId),
 }
 
 impl IoUnit {
-    /// Unit 5, which is the same as `*` even after an OPEN connects it to another file.
+    /// Unit 5, which is the same unit as `*` even after an OPEN connects it to another file.
     pub const STANDARD_INPUT: IoUnit = IoUnit::Number(5);
 }
 
 /// The origin of a unit's connection.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum ConnectionSource {
-    /// No OPEN so far.
+    /// The unit has not been opened yet.
     Never,
     Open(CodeNodeId),
     /// The unit was closed.
@@ -68,7 +68,7 @@ struct Opened {
     has_changed: bool,
 }
 
-/// The connections of all units.
+/// The OPEN statements that may have connected each I/O unit, at one point of the program.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Connections {
     units: Rc<BTreeMap<IoUnit, Rc<BTreeSet<ConnectionSource>>>>,
@@ -85,14 +85,14 @@ impl Connections {
         Rc::make_mut(&mut self.units).insert(unit, Rc::new([source].into()));
     }
 
-    /// Resets a unit to never connected.
+    /// Marks an I/O unit as never opened.
     pub fn forget(&mut self, unit: IoUnit) {
         if self.units.contains_key(&unit) {
             Rc::make_mut(&mut self.units).remove(&unit);
         }
     }
 
-    /// Connects a unit by an OPEN. `is_constant` says whether its FILE= is a constant.
+    /// Records that the OPEN at `node` connects a unit. `is_constant` is true if the statement's `FILE=` is a constant.
     pub fn open(&mut self, unit: IoUnit, node: CodeNodeId, is_constant: bool, names: &FileNames) {
         self.connect(unit, ConnectionSource::Open(node));
         let Some(&name) = names.by_node.get(&node).filter(|_| !is_constant) else { return };
@@ -121,7 +121,7 @@ impl Connections {
         }
     }
 
-    /// Merges the connections of two paths.
+    /// Merges the unit connections of two control-flow paths.
     pub fn merge(&self, other: &Connections) -> Connections {
         let mut merged = self.clone();
         if self.units != other.units {

@@ -1,7 +1,7 @@
 //! Propagates constants through the graph to find the unit of each READ statement.
 //!
 //! An unknown value, such as a unit from a function or from NEWUNIT, is identified by the statement that produced it.
-//! An OPEN and a READ with the same such value refer to the same unit.
+//! An OPEN and a READ that use the same unknown value refer to the same unit.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -24,7 +24,7 @@ pub type ConstantValues = FxHashMap<DataVariableId, Value>;
 /// The maximum number of visits to a node.
 const MAX_VISITS: usize = 60;
 
-/// The state before a node.
+/// The known values and unit connections before a node.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct ConstantState {
     /// The values of scalars.
@@ -70,8 +70,8 @@ impl ConstantState {
         self.connections.change(variable, names);
     }
 
-    /// Records that a node assigns an unknown value to a variable. The value gets a new identity, so that copies of it
-    /// can be recognised.
+    /// Records that a node assigns an unknown value to a variable. The value gets a new identity, so that copies of the
+    /// value can be recognised.
     fn give(&mut self, node: CodeNodeId, variable: DataVariableId, flow: &ConstantFlow<'_>) {
         self.forget(variable, flow.names);
         if !flow.units[variable.index()] || !flow.is_followed(variable) {
@@ -100,9 +100,9 @@ fn common<V: Clone + PartialEq>(
 struct ConstantFlow<'p> {
     program: &'p InlinedProgram,
     names: &'p FileNames,
-    /// The variables that are tracked.
+    /// For each variable, whether its value is tracked.
     interesting: Vec<bool>,
-    /// The tracked variables on which unit numbers depend.
+    /// For each variable, whether a unit number depends on it.
     units: Vec<bool>,
 }
 
@@ -111,7 +111,7 @@ impl ConstantFlow<'_> {
         self.interesting[variable.index()] && !self.program.variables[variable.index()].is_opaque
     }
 
-    /// Returns the state after a node.
+    /// Returns the known values and unit connections after a node.
     fn behind(&self, node: CodeNodeId, mut state: ConstantState) -> ConstantState {
         match &self.program.nodes[node].kind {
             NodeKind::Assign(DataExpression::Variable(target), of, _) => self.assign(node, *target, of, &mut state),
@@ -180,7 +180,7 @@ pub fn value_of_name(program: &InlinedProgram, open: &Open, state: &ConstantStat
     }
 }
 
-/// Computes the state before each node.
+/// Computes the known values and unit connections before each node.
 pub fn states(graph: &Flow<'_>, names: &FileNames) -> Vec<Option<ConstantState>> {
     let Flow { program, order, position: place, .. } = graph;
     let flow = ConstantFlow { program, names, interesting: interesting(graph, true), units: interesting(graph, false) };

@@ -1,7 +1,7 @@
-//! Assigns the READ statements of a plan to files, and finds where a file is reopened.
+//! Assigns the READ statements of a program to input files, and finds where a file is reopened.
 //!
-//! A READ belongs to the OPEN statements that may have connected its unit. Two OPEN statements refer to the same file
-//! of the plan if they share a READ, or have the same unit and FILE= value.
+//! A READ belongs to the OPEN statements that may have connected its unit. Two OPEN statements refer to the same input
+//! file if they share a READ, or have the same unit and FILE= value.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +14,7 @@ use crate::analysis::inputs::code::{CodeNodeId, NodeKind, Open, Positioning};
 use crate::analysis::inputs::inline::InlinedProgram;
 use crate::analysis::inputs::plan::{PlanFile, Step};
 
-/// The files of a plan, and which READ reads which.
+/// The input files of a program, and the file that each READ reads.
 #[derive(Default)]
 pub struct DataFiles {
     pub files: Vec<PlanFile>,
@@ -25,7 +25,7 @@ pub struct DataFiles {
 }
 
 impl DataFiles {
-    /// Finds the files of a program.
+    /// Finds the input files of a program.
     pub fn new(flow: &Flow<'_>, states: &[Option<ConstantState>], names: &FileNames) -> Self {
         let mut search = FileSearch {
             flow,
@@ -51,7 +51,7 @@ impl DataFiles {
         self.is_text.get(file).is_some_and(|it| *it)
     }
 
-    /// Returns the effects of an OPEN or a positioning statement on the input files.
+    /// Returns the plan steps for an OPEN or a positioning statement, which describe its effects on the input files.
     pub fn steps(&self, node: CodeNodeId) -> &[Step] {
         self.steps.get(&node).map_or(&[], Vec::as_slice)
     }
@@ -64,7 +64,7 @@ enum Connection {
     Default(IoUnit),
 }
 
-/// The search for the files of a program.
+/// The state of the search for the input files of a program.
 struct FileSearch<'s, 'p> {
     flow: &'s Flow<'p>,
     states: &'s [Option<ConstantState>],
@@ -72,7 +72,7 @@ struct FileSearch<'s, 'p> {
     connections: Vec<Connection>,
     /// A union-find structure that groups the connections which refer to the same file.
     joined: Vec<usize>,
-    /// A union-find structure that joins only OPENs with the same name.
+    /// A union-find structure that joins only OPENs with the same file name.
     same_name: Vec<usize>,
     /// The READs, each with a connection that it uses.
     reads: Vec<(CodeNodeId, usize)>,
@@ -96,7 +96,8 @@ impl FileSearch<'_, '_> {
         self.joined.len() - 1
     }
 
-    /// Returns the representative of a connection's file.
+    /// Returns the union-find representative of a connection. Connections to the same file have the same
+    /// representative.
     fn root(&self, mut of: usize) -> usize {
         while self.joined[of] != of {
             of = self.joined[of];
@@ -117,7 +118,7 @@ impl FileSearch<'_, '_> {
         }
     }
 
-    /// Joins the OPENs that one READ may use.
+    /// Records that all OPENs which may have connected the unit of one READ refer to the same file.
     fn join_read(&mut self) {
         let program = self.flow.program;
         for &node in &self.flow.order {
@@ -155,7 +156,7 @@ impl FileSearch<'_, '_> {
         self.flow.order.iter().filter_map(open).collect()
     }
 
-    /// Joins the OPENs of one unit with the same name.
+    /// Records that OPENs with the same unit and the same file name refer to the same file.
     fn join_named(&mut self) {
         let mut known: BTreeMap<(Option<i128>, Option<String>), usize> = BTreeMap::new();
         let program = self.flow.program;
@@ -242,8 +243,8 @@ impl FileSearch<'_, '_> {
         files
     }
 
-    /// Returns the constructor of the plan step that an OPEN causes, if any. `is_one` is whether all OPENs of the file
-    /// use the same file name.
+    /// Returns the `Step` variant that describes the effect of an OPEN on its file, if the OPEN has an effect. `is_one`
+    /// is true if all OPENs of the file use the same file name.
     fn opened(
         &self,
         node: CodeNodeId,

@@ -9,15 +9,16 @@ use rustc_hash::FxHashSet;
 use super::structure::{Common, MergePoint, Structure};
 use crate::analysis::inputs::code::{CodeNodeId, NodeKind, successors};
 
-/// The depth of the short search from a READ that is tried before the whole graph is searched.
+/// The depth limit of a quick search from a READ. The quick search is tried before the whole graph is searched.
 const NEAR: usize = 200;
 
-/// The maximum number of non-reading nodes that are duplicated when both paths after a branch share them.
+/// The maximum number of nodes without READs that are duplicated in the reading plan when both sides of a branch share
+/// them.
 const MAX_REPEATED: usize = 48;
 
 impl Structure<'_, '_> {
-    /// Returns the nodes that both paths after a branch reach before `join`. Returns `None` if there are none, or if
-    /// they are to be duplicated in the plan.
+    /// Returns the nodes that both paths after a branch reach before `join`. Returns `None` if there are no such nodes,
+    /// or if the reading plan will repeat them on both paths.
     pub(super) fn common(&self, node: CodeNodeId, ways: [CodeNodeId; 2], join: Option<CodeNodeId>) -> Option<Common> {
         if ways.iter().any(|&way| Some(way) == join || self.is_terminal[way]) {
             return None;
@@ -67,7 +68,8 @@ impl Structure<'_, '_> {
         found
     }
 
-    /// Skips nodes that do nothing, up to a join or an enclosing loop.
+    /// Returns the first node from `from` onward that has an effect. The search stops early at `join` or at an
+    /// enclosing loop.
     fn through(&self, from: CodeNodeId, join: Option<CodeNodeId>) -> CodeNodeId {
         let mut node = from;
         for _ in 0..self.program.nodes.len() {
@@ -108,7 +110,7 @@ impl Structure<'_, '_> {
         false
     }
 
-    /// Returns the nodes that are reachable from a node in at most `most` steps, including itself.
+    /// Returns `from` and the nodes that are reachable from it in at most `most` steps.
     fn behind(&self, from: CodeNodeId, most: usize) -> FixedBitSet {
         let mut found = FixedBitSet::with_capacity(self.program.nodes.len());
         let mut pending = VecDeque::from([from]);

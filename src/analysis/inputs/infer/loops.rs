@@ -1,5 +1,5 @@
-//! Builds the steps for loops. A loop with READs becomes a repetition. After a loop without READs, the variables that
-//! it changes and the exit that it takes are unknown.
+//! Builds the steps of a reading plan for loops. A loop with READs becomes a `Step::Repeat`. After a loop without
+//! READs, the variables that the loop changes and the exit that it takes are unknown.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -13,7 +13,7 @@ use crate::analysis::inputs::expression::{DataExpression, DataVariableId, Value}
 use crate::analysis::inputs::plan::{Count, Repeat, Step};
 
 impl Structure<'_, '_> {
-    /// Adds the steps of the loop that begins at a node, and returns the next node.
+    /// Adds the plan steps for the loop that begins at `head`, and returns the node after the loop.
     pub(super) fn repetition(&mut self, head: CodeNodeId, steps: &mut Vec<Step>) -> Option<CodeNodeId> {
         let nodes = Rc::clone(&self.loops[&head]);
         let (exits, join) = (self.exits(&nodes), self.join_of_exits(head));
@@ -68,7 +68,7 @@ impl Structure<'_, '_> {
         }
     }
 
-    /// Adds the steps of the loop at `head`, up to the node `after`.
+    /// Adds the plan steps for the loop at `head`, up to the node `after`.
     fn rounds(&mut self, head: CodeNodeId, after: Option<CodeNodeId>, steps: &mut Vec<Step>) {
         let nodes = Rc::clone(&self.loops[&head]);
         if !self.flow.has_reads(&nodes) {
@@ -105,8 +105,8 @@ impl Structure<'_, '_> {
         steps.push(repeat);
     }
 
-    /// Adds the steps that summarise a set of nodes without READs, up to the node `after`. Any exit from the set may be
-    /// taken.
+    /// Adds the plan steps that summarise a set of nodes without READs, up to the node `after`. Any exit from the set
+    /// may be taken.
     pub(super) fn pass_over(&mut self, nodes: &FxHashSet<CodeNodeId>, after: CodeNodeId, steps: &mut Vec<Step>) {
         steps.push(self.forgotten(nodes));
         for exit in self.exits(nodes).into_iter().filter(|&exit| exit != after) {
@@ -114,14 +114,14 @@ impl Structure<'_, '_> {
         }
     }
 
-    /// Returns a step that forgets the variables that the given nodes change.
+    /// Returns a `Step::Forget` for the variables that the given nodes change.
     fn forgotten(&self, nodes: &FxHashSet<CodeNodeId>) -> Step {
         let mut changed: Vec<DataVariableId> = self.flow.changed(nodes).into_iter().collect();
         changed.sort_unstable();
         Step::Forget(changed)
     }
 
-    /// Replaces an expression by its value, if it is constant before a node.
+    /// Replaces an expression by its value, if the expression is constant just before `node`.
     fn known(&self, node: CodeNodeId, of: &DataExpression) -> DataExpression {
         let value = self.states[node].as_ref().and_then(|state| constants::value(self.program, of, &state.values));
         match value {
@@ -131,7 +131,8 @@ impl Structure<'_, '_> {
     }
 }
 
-/// Returns whether steps only change variables and leave at most `around` enclosing repetitions and blocks.
+/// Returns whether plan steps have no effect other than to change variables and to jump out of at most `around`
+/// enclosing loops and blocks.
 fn is_silent(steps: &[Step], around: usize) -> bool {
     steps.iter().all(|step| match step {
         Step::Set(..) | Step::Allocate(..) | Step::Forget(_) => true,

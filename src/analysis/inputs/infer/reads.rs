@@ -1,4 +1,5 @@
-//! Builds READ steps: the file, the items, the conditions that follow, and the program's error handling.
+//! Builds the READ steps of a reading plan: the file, the items, the conditions that must hold afterwards, and the
+//! program's error handling.
 
 use super::structure::Structure;
 use crate::analysis::inputs::code::{
@@ -9,7 +10,7 @@ use crate::analysis::inputs::expression::{DataExpression, text};
 use crate::analysis::inputs::plan::*;
 
 impl Structure<'_, '_> {
-    /// Adds the step of a READ and returns the next node.
+    /// Adds the plan step for a READ and returns the next node.
     pub(super) fn read(&mut self, node: CodeNodeId, read: &ReadStatement, steps: &mut Vec<Step>) -> Option<CodeNodeId> {
         let file = self.files.of_read(node);
         let form = self.form(read, file.is_none_or(|file| self.files.is_text(file)));
@@ -77,7 +78,8 @@ impl Structure<'_, '_> {
         Step::Lost(plan_site(self.program.nodes[node].site))
     }
 
-    /// Handles a READ of a file that is not text. Only the variables that it defines and its successors matter.
+    /// Handles a READ from a file that is not a text file. Only the variables that the READ defines and the READ's
+    /// successors matter.
     fn read_otherwise(&mut self, node: CodeNodeId, read: &ReadStatement, steps: &mut Vec<Step>) -> Option<CodeNodeId> {
         steps.push(Step::Forget(defined_variables(read)));
         if read.end.is_none() && read.error.is_none() {
@@ -104,7 +106,7 @@ impl Structure<'_, '_> {
         if self.may_fail(target, next) { Caught::Perhaps(steps) } else { Caught::Steps(steps) }
     }
 
-    /// Returns the first failure that is reached from a node whose paths all fail.
+    /// Returns the first failure that is reachable from `from`. All paths from that node must fail.
     fn failure(&self, from: CodeNodeId) -> FailurePoint {
         let mut node = from;
         for _ in 0..self.program.nodes.len() {

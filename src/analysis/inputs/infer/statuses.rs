@@ -13,7 +13,8 @@ const MAX_COPIED: usize = 12;
 /// The maximum number of nodes that are visited to see whether all paths fail.
 const MAX_LOOKED_AT: usize = 2_000;
 
-/// Redirects each path after a READ, on which IOSTAT is known, past the branches that this value decides.
+/// Redirects each path after a READ so that it bypasses the branches whose outcome follows from the IOSTAT value on
+/// that path.
 pub fn thread_statuses(program: &mut InlinedProgram) {
     for node in 0..program.nodes.len() {
         let NodeKind::Read(read) = &program.nodes[node].kind else { continue };

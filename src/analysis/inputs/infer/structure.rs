@@ -21,7 +21,7 @@ use crate::analysis::inputs::plan::*;
 use crate::flow::NaturalLoops;
 use crate::limits;
 
-/// The maximum number of steps in a plan.
+/// The maximum number of steps in a reading plan.
 const MAX_STEPS: usize = 50_000;
 
 /// An enclosing loop, or an enclosing block that some paths leave early.
@@ -34,12 +34,13 @@ pub(super) struct Enclosure {
     pub(super) head: Option<CodeNodeId>,
     /// The node to which an exit jumps, if there are exits.
     pub(super) after: Option<CodeNodeId>,
-    /// Whether the enclosure counts as a nesting level in `Step::Exit` and `Step::Cycle`.
+    /// Whether the loop or block counts as a nesting level in `Step::Exit` and `Step::Cycle`.
     pub(super) is_level: bool,
 }
 
 impl Enclosure {
-    /// Returns `join` if that node is inside this enclosure, and otherwise the enclosure's own join node.
+    /// Returns `join` if that node is inside this loop or block, and otherwise the node at which the exits of the loop
+    /// or block join.
     pub(super) fn confined(&self, join: Option<CodeNodeId>) -> CodeNodeId {
         join.filter(|it| self.nodes.contains(it)).unwrap_or(self.join)
     }
@@ -63,7 +64,7 @@ pub(super) enum Common {
     Tangle(FxHashSet<CodeNodeId>),
 }
 
-/// Builds the plan of a program.
+/// Builds the reading plan of a program.
 pub fn plan(name: &str, program: &InlinedProgram, flow: &Flow<'_>, needs: &Needs) -> Plan {
     let names = FileNames::new(program);
     let states = constants::states(flow, &names);
@@ -99,7 +100,7 @@ pub fn plan(name: &str, program: &InlinedProgram, flow: &Flow<'_>, needs: &Needs
     }
 }
 
-/// Sorts the files by their first READ. Files without a known first READ come last.
+/// Sorts the input files of a reading plan by their first READ. Files without a known first READ come last.
 fn in_order(files: Vec<PlanFile>, steps: &mut [Step]) -> Vec<PlanFile> {
     let mut order = Vec::new();
     each_file(steps, &mut |file, is_read| {
@@ -124,7 +125,8 @@ fn each_file(steps: &mut [Step], visit: &mut dyn FnMut(&mut usize, bool)) {
     }
 }
 
-/// Returns the nodes that lead without a READ to the end of the program, a failure or unmodelled code.
+/// Returns, for each node, whether it leads to the end of the program, a failure or unmodelled code without passing a
+/// READ.
 fn terminal(flow: &Flow<'_>) -> Vec<bool> {
     let mut is_terminal: Vec<bool> = flow.is_end.iter().zip(&flow.is_dead).map(|(end, dead)| *end || *dead).collect();
     // Visit successors first.
@@ -187,7 +189,7 @@ pub(super) struct Structure<'s, 'p> {
     pub(super) postdominators: Dominators<CodeNodeId>,
     pub(super) loops: FxHashMap<CodeNodeId, Rc<FxHashSet<CodeNodeId>>>,
     count: usize,
-    /// The nodes whose steps are being built.
+    /// The nodes for which plan steps are currently being built.
     under_way: FxHashSet<CodeNodeId>,
     pub(super) around: Vec<Enclosure>,
     /// The conditions of the enclosing branches.
@@ -227,7 +229,7 @@ impl Structure<'_, '_> {
         None
     }
 
-    /// Builds the steps from one node up to another.
+    /// Builds the plan steps for the nodes from `from` up to `until`.
     pub(super) fn sequence(&mut self, from: CodeNodeId, until: Option<CodeNodeId>) -> Vec<Step> {
         let mut steps = Vec::new();
         let mut node = from;
@@ -264,7 +266,7 @@ impl Structure<'_, '_> {
         }
     }
 
-    /// Adds the step of a node and returns the next node.
+    /// Adds the plan step for a node and returns the next node.
     pub(super) fn step(&mut self, node: CodeNodeId, steps: &mut Vec<Step>) -> Option<CodeNodeId> {
         let program = self.program;
         match &program.nodes[node].kind {
@@ -359,7 +361,7 @@ impl Structure<'_, '_> {
         Some(join)
     }
 
-    /// Adds the steps of the two paths after a branch, up to their join.
+    /// Adds the plan steps for the two sides of a branch, up to the node where they join.
     pub(super) fn ways(
         &mut self,
         condition: &DataExpression,
@@ -427,8 +429,8 @@ fn alternatives(condition: &DataExpression, first: Vec<Step>, other: DataExpress
     Step::Either(branches)
 }
 
-/// Converts steps that consist only of jumps to jumps that are taken only if `condition` holds. Returns `None` for
-/// other steps.
+/// Makes a sequence of `Exit` and `Cycle` steps conditional on `condition`. Returns `None` if `steps` contains any
+/// other kind of step.
 fn jumps_under(steps: &[Step], condition: &DataExpression) -> Option<Vec<Step>> {
     let under = |step: &Step| match step {
         Step::Exit(when, level) => Some(Step::Exit(condition.clone().and(when.clone()), *level)),

@@ -2,7 +2,7 @@
 //!
 //! A large program is too big to inline completely, and most of it does no I/O. Calls are visited in execution order.
 //! Calls that lead to I/O are inlined until the size limit is reached. Other calls are inlined only shortly after a
-//! READ, where its values are likely to be checked.
+//! READ, where the values that were read are likely to be checked.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -33,7 +33,8 @@ pub struct InlinedProgram {
     pub files: Vec<String>,
     /// The variables.
     pub variables: Vec<DataVariable>,
-    /// The graph, without calls. A failure in a procedure that reads nothing has the location of the call.
+    /// The control-flow graph, in which no calls remain. A failure inside a callee that reads nothing has the location
+    /// of the call.
     pub nodes: Vec<CodeNode>,
     /// The entry node.
     pub entry: CodeNodeId,
@@ -46,7 +47,7 @@ pub trait Sources {
     /// Returns the code of a file.
     fn of_path(&self, path: &str) -> Option<Arc<FileCode>>;
 
-    /// Returns the code of the file that defines an external subroutine, or of several files if that is ambiguous.
+    /// Returns the code of each file that may define the external subroutine `name`.
     fn of_external(&self, name: &str) -> Vec<Arc<FileCode>>;
 }
 
@@ -87,14 +88,14 @@ pub fn assemble(main: &ProcedureCode, sources: &dyn Sources) -> InlinedProgram {
 /// The binding of a dummy argument in an inlined call.
 #[derive(Clone, Debug)]
 pub(super) enum DummyMeaning {
-    /// An alias of a variable of the caller. Holds the prefix of that variable's key.
+    /// The dummy argument is an alias of a variable of the caller. Holds the prefix of that variable's key.
     Alias(String),
-    /// A separate variable that is not an alias.
+    /// The dummy argument is a separate variable, not an alias.
     Own,
 }
 
-/// The call at which a failure inside the callee is reported: its location, and the string argument that serves as the
-/// message.
+/// The call at which a failure inside the callee is reported. Holds the location of the call, and the string argument
+/// that serves as the message.
 #[derive(Clone, Debug)]
 struct Outer {
     site: CodeLine,
@@ -110,7 +111,7 @@ struct Activation<'a> {
     bindings: &'a [DummyMeaning],
     /// Which of the procedure's dummy arguments are present, where that is known.
     presence: &'a [Option<bool>],
-    /// The index of the procedure's first node.
+    /// The index of the procedure's first node in the inlined graph.
     first: CodeNodeId,
     /// The node after the call.
     after: CodeNodeId,
@@ -137,7 +138,8 @@ impl Activation<'_> {
         })
     }
 
-    /// Returns whether the argument at `position` is present in a call that this procedure makes, if that is known.
+    /// Returns whether the argument at `position` is present in `call`, a call that this procedure makes. Returns
+    /// `None` if the presence is unknown.
     fn presence_of(&self, call: &Invocation, position: usize) -> Option<bool> {
         match call.presence.0.get(position).unwrap_or(&call.presence.1) {
             Presence::Given => Some(true),
@@ -177,13 +179,13 @@ pub(super) struct Assembly<'f> {
     pub(super) unknown_calls: Vec<CodeNodeId>,
     /// The values that variables have when the program begins.
     initial: BTreeMap<DataVariableId, DataExpression>,
-    /// The layouts of COMMON blocks by name, and the variables in them.
+    /// The different layouts with which each COMMON block is declared, keyed by the block's name.
     pub(super) layouts: FxHashMap<String, FxHashSet<String>>,
     in_blocks: Vec<(String, DataVariableId)>,
 }
 
 impl Assembly<'_> {
-    /// Assigns the initial values before the first statement.
+    /// Adds assignments of the variables' initial values before the program's first statement.
     fn begin(&mut self, entry: CodeNodeId) -> CodeNodeId {
         let site = self.program.nodes[entry].site;
         let mut entry = entry;
@@ -193,8 +195,7 @@ impl Assembly<'_> {
         entry
     }
 
-    /// Keeps the values of variables that hold unit numbers across unknown calls, because unknown procedures are
-    /// assumed not to touch the program's files.
+    /// Preserves unit numbers across calls of unknown procedures, which are assumed not to touch the program's files.
     fn keep_units(&mut self) {
         let units = self.program.nodes.iter().filter_map(|node| match &node.kind {
             NodeKind::Read(read) => variable_of(read.unit.as_ref()?),
@@ -205,7 +206,7 @@ impl Assembly<'_> {
         self.shared.retain(|variable| !units.contains(variable));
     }
 
-    /// Makes the variables of a COMMON block unknown if units lay it out differently.
+    /// Makes the variables of a COMMON block unknown if program units declare the block with different layouts.
     fn unshare_blocks(&mut self) {
         for (block, variable) in &self.in_blocks {
             if self.layouts.get(block).is_some_and(|layouts| layouts.len() > 1) {
@@ -228,7 +229,8 @@ impl Assembly<'_> {
         })
     }
 
-    /// Maps a line of a procedure's file, or of an included file, to a site of the program.
+    /// Maps a line of a procedure's file, or of an included file, to the corresponding `CodeLine` of the inlined
+    /// program.
     fn site(&mut self, of: &ProcedureCode, site: CodeLine) -> CodeLine {
         let path = usize::try_from(site.file).ok().filter(|&file| file > 0).and_then(|file| of.paths.get(file));
         CodeLine { file: self.file(path.unwrap_or(&of.path)), ..site }
@@ -279,13 +281,13 @@ impl Assembly<'_> {
         id
     }
 
-    /// Returns the initial value that a variable's module declares.
+    /// Returns the initial value of a module variable, as declared in its module.
     fn initial_in_module(&self, of: &CodeVariable) -> Option<DataExpression> {
         let Owner::Module(module) = &of.owner else { return None };
         self.sources.of_path(of.module_file.as_ref()?)?.modules.get(module)?.initial.get(&of.path).cloned()
     }
 
-    /// Resolves the variables of a module's namelist group that a procedure reads.
+    /// Resolves the variables of a namelist group that `procedure` imports from a module and reads.
     fn used_group(&mut self, procedure: &ProcedureCode, group: &UsedGroup) -> Option<ReadForm> {
         let code = self.sources.of_path(&group.file)?;
         let module = code.modules.get(&group.module)?;

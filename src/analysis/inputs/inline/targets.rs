@@ -33,7 +33,7 @@ impl CallTarget {
 /// The possible side effects of procedures.
 #[derive(Clone, Debug, Default)]
 pub(super) struct SideEffects {
-    /// Whether the procedures read, or execute unmodelled code.
+    /// Whether the procedures read input or execute unmodelled code.
     pub(super) reads: bool,
     /// Whether the procedures end the program without a failure.
     pub(super) stops: bool,
@@ -57,7 +57,7 @@ impl SideEffects {
     }
 }
 
-/// Returns whether other procedures can access a variable other than as an argument.
+/// Returns whether other procedures can access a variable without receiving it as an argument.
 pub(super) fn is_known_outside(of: &ProcedureCode, code: &CodeVariable) -> bool {
     match &code.owner {
         Owner::Unit(scope) => *scope != of.key || code.is_shared,
@@ -71,7 +71,7 @@ pub(super) fn reached(of: &ProcedureCode, is_entry: bool) -> Vec<CodeNodeId> {
     if is_entry { (0..of.nodes.len()).collect() } else { in_order(&of.nodes, of.entry) }
 }
 
-/// Returns the possible callees of a call in the given files.
+/// Searches the given files for the possible callees of a call.
 pub(super) fn targets_in(files: Vec<Arc<FileCode>>, call: &Invocation) -> Vec<CallTarget> {
     let mut found = Vec::new();
     if call.name.is_empty() {

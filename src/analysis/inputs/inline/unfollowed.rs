@@ -87,7 +87,7 @@ impl Assembly<'_> {
         self.perhaps_stop(deeds.stops, node)
     }
 
-    /// Models a point at which the program may end (if `stops` is set) or continue at `next`.
+    /// Models a call that continues at `next`, and that may instead end the program if `stops` is set.
     fn perhaps_stop(&mut self, stops: bool, next: CodeNodeId) -> NodeKind {
         if !stops {
             return NodeKind::Pass(next);
@@ -96,7 +96,8 @@ impl Assembly<'_> {
         NodeKind::Branch(DataExpression::Unknown, stop, next)
     }
 
-    /// Records a call of a dummy procedure or a pointer. Its possible callees are known only at the end.
+    /// Records a call through a dummy procedure or a procedure pointer. The possible callees are known only after the
+    /// whole program has been inlined.
     pub(super) fn indirect(&mut self, call: Unfollowed) -> NodeKind {
         let node = self.add(call.site, NodeKind::Pass(call.next));
         self.indirect.push((node, call));
@@ -201,7 +202,8 @@ impl Assembly<'_> {
         Rc::clone(self.own_deeds.entry(target.key()).or_insert(Rc::new((deeds, called))))
     }
 
-    /// Adds the components of each structure to the lists of variables that nodes make unknown, and sorts these lists.
+    /// Extends each `NodeKind::Forget` that lists a structure with the components of that structure, and sorts the
+    /// lists.
     pub(super) fn forget_components(&mut self) {
         let by_key: BTreeMap<&String, DataVariableId> = self.known.iter().map(|(key, &id)| (key, id)).collect();
         let is_structure = |id: &DataVariableId| self.program.variables[id.index()].data_type.is_none();

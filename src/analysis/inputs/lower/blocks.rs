@@ -1,4 +1,5 @@
-//! The positions of variables in COMMON blocks. Units that declare a block with the same layout share its variables.
+//! The positions of variables in COMMON blocks. Program units that declare a block with the same layout share its
+//! variables.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -10,12 +11,12 @@ use crate::syntax::{StatementKind, Tree, UnitId};
 #[derive(Debug, Default)]
 pub struct CommonBlocks(BTreeMap<UnitId, Vec<CommonBlock>>);
 
-/// A COMMON block as a unit lays it out.
+/// A COMMON block as one program unit declares it.
 #[derive(Debug)]
 pub struct CommonBlock {
     /// The block's name; empty for blank COMMON.
     pub name: String,
-    /// The types and shapes of the block's variables in order, and whether any is in an EQUIVALENCE.
+    /// The types and shapes of the block's variables in order, and whether any of the variables is in an EQUIVALENCE.
     pub layout: String,
     members: Vec<SymbolId>,
 }
@@ -61,7 +62,7 @@ impl CommonBlocks {
         CommonBlocks(found)
     }
 
-    /// Returns the blocks of a unit.
+    /// Returns the COMMON blocks that a program unit declares.
     pub fn of_unit(&self, unit: UnitId) -> &[CommonBlock] {
         self.0.get(&unit).map_or(&[], Vec::as_slice)
     }

@@ -21,8 +21,8 @@ const MAX_ARGUMENTS: usize = 1000;
 const MAX_GRID_RANK: i64 = 7;
 
 impl<'t> Lower<'t> {
-    /// Returns the principal call of a statement, which is the only call that can be inlined. It is a CALL, a defined
-    /// assignment, or a function or defined operation whose result is assigned to a scalar, as in
+    /// Returns the principal call of a statement, which is the only call that can be inlined. The principal call is a
+    /// CALL, a defined assignment, or a function or defined operation whose result is assigned to a scalar, as in
     /// `status = configure(name)`. It may be the action of an IF statement.
     pub(super) fn principal_call(&self, id: StatementId) -> Option<&'t CallSite<'t>> {
         let (tree, resolved) = (self.tree(), self.resolved());
@@ -45,7 +45,7 @@ impl<'t> Lower<'t> {
         call.known().map(|_| call)
     }
 
-    /// Lowers the principal call of a statement.
+    /// Lowers the call that `principal_call` finds in a statement.
     pub(super) fn call(&mut self, at: FlowPosition, call: &'t CallSite<'t>, next: CodeNodeId) -> CodeNodeId {
         let (id, site) = (call.statement, self.site(call.statement));
         let list = call.reference.and_then(|reference| reference.parts.last()?.lists.first());
@@ -229,8 +229,8 @@ impl<'t> Lower<'t> {
         (arguments, (presence, others))
     }
 
-    /// Returns whether an argument is present. A disassociated pointer or an unallocated allocatable counts as absent,
-    /// so their presence may be unknown.
+    /// Returns whether an actual argument is present. A disassociated pointer or an unallocated allocatable counts as
+    /// absent, so the presence of a pointer or allocatable argument may be unknown.
     fn presence(&self, id: StatementId, value: Option<&Expression>) -> Presence {
         let Some(value) = value else { return Presence::Unknown };
         let ExpressionKind::Reference(reference) = &value.kind else { return Presence::Given };
@@ -245,7 +245,7 @@ impl<'t> Lower<'t> {
         }
     }
 
-    /// Returns the condition on an argument under which a configured error routine ends the program.
+    /// Returns the condition that an argument must satisfy for a user-configured error routine to end the program.
     fn fatal_argument(&mut self, call: &CallSite<'t>, only_if: &FatalArgument) -> Option<DataExpression> {
         let id = call.statement;
         let dummies = call.interface.map_or(&[][..], |interface| &interface.dummies);

@@ -16,15 +16,16 @@ use crate::syntax::{
     Reference, StatementId, StatementKind, Tree, UnaryOperator, string_contents,
 };
 
-/// The maximum number of nodes in a declared value. Each constant in a chain can double the size of the previous one.
+/// The maximum number of expression nodes in a value from a declaration. The limit is needed because a chain of named
+/// constants can double the size at each step.
 const MAX_DECLARED_VALUE: usize = 20_000;
 
-/// Lowers the expressions of one unit, and collects its variables.
+/// Lowers the expressions of one program unit, and collects its variables.
 pub struct Lowering<'t> {
     pub tree: &'t Tree,
     /// The resolved names of the tree.
     pub resolved: &'t Resolved,
-    /// The key of the unit.
+    /// The key that identifies the program unit within its file.
     pub key: String,
     /// The position of each dummy argument, by its symbol.
     pub dummies: FxHashMap<SymbolId, usize>,
@@ -36,17 +37,17 @@ pub struct Lowering<'t> {
     by_name: FxHashMap<(SymbolId, String), DataVariableId>,
     /// The symbol to which each variable belongs, such as `grid` for `grid%nx`.
     pub roots: Vec<SymbolId>,
-    /// A cache of lowered declared values. An entry is `None` during lowering, because a value may refer to its own
-    /// shape.
+    /// A cache of the lowered values from declarations. An entry is `None` while that value is being lowered, because a
+    /// value may refer to the shape of its own variable.
     declared_values: FxHashMap<SymbolId, Option<DataExpression>>,
     /// The declared upper bound of the last dimension of each explicit-shape dummy array. The actual argument may be
     /// longer.
     ends: FxHashMap<SymbolId, (StatementId, &'t Syntax)>,
-    /// Whether the declared bounds of arrays may be wrong, because of an include file in `templates` or an unparsed
-    /// statement.
+    /// Whether the declared bounds of arrays may be wrong, because of an unparsed statement or an include file that the
+    /// build may replace.
     pub has_doubtful_bounds: bool,
     /// The include files that a build may replace, because they exist in several versions or contain an unparsed
-    /// statement. The values of their constants are treated as unknown.
+    /// statement. The values of the constants in these files are treated as unknown.
     templates: Vec<usize>,
 }
 
@@ -80,8 +81,8 @@ impl<'t> Lowering<'t> {
         }
     }
 
-    /// Records the upper bound of the last dimension of each dummy array that a statement declares, and whether the
-    /// statement was parsed.
+    /// Records whether a statement was parsed, and the upper bound of the last dimension of each dummy array that it
+    /// declares.
     pub fn note_statement(&mut self, id: StatementId) {
         if let StatementKind::Unparsed(_) = self.tree.statements[id].kind {
             let text = self.tree.source.texts.index_at(self.tree.statements[id].span.start);
@@ -102,7 +103,7 @@ impl<'t> Lowering<'t> {
         self.tree.names.text(name)
     }
 
-    /// Returns the owner of a symbol's variables, and the symbol's name there.
+    /// Returns the scope or storage to which a symbol belongs, and the symbol's name within that scope or storage.
     pub fn owner(&self, symbol: SymbolId) -> (Owner, String) {
         let of = self.resolved.symbol(symbol);
         if let Some(&position) = self.dummies.get(&symbol) {
@@ -131,7 +132,7 @@ impl<'t> Lowering<'t> {
         Some(self.text(self.tree.module_name(unit)?).to_owned())
     }
 
-    /// Returns the variable for a symbol and a path of components.
+    /// Returns the variable that represents a symbol or one of its components, such as `grid%nx`.
     pub fn variable(
         &mut self,
         symbol: SymbolId,
@@ -178,7 +179,7 @@ impl<'t> Lowering<'t> {
         id
     }
 
-    /// Returns the initial value that this file declares for a variable or named constant, and its statement.
+    /// Returns the initial value that this file declares for a variable or named constant, and the declaring statement.
     fn declared_value(&self, symbol: SymbolId) -> Option<(StatementId, &'t Syntax)> {
         self.initial.of_variable(symbol).or_else(|| match self.owner(symbol) {
             (Owner::Module(module), name) => self.initial.of_module(&module, &name),
@@ -211,14 +212,14 @@ impl<'t> Lowering<'t> {
         self.key == format!("{:?}", of.scope)
     }
 
-    /// Returns the variables of a symbol that have been created so far.
+    /// Returns the variables that have been created so far for a symbol and its components.
     pub fn variables_of(&self, symbol: SymbolId) -> Vec<DataVariableId> {
         let of_root = self.roots.iter().enumerate().filter(|(_, root)| **root == symbol);
         of_root.map(|(index, _)| DataVariableId(index as u32)).collect()
     }
 
-    /// Creates a variable for a symbol that the unit may change without naming it. Other units may use the symbol or
-    /// its components.
+    /// Creates the variables for a symbol that this program unit may change without naming it. They are needed because
+    /// other units may use the symbol or its components.
     pub fn represent(&mut self, symbol: SymbolId) {
         let of = self.resolved.symbol(symbol);
         if !matches!(of.kind, SymbolKind::Variable) {
@@ -480,7 +481,7 @@ impl<'t> Lowering<'t> {
     }
 }
 
-/// Returns the bounds of a shape. They are unknown if only the rank is known.
+/// Returns the bounds of each dimension of an array shape. The bounds are unknown if only the rank is known.
 pub fn shape_bounds(shape: &Shape) -> impl Iterator<Item = Bounds> + '_ {
     (0..usize::from(shape.rank))
         .map(|index| shape.bounds.get(index).copied().unwrap_or(Bounds { lower: None, upper: None }))

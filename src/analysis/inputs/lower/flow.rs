@@ -53,7 +53,8 @@ impl<'t> Lower<'t> {
         node
     }
 
-    /// Returns whether the nodes from `start` only change variables and always lead to `next`.
+    /// Returns whether the nodes from index `start` onward have no effect other than to change variables, and always
+    /// lead to `next`.
     fn is_silent(&self, start: CodeNodeId, next: CodeNodeId) -> bool {
         self.nodes[start..].iter().all(|node| {
             let changes = match &node.kind {
@@ -77,7 +78,7 @@ impl<'t> Lower<'t> {
         })
     }
 
-    /// Makes the label of a construct's END statement lead to the code after it.
+    /// Makes a jump to the label of a construct's END statement continue at the code after the construct.
     fn end_label(&mut self, construct: &Construct, next: CodeNodeId) -> CodeNodeId {
         construct.end.map_or(next, |end| self.define_label(end, next))
     }

@@ -33,7 +33,7 @@ impl<'t> Control<'t> {
     }
 }
 
-/// The form of a READ whose format is not a constant.
+/// The input form for a READ whose format is not a constant.
 const UNKNOWN_FORMAT: ReadForm = ReadForm::Other("a format");
 
 impl<'t> Lower<'t> {
@@ -85,7 +85,8 @@ impl<'t> Lower<'t> {
         }
     }
 
-    /// Assigns the status variable, such as IOSTAT, if there is one.
+    /// Adds a node that assigns `value` to the status variable of a statement, such as its IOSTAT variable, if there is
+    /// one.
     pub(super) fn set_status(
         &mut self,
         id: StatementId,
@@ -105,23 +106,24 @@ impl<'t> Lower<'t> {
         }
     }
 
-    /// Returns the successor of a statement other than READ, which is assumed to succeed.
+    /// Returns the node that follows an I/O statement other than READ. The statement is assumed not to fail, so its
+    /// IOSTAT is set to 0.
     fn succeeded(&mut self, id: StatementId, control: &Control<'t>, next: CodeNodeId) -> CodeNodeId {
         self.set_status(id, control.get("iostat"), 0, next)
     }
 
-    /// Returns the label in `err=` or `end=` of a statement.
+    /// Returns the label in the `err=` or `end=` specifier of an I/O statement.
     pub(super) fn handler(&self, transfer: &'t InputOutput, keyword: &str) -> Option<u32> {
         self.control(transfer).label(keyword)
     }
 
-    /// Returns the node of the label in `err=` or `end=`.
+    /// Returns the node to which the `err=` or `end=` specifier jumps.
     pub(super) fn branch(&mut self, control: &Control<'t>, keyword: &str) -> Option<CodeNodeId> {
         control.label(keyword).map(|label| self.label(label))
     }
 
-    /// Returns the successors of a READ after success, at the end of the file and after an error. The last two exist
-    /// only if the program handles these cases.
+    /// Returns the three successors of a READ: after success, at the end of the file and after an error. The last two
+    /// exist only if the program handles those cases.
     pub(super) fn outcomes(
         &mut self,
         id: StatementId,
@@ -226,7 +228,7 @@ impl<'t> Lower<'t> {
         }
     }
 
-    /// Returns the text of a FORMAT statement of the unit.
+    /// Returns the text of the FORMAT statement with the given label.
     fn format_of(&self, label: i64) -> Option<String> {
         let label = u32::try_from(label).ok()?;
         let statements = self.statements().iter().map(|&id| &self.tree().statements[id]);
@@ -249,7 +251,7 @@ impl<'t> Lower<'t> {
         }
     }
 
-    /// Lowers an expression of an input list to items.
+    /// Lowers one entry of a READ's input list to input items.
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other item is unknown")]
     pub(super) fn items(&mut self, id: StatementId, item: &'t Syntax) -> Vec<InputItem> {
         match &item.kind {
@@ -273,7 +275,7 @@ impl<'t> Lower<'t> {
         }
     }
 
-    /// Lowers a designator to items, or returns `None` if they are unknown.
+    /// Lowers a designator in an input list to input items, or returns `None` if the items are unknown.
     fn reference_items(&mut self, id: StatementId, reference: &'t Reference) -> Option<Vec<InputItem>> {
         if self.lowering.structure(id, reference).is_some() {
             let name = reference.as_name();

@@ -1,4 +1,4 @@
-//! Splits structures into their scalars and arrays of intrinsic type.
+//! Splits variables of derived type into their scalar and array components of intrinsic type.
 
 use super::expression::{Lowering, data_type, shape_bounds};
 use crate::limits;
@@ -13,7 +13,7 @@ pub struct Leaf {
     /// The component names that follow the variable's name.
     pub path: String,
     pub type_: Option<SymbolType>,
-    /// The bounds of all dimensions.
+    /// The bounds of all dimensions, including those of the enclosing arrays of structures.
     pub bounds: Vec<Bounds>,
     /// The number of dimensions that belong to each part of the name: `[1, 1]` for `s(2)%v(3)`.
     pub dimensions: Vec<usize>,

@@ -31,7 +31,7 @@ impl Lower<'_> {
         Module { variables: self.lowering.variables, ..module }
     }
 
-    /// Returns the form of a READ that names a namelist group.
+    /// Returns the input form for a READ of the namelist group `name`.
     pub(super) fn namelist(&mut self, id: StatementId, name: Name) -> ReadForm {
         if let Some(variables) = self.group(id, name) {
             return ReadForm::Namelist(self.text(name).to_owned(), variables);
@@ -44,7 +44,7 @@ impl Lower<'_> {
         ReadForm::UsedNamelist(UsedGroup { file, module, name: origin.name.to_owned() })
     }
 
-    /// Returns the variables of a namelist group that a statement's scope or its host declares.
+    /// Returns the variables of a namelist group that is declared in the scope of a statement or in a host scope.
     fn group(&mut self, id: StatementId, name: Name) -> Option<Vec<GroupVariable>> {
         let mut variables = Vec::new();
         for symbol in namelist_symbols(self.tree(), self.resolved(), id, name) {

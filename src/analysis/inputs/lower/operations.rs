@@ -5,7 +5,7 @@ use crate::analysis::inputs::expression::{CONCATENATE, DataExpression, DataOpera
 use crate::syntax::{BinaryOperator, ExpressionKind, Operations, StatementId};
 
 impl Lowering<'_> {
-    /// Lowers a chain of operations of one precedence.
+    /// Lowers a chain of binary operations of equal precedence, such as `a + b - c`.
     pub(super) fn operations(&mut self, at: StatementId, operations: &Operations) -> DataExpression {
         let is_power = matches!(operations.rest[0].0, BinaryOperator::Power);
         if is_power && operations.rest.len() > 1 {

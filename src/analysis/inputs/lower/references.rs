@@ -7,12 +7,13 @@ use crate::program::calls::{CallForm, CallResolution, CallSite};
 use crate::syntax::visit::{Access, walk_references};
 use crate::syntax::{Reference, StatementId};
 
-/// The file, module and name (or key) of a procedure, and how it is used. The three strings are empty if the procedure
-/// is unknown.
+/// The file, module and name (or key) of a procedure, and the way in which a statement refers to it. The three strings
+/// are empty if the procedure is unknown.
 pub(super) type ProcedureUse = ([String; 3], CallKind);
 
 impl<'t> Lower<'t> {
-    /// Adds the nodes for the procedures that a statement refers to, other than its principal call, before `next`.
+    /// Adds a node before `next` for each procedure that a statement refers to. The call that `principal_call` finds is
+    /// excluded.
     pub(super) fn referenced(&mut self, id: StatementId, mut next: CodeNodeId) -> CodeNodeId {
         let (tree, resolved, calls) = (self.tree(), self.resolved(), self.calls);
         let symbol = |reference: &Reference| resolved.symbol_at(id, reference.parts[0].name.name);

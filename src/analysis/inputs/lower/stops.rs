@@ -31,8 +31,8 @@ impl Lower<'_> {
         }
     }
 
-    /// Lowers a STOP without a code. It is a failure if it ends the ERR= branch of a READ, or if it follows an error
-    /// message under a condition or in a subprogram.
+    /// Lowers a STOP without a stop code. The STOP is a failure if it ends the `ERR=` branch of a READ. It is also a
+    /// failure if it follows an error message and is either conditional or in a subprogram.
     fn bare_stop(&mut self, stop: StatementId) -> CodeNodeId {
         let report = StopReport::new(self.tree(), self.own, stop);
         let is_logical_if = matches!(self.tree().statements[stop].kind, StatementKind::If { .. });
@@ -89,8 +89,8 @@ impl Lower<'_> {
         }
     }
 
-    /// Treats the last STOP with a message as the normal end, if no other normal end is reachable. A subprogram that
-    /// always stops with an error message has no normal end.
+    /// Treats the last STOP with a message as the program's normal end, if no other normal end is reachable. A
+    /// subprogram that always stops with an error message has no normal end.
     pub(super) fn normal_stop(&mut self) {
         let mut reached = vec![false; self.nodes.len()];
         let mut pending = vec![self.entry];

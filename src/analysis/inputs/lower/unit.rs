@@ -50,7 +50,7 @@ pub fn lower_file(view: &FileView<'_>, program: &ProgramCalls, failures: &Failur
     code
 }
 
-/// Returns the ENTRY statements of a file by name, with the units that contain them.
+/// Returns the program unit that contains each ENTRY statement of a file, keyed by the entry's name.
 fn entries(tree: &Tree) -> FxHashMap<Name, UnitId> {
     let mut found = FxHashMap::default();
     for (id, statement) in tree.statements.iter_enumerated() {
@@ -83,11 +83,11 @@ pub(super) struct Enclosing {
 /// The data that the units of a file share: initial values, COMMON blocks and ENTRY statements.
 type OfFile<'t> = (&'t InitialValues<'t>, &'t CommonBlocks, &'t FxHashMap<Name, UnitId>);
 
-/// Lowers one unit.
+/// The state for lowering one program unit.
 pub struct Lower<'t> {
     /// The state for lowering the unit's expressions and variables.
     pub lowering: Lowering<'t>,
-    /// The graph so far.
+    /// The nodes that have been built so far.
     pub nodes: Vec<CodeNode>,
     pub(super) procedures: &'t FileProcedures<'t>,
     pub(super) failures: &'t FailureOptions,
@@ -102,13 +102,13 @@ pub struct Lower<'t> {
     pub(super) forgotten: Vec<(CodeNodeId, Vec<SymbolId>)>,
     /// The symbols that each call passes whole, as in `call f(a)` but not `call f(a(i))`.
     pub(super) wholes: FxHashMap<CodeNodeId, Vec<SymbolId>>,
-    /// The ENTRYs of the file.
+    /// The program unit that contains each ENTRY statement of the file, keyed by the entry's name.
     pub(super) entries: &'t FxHashMap<Name, UnitId>,
     /// The nodes of STOP statements that have a message.
     pub(super) text_stops: Vec<CodeNodeId>,
     /// The nodes of STOPs that may or may not be failures.
     pub(super) unclear_stops: Vec<CodeNodeId>,
-    /// The message that is printed on one side of a branch.
+    /// The message that is printed on one side of a branch, keyed by the branch's node and the side (true or false).
     pub(super) messages: FxHashMap<(CodeNodeId, bool), String>,
     pub(super) entry: CodeNodeId,
     pub(super) depth: usize,
@@ -176,7 +176,7 @@ impl<'t> Lower<'t> {
         self.tree().names.text(name)
     }
 
-    /// Returns the unit's own statements.
+    /// Returns the statements of the program unit, without those of contained procedures.
     pub fn statements(&self) -> &'t [StatementId] {
         self.own
     }
@@ -302,7 +302,7 @@ impl<'t> Lower<'t> {
         stands
     }
 
-    /// Lowers the unit's statements from one index up to another, followed by `next`.
+    /// Lowers the unit's statements from index `from` up to index `to`. Execution then continues at `next`.
     pub(super) fn sequence(&mut self, from: usize, to: usize, next: CodeNodeId) -> CodeNodeId {
         let mut elements = Vec::new();
         let mut at = from;
@@ -333,8 +333,8 @@ impl<'t> Lower<'t> {
         next
     }
 
-    /// Returns whether a missing include file stands between the statement with this index and an executable statement
-    /// before it.
+    /// Returns whether the statement at index `at` is separated from an earlier executable statement by a missing
+    /// include file.
     fn follows_missing_include(&self, at: usize) -> bool {
         let (statements, source) = (&self.tree().statements, &self.tree().source);
         let Some(previous) = at.checked_sub(1).map(|before| &statements[self.own[before]]) else { return false };
@@ -375,7 +375,7 @@ impl<'t> Lower<'t> {
         self.forget_symbols(self.site(self.own[at]), symbols, next)
     }
 
-    /// Adds a node that makes the variables that a statement may change unknown, except the symbol `but`.
+    /// Adds a node that makes unknown every variable that a statement may change, except the symbol `but`.
     pub fn forget(
         &mut self,
         id: StatementId,
@@ -494,7 +494,8 @@ impl<'t> Lower<'t> {
         next.is_some_and(|&id| matches!(self.tree().statements[id].kind, StatementKind::TypeDeclaration(_)))
     }
 
-    /// Returns the successor of an ALLOCATE, which is assumed to succeed.
+    /// Returns the node that follows an ALLOCATE. The allocation is assumed to succeed, so its `STAT=` variable is set
+    /// to 0.
     fn succeeds(&mut self, id: StatementId, options: &[(Identifier, Syntax)], next: CodeNodeId) -> CodeNodeId {
         let status = options.iter().find(|(name, _)| self.text(name.name) == "stat");
         let Some((_, Syntax { kind: ExpressionKind::Reference(status), .. })) = status else { return next };
@@ -525,7 +526,7 @@ impl<'t> Lower<'t> {
         self.add(self.site(id), NodeKind::Allocate(variable, bounds, next))
     }
 
-    /// Returns the effect on the file position of a statement other than READ and OPEN.
+    /// Returns the effect that an I/O statement other than READ or OPEN has on the file position.
     pub fn position(&mut self, operation: IoOperation) -> Option<Positioning> {
         match operation {
             IoOperation::Rewind => Some(Positioning::Rewind),

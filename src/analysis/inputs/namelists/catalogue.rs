@@ -1,4 +1,4 @@
-//! The catalogue of a project's namelist groups, combined from the facts of all files.
+//! The catalogue of a project's namelist groups, combined from the declarations and READs in all files.
 
 use std::path::Path;
 
@@ -18,7 +18,7 @@ use crate::program::Collector;
 pub struct Catalogue {
     /// The groups, sorted by name and then in the order of the files.
     groups: Vec<NamelistGroup>,
-    /// The names of the groups that are read although their NAMELIST statement was not found.
+    /// The names of the groups that are read although their NAMELIST statements were not found.
     undeclared: Vec<String>,
     /// Whether any statement of the project may select DECIMAL='COMMA'.
     has_decimal_comma: bool,
@@ -26,7 +26,7 @@ pub struct Catalogue {
     pub(super) conditions: StartupConditions,
 }
 
-/// The declarations of a project, by the file and the qualified name of their `EntityKey`.
+/// The declarations of a project, keyed by the file and the qualified name in their `EntityKey`.
 type DeclarationIndex<'f> = FxHashMap<(&'f Path, &'f str), &'f MemberDeclaration>;
 
 impl Catalogue {
@@ -57,12 +57,14 @@ impl Catalogue {
         &self.groups[first..self.groups.partition_point(|group| group.name.as_str() <= name)]
     }
 
-    /// Returns whether the project reads a group of this lower-case name whose NAMELIST statement was not found.
+    /// Returns whether the project reads the namelist group `name` (in lower case) although the group's NAMELIST
+    /// statement was not found.
     pub fn is_undeclared(&self, name: &str) -> bool {
         self.undeclared.iter().any(|undeclared| undeclared == name)
     }
 
-    /// Returns the modes in which a group may be read: `false` for the decimal point, and `true` for the decimal comma.
+    /// Returns the decimal modes in which a namelist group may be read: `false` for the decimal point, and `true` for
+    /// the decimal comma.
     pub(super) fn decimal_modes(&self) -> &'static [bool] {
         if self.has_decimal_comma { &[false, true] } else { &[false] }
     }
@@ -125,7 +127,7 @@ impl Catalogue {
     }
 }
 
-/// Completes a member and its components with the facts of their declarations.
+/// Copies the details of the declarations, such as comments and initial values, into a group member and its components.
 fn describe(member: &mut GroupMember, declarations: &DeclarationIndex<'_>) {
     let key = member.key.as_ref();
     if let Some(&declaration) = key.and_then(|key| declarations.get(&(key.file.as_path(), key.name.as_str()))) {
@@ -134,7 +136,8 @@ fn describe(member: &mut GroupMember, declarations: &DeclarationIndex<'_>) {
     member.components.iter_mut().for_each(|component| describe(component, declarations));
 }
 
-/// Sets the conditions of a member and of its components. `name` is the member's full name, such as `grid%nx`.
+/// Attaches the program's conditions to a group member and its components. `name` is the member's full name, such as
+/// `grid%nx`.
 fn add_conditions(member: &mut GroupMember, name: String, conditions: &dyn Fn(&str) -> Vec<String>) {
     member.conditions = conditions(&name);
     for component in &mut member.components {

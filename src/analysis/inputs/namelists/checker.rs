@@ -1,4 +1,4 @@
-//! Checks a namelist file against a catalogue, group by group.
+//! Checks a namelist file against the namelist groups that a project declares, group by group.
 
 use std::fmt;
 use std::path::Path;
@@ -26,14 +26,14 @@ pub struct NamelistCheck {
     pub failing_places: Vec<(DataPosition, String)>,
 }
 
-/// The parts of a namelist file that were checked. Its `Display` form is the summary line for the file.
+/// The parts of a namelist file that were checked. `Display` prints the summary line for the file.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct NamelistCoverage {
     /// The number of groups in the file.
     pub groups: usize,
     /// The number of groups that were compared with a declaration.
     pub checked_groups: usize,
-    /// The number of written values that were checked. A repeated value counts once.
+    /// The number of values in the file that were checked. A repeated value such as `3*1.0` counts once.
     pub values: usize,
     /// The number of values in checked groups that were skipped because their types are unknown.
     pub skipped_values: usize,
@@ -127,7 +127,7 @@ fn add_once(names: &mut Vec<String>, name: &String) {
 }
 
 /// Combines the results of reading one group in several ways: with each NAMELIST statement of that name, and with each
-/// decimal symbol. Returns the result that fits best, keeping only the faults in assignments that are wrong in every
+/// decimal symbol. Returns the result that fits the file best. A fault is kept only if its assignment is wrong in every
 /// result.
 fn common_faults(mut readings: Vec<GroupReading>) -> GroupReading {
     let best = (0..readings.len()).min_by_key(|&index| (readings[index].errors(), readings[index].faults.len()));
@@ -160,7 +160,8 @@ fn add_ending_fault(messages: FileMessages<'_>, written: &OutlineGroup, reading:
     }
 }
 
-/// Reports the variables that every declaration of a group requires and that no occurrence of the group sets.
+/// Reports the required variables that the file does not set in any occurrence of a namelist group. A variable is
+/// required if every declaration of the group requires it.
 fn undefined_variables(
     messages: FileMessages<'_>,
     outline: &NamelistOutline,

@@ -1,4 +1,4 @@
-//! The contribution of one file to the catalogue: its groups, its namelist READs and its declarations.
+//! Collects the namelist groups, namelist READs and declarations of one file.
 
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
@@ -15,7 +15,7 @@ use crate::names::{SymbolId, SymbolKind};
 use crate::syntax::{ExpressionKind, IoControl, IoOperation, StatementId, StatementKind, Tree};
 use crate::workspace::FileView;
 
-/// The facts about namelists in one preprocessor configuration of one file.
+/// The namelist groups, namelist READs and declarations in one preprocessor configuration of one file.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct FileNamelists {
     /// One entry for each group of each NAMELIST statement.
@@ -104,8 +104,9 @@ fn may_select_comma(tree: &Tree, kind: &StatementKind) -> bool {
         && modes.any(|mode| !value_text(tree, mode).to_ascii_lowercase().contains("point"))
 }
 
-/// Returns whether the groups of a NAMELIST statement may have members in text that could not be read: a missing
-/// include file in or directly after the statement, or an unparsed NAMELIST statement of the same unit.
+/// Returns whether the groups of a NAMELIST statement may have further members in source text that could not be
+/// analysed. That text is a missing include file in or directly after the statement, or an unparsed NAMELIST statement
+/// of the same unit.
 fn may_continue_unseen(tree: &Tree, id: StatementId) -> bool {
     let span = tree.statements[id].span;
     let end = tree.statements.get(id + 1).map_or(span.end, |next| next.span.start);

@@ -8,7 +8,7 @@ use crate::syntax::Tree;
 /// The comments of a file and of the files that it includes.
 pub(super) struct DeclarationComments<'t> {
     tree: &'t Tree,
-    /// The index of the comment on each line that has one, by the offset at which the line starts.
+    /// The index of the comment on each commented line, keyed by the offset at which the line starts.
     by_line: FxHashMap<u32, usize>,
     /// The index of the first comment of the form `name :: text`, by the lower-case name.
     by_name: FxHashMap<String, usize>,
@@ -30,8 +30,8 @@ impl<'t> DeclarationComments<'t> {
     }
 
     /// Returns the comment for a name, or an empty string. The result is the first of these that exists: the comment on
-    /// the name's line; an entry `name :: text` in a comment; the comment directly above, if the name `is_alone` in its
-    /// statement.
+    /// the name's line; an entry `name :: text` in a comment; the comment directly above, if the statement declares no
+    /// other name (`is_alone`).
     pub fn describe(&self, name: &str, span: Span, is_alone: bool) -> String {
         let (text, line) = self.line_of(span);
         if let Some(index) = self.on_line(text, line) {
@@ -85,7 +85,7 @@ impl<'t> DeclarationComments<'t> {
         1 + bytes.iter().skip(1).take_while(|byte| byte.is_ascii_whitespace()).count()
     }
 
-    /// Returns the words of a comment, without the comment character and the markers of documentation generators.
+    /// Returns the text of a comment, without the comment character and the markers of documentation generators.
     fn words(&self, index: usize) -> String {
         let bytes = self.tree.source.texts.bytes(self.tree.source.comments[index].span);
         let text = String::from_utf8_lossy(bytes.get(1..).unwrap_or_default());

@@ -26,16 +26,16 @@ pub(super) struct MemberDeclaration {
     spelling: String,
     comment: String,
     initial: Option<String>,
-    /// The type as it is written, if its kind is an expression.
+    /// The type as written in the source, if its kind is an expression, as in `real(wp)`.
     type_with_kind: Option<String>,
-    /// The shape as it is written.
+    /// The array's bounds as written in the source.
     shape: Option<String>,
     /// Whether the bounds may come from a header that a build replaces.
     has_configured_bounds: bool,
 }
 
 impl MemberDeclaration {
-    /// Completes a member with the facts of its declaration.
+    /// Copies the details of this declaration into a member of a namelist group.
     pub fn describe(&self, member: &mut GroupMember) {
         member.declaration = Some(self.range.clone());
         member.spelling.clone_from(&self.spelling);
@@ -119,7 +119,7 @@ fn includes_sizes(view: &FileView<'_>) -> bool {
     })
 }
 
-/// Returns the Fortran text of a default value.
+/// Returns the Fortran text of a variable's default value.
 pub(super) fn value_text(tree: &Tree, value: &Expression) -> String {
     expression_text(value, &tree.names, Style::Fortran)
 }

@@ -1,4 +1,4 @@
-//! Finds the constants that a procedure assigns before it reads a group.
+//! Finds the constants that a procedure assigns to variables before it reads a namelist group.
 
 use serde::{Deserialize, Serialize};
 
@@ -21,7 +21,7 @@ pub(super) struct PriorAssignment {
 }
 
 impl PriorAssignment {
-    /// Makes the assigned value the default of the corresponding group member, if the group has that member.
+    /// Makes the assigned value the default of the assigned variable, if that variable is a member of `group`.
     pub fn apply(&self, group: &mut NamelistGroup) {
         let mut member = group.members.iter_mut().find(|member| member.key.as_ref() == Some(&self.variable));
         for name in &self.components {

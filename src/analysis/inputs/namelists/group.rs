@@ -11,10 +11,10 @@ use crate::analysis::inputs::expression::DataType;
 use crate::diagnostics::Location;
 use crate::source::{LineColumn, SourceTexts, Span};
 
-/// A namelist group of one scope, with the members that it has in any preprocessor branch.
+/// A namelist group of one scope. The member list is the union over all preprocessor branches.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct NamelistGroup {
-    /// The name, in lower case.
+    /// The group's name, in lower case.
     pub name: String,
     /// The location of the group's name in its first NAMELIST statement.
     pub declaration: CodeRange,
@@ -66,7 +66,7 @@ pub struct GroupMember {
     pub components: Vec<GroupMember>,
     /// The lower and upper bound of each dimension, where both are constant.
     pub bounds: Vec<Option<(i64, i64)>>,
-    /// Whether the member is ALLOCATABLE or a POINTER, so that the program chooses its bounds.
+    /// Whether the member is ALLOCATABLE or a POINTER, so that the program chooses the bounds at run time.
     pub is_allocatable: bool,
     /// The type as shown to the user, such as `real(8)` or `type(grid)`.
     pub type_text: String,
@@ -80,8 +80,8 @@ pub struct GroupMember {
     /// The location of the member's name in its declaration, or `None` if the type is implicit or the declaration was
     /// not found.
     pub declaration: Option<CodeRange>,
-    /// The location of a use that makes the variable required. It is set if the program certainly reaches the use, and
-    /// only the READ of this group defines the variable.
+    /// The location of a use that obliges the namelist file to set the variable. The field is set if the program
+    /// certainly reaches the use, and only the READ of this group defines the variable.
     pub required_by: Option<CodeRange>,
     /// The Fortran text of the conditions that the program places on the member's value.
     pub conditions: Vec<String>,
@@ -91,8 +91,8 @@ pub struct GroupMember {
     pub(super) lacks_kind: bool,
     /// Whether the member has neither a declared nor an implicit type.
     pub(super) is_undeclared: bool,
-    /// Whether the member is a variable of intrinsic type without aliases: it is not a pointer, a target, a dummy
-    /// argument, volatile, or in COMMON or EQUIVALENCE.
+    /// Whether the member is a variable of intrinsic type that cannot have aliases. This excludes pointers, targets,
+    /// dummy arguments, volatile variables, and variables in COMMON or EQUIVALENCE.
     pub(super) is_plain: bool,
 }
 
@@ -103,8 +103,8 @@ impl GroupMember {
         format!("{}{shape}{}", self.type_text, if self.is_allocatable { ", allocatable" } else { "" })
     }
 
-    /// Returns whether a list of values for the whole member can be matched to types. That needs the types of all its
-    /// components, and their sizes.
+    /// Returns whether the type of each value is known when a namelist file assigns a list of values to the whole
+    /// member. For a structure, this requires the types and sizes of all components.
     pub(super) fn has_known_layout(&self) -> bool {
         let is_known = |one: &GroupMember| one.has_known_layout() && one.bounds.iter().all(Option::is_some);
         self.data_type.is_some() || (!self.components.is_empty() && self.components.iter().all(is_known))

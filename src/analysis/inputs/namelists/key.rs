@@ -7,11 +7,11 @@ use serde::{Deserialize, Serialize};
 use crate::names::{DerivedTypeTable, ScopeKind, SymbolId};
 use crate::workspace::FileView;
 
-/// The declaring file and the qualified name of an entity.
+/// The declaring file and the qualified name of a namelist group, variable or component.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub(super) struct EntityKey {
     pub file: PathBuf,
-    /// `module::name`, `module::procedure::name` or `module::type%component`.
+    /// The qualified name: `module::name`, `module::procedure::name` or `module::type%component`.
     pub name: String,
 }
 
@@ -28,14 +28,16 @@ impl EntityKey {
         Some(EntityKey { file: view.path().into(), name })
     }
 
-    /// Returns the key of a component. A type outside modules can be used only in its own file.
+    /// Returns the key of a component of a derived type. A type that is not defined in a module can be used only in its
+    /// own file.
     pub fn of_component(view: &FileView<'_>, structure: &DerivedTypeTable, component: &str) -> Self {
         let module = structure.module.as_deref().unwrap_or_default();
         let file = view.names().file_of_module(module).unwrap_or(view.path());
         EntityKey { file: file.into(), name: format!("{module}::{}%{component}", structure.name) }
     }
 
-    /// Returns the entity's own name. For a variable that USE renames, this is the name that gfortran reads.
+    /// Returns the last part of the qualified name. For a variable that USE renames, gfortran expects this name in the
+    /// namelist file.
     pub fn last_name(&self) -> &str {
         self.name.rsplit([':', '%']).next().unwrap_or_default()
     }

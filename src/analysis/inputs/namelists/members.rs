@@ -1,4 +1,4 @@
-//! Converts the symbol of a variable to a member of a group, with its type, bounds and components.
+//! Converts the symbol of a variable to a member of a namelist group, with the variable's type, bounds and components.
 
 use super::group::GroupMember;
 use super::key::EntityKey;
@@ -11,8 +11,8 @@ use crate::workspace::FileView;
 /// The maximum depth of nested structures whose components are listed.
 const MAX_DEPTH: usize = 6;
 
-/// Builds the group member for a variable from the results of name resolution. The details of its declaration are added
-/// later.
+/// Builds the group member for a variable from the results of name resolution. The details of the variable's
+/// declaration are added later.
 pub(super) fn member(view: &FileView<'_>, id: SymbolId) -> GroupMember {
     let symbol = view.names().symbol(id);
     let key = EntityKey::of_symbol(view, id);
@@ -57,8 +57,8 @@ fn typed(
     }
 }
 
-/// Returns the components of a structure, unless some are unknown or the type may have a user-defined input procedure.
-/// Such a procedure is required if there are pointer or allocatable components (Fortran 2023, 12.6.4.7).
+/// Returns the components of a structure, unless some components are unknown or the type may have a user-defined input
+/// procedure. Such a procedure is required if there are pointer or allocatable components (Fortran 2023, 12.6.4.7).
 fn components(view: &FileView<'_>, structure: &DerivedTypeTable, depth: usize) -> Option<Vec<GroupMember>> {
     let is_plain = !structure.is_open && structure.parent.is_none() && structure.bindings.is_empty();
     if !is_plain || limits::reached!(MAX_DEPTH, depth >= MAX_DEPTH) {

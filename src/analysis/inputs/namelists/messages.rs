@@ -15,7 +15,7 @@ use crate::source::SourceText;
 /// The maximum number of other groups that a message suggests for a variable that is in the wrong group.
 const MAX_OTHER_GROUPS: usize = 3;
 
-/// Builds the findings for one file. Ranges are byte offsets into its text.
+/// Builds the findings for one namelist file. Ranges are byte offsets into the file's text.
 #[derive(Clone, Copy)]
 pub(super) struct FileMessages<'t> {
     pub text: &'t SourceText,
@@ -86,8 +86,8 @@ impl FileMessages<'_> {
         with_read(finding, group)
     }
 
-    /// Reports a string without a closing quote. The finding is an error if `fails` is set, which means that the READ
-    /// fails.
+    /// Reports a string without a closing quote. `fails` is true if the string makes the READ fail, and the finding is
+    /// then an error.
     pub fn unclosed_string(self, entry: &OutlineAssignment, string: &Range<usize>, fails: bool) -> Finding {
         let message = format!("The string for '{}' has no closing quote", entry.path().join("%"));
         let mut finding = Finding::new(&rules::NOT_A_VALUE_OF_ITS_TYPE, self.location(string), message);
@@ -109,7 +109,7 @@ impl FileMessages<'_> {
         finding
     }
 
-    /// Reports a group without a terminator, at the next group or at the end of the file.
+    /// Reports a namelist group without a terminator. The finding points at the next group or at the end of the file.
     pub fn unclosed_group(self, group: &OutlineGroup) -> Finding {
         let end = group.range.end;
         let next = if end < self.text.bytes.len() { "the next group" } else { "the end of the file" };
@@ -132,7 +132,7 @@ impl FileMessages<'_> {
         finding
     }
 
-    /// Reports a variable that the program uses although nothing sets it.
+    /// Reports a namelist variable that the program uses although neither the file nor the program sets it.
     pub fn undefined_variable(self, group: &OutlineGroup, member: &GroupMember, used: &CodeRange) -> Finding {
         let message =
             format!("'{}' has no default, and the group '{}' does not set it", member.spelling, group.name.text);

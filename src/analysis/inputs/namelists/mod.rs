@@ -1,7 +1,7 @@
 //! Checks namelist files against the NAMELIST statements of a project, matching each group by its name.
 //!
 //! Real programs reopen their namelist file, search it, copy it or read it from memory, so a reading plan cannot follow
-//! them. The declarations of a group do not depend on any of that.
+//! them. The declarations of a group do not depend on how the file is read.
 //!
 //! 1. `collect` extracts from each file its groups, its namelist READs and its declarations. [`Catalogue`] combines
 //!    them across files and preprocessor branches.

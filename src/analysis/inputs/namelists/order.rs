@@ -1,9 +1,9 @@
-//! Decides from the nesting of constructs which statements of a procedure are certainly executed.
+//! Uses the nesting of constructs to decide which statements of a procedure are certainly executed.
 
 use crate::syntax::{ConstructId, StatementId, StatementKind, Tree};
 
-/// Returns whether `inner` is in the block that contains `outer`, directly or in nested constructs. The opening
-/// statement of a construct belongs to the block around the construct.
+/// Returns whether `inner` lies, at any depth, in the block that directly contains `outer`. The opening statement of a
+/// construct belongs to the block around the construct.
 pub(super) fn is_in_block_of(tree: &Tree, inner: StatementId, outer: StatementId) -> bool {
     let Some(construct) = enclosing(tree, outer) else { return true };
     let construct = &tree.constructs[construct];

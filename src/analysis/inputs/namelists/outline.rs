@@ -12,10 +12,10 @@ pub struct NamelistOutline {
     pub groups: Vec<OutlineGroup>,
 }
 
-/// One occurrence of a group in a file.
+/// One occurrence of a group in a namelist file.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct OutlineGroup {
-    /// The name, without its `&` or `$`.
+    /// The group's name, without the leading `&` or `$`.
     pub name: OutlineName,
     /// The text from the `&` to the end of the terminator. An unclosed group extends to the next group, or to the end
     /// of the file.
@@ -29,7 +29,7 @@ pub struct OutlineGroup {
     pub hash_comments: Vec<Range<usize>>,
 }
 
-/// A designator, its `=` and its values.
+/// An assignment in a namelist file, such as `grid%nx = 10`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct OutlineAssignment {
     /// The name of the variable, followed by the names of its components.
@@ -54,7 +54,7 @@ impl OutlineAssignment {
 pub struct OutlineName {
     /// The name in lower case.
     pub text: String,
-    /// The name's position.
+    /// The byte range of the name in the file.
     pub range: Range<usize>,
 }
 
@@ -120,7 +120,7 @@ impl OutlineScanner<'_> {
         self.name(at + 1).filter(|name| name.text != "end" && self.byte(name.range.end).is_none_or(ends_word))
     }
 
-    /// Recognises a terminator, and returns its end.
+    /// Recognises a group terminator such as `/` or `&end`, and returns the offset after it.
     fn terminator(self, at: usize) -> Option<usize> {
         match (self.byte(at)?, self.name(at + 1)) {
             (b'/', _) => Some(at + 1),
@@ -170,7 +170,8 @@ impl OutlineScanner<'_> {
         OutlineGroup { name, range, terminator, assignments, hash_comments }
     }
 
-    /// Recognises a designator that is followed by `=`. Returns its names and the offset after the `=`.
+    /// Recognises a designator that is followed by `=`. Returns the names in the designator and the offset after the
+    /// `=`.
     fn designator(self, mut at: usize) -> Option<(Vec<OutlineName>, usize)> {
         let mut names = Vec::new();
         loop {
@@ -189,8 +190,8 @@ impl OutlineScanner<'_> {
         }
     }
 
-    /// Returns the end of a value, which is at least one byte long. If the value is an unclosed string, also returns
-    /// its range.
+    /// Returns the offset after the value that starts at `at`. A value is at least one byte long. If the value is an
+    /// unclosed string, also returns the string's range.
     fn value(self, at: usize) -> (usize, Option<Range<usize>>) {
         let digits_end = self.skip(at, |byte| byte.is_ascii_digit());
         let start = if digits_end > at && self.byte(digits_end) == Some(b'*') { digits_end + 1 } else { at };

@@ -20,10 +20,11 @@ use crate::diagnostics::{Finding, Severity};
 /// The result of reading a group.
 #[derive(Default)]
 pub(super) struct GroupReading {
-    /// The findings, each with the index of its assignment. A fault before the first assignment has no index.
+    /// The findings, each with the index of the assignment that it concerns. A fault before the first assignment has no
+    /// index.
     pub faults: Vec<(Option<usize>, Finding)>,
     pub values: Vec<GivenValue>,
-    /// The number of written values that were skipped because their types are unknown.
+    /// The number of values in the group that were skipped because their types are unknown.
     pub skipped_values: usize,
 }
 
@@ -34,7 +35,7 @@ impl GroupReading {
     }
 }
 
-/// A group of a file, and one NAMELIST statement that may read it.
+/// A group in a namelist file, paired with one NAMELIST statement that may declare it.
 pub(super) struct GroupMatch<'m> {
     pub catalogue: &'m Catalogue,
     pub messages: FileMessages<'m>,
@@ -102,7 +103,7 @@ impl GroupMatch<'_> {
             .for_each(|byte| *byte = b' ');
     }
 
-    /// Returns whether the declarations suffice to check an assignment.
+    /// Returns whether enough is known about the declared variables to check an assignment.
     fn is_checkable(&self, assignment: &OutlineAssignment) -> bool {
         let path = assignment.path();
         let known = (1..=path.len()).rev().find_map(|length| Some((length, self.declared.member(&path[..length])?)));
@@ -113,7 +114,8 @@ impl GroupMatch<'_> {
         }
     }
 
-    /// Records the value or the fault of an event. `offset` maps a position in the copy to an offset in the file.
+    /// Records the value or the fault that the namelist reader reports. `offset` maps a position in the filtered copy
+    /// of the group to an offset in the file.
     fn record(
         &self,
         event: &NamelistEvent,

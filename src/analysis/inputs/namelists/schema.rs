@@ -1,4 +1,4 @@
-//! Describes the namelist groups of a catalogue as JSON Schema (draft 2020-12).
+//! Describes the namelist groups of a project as JSON Schema (draft 2020-12).
 //!
 //! The schema describes an object with one property for each group. An array is a flat list in array element order, in
 //! which `null` leaves an element unchanged.
@@ -12,7 +12,7 @@ use crate::analysis::inputs::expression::DataType;
 use crate::diagnostics::counts::capitalised;
 use crate::syntax::string_contents;
 
-/// Builds the schema of the namelist files of a project.
+/// Builds the JSON Schema for the namelist files of a project.
 pub fn reference_schema(catalogue: &Catalogue) -> Value {
     let mut properties = Map::new();
     for groups in catalogue.groups().chunk_by(|one, next| one.name == next.name) {
@@ -85,7 +85,7 @@ fn size(member: &GroupMember) -> Option<i64> {
     })
 }
 
-/// Converts the default of a scalar, if it is a literal constant.
+/// Returns the default value of a scalar as JSON, if that value is a literal constant.
 fn literal_default(member: &GroupMember) -> Option<Value> {
     let text = member.default.as_deref()?;
     let is_kind = |kind: &str| kind.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');

@@ -1,21 +1,22 @@
-//! Prints the namelist groups of a catalogue as a reference table, in plain text or Markdown.
+//! Prints the namelist groups of a project as a reference table, in plain text or Markdown.
 
 use std::fmt::Write;
 
 use super::catalogue::Catalogue;
 use super::group::{GroupMember, NamelistGroup};
 
-/// The width up to which a column of the text table is padded. A longer cell moves only the rest of its own row.
+/// The width up to which a column of the text table is padded. A longer cell shifts only the later cells of its own
+/// row.
 const MAX_COLUMN_WIDTH: usize = 32;
 
-/// The row of a variable or a component.
+/// The row of the reference table for one variable or component.
 struct ReferenceRow<'m> {
     /// The cells of the row: the full name (such as `grid%nx`), the type and the default value.
     cells: [String; 3],
     member: &'m GroupMember,
 }
 
-/// Formats the groups of a catalogue for a terminal.
+/// Formats the namelist groups of a project as a plain-text table for a terminal.
 pub fn reference_text(catalogue: &Catalogue) -> String {
     let mut text = String::new();
     for group in catalogue.groups() {
@@ -37,7 +38,7 @@ pub fn reference_text(catalogue: &Catalogue) -> String {
     text
 }
 
-/// Formats the groups of a catalogue as a Markdown page, with one table for each group.
+/// Formats the namelist groups of a project as a Markdown page, with one table for each group.
 pub fn reference_markdown(catalogue: &Catalogue) -> String {
     let escaped = |text: &str| text.replace('|', "\\|").replace(char::is_control, " ");
     let code = |text: &String| if text.is_empty() { String::new() } else { format!("`{}`", escaped(text)) };

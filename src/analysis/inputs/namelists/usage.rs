@@ -1,6 +1,6 @@
 //! Finds the variables that a namelist file must set: nothing else defines them, and the program certainly uses them.
 //!
-//! If the READ of its group is the only definition of a variable in the whole project, the order of execution does not
+//! If a namelist READ is the only definition of a variable in the whole project, the order of execution does not
 //! matter. It is enough that some use is certainly reached, after the READ or from the start of a main program.
 
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -15,7 +15,7 @@ use crate::syntax::visit::{Access, walk_expressions, walk_references};
 use crate::syntax::{BinaryOperator, ExpressionKind, Reference, StatementId, StatementKind, UnitKind};
 use crate::workspace::FileView;
 
-/// The name of a variable's [`EntityKey`], and a location at which its value is used.
+/// A use that is certainly executed: the name in the variable's [`EntityKey`], and the location of the use.
 pub(super) type CertainUse = (String, CodeRange);
 
 /// The variables that one file may define, and the uses of variables that its procedures certainly execute.
@@ -37,7 +37,8 @@ struct ProcedureUsage {
 }
 
 impl FileUsage {
-    /// Collects the facts of a file. `members` are the variables of the groups that the file declares.
+    /// Collects the definitions and uses of variables in a file. `members` are the variables of the namelist groups
+    /// that the file declares.
     pub fn collect(view: &FileView<'_>, members: &FxHashSet<SymbolId>) -> Self {
         let (tree, resolved) = (view.tree(), view.names());
         let mut usage = FileUsage::default();
@@ -80,7 +81,8 @@ pub(super) struct ProgramUsage<'f> {
 }
 
 impl<'f> ProgramUsage<'f> {
-    /// Combines the facts of all files. A call is followed only if exactly one procedure has the callee's name.
+    /// Combines the definitions and uses of all files. A callee's uses count only if exactly one procedure has the
+    /// callee's name.
     pub fn new(files: &[&'f FileUsage]) -> Self {
         let mut pending = Vec::new();
         let mut by_name: FxHashMap<&str, Option<&ProcedureUsage>> = FxHashMap::default();
@@ -111,8 +113,8 @@ impl<'f> ProgramUsage<'f> {
     }
 }
 
-/// Returns the first use of each wanted variable in these statements. Output does not count, because programs echo
-/// settings that they do not use. Neither does a statement in which one operand may guard another.
+/// Returns the first use of each wanted variable in the given statements. Output statements are ignored, because
+/// programs echo settings that they do not use. Statements in which one operand may guard another are ignored too.
 pub(super) fn uses(
     view: &FileView<'_>,
     statements: &[StatementId],
@@ -139,7 +141,7 @@ pub(super) fn uses(
     uses
 }
 
-/// Returns whether the effect of a statement may be independent of the value of a variable that it reads.
+/// Returns whether a statement may ignore the value of a variable that it mentions.
 fn may_skip_operands(view: &FileView<'_>, id: StatementId) -> bool {
     let tree = view.tree();
     let kind = &tree.statements[id].kind;
@@ -167,8 +169,8 @@ fn callee(view: &FileView<'_>, id: StatementId) -> Option<String> {
     Some(origin.map_or(view.tree().names.text(part.name.name), |origin| origin.name).to_owned())
 }
 
-/// Adds the variables that a statement may define. Any procedure may define its arguments, except that a broadcast
-/// only copies the value that was read.
+/// Adds the variables that a statement may define. Any procedure is assumed to define its arguments. A broadcast is an
+/// exception, because it only copies the value that was read.
 fn add_definitions(view: &FileView<'_>, id: StatementId, defined: &mut FxHashSet<SymbolId>) {
     let (tree, resolved) = (view.tree(), view.names());
     let kind = &tree.statements[id].kind;

@@ -1,4 +1,4 @@
-//! Slices a plan: removes the steps that no READ depends on.
+//! Slices a reading plan: removes the steps that no READ depends on.
 
 use rustc_hash::FxHashSet;
 
@@ -6,10 +6,10 @@ use super::steps::{Branch, PlanItem, PlannedForm, ReadStep, Repeat, Step};
 use crate::analysis::inputs::code::variable_of;
 use crate::analysis::inputs::expression::{DataExpression, DataVariableId};
 
-/// The variables on which the input depends.
+/// The variables whose values affect how the program reads its input.
 type Wanted = FxHashSet<DataVariableId>;
 
-/// Removes the steps that do not affect the input.
+/// Removes the plan steps that do not affect how the program reads its input.
 pub fn slice(steps: &mut Vec<Step>) {
     prune(steps);
     keep(steps, &mut Wanted::default());
@@ -23,8 +23,8 @@ fn mention(expression: &DataExpression, wanted: &mut Wanted) {
     });
 }
 
-/// Adds to `wanted` the variables that the steps need to compute the variables already in it. Returns whether any step
-/// is relevant.
+/// Adds to `wanted` the variables that the steps use to compute the variables already in `wanted`. Returns whether any
+/// step must stay in the reading plan.
 fn want_all(steps: &[Step], wanted: &mut Wanted) -> bool {
     let mut matters = false;
     for step in steps.iter().rev() {
@@ -34,7 +34,8 @@ fn want_all(steps: &[Step], wanted: &mut Wanted) -> bool {
     matters
 }
 
-/// Like `want_all`, for one step without its nested steps. `has_parts` says whether a nested step is relevant.
+/// Like `want_all`, for one step without its nested steps. `has_parts` is true if a nested step must stay in the
+/// reading plan.
 fn want(step: &Step, has_parts: bool, wanted: &mut Wanted) -> bool {
     match step {
         Step::Read(read) => want_read(read, wanted),
@@ -79,7 +80,7 @@ fn want_item(item: &PlanItem, wanted: &mut Wanted) {
     }
 }
 
-/// Removes, working backwards, the steps that define no variable that later steps need.
+/// Removes each plan step that defines no variable needed by a later step. The steps are visited in reverse order.
 fn keep(steps: &mut Vec<Step>, wanted: &mut Wanted) {
     steps.reverse();
     steps.retain_mut(|step| {
@@ -114,7 +115,7 @@ fn forget_once(steps: &mut Vec<Step>, known: &mut Wanted) {
     });
 }
 
-/// Adds the variables that a step or its nested steps may define. The result may include further variables.
+/// Adds to `found` the variables that a plan step or its nested steps may define. The result is an over-approximation.
 fn add_defined(step: &Step, found: &mut Wanted) {
     match step {
         Step::Set(place, _) => found.extend(variable_of(place)),
@@ -125,7 +126,8 @@ fn add_defined(step: &Step, found: &mut Wanted) {
     step.parts().into_iter().flatten().for_each(|step| add_defined(step, found));
 }
 
-/// Returns the conditional jump to which a step reduces, if it does nothing else.
+/// Converts a branch that contains only an `Exit` or a `Cycle` to a single conditional jump. Returns `None` for any
+/// other step.
 fn only_jump(step: &Step) -> Option<Step> {
     let Step::Either(branches) = step else { return None };
     let [Branch { when, of }] = branches.as_slice() else { return None };
@@ -145,7 +147,7 @@ fn drop_last_jump(steps: &mut Vec<Step>, is_idle: fn(&Step) -> bool) {
     }
 }
 
-/// Removes empty branches and the steps after a jump.
+/// Removes empty branches, and the unreachable steps after a jump.
 fn prune(steps: &mut Vec<Step>) {
     for step in steps.iter_mut() {
         step.parts_mut().into_iter().for_each(prune);

@@ -112,7 +112,7 @@ pub enum Step {
 }
 
 impl Step {
-    /// Returns whether control never reaches the next step.
+    /// Returns whether the step always jumps, so that control never reaches the next step.
     pub(crate) fn is_jump(&self) -> bool {
         match self {
             Step::Exit(when, _) | Step::Cycle(when, _) => when.is_logical(true),

@@ -8,7 +8,7 @@ use super::steps::*;
 use crate::analysis::inputs::code::variable_of;
 use crate::analysis::inputs::expression::{DataExpression, DataOperator, DataVariableId, Value, text};
 
-/// Formats a plan, file by file.
+/// Formats a reading plan as text, with one section for each input file.
 pub fn plan_text(plan: &Plan) -> String {
     let mut out = String::new();
     for (index, file) in plan.files.iter().enumerate() {
@@ -60,11 +60,11 @@ fn any(steps: &[Step], is_so: &dyn Fn(&Step) -> bool) -> bool {
     steps.iter().any(|step| is_so(step) || step.parts().into_iter().any(|steps| any(steps, is_so)))
 }
 
-/// The maximum number of consecutive conditional exits that are printed if none depends on the file's content. For a
-/// longer sequence, only the count is printed.
+/// The maximum number of consecutive conditional exits that are printed individually. The limit applies to exits that
+/// do not depend on the file's content. For a longer sequence, only the number of exits is printed.
 const MAX_ENDS: usize = 2;
 
-/// Adds the variables that are read from a file.
+/// Adds to `found` the variables that the steps read from the input file `file`.
 fn add_variables(steps: &[Step], file: usize, found: &mut FxHashSet<DataVariableId>) {
     for step in steps {
         if let Step::Read(read) = step
@@ -98,7 +98,7 @@ pub fn reads_nothing(plan: &Plan) -> bool {
     !any(&plan.steps, &|step| matches!(step, Step::Read(_) | Step::Lost(_)))
 }
 
-/// Returns whether a program's input is known completely.
+/// Returns whether the reading plan describes all of the program's input.
 pub fn is_known(plan: &Plan) -> bool {
     !has_lost(&plan.steps)
 }
@@ -107,7 +107,7 @@ fn has_lost(steps: &[Step]) -> bool {
     first_lost(steps).is_some()
 }
 
-/// Returns the first site after which the input is unknown.
+/// Returns the location of the first `Step::Lost`, after which the program's input is unknown.
 fn first_lost(steps: &[Step]) -> Option<PlanSite> {
     steps.iter().find_map(|step| {
         if let Step::Lost(at) = step { Some(*at) } else { step.parts().into_iter().find_map(first_lost) }
@@ -134,9 +134,9 @@ fn excludes(one: &DataExpression, other: &DataExpression) -> bool {
 struct PlanWriter<'p> {
     plan: &'p Plan,
     file: usize,
-    /// The variables that are read from the file.
+    /// The variables that are read from the input file being printed.
     variables: FxHashSet<DataVariableId>,
-    /// Whether the file may have been read before.
+    /// Whether an earlier step may have read from the input file being printed.
     is_begun: bool,
     out: String,
     depth: usize,
@@ -147,14 +147,15 @@ impl PlanWriter<'_> {
         let _ = writeln!(self.out, "{:width$}{text}", "", width = 2 * self.depth);
     }
 
-    /// Adds a line, unless it repeats the previous one.
+    /// Adds a line to the output, unless it repeats the previous line.
     fn once(&mut self, text: &str) {
         if !self.out.trim_end().ends_with(text) {
             self.line(text);
         }
     }
 
-    /// Returns whether a step reads nothing from the file but may leave its position unknown.
+    /// Returns whether a plan step reads nothing from the input file being printed, but may leave the position in that
+    /// file unknown.
     fn only_moves(&self, step: &Step) -> bool {
         let steps = std::slice::from_ref(step);
         !self.reads(steps) && any(steps, &|step| matches!(step, Step::Move(file) if *file == self.file))
@@ -164,12 +165,12 @@ impl PlanWriter<'_> {
         text(expression, &self.plan.variables, true)
     }
 
-    /// Returns whether steps read the file.
+    /// Returns whether any of the plan steps reads the input file being printed.
     fn reads(&self, steps: &[Step]) -> bool {
         any(steps, &|step| matches!(step, Step::Read(read) if read.file == self.file))
     }
 
-    /// Returns whether steps are relevant to the file.
+    /// Returns whether any of the plan steps is relevant to the input file being printed.
     fn concerns(&self, steps: &[Step]) -> bool {
         any(steps, &|step| match step {
             Step::Read(read) => read.file == self.file,
@@ -178,7 +179,7 @@ impl PlanWriter<'_> {
         })
     }
 
-    /// Prints steps. `is_followed` says whether a later step is relevant to the file.
+    /// Prints plan steps. `is_followed` is true if a later step is relevant to the input file being printed.
     fn steps(&mut self, steps: &[Step], is_followed: bool) {
         let last = steps.iter().rposition(|step| self.concerns(std::slice::from_ref(step)));
         let (mut looked_at, mut passed_over) = (0, 0);
@@ -381,7 +382,7 @@ impl PlanWriter<'_> {
         }
     }
 
-    /// Formats the target of an item. An array is shown with its bounds.
+    /// Formats the variable, element or section that an input item assigns. An array is shown with its bounds.
     fn place(&self, place: &DataExpression) -> String {
         let bounds = match place {
             DataExpression::Variable(variable) => self.plan.variables[variable.index()].bounds.as_slice(),
@@ -390,7 +391,7 @@ impl PlanWriter<'_> {
         format!("{}{}", self.text(place), shape(bounds))
     }
 
-    /// Formats the range of an implied DO.
+    /// Formats the loop control of an implied DO, such as `i = 1, n`.
     fn round(&self, item: &PlanItem) -> String {
         let PlanItem::Loop(variable, lower, upper, step, _) = item else { return String::new() };
         let variable = &self.plan.variables[variable.index()].name;
@@ -414,7 +415,7 @@ impl PlanWriter<'_> {
     }
 }
 
-/// Adds the types of items, skipping immediate repeats.
+/// Adds the type of each input item to `types`, unless it equals the previous type.
 fn add_types(items: &[PlanItem], types: &mut Vec<String>) {
     for item in items {
         match item {
@@ -426,7 +427,7 @@ fn add_types(items: &[PlanItem], types: &mut Vec<String>) {
     }
 }
 
-/// Returns whether a step may leave an enclosing step or start its next iteration.
+/// Returns whether a plan step may leave an enclosing loop or block, or start the next iteration of an enclosing loop.
 fn jumps(step: &Step) -> bool {
     match step {
         Step::Exit(..) | Step::Cycle(..) => true,
@@ -440,7 +441,7 @@ fn levels(word: &str, level: usize) -> String {
     if level < 2 { word.to_owned() } else { format!("{word} {level}") }
 }
 
-/// Describes the handler for the end of a file or an error.
+/// Returns the words that describe how the program handles the end of a file or a read error.
 fn caught_word(steps: &[Step], skips: bool) -> String {
     match steps.last() {
         Some(Step::Exit(when, 0)) if when.is_logical(true) => "end".to_owned(),

@@ -12,15 +12,16 @@ use super::values::{SymbolicValue, ValueBuilder, ValueOperation};
 use crate::analysis::inputs::expression::DataOperator;
 use crate::limits;
 
-/// The maximum number of nested assignments to a flag or counter that are split.
+/// The maximum depth to which nested assignments to an error flag or counter are traced back.
 const MAX_DEPTH: usize = 600;
-/// The maximum number of causes of one test.
+/// The maximum number of separate causes into which one test of an error flag or counter is split.
 const MAX_CAUSES: usize = 600;
 
 /// The causes of a condition. Each cause is a conjunction of tests, outermost first, that implies the condition.
 type CauseList = Rc<Vec<Vec<SymbolicValue>>>;
 
-/// The state of an error flag or error counter whose causes are searched for.
+/// The state of an error flag or error counter that indicates an error. `CauseFinder` finds the tests that lead to this
+/// state.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum Alarm {
     /// The flag has this logical value.
@@ -29,7 +30,7 @@ enum Alarm {
     Positive,
 }
 
-/// Finds the causes of conditions.
+/// Finds the tests that set an error flag or raise an error counter.
 #[derive(Default)]
 pub struct CauseFinder<'f> {
     /// The message that the program prints when each condition holds. The causes of a condition inherit its message.
@@ -44,7 +45,8 @@ impl CauseFinder<'_> {
         self.split(builder, condition, Alarm::Is(true)).map_or_else(|| vec![vec![condition]], Rc::unwrap_or_clone)
     }
 
-    /// Returns the causes of a part of a condition, or `None` for an integer that is not a counter.
+    /// Returns the conjunctions of tests that put `value` into the state `alarm`. Returns `None` for an integer that is
+    /// not an error counter.
     fn part(&mut self, builder: &mut ValueBuilder, value: SymbolicValue, alarm: Alarm) -> Option<CauseList> {
         if let Some(known) = self.known.get(&(value, alarm)) {
             return known.clone();
@@ -112,8 +114,8 @@ impl CauseFinder<'_> {
     }
 }
 
-/// Combines the causes from the two sides of a `Choice` value. Each cause gets the condition of its side, unless the
-/// cause suffices on both sides.
+/// Combines the causes from the two sides of a `Choice` value. The condition that selects a side is added to each cause
+/// from that side, unless the cause suffices on both sides.
 fn either(conditions: [SymbolicValue; 2], sides: [CauseList; 2]) -> CauseList {
     let mut causes: Vec<Vec<SymbolicValue>> = Vec::new();
     let is_shared =

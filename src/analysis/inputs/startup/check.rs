@@ -11,19 +11,19 @@ use crate::analysis::inputs::data::{GivenGroup, GivenValue};
 use crate::analysis::inputs::evaluate::{Data, each};
 use crate::analysis::inputs::expression::{DataType, Value};
 
-/// The maximum number of values that are tried as the cause of one violation.
+/// The maximum number of values in the namelist file that are tried as the cause of one violated condition.
 const MAX_SUSPECTS: usize = 100;
 
 /// A violated condition.
 #[derive(Clone, Copy, Debug)]
 pub struct ViolatedCondition<'a> {
-    /// The condition.
+    /// The condition that is violated.
     pub condition: &'a StartupCondition,
     /// The group that violates the condition.
     pub group: &'a GivenGroup,
     /// The value that violates the condition, or `None` if a default value violates it.
     pub value: Option<&'a GivenValue>,
-    /// The name of the variable.
+    /// The name of the namelist variable to which the violation is attributed.
     pub variable: &'a str,
     /// The READ of the group, as `file:line`.
     pub read: &'a str,
@@ -31,25 +31,25 @@ pub struct ViolatedCondition<'a> {
     pub is_exact: bool,
 }
 
-/// The part of the file that an executed READ sees.
+/// The group in the checked file, if any, from which an executed namelist READ takes its values.
 #[derive(Clone, Copy, Debug)]
 enum GroupSource<'a> {
     Given(&'a GivenGroup),
-    /// The READ reads this file, but the file does not contain the group.
+    /// The READ reads the checked file, but the file does not contain the group.
     Absent,
-    /// The READ may be from another file, or the file has the group more than once.
+    /// The READ may read another file, or the checked file contains the group more than once.
     Unseen,
 }
 
-/// The evaluation of a program's conditions on a file.
+/// The evaluation of a program's conditions on the values in one namelist file.
 pub struct FileEvaluation<'a> {
     program: &'a ProgramConditions,
-    /// The part of the file that each executed READ sees.
+    /// For each executed namelist READ, the group of the checked file from which it takes its values.
     sources: Vec<GroupSource<'a>>,
     /// The groups that one run reads from several files, such as a file of defaults and then the user's file.
     layered: FxHashSet<&'a str>,
     assumed: FxHashMap<SymbolicValue, bool>,
-    /// A value of the file that is treated as unknown, to see whether a violation depends on it.
+    /// A value of the file that is treated as unknown, to see whether a violation depends on that value.
     hidden: Option<&'a GivenValue>,
     known: FxHashMap<SymbolicValue, Data>,
     /// Whether reals of kind 4 are computed with kind 8.
@@ -81,7 +81,7 @@ impl<'a> FileEvaluation<'a> {
         evaluation
     }
 
-    /// Finds the groups that are read from several files. The checked file is taken to be the last of them, so the
+    /// Finds the namelist groups that are read from several files. The checked file is assumed to be read last, so the
     /// variables that it does not set have unknown values.
     fn find_layered_groups(&mut self) {
         let (program, mut last_files) = (self.program, FxHashMap::default());
@@ -97,7 +97,8 @@ impl<'a> FileEvaluation<'a> {
         self.known.clear();
     }
 
-    /// Assumes a value for an unknown condition, and for the operands that this value determines.
+    /// Assumes that an unknown condition has the given value. Also assumes the values that follow for the condition's
+    /// operands.
     fn assume(&mut self, condition: SymbolicValue, value: bool) {
         let mut pending = vec![(condition, value)];
         while let Some((condition, value)) = pending.pop() {
@@ -130,7 +131,7 @@ impl<'a> FileEvaluation<'a> {
         result
     }
 
-    /// Evaluates a value and its dependencies, and caches the results. It uses a work list, because the graph is too
+    /// Evaluates a value and its dependencies, and caches the results. A work list is used, because the graph is too
     /// deep for recursion.
     fn evaluate(&mut self, value: SymbolicValue) {
         let graph = &self.program.graph;
@@ -178,7 +179,7 @@ impl<'a> FileEvaluation<'a> {
         Some((group, group.values.iter().filter(|value| value.name == input.name)))
     }
 
-    /// Returns the value of a variable after its READ.
+    /// Returns the value of a namelist variable after the READ of its group. `previous` is the value before the READ.
     fn input(&self, input: u32, previous: &Data) -> Option<Data> {
         let variable = &self.program.inputs[input as usize];
         if matches!(self.sources[variable.read as usize], GroupSource::Absent) {
@@ -201,7 +202,7 @@ impl<'a> FileEvaluation<'a> {
         Some(if variable.is_array { Data::Array(elements) } else { Data::Scalar(elements.pop().flatten()) })
     }
 
-    /// Returns whether a condition depends on the file, and can be evaluated with the file's values.
+    /// Returns whether a condition depends on the namelist file, and can be evaluated with the file's values.
     pub fn is_checked(&mut self, condition: &StartupCondition) -> bool {
         condition.inputs.iter().any(|&input| self.given(input).is_some()) && self.all(&condition.tests).is_some()
     }
@@ -253,8 +254,9 @@ impl<'a> FileEvaluation<'a> {
         })
     }
 
-    /// Returns the value in the file to blame for a violation: without that value, the result would be unknown. The
-    /// variables in the condition's text are tried first, and inner tests before outer tests.
+    /// Returns the value in the namelist file to blame for a violation. A value is to blame if the violation cannot be
+    /// established without it. The variables in the condition's text are tried first, and inner tests before outer
+    /// tests.
     fn culprit(&mut self, condition: &StartupCondition) -> Option<(u32, &'a GivenValue)> {
         let graph = &self.program.graph;
         let as_input =

@@ -1,4 +1,4 @@
-//! Chooses the entry points of a project, and executes each of them.
+//! Chooses the entry points of a project, and executes each of them symbolically.
 
 use std::path::PathBuf;
 
@@ -18,7 +18,8 @@ use crate::program::calls::ProgramCalls;
 const MAX_STEPS: usize = 12_000_000;
 
 impl StartupConditions {
-    /// Infers the conditions of a project, or takes them from the cache if no source file has changed.
+    /// Infers the conditions that a project places on its namelist variables, or takes them from the cache if no source
+    /// file has changed.
     pub fn new(collector: &mut Collector<'_, '_>, failures: &FailureOptions) -> Self {
         collector.combine(failures, &|collector| {
             let calls = ProgramCalls::new(collector);
@@ -31,8 +32,8 @@ impl StartupConditions {
     }
 }
 
-/// Executes the main programs that read a namelist group. For a READ that they do not reach, such as a READ in a
-/// library, execution starts at its outermost callers, or else at the procedure that contains it.
+/// Symbolically executes the main programs that read a namelist group. If no main program reaches a READ, as in a
+/// library, execution starts at the outermost callers of the READ's procedure, or else at that procedure itself.
 fn infer(files: &[LinkedFile]) -> StartupConditions {
     let _phase = tracing::info_span!("conditions").entered();
     let program = LinkedProgram::new(files);

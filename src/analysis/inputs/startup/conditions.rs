@@ -28,10 +28,11 @@ impl StartupConditions {
     }
 }
 
-/// The conditions of one entry point: a main program, or a procedure that no main program reaches.
+/// The conditions on namelist variables for one entry point: a main program, or a procedure that no main program
+/// reaches.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ProgramConditions {
-    /// The values that the other fields refer to.
+    /// The graph of the symbolic values that the other fields refer to.
     pub graph: ValueGraph,
     /// The executions of namelist READ statements, in order.
     pub reads: Vec<ExecutedRead>,
@@ -48,7 +49,7 @@ pub struct ExecutedRead {
     pub group: String,
     /// An identifier of the file. Two executions have the same identifier only if they certainly read the same file.
     pub file: u32,
-    /// The statement, as `file:line`.
+    /// The location of the READ statement, as `file:line`.
     pub place: String,
     /// The conditions under which the READ is executed.
     pub path: Vec<SymbolicValue>,
@@ -57,9 +58,9 @@ pub struct ExecutedRead {
 /// A variable that a namelist READ may define.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct InputVariable {
-    /// The index of the READ.
+    /// The index in `ProgramConditions::reads` of the READ that may define the variable.
     pub read: u32,
-    /// The name, with its components.
+    /// The variable's name, including components, such as `grid%nx`.
     pub name: String,
     /// Whether the variable is an array.
     pub is_array: bool,
@@ -72,7 +73,7 @@ pub enum Consequence {
     Stop,
     /// A subscript is outside the bounds of an array whose size does not depend on the input.
     FixedBound,
-    /// A subscript is outside the bounds of any other array.
+    /// A subscript is outside the bounds of an array whose size may depend on the input.
     AllocatedBound,
     /// An array is allocated with a negative extent. The standard allows that, and the array is empty.
     NegativeExtent,
@@ -93,21 +94,22 @@ pub struct StartupCondition {
     pub tests: Vec<SymbolicValue>,
     /// The other conditions on the path to the failure. The failure is reported only if they are true.
     pub guards: Vec<SymbolicValue>,
-    /// The conditions of the path that usually hold: a loop runs, or a procedure does not return early. The failure is
-    /// approximate if one of them is unknown.
+    /// The conditions on the path to the failure that usually hold, such as that a loop runs or that a procedure does
+    /// not return early. The failure is approximate if any of these conditions is unknown.
     pub likely: Vec<SymbolicValue>,
     /// The condition under which the program may already have ended normally or executed unknown code. The failure is
     /// approximate unless this condition is false.
     pub doubt: SymbolicValue,
     /// The condition under which the program has already ended. The failure is not reported if this condition is true.
     pub ended: SymbolicValue,
-    /// The indices of the input variables that `text` names, or else of all input variables on which the tests depend.
+    /// The indices of the namelist variables that `text` names. If `text` names none, the indices of all namelist
+    /// variables on which the tests depend.
     pub inputs: Vec<u32>,
 }
 
 impl StartupCondition {
-    /// Returns whether the condition is listed and counted in the output. A program has hundreds of conditions on its
-    /// own allocations, and nearly all of them hold for any sensible value.
+    /// Returns whether the condition is listed and counted in the output. Some conditions are omitted because a program
+    /// has hundreds of conditions on its own allocations, and nearly all of them hold for any sensible value.
     pub fn is_listed(&self) -> bool {
         matches!(self.consequence, Consequence::Stop | Consequence::FixedBound)
     }

@@ -1,4 +1,4 @@
-//! Turns the failures of an execution into conditions.
+//! Turns the failures that symbolic execution reaches into conditions on namelist variables.
 
 use rustc_hash::FxHashSet;
 
@@ -9,7 +9,7 @@ use super::text::violated_condition;
 use super::values::{SymbolicValue, ValueBuilder, ValueOperation};
 use crate::analysis::inputs::expression::DataOperator;
 
-/// Returns the conditions under which an execution does not fail.
+/// Returns the conditions that the namelist variables must satisfy to avoid the failures in `trace`.
 pub fn conditions(mut trace: ExecutionTrace<'_>) -> ProgramConditions {
     // The check assumes these to be true if they are unknown.
     let assumed: FxHashSet<SymbolicValue> =
@@ -46,7 +46,7 @@ pub fn conditions(mut trace: ExecutionTrace<'_>) -> ProgramConditions {
     ProgramConditions { graph, reads, inputs, conditions }
 }
 
-/// Returns the index of the last test on a failure's path that depends on an input.
+/// Returns the index of the last test that depends on a namelist variable, among the tests on the path to a failure.
 fn innermost_test(builder: &ValueBuilder, failure: &ReachedFailure) -> usize {
     failure.path.iter().rposition(|test| builder.has_input(test.condition)).unwrap_or(0)
 }
@@ -64,7 +64,7 @@ fn conjuncts(builder: &ValueBuilder, conditions: &[SymbolicValue]) -> Vec<Symbol
     found
 }
 
-/// Returns the value that a test compares for equality with a constant.
+/// Returns `x` if a test has the form `x == constant`.
 fn compared(builder: &ValueBuilder, test: SymbolicValue) -> Option<SymbolicValue> {
     let (ValueOperation::Binary(DataOperator::Equal), &[left, right]) = builder.graph.parts(test)? else { return None };
     builder.graph.constant(right).map(|_| left)
@@ -141,8 +141,8 @@ fn describe(trace: &ExecutionTrace<'_>, condition: &mut StartupCondition) {
     (condition.text, condition.inputs) = (text.filter(|_| is_helpful), inputs);
 }
 
-/// Replaces the message of a STOP by the message that the program prints for the cause of the failing test, if there is
-/// one.
+/// Replaces the message of a STOP by a more specific message, if the program printed one when it set the error flag or
+/// counter.
 fn choose_message(
     finder: &CauseFinder<'_>,
     condition: &mut StartupCondition,

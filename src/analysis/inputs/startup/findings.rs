@@ -11,7 +11,7 @@ use crate::analysis::inputs::rules;
 use crate::diagnostics::{Finding, Location, Severity};
 use crate::source::LineColumn;
 
-/// The result of checking a file against the conditions.
+/// The result of checking a namelist file against the conditions that the programs place on its values.
 #[derive(Debug)]
 pub struct ConditionFindings {
     /// The findings.
@@ -23,7 +23,7 @@ pub struct ConditionFindings {
     pub checked: usize,
 }
 
-/// The result of one program for a file.
+/// The result of checking a namelist file against the conditions of one program.
 struct ProgramVerdict<'a> {
     /// The groups of the file that the program reads.
     groups: FxHashSet<&'a str>,
@@ -33,7 +33,7 @@ struct ProgramVerdict<'a> {
 }
 
 impl StartupConditions {
-    /// Checks the groups of a namelist file against the conditions.
+    /// Checks the groups of a namelist file against the conditions that the programs place on their values.
     ///
     /// Each group is checked against the program that reads most of the file's groups. If there are several such
     /// programs, a value is wrong only if it is wrong for all of them.
@@ -89,7 +89,8 @@ fn verdict<'a>(program: &'a ProgramConditions, groups: &'a [GivenGroup]) -> Opti
     })
 }
 
-/// Identifies the value, or the variable without a value, to which a violation is attributed.
+/// Returns the position and the variable name to which a violation is attributed. The file may or may not set the
+/// variable.
 fn culprit<'a>(violation: &ViolatedCondition<'a>) -> (DataPosition, &'a str) {
     (violation.value.map_or(violation.group.place, |value| value.place), violation.variable)
 }

@@ -5,7 +5,7 @@ use super::values::{SymbolicValue, ValueOperation};
 use crate::analysis::inputs::evaluate::Data;
 use crate::analysis::inputs::expression::{DataExpression, DataSubscript, DataVariable, DataVariableId, text};
 
-/// The maximum number of operations that are printed for one test.
+/// The maximum number of operators and function calls that are printed for one branch condition.
 const MAX_WRITTEN: usize = 150;
 /// The maximum length of the text of a condition. A longer text would not help the user.
 const MAX_LENGTH: usize = 320;
@@ -32,7 +32,7 @@ struct ConditionWriter<'a> {
 }
 
 impl ConditionWriter<'_> {
-    /// Returns the variable that holds a value, if there is one.
+    /// Returns the Fortran variable by whose name a symbolic value is printed, or `None` if the value has no name.
     fn variable(&mut self, value: SymbolicValue) -> Option<DataVariableId> {
         let name = match self.trace.builder.graph.parts(value)? {
             (ValueOperation::Input(input), _) => self.trace.inputs[input as usize].name.as_str(),
@@ -59,7 +59,8 @@ impl ConditionWriter<'_> {
         expanded.or_else(|| self.variable(value).map(DataExpression::Variable)).unwrap_or(DataExpression::Unknown)
     }
 
-    /// Converts a value to the expression that computes it. Returns `None` if Fortran has no such operation.
+    /// Converts a symbolic value to the expression that computes it. Returns `None` if Fortran cannot express the
+    /// value's operation.
     fn operation(&mut self, value: SymbolicValue) -> Option<DataExpression> {
         let graph = &self.trace.builder.graph;
         let (operation, operands) = graph.parts(value)?;

@@ -12,10 +12,10 @@ use crate::analysis::inputs::code::{
 use crate::analysis::inputs::expression::DataVariableId;
 use crate::limits;
 
-/// The maximum length of a chain of calls through which an unchanged argument is followed.
+/// The maximum depth of nested calls that are examined to show that an argument is unchanged.
 const MAX_DEPTH: usize = 32;
 
-/// The side effects of some code that other procedures can observe.
+/// The side effects that a piece of code has on the rest of the program.
 #[derive(Clone, Debug, Default)]
 pub struct ChangeSummary {
     /// The non-local and saved variables that the code may change.
@@ -24,7 +24,7 @@ pub struct ChangeSummary {
     pub is_doubtful: bool,
 }
 
-/// The direct effects of a procedure.
+/// The side effects of a procedure's own statements.
 #[derive(Debug, Default)]
 struct DirectChanges {
     summary: ChangeSummary,
@@ -32,10 +32,10 @@ struct DirectChanges {
     arguments: FxHashSet<usize>,
 }
 
-/// The effects of procedures, which are computed on first use.
+/// The side effects of each procedure, computed on first use.
 pub struct EffectTable<'p, 'f> {
     program: &'p LinkedProgram<'f>,
-    /// The slots of the program.
+    /// The storage slots of the program's variables.
     pub slots: SlotTable<'f>,
     /// The direct effects of each procedure. An entry is `None` while it is being computed.
     own: FxHashMap<ProcedureNumber, Option<Rc<DirectChanges>>>,
@@ -49,7 +49,7 @@ impl<'p, 'f> EffectTable<'p, 'f> {
         EffectTable { program, slots, own: FxHashMap::default(), transitive: FxHashMap::default(), depth: 0 }
     }
 
-    /// Returns the variables of a procedure that one of its nodes may change. For a call, these are only the arguments.
+    /// Returns the variables of a procedure that `node` may change. For a call, only the arguments are returned.
     pub fn changed(&mut self, procedure: ProcedureNumber, node: CodeNodeId) -> Vec<DataVariableId> {
         let (program, code) = (self.program, self.program.code(procedure));
         let NodeKind::Call(call) = &code.nodes[node].kind else { return changed_variables(&code.nodes[node].kind) };
@@ -86,7 +86,7 @@ impl<'p, 'f> EffectTable<'p, 'f> {
     }
 
     /// Returns the dummy arguments of a procedure that a call of one of its internal procedures may change. The
-    /// internal procedure refers to them through different storage slots.
+    /// internal procedure refers to these arguments through different storage slots.
     pub fn changed_by_host_association(&self, procedure: ProcedureNumber, node: CodeNodeId) -> Vec<DataVariableId> {
         let code = self.program.code(procedure);
         let is_internal = self.program.callees(procedure, node).iter().any(|callee| {
@@ -98,7 +98,7 @@ impl<'p, 'f> EffectTable<'p, 'f> {
         call.parts.iter().copied().filter(|variable| is_internal && is_dummy(variable)).collect()
     }
 
-    /// Returns whether a node may change variables that are not known, or is a normal end of the program.
+    /// Returns whether a node may change unknown variables or is a normal end of the program.
     pub fn is_doubtful(&self, procedure: ProcedureNumber, node: CodeNodeId) -> bool {
         let code = self.program.code(procedure);
         match &code.nodes[node].kind {
@@ -115,7 +115,8 @@ impl<'p, 'f> EffectTable<'p, 'f> {
         }
     }
 
-    /// Returns the slots of the namelist group that a node reads, if the group is declared in a module.
+    /// Returns the storage slots of the variables in the namelist group that a node reads, if the group is declared in
+    /// a module.
     pub fn group_slots(&mut self, procedure: ProcedureNumber, node: CodeNodeId) -> Vec<SlotNumber> {
         let program = self.program;
         let NodeKind::Read(read) = &program.code(procedure).nodes[node].kind else { return Vec::new() };
@@ -178,7 +179,7 @@ impl<'p, 'f> EffectTable<'p, 'f> {
 }
 
 /// Returns whether the name of a callee outside the project suggests a broadcast. A broadcast changes nothing in the
-/// process that has read the values.
+/// MPI process that has read the values.
 fn is_broadcast(call: &Invocation) -> bool {
     [&call.name, &call.written].iter().any(|name| name.contains("bcast") || name.contains("broadcast"))
 }

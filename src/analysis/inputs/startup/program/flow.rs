@@ -14,7 +14,7 @@ const MAX_DEPTH: usize = 16;
 /// The nodes of a loop.
 #[derive(Debug, Default)]
 pub struct LoopBody {
-    /// The nodes, including the head, in the order of execution.
+    /// The loop's nodes, including its head, in the order of execution.
     pub nodes: Vec<CodeNodeId>,
     members: FxHashSet<CodeNodeId>,
     /// The nodes at which execution continues after the loop, other than those that lead to a failure.
@@ -35,11 +35,11 @@ impl LoopBody {
 pub struct ProcedureFlow {
     /// The position of each node in topological order, apart from loops.
     pub rank: Vec<usize>,
-    /// Whether every path from a node ends in a failure.
+    /// For each node, whether every path from the node ends in a failure.
     pub is_doomed: Vec<bool>,
     /// Whether the procedure always fails, but another build may replace it by a working implementation.
     pub is_placeholder: bool,
-    /// The loops by their heads.
+    /// The loops, keyed by their head nodes.
     pub loops: FxHashMap<CodeNodeId, LoopBody>,
 }
 
@@ -52,7 +52,7 @@ pub struct FlowTable {
 }
 
 impl FlowTable {
-    /// Returns the flow of a procedure.
+    /// Returns the control-flow information of a procedure.
     pub fn flow(&mut self, program: &LinkedProgram<'_>, procedure: ProcedureNumber) -> Rc<ProcedureFlow> {
         if let Some(Some(flow)) = self.known.get(&procedure) {
             return Rc::clone(flow);
@@ -95,7 +95,8 @@ impl FlowTable {
     }
 }
 
-/// Finds the loops among the reachable nodes, which are given in order. The target of each backward edge is a head.
+/// Finds the loops among the reachable nodes, which are passed in topological order. The target of each backward edge
+/// is a loop head.
 fn loops(
     graph: &[CodeNode],
     order: &[CodeNodeId],

@@ -48,7 +48,7 @@ pub type ProcedureNumber = usize;
 /// A possible callee.
 #[derive(Clone, Copy, Debug)]
 pub struct LinkedCallee {
-    /// The procedure.
+    /// The index of the procedure in the linked program.
     pub procedure: ProcedureNumber,
     /// Whether the callee is entered at an ENTRY statement, which has dummy arguments of its own.
     pub is_entry: bool,
@@ -67,7 +67,7 @@ pub struct LinkedProgram<'f> {
 }
 
 impl<'f> LinkedProgram<'f> {
-    /// Links the files.
+    /// Numbers the procedures of the given files and resolves the calls between them.
     pub fn new(files: &'f [LinkedFile]) -> Self {
         let by_path = files.iter().enumerate().map(|(index, file)| (file.code.path.as_str(), index)).collect();
         let (first, procedures, callees) = Default::default();
@@ -127,7 +127,7 @@ impl<'f> LinkedProgram<'f> {
         self.procedures[procedure].0
     }
 
-    /// Returns the possible callees of a node. A call of a procedure that is not in the project has none.
+    /// Returns the possible callees of a node. The list is empty if the callee is not in the project.
     pub fn callees(&self, procedure: ProcedureNumber, node: CodeNodeId) -> &[LinkedCallee] {
         self.callees.get(&(procedure, node)).map_or(&[], Vec::as_slice)
     }
@@ -145,7 +145,8 @@ impl<'f> LinkedProgram<'f> {
         nodes.flat_map(move |node| self.callees(procedure, node)).map(|callee| callee.procedure)
     }
 
-    /// Returns the name and the variables of the namelist group that a READ with this form reads, if any.
+    /// Returns the name and the variables of the namelist group that a READ reads, or `None` if `form` is not namelist
+    /// input.
     pub fn group(
         &self,
         procedure: ProcedureNumber,
@@ -173,7 +174,8 @@ impl<'f> LinkedProgram<'f> {
         })
     }
 
-    /// Returns the directives of the preprocessor branches that contain a line, but not its whole procedure.
+    /// Returns the directives of the preprocessor branches that contain the line `site`. Branches that contain the
+    /// whole procedure are omitted.
     pub fn branches(&self, procedure: ProcedureNumber, site: CodeLine) -> impl Iterator<Item = &'f str> + use<'f> {
         let (file, code) = self.procedures[procedure];
         // The first node is that of the END statement.

@@ -1,4 +1,4 @@
-//! Gives each variable of the program one slot, whatever name a procedure has for it.
+//! Assigns one storage slot to each variable of the program, even if procedures know the variable by different names.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -9,25 +9,25 @@ use crate::analysis::inputs::code::{CodeVariable, Owner};
 /// the bounds.
 pub type SlotNumber = usize;
 
-/// A variable or a component.
+/// The storage of one variable or component during symbolic execution.
 #[derive(Debug)]
 pub struct StorageSlot<'f> {
     key: String,
-    /// The first declaration that was encountered. For a variable that is passed as an argument, this declaration has
-    /// the true bounds.
+    /// The first declaration of the variable that was encountered. For a variable that is passed as an argument, this
+    /// is the caller's declaration, which has the true bounds.
     pub declaration: &'f CodeVariable,
     /// Whether the variable may change without being named, for example through a pointer.
     pub is_opaque: bool,
 }
 
-/// The slots, which are created on first use.
+/// The storage slots of a program's variables. Each slot is created on first use.
 #[derive(Debug, Default)]
 pub struct SlotTable<'f> {
     slots: Vec<StorageSlot<'f>>,
     by_key: FxHashMap<String, SlotNumber>,
-    /// The slots of the components of each variable, by the variable's key.
+    /// The storage slots of the components of each variable, by the variable's key.
     components: FxHashMap<String, Vec<SlotNumber>>,
-    /// The COMMON blocks that procedures lay out differently.
+    /// The COMMON blocks that different procedures declare with different layouts.
     irregular: FxHashSet<&'f str>,
 }
 
@@ -43,8 +43,8 @@ impl<'f> SlotTable<'f> {
         SlotTable { irregular, ..SlotTable::default() }
     }
 
-    /// Returns the program-wide key of a procedure's variable. Do not use it for a dummy argument that is an alias of
-    /// another variable.
+    /// Returns the program-wide key of a procedure's variable. Do not call this function for a dummy argument that is
+    /// an alias of another variable.
     pub fn key(program: &LinkedProgram<'_>, procedure: ProcedureNumber, owner: &Owner, path: &str) -> String {
         match owner {
             // The first parenthesis of a key must be that of a component.
@@ -55,7 +55,7 @@ impl<'f> SlotTable<'f> {
         }
     }
 
-    /// Returns the slot for a key. A new slot is created from `declaration` if there is none yet.
+    /// Returns the storage slot for a variable's key. If the key has no slot yet, a slot is created from `declaration`.
     pub fn slot(&mut self, key: String, declaration: &'f CodeVariable) -> SlotNumber {
         let is_irregular =
             matches!(&declaration.owner, Owner::Common(block) if self.irregular.contains(block.as_str()));
@@ -79,12 +79,12 @@ impl<'f> SlotTable<'f> {
         slot
     }
 
-    /// Returns the variable of a slot.
+    /// Returns the variable that a storage slot holds.
     pub fn get(&self, slot: SlotNumber) -> &StorageSlot<'f> {
         &self.slots[slot / 2]
     }
 
-    /// Returns a slot, followed by the slots of its components if it is a structure.
+    /// Returns a storage slot, followed by the slots of the components if the slot holds a structure.
     pub fn with_components(&self, slot: SlotNumber) -> impl Iterator<Item = SlotNumber> {
         let StorageSlot { key, declaration, .. } = self.get(slot);
         let root = key.split(['%', '(']).next().filter(|_| declaration.variable.data_type.is_none());

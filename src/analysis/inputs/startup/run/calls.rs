@@ -11,8 +11,8 @@ use crate::limits;
 
 /// The maximum depth of the call stack.
 const MAX_DEPTH: usize = 32;
-/// The number of steps that may be spent in a procedure and its callees. After that, further calls of it are not
-/// executed.
+/// The maximum number of execution steps that may be spent in a procedure and its callees. Once the limit is reached,
+/// further calls of the procedure are not executed.
 const MAX_SPENT: usize = 20_000;
 /// Procedures that read no namelist group are executed only within this number of steps after a namelist READ.
 const MAX_DISTANCE: usize = 600_000;
@@ -88,7 +88,7 @@ impl<'f> Machine<'_, 'f> {
         !is_far && !is_spent
     }
 
-    /// Returns the key of an actual argument that is a whole variable.
+    /// Returns the program-wide key of the variable that is passed, if an actual argument is a whole variable.
     fn alias(&mut self, argument: &ActualArgument) -> Option<String> {
         let ActualArgument::Variable(owner, path) = argument else { return None };
         // The slot must be created from the caller's declaration, which has the initial value and the true bounds.
@@ -120,8 +120,8 @@ impl<'f> Machine<'_, 'f> {
         copied
     }
 
-    /// Copies an actual argument into a dummy argument of the current procedure. Returns the dummy argument's slot,
-    /// unless the argument is an array or unused.
+    /// Copies an actual argument into a dummy argument of the current procedure. Returns the dummy argument's storage
+    /// slot, unless the argument is an array or unused.
     fn copy_in(&mut self, state: &mut PathState, argument: &CopiedArgument<'_>) -> Option<SlotNumber> {
         let variables = &self.frame().code.variables;
         let index =
@@ -158,8 +158,8 @@ impl<'f> Machine<'_, 'f> {
         }
     }
 
-    /// Updates the caller's variables after a call. `results` has the final value of each copied argument where it is
-    /// known, and then the result of a function.
+    /// Updates the caller's variables after a call. `results` holds the final value of each copied argument, where
+    /// known, followed by the result if the callee is a function.
     fn copy_out(
         &mut self,
         state: &mut PathState,

@@ -1,7 +1,7 @@
 //! Walks the graph of a procedure in topological order, merging the paths that meet at a node.
 //!
-//! A *region* is a procedure, one iteration of a loop, or code that can only fail. Each has its own set of live paths,
-//! whose conditions are relative to the region's entry.
+//! A *region* is a procedure, one iteration of a loop, or code that can only fail. Each region has its own set of live
+//! paths, whose conditions are relative to the region's entry.
 
 use std::rc::Rc;
 
@@ -15,15 +15,16 @@ use crate::limits;
 
 /// The maximum number of steps of an execution. The remaining paths are abandoned.
 const MAX_STEPS: usize = 4_000_000;
-/// The maximum number of live paths of a region.
+/// The maximum number of paths that are executed at the same time in one procedure or loop iteration.
 const MAX_PATHS: usize = 300;
 
 /// The pseudo-node at which paths wait after they have returned from the procedure.
 pub(super) const RETURNED: CodeNodeId = CodeNodeId::MAX;
 
 impl<'f> Machine<'_, 'f> {
-    /// Enters a new region with the path `state`, and calls `run` to execute it. The conditions of the resulting paths
-    /// are then made relative to the enclosing region again.
+    /// Enters a new region (a procedure, a loop iteration, or code that can only fail) with the path `state`, and calls
+    /// `run` to execute the region. The conditions of the resulting paths are then made relative to the enclosing
+    /// region again.
     pub(super) fn in_region(
         &mut self,
         mut state: PathState,
@@ -37,7 +38,8 @@ impl<'f> Machine<'_, 'f> {
         paths
     }
 
-    /// Executes the current procedure from a node to its end. Returns the state on return, unless it always fails.
+    /// Executes the current procedure from a node to its end. Returns the state on return, or `None` if every path
+    /// fails.
     pub(super) fn run_from(&mut self, node: CodeNodeId, state: PathState) -> Option<PathState> {
         let returned = self.in_region(state, &mut |machine, state| {
             let mut paths = LivePaths(vec![(node, state)]);
@@ -47,7 +49,7 @@ impl<'f> Machine<'_, 'f> {
         returned.into_iter().next().map(|(_, state)| state)
     }
 
-    /// Advances paths until all wait at nodes outside the region.
+    /// Executes the paths until each has reached a node for which `is_inside` returns false.
     pub(super) fn advance(&mut self, paths: &mut LivePaths, is_inside: &dyn Fn(CodeNodeId) -> bool) {
         let flow = Rc::clone(&self.frame().flow);
         while let Some(node) =
@@ -162,7 +164,7 @@ impl<'f> Machine<'_, 'f> {
         targets.into_iter().zip(states).filter_map(|(target, state)| Some((target, state?))).collect()
     }
 
-    /// Makes all variables unknown that the given nodes of the current procedure may change.
+    /// Sets to unknown every variable that the given nodes of the current procedure may change.
     pub(super) fn skip_nodes(&mut self, state: &mut PathState, nodes: &[CodeNodeId]) {
         let (program, procedure, code) = (self.program, self.frame().procedure, self.frame().code);
         self.trace.steps += nodes.len();

@@ -1,4 +1,4 @@
-//! Evaluates expressions and assignments on a path.
+//! Evaluates expressions and assignments symbolically on one execution path.
 
 use super::machine::Machine;
 use super::paths::{MergeContext, PathState};
@@ -44,7 +44,7 @@ impl MergeContext for Machine<'_, '_> {
 }
 
 impl Machine<'_, '_> {
-    /// Returns the value of a slot on a path.
+    /// Returns the value that a storage slot has on an execution path.
     pub(super) fn load(&mut self, state: &PathState, slot: SlotNumber) -> SymbolicValue {
         if self.effects.slots.get(slot).is_opaque {
             return self.builder().unknown();
@@ -192,8 +192,8 @@ impl Machine<'_, '_> {
         }
     }
 
-    /// Returns whether an expression is certainly a default integer or shorter, so that it fits any integer variable of
-    /// at least that kind.
+    /// Returns whether an expression is certainly an integer of at most the default kind. Its value then fits into any
+    /// integer variable of the default kind or larger.
     fn is_default_integer(&self, expression: &DataExpression) -> bool {
         match expression {
             DataExpression::Constant(value) => matches!(value, Value::Integer(value) if i32::try_from(*value).is_ok()),
@@ -218,7 +218,8 @@ impl Machine<'_, '_> {
         }
     }
 
-    /// Converts a value to the type of a variable, and stores it in the variable or a part of it.
+    /// Converts a value to the type of a variable, and stores the result in the variable, element, section or substring
+    /// `place`.
     pub(super) fn store_converted(&mut self, state: &mut PathState, place: &DataExpression, value: SymbolicValue) {
         let Some(variable) = variable_of(place) else { return };
         // The actual argument has the length of a string.
@@ -230,7 +231,7 @@ impl Machine<'_, '_> {
         self.store(state, place, value);
     }
 
-    /// Stores a value in a variable or a part of it.
+    /// Stores a value in the variable, element, section or substring `place`.
     pub(super) fn store(&mut self, state: &mut PathState, place: &DataExpression, mut value: SymbolicValue) {
         let Some(variable) = variable_of(place) else { return };
         let (slot, declaration) = (self.slot(variable), &self.declaration(variable).variable);

@@ -172,7 +172,7 @@ impl Machine<'_, '_> {
         candidates.into_iter().filter_map(|variable| Some((variable, changes[&variable]?))).collect()
     }
 
-    /// Lets a path leave a loop by any of its exits.
+    /// Adds a path to `paths` for each exit of a loop, because the exit that is taken is unknown.
     fn leave(&mut self, state: PathState, body: &LoopBody, paths: &mut LivePaths) {
         let mut remaining = Some(state);
         for (index, &exit) in body.exits.iter().enumerate() {

@@ -1,4 +1,4 @@
-//! The state of an execution that all paths share: the active procedures, the slots, and the results so far.
+//! The state of a symbolic execution that all paths share: the call stack, the storage slots, and the results so far.
 
 use std::rc::Rc;
 
@@ -13,10 +13,10 @@ use crate::analysis::inputs::startup::program::{
 };
 use crate::analysis::inputs::startup::values::{SymbolicValue, ValueBuilder};
 
-/// A failure on a path that depends on a namelist variable.
+/// A failure that symbolic execution has reached, on a path whose condition depends on a namelist variable.
 #[derive(Debug)]
 pub struct ReachedFailure {
-    /// The tests of the path, outermost first.
+    /// The tests on the path to the failure, outermost first.
     pub path: Vec<PathLiteral>,
     /// The failing statement, as `file:line`.
     pub place: String,
@@ -32,10 +32,10 @@ pub struct ReachedFailure {
     pub messages: usize,
 }
 
-/// The result of an execution.
+/// The result of symbolically executing a program from one entry point.
 #[derive(Debug, Default)]
 pub struct ExecutionTrace<'f> {
-    /// The values that the other fields refer to.
+    /// The graph of the symbolic values that the other fields refer to.
     pub builder: ValueBuilder,
     /// The namelist READs, in order.
     pub reads: Vec<ExecutedRead>,
@@ -43,9 +43,10 @@ pub struct ExecutionTrace<'f> {
     pub inputs: Vec<InputVariable>,
     /// The failures, in order.
     pub failures: Vec<ReachedFailure>,
-    /// For each value that depends on an input, the name of the first variable from which it was loaded.
+    /// For each symbolic value that depends on a namelist variable, the name of the first variable from which the value
+    /// was loaded.
     pub names: FxHashMap<SymbolicValue, &'f str>,
-    /// The tested conditions that make the program print a message, in order.
+    /// The branch conditions under which the program prints a message, each with its message, in order.
     pub messages: Vec<(SymbolicValue, &'f str)>,
     /// The procedures that executed a namelist READ.
     pub readers: FxHashSet<ProcedureNumber>,
@@ -58,17 +59,18 @@ pub(super) struct CallFrame<'f> {
     pub procedure: ProcedureNumber,
     pub code: &'f ProcedureCode,
     pub flow: Rc<ProcedureFlow>,
-    /// For each dummy argument, the key of the variable that it aliases, or `None` if the argument has its own slot.
+    /// For each dummy argument, the key of the variable for which it is an alias, or `None` if the argument has its own
+    /// storage slot.
     pub aliases: Vec<Option<String>>,
     /// Whether each dummy argument is present, where that is known.
     pub presence: Vec<Option<bool>>,
-    /// The slots of the variables that have been used.
+    /// The storage slot of each variable of the procedure, or `None` if the variable has not been used yet.
     pub slots: Vec<Option<SlotNumber>>,
     /// The line of the call in the caller, and the string that the call passes as a message.
     pub call: (CodeLine, &'f str),
 }
 
-/// Executes a program.
+/// Executes a program symbolically.
 pub struct Machine<'p, 'f> {
     pub(super) program: &'p LinkedProgram<'f>,
     pub(super) flows: &'p mut FlowTable,
@@ -77,23 +79,24 @@ pub struct Machine<'p, 'f> {
     pub(super) leads_to_read: &'p [bool],
     pub(super) trace: ExecutionTrace<'f>,
     pub(super) frames: Vec<CallFrame<'f>>,
-    /// The tests that lead to the current region.
+    /// The tests on the path to the procedure or loop iteration that is being executed.
     pub(super) outer: Vec<PathLiteral>,
     pub(super) initial_values: FxHashMap<SlotNumber, SymbolicValue>,
     /// The identifier of the file that was last connected to each unit.
     pub(super) connections: FxHashMap<SymbolicValue, u32>,
     pub(super) file_numbers: FxHashMap<SymbolicValue, u32>,
-    /// For each preprocessor branch, the symbolic condition that it is compiled. The key is the branch's directives.
+    /// For each preprocessor branch, the symbolic condition under which the branch is compiled. The key is the branch's
+    /// directives.
     pub(super) build: FxHashMap<&'f str, SymbolicValue>,
     /// The number of steps that were spent in each procedure and its callees.
     pub(super) spent: FxHashMap<ProcedureNumber, usize>,
-    /// The step count at the most recent time that a procedure read a namelist group for the first time.
+    /// The value of the step counter when a procedure most recently executed its first namelist READ.
     pub(super) last_read: usize,
     /// The product of the trip counts of the enclosing loops that are unrolled.
     pub(super) unrolled: i128,
     /// The number of source locations that have been recorded for each bounds test.
     pub(super) subscript_tests: FxHashMap<SymbolicValue, usize>,
-    /// Whether the current path can only fail, whatever it calls on the way.
+    /// Whether the current path ends in a failure, whichever procedures it calls first.
     pub(super) is_failing: bool,
     /// The variables that select the thread or process which reads a namelist. Calls are assumed not to change them.
     pub(super) reader_selectors: Vec<SlotNumber>,
@@ -103,7 +106,7 @@ pub struct Machine<'p, 'f> {
 }
 
 impl<'p, 'f> Machine<'p, 'f> {
-    /// Creates a machine for the program that consists of the given procedures.
+    /// Prepares the symbolic execution of the program that consists of the given procedures.
     pub fn new(
         program: &'p LinkedProgram<'f>,
         procedures: &[ProcedureNumber],
@@ -134,7 +137,7 @@ impl<'p, 'f> Machine<'p, 'f> {
         }
     }
 
-    /// Returns the innermost active procedure.
+    /// Returns the procedure at the top of the call stack.
     pub(super) fn frame(&self) -> &CallFrame<'f> {
         &self.frames[self.frames.len() - 1]
     }
@@ -144,7 +147,7 @@ impl<'p, 'f> Machine<'p, 'f> {
         &self.frame().code.variables[variable.index()]
     }
 
-    /// Returns the key of a variable of the current procedure.
+    /// Returns the program-wide key of a variable of the current procedure.
     pub(super) fn key(&self, owner: &Owner, path: &str) -> String {
         let frame = self.frame();
         let alias = if let Owner::Dummy(position) = owner { frame.aliases.get(*position) } else { None };
@@ -154,7 +157,7 @@ impl<'p, 'f> Machine<'p, 'f> {
         }
     }
 
-    /// Returns the slot of a variable of the current procedure.
+    /// Returns the storage slot of a variable of the current procedure.
     pub(super) fn slot(&mut self, variable: DataVariableId) -> SlotNumber {
         self.frame().slots[variable.index()].unwrap_or_else(|| {
             let declaration = self.declaration(variable);
@@ -165,8 +168,8 @@ impl<'p, 'f> Machine<'p, 'f> {
         })
     }
 
-    /// Makes the values of a slot and its components unknown. `may_allocate` is set for calls and allocations, and
-    /// makes array bounds unknown too.
+    /// Makes the values of a storage slot and its components unknown. `may_allocate` is set for calls and allocations,
+    /// and makes array bounds unknown too.
     pub(super) fn forget(&mut self, state: &mut PathState, slot: SlotNumber, may_allocate: bool) {
         if may_allocate && self.reader_selectors.contains(&slot) {
             return;
@@ -187,7 +190,7 @@ impl<'p, 'f> Machine<'p, 'f> {
         }
     }
 
-    /// Applies the effects of code that is not executed.
+    /// Applies the side effects of code that symbolic execution skips.
     pub(super) fn apply_summary(&mut self, state: &mut PathState, summary: &ChangeSummary) {
         self.trace.steps += summary.slots.len() / 16;
         summary.slots.iter().for_each(|&slot| self.forget(state, slot, true));
@@ -217,7 +220,7 @@ impl<'p, 'f> Machine<'p, 'f> {
         }
     }
 
-    /// Returns the conditions of a path from the start of the program.
+    /// Returns all branch conditions on a path, from the start of the program.
     pub(super) fn conditions(&self, state: &PathState) -> Vec<SymbolicValue> {
         self.outer.iter().chain(&state.path).map(|test| test.condition).collect()
     }

@@ -12,7 +12,7 @@ use crate::analysis::inputs::code::CodeNodeId;
 use crate::analysis::inputs::startup::program::SlotNumber;
 use crate::analysis::inputs::startup::values::{SymbolicValue, ValueBuilder};
 
-/// The number of slots in a page. Paths share a page until one of them writes to it.
+/// The number of storage slots in one page of a `PathState`. Paths share a page until one of them writes to it.
 const PAGE: usize = 64;
 
 /// The role of a test on a path.
@@ -20,11 +20,11 @@ const PAGE: usize = 64;
 pub enum LiteralRole {
     /// An ordinary test.
     Test,
-    /// A test that usually holds: a loop runs, or a procedure does not return early.
+    /// A test that usually holds, such as that a loop runs or that a procedure does not return early.
     Likely,
 }
 
-/// A test on a path.
+/// A branch condition that holds on an execution path.
 #[derive(Clone, Debug)]
 pub struct PathLiteral {
     /// The condition that holds on the path.
@@ -33,7 +33,8 @@ pub struct PathLiteral {
     pub role: LiteralRole,
     /// The depth of the call stack when the test was executed.
     pub depth: usize,
-    /// The branch outcomes that this test stands for, each encoded as `2 * branch + side`. A merged test has several.
+    /// The branch outcomes that this test stands for, each encoded as `2 * branch + side`. A test that results from
+    /// merging paths has several outcomes.
     sides: SmallVec<[u32; 2]>,
 }
 
@@ -48,22 +49,23 @@ impl PathLiteral {
     }
 }
 
-/// The values of the variables on a path, and the condition of the path within the current region.
+/// The values of the variables on an execution path, and the tests that the path has passed within the current
+/// procedure or loop iteration.
 #[derive(Clone, Debug, Default)]
 pub struct PathState {
-    /// The values by slot. A slot without a value still has its initial value.
+    /// The values, indexed by storage slot. An entry of `None` means that the variable still has its initial value.
     pages: Vec<Option<Rc<[Option<SymbolicValue>; PAGE]>>>,
-    /// The tests, outermost first.
+    /// The branch conditions that hold on the path, outermost first.
     pub path: Vec<PathLiteral>,
 }
 
 impl PathState {
-    /// Returns the value of a slot, or `None` if the slot still has its initial value.
+    /// Returns the value of a storage slot, or `None` if the slot still has its initial value.
     pub fn get(&self, slot: SlotNumber) -> Option<SymbolicValue> {
         self.pages.get(slot / PAGE)?.as_ref()?[slot % PAGE]
     }
 
-    /// Sets the value of a slot. `None` restores the initial value.
+    /// Sets the value of a storage slot. `None` restores the initial value.
     pub fn set(&mut self, slot: SlotNumber, value: Option<SymbolicValue>) {
         if self.get(slot) != value {
             self.pages.resize(self.pages.len().max(slot / PAGE + 1), None);
@@ -122,21 +124,21 @@ impl PathState {
     }
 }
 
-/// The source of the values that a merge needs.
+/// The context that supplies symbolic values when two execution paths are merged.
 pub trait MergeContext {
-    /// Returns the builder of values.
+    /// Returns the builder that creates symbolic values.
     fn builder(&mut self) -> &mut ValueBuilder;
 
-    /// Returns the initial value of a slot.
+    /// Returns the initial value of a storage slot.
     fn initial(&mut self, slot: SlotNumber) -> SymbolicValue;
 }
 
-/// The live paths of a region, each with the node at which it waits.
+/// The paths that are being executed in one procedure or loop iteration, each with the node that it will execute next.
 #[derive(Debug, Default)]
 pub struct LivePaths(pub Vec<(CodeNodeId, PathState)>);
 
 impl LivePaths {
-    /// Removes the paths that wait at a node, and returns them merged into one. Paths that separated last are merged
+    /// Removes the paths that have reached `node`, and merges them into one path. Paths that separated last are merged
     /// first, which restores the nesting of the source.
     pub fn take(&mut self, node: CodeNodeId, values: &mut dyn MergeContext) -> Option<PathState> {
         loop {
@@ -155,7 +157,8 @@ impl LivePaths {
         }
     }
 
-    /// Removes the last tests of a path as long as no other live path took their opposite side.
+    /// Removes tests from the end of the path at `index`. Stops at the first test for which another live path took the
+    /// opposite branch.
     fn drop_unopposed_tests(&mut self, index: usize) {
         while let Some(last) = self.0[index].1.path.last() {
             let mut others = self.0.iter().enumerate().filter(|(other, _)| *other != index);

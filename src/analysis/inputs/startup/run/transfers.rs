@@ -9,7 +9,7 @@ use crate::analysis::inputs::expression::{DataExpression, DataOperator, Value};
 use crate::analysis::inputs::startup::conditions::{ExecutedRead, InputVariable};
 use crate::analysis::inputs::startup::values::{SymbolicValue, ValueOperation};
 
-/// The unit that stands for standard input.
+/// The unit number of standard input.
 const STANDARD_INPUT: i128 = 5;
 
 impl<'f> Machine<'_, 'f> {

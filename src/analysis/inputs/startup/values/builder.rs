@@ -19,14 +19,14 @@ struct Influence {
     can_be: [bool; 2],
 }
 
-/// A graph under construction.
+/// Builds a graph of symbolic values.
 #[derive(Debug)]
 pub struct ValueBuilder {
-    /// The nodes so far.
+    /// The nodes that have been built so far.
     pub graph: ValueGraph,
     influences: Vec<Influence>,
     by_node: FxHashMap<ValueNode, SymbolicValue>,
-    /// The constants by their encoding, because reals cannot be hashed.
+    /// The node of each constant. The key is a byte encoding of the constant, because reals cannot be hashed.
     by_constant: FxHashMap<Vec<u8>, SymbolicValue>,
     unknowns: u32,
 }
@@ -119,7 +119,7 @@ impl ValueBuilder {
         if let Data::Scalar(Some(Value::Integer(value))) = self.graph.constant(value)? { Some(*value) } else { None }
     }
 
-    /// Returns a reference to an intrinsic function.
+    /// Returns the symbolic value for a call of an intrinsic function.
     pub fn function(&mut self, name: &str, arguments: Vec<SymbolicValue>) -> SymbolicValue {
         let index = self.graph.functions.iter().position(|known| known == name).unwrap_or_else(|| {
             self.graph.functions.push(name.to_owned());
@@ -128,7 +128,7 @@ impl ValueBuilder {
         self.operation(ValueOperation::Function(index as u32), arguments)
     }
 
-    /// Returns a binary operation.
+    /// Returns the symbolic value for a binary operation.
     pub fn binary(&mut self, operator: DataOperator, left: SymbolicValue, right: SymbolicValue) -> SymbolicValue {
         self.operation(ValueOperation::Binary(operator), vec![left, right])
     }
@@ -138,7 +138,7 @@ impl ValueBuilder {
         self.negated(condition).unwrap_or_else(|| self.operation(ValueOperation::Not, vec![condition]))
     }
 
-    /// Returns the operand of a negation.
+    /// Returns `x` if a condition has the form `.not. x`.
     pub fn negated(&self, condition: SymbolicValue) -> Option<SymbolicValue> {
         if let (ValueOperation::Not, &[operand]) = self.graph.parts(condition)? { Some(operand) } else { None }
     }
@@ -222,7 +222,8 @@ impl ValueBuilder {
         self.add(operation, operands, Influence { has_input, is_input, can_be })
     }
 
-    /// Returns the result of an operation on constants. The array of a `Store` may be unknown.
+    /// Returns the result of an operation whose operands are constants. For `ValueOperation::Store`, the array operand
+    /// may also be unknown.
     fn folded(&self, operation: ValueOperation, operands: &[SymbolicValue]) -> Option<Data> {
         if matches!(
             operation,
@@ -239,7 +240,8 @@ impl ValueBuilder {
         Some(apply(&self.graph, operation, &data.iter().collect::<Vec<_>>()))
     }
 
-    /// Returns the data of a constant, or of an array constructor of constants.
+    /// Returns the scalar or array that a symbolic value denotes, if the value is a constant or an array constructor of
+    /// constants.
     fn data(&self, value: SymbolicValue) -> Option<Data> {
         let (operation, operands) = self.graph.parts(value)?;
         let operands: Vec<&Data> = operands.iter().map(|&it| self.graph.constant(it)).collect::<Option<_>>()?;

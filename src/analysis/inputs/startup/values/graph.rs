@@ -17,7 +17,7 @@ impl SymbolicValue {
     pub const TRUE: Self = SymbolicValue(1);
     /// An omitted bound of a section, or the bounds of an array that is not allocated.
     pub const OMITTED: Self = SymbolicValue(2);
-    /// The number of the first unknown value.
+    /// The lowest identifier of an unknown value. Lower identifiers refer to nodes.
     pub(super) const FIRST_UNKNOWN: u32 = 1 << 31;
 
     /// Returns whether this is an unknown value, which has no node.
@@ -30,11 +30,12 @@ impl SymbolicValue {
 /// value: the list of the lower and upper bound of each dimension.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub enum ValueOperation {
-    /// The constant with this index.
+    /// A constant. Holds its index in the graph's table of constants.
     Constant(u32),
-    /// The namelist variable with this index after its READ. The operand is its previous value.
+    /// The value of the namelist variable with this index after the READ of its group. The operand is the variable's
+    /// previous value.
     Input(u32),
-    /// Whether the namelist READ with this index finds its group.
+    /// Whether the namelist READ with this index finds its group in the file.
     Found(u32),
     /// The second operand if the first is true, and otherwise the third.
     Choice,
@@ -48,19 +49,19 @@ pub enum ValueOperation {
     Negate,
     /// Any other operator.
     Binary(DataOperator),
-    /// The intrinsic function whose name has this index.
+    /// A call of an intrinsic function. Holds the index of the name in the graph's table of functions.
     Function(u32),
     /// The conversion in an assignment to a variable of this type.
     Convert(DataType),
     /// An array constructor.
     Array,
-    /// The characters of a string from one position to another, which may be omitted.
+    /// A substring. The operands are the string, the first position and the last position, which may be omitted.
     Substring,
     /// A part of an array. The operands are the array, its bounds and the subscripts. There are no subscripts if the
     /// whole array is selected. If bit `i` is set, subscript `i` is a range and takes three operands.
     Select(u16),
-    /// An array after an assignment to a part. The operands are the assigned value, followed by the operands of
-    /// `Select`.
+    /// The value of an array after an assignment to an element or section. The operands are the assigned value,
+    /// followed by the operands of `Select`.
     Store(u16),
     /// An unknown integer that is not less than the operand.
     AtLeast,
@@ -75,7 +76,7 @@ pub struct ValueNode {
     pub operands: Vec<SymbolicValue>,
 }
 
-/// The nodes, and the tables that they refer to.
+/// A graph of symbolic values: its nodes, and the tables of constants and function names that they refer to.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct ValueGraph {
     pub(super) nodes: Vec<ValueNode>,
@@ -94,7 +95,7 @@ impl ValueGraph {
         self.node(value).map(|node| (node.operation, node.operands.as_slice()))
     }
 
-    /// Returns the data of a constant.
+    /// Returns the scalar or array that a symbolic value denotes, if the value is a constant.
     pub fn constant(&self, value: SymbolicValue) -> Option<&Data> {
         let ValueOperation::Constant(index) = self.node(value)?.operation else { return None };
         self.constants.get(index as usize)
@@ -105,7 +106,7 @@ impl ValueGraph {
         &self.functions[index as usize]
     }
 
-    /// Returns the nodes of the given values and all nodes on which they depend. Operands precede their users.
+    /// Returns the nodes of the given values and all nodes on which they depend. Each node comes after its operands.
     pub fn dependencies(&self, values: &[SymbolicValue]) -> Vec<SymbolicValue> {
         let (mut found, mut pending) = (FxHashSet::default(), values.to_vec());
         while let Some(value) = pending.pop() {

@@ -6,7 +6,8 @@ use crate::analysis::inputs::evaluate::{
 };
 use crate::analysis::inputs::expression::{DataType, Value};
 
-/// The maximum number of elements of an array whose values are tracked. Larger arrays hold fields, not settings.
+/// The maximum number of elements of an array whose values are tracked. Larger arrays usually hold simulation data
+/// rather than settings.
 pub const MAX_ELEMENTS: usize = 1024;
 
 const UNKNOWN: Data = Data::Scalar(None);
@@ -71,7 +72,7 @@ fn elements(data: &Data) -> &[Option<Value>] {
     }
 }
 
-/// Evaluates a conjunction (`decides` is false) or a disjunction (true), element by element.
+/// Evaluates `left .and. right` if `decides` is false, and `left .or. right` if it is true, element by element.
 fn connected(left: &Data, right: &Data, decides: bool) -> Data {
     let pair = |left: &Option<Value>, right: &Option<Value>| {
         let decided = Some(Value::Logical(decides));
@@ -88,7 +89,7 @@ fn connected(left: &Data, right: &Data, decides: bool) -> Data {
     }
 }
 
-/// Returns the elements of an array that subscripts select. An array may omit unknown elements at its end.
+/// Returns the elements of an array that the subscripts select. `array` may omit unknown elements at its end.
 fn select(array: &Data, bounds: &Data, ranges: u16, subscripts: &[&Data]) -> Option<Data> {
     let element = |position: &usize| elements(array).get(*position).cloned().flatten();
     let positions = positions(bounds, ranges, subscripts)?;
