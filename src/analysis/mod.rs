@@ -25,7 +25,8 @@ pub mod undefined;
 
 pub use session::{Analysis, AnalysisState, Context, Session, analyse};
 
-/// The rules of all analyses, and the F rules. This is the only list in which an analysis must be registered.
+/// The rules of all analyses, and the rules of the front end (codes that start with F). This is the only list in which
+/// an analysis must be registered.
 pub const RULES: Registry = Registry::new(&[
     rules::ALL,
     stencil::Infer::RULES,

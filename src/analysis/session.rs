@@ -1,4 +1,4 @@
-//! The interface of an analysis, and the session that runs one over the files of a project.
+//! The interface of an analysis, and the session that runs an analysis over the files of a project.
 
 use std::path::PathBuf;
 
@@ -11,7 +11,7 @@ use crate::workspace::{FileDependencies, FileSummaries, FileView, Project, Summa
 pub trait Analysis: Sync {
     /// The name of the analysis's command.
     const NAME: &'static str;
-    /// The rules that the analysis can report, excluding the front end's F rules.
+    /// The rules that the analysis can report, excluding the rules of the front end (codes that start with F).
     const RULES: &'static [&'static Rule];
     /// Whether a file's summary depends on the summaries of other files, which [`Analysis::dependencies`] lists. Each
     /// file is then summarised once, after its dependencies.
@@ -37,7 +37,8 @@ pub trait Analysis: Sync {
         Vec::new()
     }
 
-    /// Computes the summary of a file. It is called only when another file needs it.
+    /// Computes the summary of a file. This function is called only when the analysis of another file needs the
+    /// summary.
     fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, Self::Summary>) -> Self::Summary;
 
     /// Analyses one file.
@@ -54,12 +55,13 @@ pub trait Analysis: Sync {
 pub struct Context<'c, S> {
     /// The files that are analysed together, and their modules.
     pub project: &'c Project,
-    /// The summaries of the files.
+    /// The summaries that this analysis computes for the project's files.
     pub summaries: SummaryLookup<'c, S>,
 }
 
-/// An analysis and the summaries that it has computed. It must be used with the files of one project only. An analysis
-/// that runs inside another analysis is held in this form, whereas a command uses a [`Session`].
+/// An analysis, together with the file summaries that it has computed so far. The state must be used with the files of
+/// one project only. An analysis that runs inside another analysis is held in an `AnalysisState`, whereas a command
+/// uses a [`Session`].
 pub struct AnalysisState<A: Analysis> {
     analysis: A,
     summaries: FileSummaries<A::Summary>,
@@ -81,7 +83,7 @@ impl<A: Analysis> AnalysisState<A> {
         &mut self.analysis
     }
 
-    /// Analyses a file of the project in the configuration of the view.
+    /// Analyses a file of the project in one preprocessor configuration, the configuration of `view`.
     pub fn analyse(&self, view: &FileView<'_>) -> A::Outcome {
         self.ask(view.project(), view.configuration(), |analysis, context| analysis.analyse(view, context))
     }
@@ -121,7 +123,7 @@ impl<'p, A: Analysis> Session<'p, A> {
         Session::prepared(Collector::new(project), options)
     }
 
-    /// Starts a run on a collector's project, and uses that collector for the whole-program phases.
+    /// Starts a run over the project that `collector` belongs to, and uses `collector` for the whole-program phases.
     pub fn prepared(mut collector: Collector<'p, '_>, options: A::Options) -> Self {
         let mut state = AnalysisState::<A>::new(options);
         state.analysis.prepare(&mut collector);
@@ -133,7 +135,7 @@ impl<'p, A: Analysis> Session<'p, A> {
         self.project
     }
 
-    /// Analyses a file in all its configurations.
+    /// Analyses a file in all its preprocessor configurations.
     pub fn analyse(&self, view: &FileView<'_>) -> A::Outcome {
         A::merge_branches(view, &|view| self.ask_about(view, |analysis, context| analysis.analyse(view, context)))
     }
@@ -149,7 +151,7 @@ impl<'p, A: Analysis> Session<'p, A> {
     }
 }
 
-/// Analyses one file in a separate run.
+/// Analyses one file in a new run, which shares no cached results with other runs.
 pub fn analyse<A: Analysis>(view: &FileView<'_>, options: A::Options) -> A::Outcome {
     Session::<A>::prepared(Collector::with_view(view), options).analyse(view)
 }

@@ -3,12 +3,12 @@
 
 use crate::limits;
 
-/// The error of a computation that ran out of budget.
+/// The error of a search that used up its step budget.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("the computation exceeds its limit on steps")]
 pub struct Exhausted;
 
-/// The number of elementary steps that remain. One step is roughly one comparison of two schemes.
+/// The number of elementary steps that remain. One step is roughly one comparison of two schemes (products of sets).
 #[derive(Clone, Debug)]
 pub struct Budget {
     steps: u64,

@@ -1,4 +1,5 @@
-//! Covers any union of products of offsets and fixed indices by the fewest products of region constants.
+//! Covers a set of array indices with the fewest products of region constants. The set may be any union of products of
+//! offsets and fixed indices.
 //!
 //! Each dimension is cut into *blocks* at every point where an interval might usefully end: the ends of all sets in the
 //! union, the origin, and the mirror images of the ends (for centered intervals). Each fixed index is its own block.
@@ -17,7 +18,7 @@ use super::unf::Unf;
 use rustc_hash::FxHashMap;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The id of an interned set. Equal sets have equal ids.
+/// The id of a set of index vectors that is interned as a decision diagram. Equal sets have equal ids.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 struct SetId(u32);
 
@@ -25,15 +26,15 @@ const EMPTY: SetId = SetId(0);
 /// The non-empty set of rank 0, whose only element is the empty vector. It is the accepting leaf of the diagram.
 const UNIT: SetId = SetId(1);
 
-/// A node of the decision diagram. It has one child per block of the first dimension, and a last child for all other
-/// values.
+/// A node of the decision diagram for a set. It has one child per block (range of indices) of the set's first
+/// dimension, and a last child for all other values.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct CellNode {
     dimension: usize,
     children: Vec<SetId>,
 }
 
-/// The blocks of one dimension.
+/// The division of one dimension into *blocks*: ranges of indices that the union of reads does not distinguish.
 #[derive(Debug)]
 struct CellAxis {
     /// The first and last index of each block, in order.
@@ -51,11 +52,12 @@ pub(super) fn least_products(union: &Unf<IntegerSet>, budget: &mut Budget) -> Re
     least_cover(elements.len(), &products, holds, budget)
 }
 
-/// The interned nodes of the decision diagrams, with the blocks of each dimension.
+/// The interned nodes of the decision diagrams, with the blocks (ranges of indices) into which each dimension is
+/// divided.
 #[derive(Debug)]
 struct Cells {
     dimensions: Vec<CellAxis>,
-    /// The nodes, indexed by their id minus 2, because the two constant sets have no node.
+    /// The nodes, indexed by their id minus 2, because the leaves `EMPTY` and `UNIT` have no node.
     nodes: Vec<CellNode>,
     numbers: FxHashMap<CellNode, SetId>,
     intersections: FxHashMap<(SetId, SetId), SetId>,
@@ -63,7 +65,7 @@ struct Cells {
 }
 
 impl Cells {
-    /// Builds the diagrams over the blocks of a union, and returns the id of that union.
+    /// Divides each dimension into blocks that fit `union`. Returns the diagram store and the id of `union` in it.
     fn new(union: &Unf<IntegerSet>, budget: &mut Budget) -> Result<(Self, SetId), Exhausted> {
         let dimension = |at: usize| {
             let components = union.schemes().iter().map(|scheme| &scheme.components[at]);
@@ -99,12 +101,13 @@ impl Cells {
         number
     }
 
-    /// Returns the node of a set, or `None` for the two constant sets.
+    /// Returns the diagram node of a set, or `None` for the leaves `EMPTY` and `UNIT`.
     fn node(&self, set: SetId) -> Option<&CellNode> {
         self.nodes.get(set.0.checked_sub(UNIT.0 + 1)? as usize)
     }
 
-    /// Returns the union of the given products, restricted to the dimensions from a given one on.
+    /// Builds the diagram for a union of products. `tails` holds the components of each product from `dimension`
+    /// onward.
     fn union_of<'u>(
         &mut self,
         dimension: usize,
@@ -166,7 +169,8 @@ impl Cells {
         Ok(rest)
     }
 
-    /// Combines the children of two different sets pairwise. The result is empty if either set has no children.
+    /// Applies `operation` to the corresponding children of two different diagram nodes, and returns the combined set.
+    /// The result is empty if either set is a leaf.
     fn combined(
         &mut self,
         left: SetId,
@@ -183,9 +187,9 @@ impl Cells {
         Ok(self.number(CellNode { dimension, children }))
     }
 
-    /// Returns a list of cells such that any products that cover these cells cover the whole set. Each cell has one
-    /// block number per dimension. A block is omitted where the values outside all blocks already require the same
-    /// elements. Likewise, the unknown fixed index represents the known fixed indices.
+    /// Returns representative cells of a set: any products that cover these cells cover the whole set. A cell is one
+    /// block number per dimension. A cell is omitted if the set also has the same cell with a value outside all blocks
+    /// in that dimension. Likewise, a cell with the unknown fixed index represents the cells with known fixed indices.
     fn elements(&mut self, set: SetId, budget: &mut Budget) -> Result<Vec<Vec<usize>>, Exhausted> {
         let Some(node) = self.node(set).cloned() else {
             return Ok(if set == UNIT { vec![Vec::new()] } else { Vec::new() });
@@ -255,14 +259,14 @@ impl Sections for Cells {
     }
 }
 
-/// The ranges of one dimension: the offsets along each direction, and the fixed indices.
+/// The index ranges that occur in one dimension: the offsets from each loop variable, and the fixed indices.
 struct IntegerRanges {
     directions: BTreeMap<Direction, Vec<(i64, i64)>>,
     fixed: BTreeSet<DecodedIndex>,
 }
 
 impl IntegerRanges {
-    /// Separates ranges of encoded indices into the offsets along each direction and the fixed indices.
+    /// Separates ranges of encoded indices into the offsets from each loop variable and the fixed indices.
     fn new(ranges: impl Iterator<Item = (i64, i64)>, budget: &mut Budget) -> Result<Self, Exhausted> {
         let mut found = IntegerRanges { directions: BTreeMap::new(), fixed: BTreeSet::new() };
         for (first, last) in ranges {
@@ -297,7 +301,7 @@ impl CellAxis {
     }
 }
 
-/// Cuts the given ranges at all their ends, at the origin, and at the mirror images of the ends.
+/// Divides the given ranges into blocks, by cutting at every end of a range, at the negation of every end, and at 0.
 fn blocks(ranges: Vec<(i64, i64)>) -> Vec<(i64, i64)> {
     // A cut is identified by the first integer after it.
     let ends = ranges.iter().flat_map(|(first, last)| [*first, last + 1]).chain([0]);

@@ -1,6 +1,6 @@
-//! Finds the least cover of a set by products of printable intervals. It is a set cover problem, solved by branch and
-//! bound. The elements are the corners of a staircase, or [cells](super::cells), and the candidates are the maximal
-//! products.
+//! Finds the smallest cover of a set by products of intervals that region constants can denote. It is a set cover
+//! problem, solved by branch and bound. The elements are the corners of a staircase, or [cells](super::cells), and the
+//! candidates are the maximal products.
 //!
 //! Covers are ordered by the fewest products, then the fewest constants, then the largest products, and then the order
 //! of the printed terms. Only maximal products need to be tried, because enlarging a product never worsens the first
@@ -13,7 +13,8 @@ use fixedbitset::FixedBitSet;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-/// The step limit of the search, which takes a few tenths of a second. The best cover found so far is then used.
+/// The step limit of the search for a smallest cover. Reaching it takes a few tenths of a second, and the best cover
+/// found so far is then used.
 const COVER_STEPS: u64 = 1_000_000;
 
 /// The cost of a cover, where less is better. The fields are the number of products, the number of region constants,
@@ -22,16 +23,17 @@ type Cost = (usize, usize, Reverse<u128>, Vec<usize>);
 
 struct CoverSearch<'a> {
     products: &'a [IntervalScheme],
-    /// The elements that each product contains.
+    /// For each candidate product, the elements to be covered that it contains.
     covered_by: Vec<FixedBitSet>,
-    /// The products that contain each element.
+    /// For each element to be covered, the indices of the products that contain it.
     candidates: Vec<Vec<usize>>,
     best: Option<Cost>,
     budget: Budget,
 }
 
-/// Returns the best subset of the sorted products that covers all elements, which are identified by number. Each
-/// element must be in at least one product. `budget` applies only to the preparation of the search.
+/// Solves a set cover problem: returns the cheapest subset of the sorted products that covers all elements, which are
+/// identified by number. Each element must be in at least one product. `budget` limits only the preparation of the
+/// search.
 pub(super) fn least_cover(
     elements: usize,
     products: &[IntervalScheme],
@@ -61,8 +63,8 @@ pub(super) fn least_cover(
     Ok(chosen.into_iter().map(|at| products[at].clone()).collect())
 }
 
-/// Drops the dominated elements, each given as the set of products that contain it. An element is dominated if covering
-/// another element always covers it too.
+/// Drops the elements that need not be covered explicitly, because covering another element always covers them too.
+/// Each element is given as the set of products that contain it.
 fn hardest(elements: Vec<FixedBitSet>, budget: &mut Budget) -> Result<Vec<FixedBitSet>, Exhausted> {
     let distinct: BTreeSet<Vec<usize>> = elements.iter().map(|holders| holders.ones().collect()).collect();
     let mut fewest_first: Vec<Vec<usize>> = distinct.into_iter().collect();
@@ -88,7 +90,8 @@ impl CoverSearch<'_> {
         (sorted.len(), constants, Reverse(size), sorted)
     }
 
-    /// Repeatedly takes the product that contains the most uncovered elements.
+    /// Builds a cover greedily, by repeatedly taking the product that contains the most uncovered elements, and returns
+    /// the cover's cost.
     fn greedy(&self, mut open: FixedBitSet) -> Cost {
         let mut chosen = Vec::new();
         while !open.is_clear() {

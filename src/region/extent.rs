@@ -2,15 +2,15 @@
 
 use super::line::ANY_FIXED;
 
-/// A non-empty set of integers, in some representation, that can constrain a component of a scheme.
+/// A non-empty set of integers, in any representation, that can constrain one dimension of a `Scheme`.
 pub trait Extent: Clone + Ord {
-    /// Returns the common elements, in the same form, or `None` if there are none.
+    /// Returns the intersection of the two sets, or `None` if it is empty.
     fn intersection(&self, other: &Self) -> Option<Self>;
 
     /// Returns whether this set is a subset of `other`.
     fn is_subset(&self, other: &Self) -> bool;
 
-    /// Whether the integer is an element.
+    /// Returns whether the set contains `value`.
     fn holds(&self, value: i64) -> bool;
 }
 

@@ -18,20 +18,20 @@ use super::staircase::{Corner, Staircase, Staircases, exact_part};
 use super::unf::Unf;
 use std::collections::BTreeSet;
 
-/// The regions that describe a set of reads. Each scheme is a product of intervals that region constants can denote,
-/// and the schemes are in printing order.
+/// The stencil regions that are inferred from a set of reads. Each region is a union of products of intervals that
+/// region constants can denote, and the products are in printing order.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Inferred {
-    /// The reads are exactly this set.
+    /// A region that contains exactly the offsets that are read.
     Exact(Unf<Interval>),
-    /// No specification denotes the reads exactly: they lie between two sets.
+    /// No region denotes the reads exactly, so a lower and an upper bound are given.
     Bounds {
-        /// The greatest subset that regions can denote, or `None` if it is empty.
+        /// The largest region that contains only offsets that are read, or `None` if that region is empty.
         at_least: Option<Unf<Interval>>,
-        /// The least superset that regions can denote.
+        /// The smallest region that contains all offsets that are read.
         at_most: Unf<Interval>,
     },
-    /// There is no specification, because there are no reads or they cover all of Z^N.
+    /// There is no specification, because there are no reads or the reads cover every index in every dimension.
     Nothing,
 }
 
@@ -45,16 +45,18 @@ pub enum RegionLanguage {
     Extended,
 }
 
-/// The step limit for normalising the reads and finding maximal products. It takes about a second.
+/// The step limit for normalising the reads and finding the largest products of intervals inside them. Reaching the
+/// limit takes about a second.
 const SHAPE_STEPS: u64 = 10_000_000;
-/// The maximum number of constants in an extended specification. A longer one is replaced by bounds.
+/// The maximum number of region constants in an exact specification in the extended language. A longer specification is
+/// replaced by bounds.
 const MAX_CONSTANTS: usize = 24;
 
 /// Infers the regions for the union of some reads of equal rank.
 ///
 /// `Exact(u)` denotes exactly that union. In `Bounds`, `at_least` is a subset and `at_most` is a superset. The result
 /// does not depend on the order or repetition of reads, as long as the budget suffices. With hundreds of irregular
-/// offsets it may not, and the result is then still correct but longer or weaker.
+/// offsets the budget may run out, and the result is then still correct but longer or weaker.
 pub fn infer_regions(reads: &[SubscriptScheme], language: RegionLanguage) -> Inferred {
     let Some(rank) = reads.first().map(Scheme::rank) else { return Inferred::Nothing };
     if reads.iter().any(Scheme::is_every) {
@@ -98,7 +100,8 @@ pub fn shortest(union: &Unf<Interval>) -> Option<Unf<Interval>> {
     (!regions.is_empty()).then_some(regions)
 }
 
-/// Infers regions in the extended language. If an offset is too large to encode, the result is a pair of bounds.
+/// Infers regions in the extended language, which adds `shifted`, `fixed`, `along` and `free`. If an offset is too
+/// large to encode, the result is a pair of bounds.
 fn extended(rank: usize, corners: &[Corner], union: Unf<IntegerSet>) -> Inferred {
     let bounds = BoundingStaircases::new(corners);
     let has_integer = |component: &Component<DecodedIndex>| match component {
@@ -122,8 +125,8 @@ fn extended(rank: usize, corners: &[Corner], union: Unf<IntegerSet>) -> Inferred
     }
 }
 
-/// Shortens a bound that is too long by ignoring the values of fixed indices. The lower bound drops the reads that have
-/// such an index, and the upper bound allows any fixed index for them.
+/// Shortens a bound that has too many region constants, by ignoring the values of fixed indices. The lower bound drops
+/// the reads with a known fixed index, and the upper bound replaces that index by any fixed index.
 fn without_fixed(rank: usize, corners: &[Corner], at_least: Option<Unf<Interval>>, at_most: Unf<Interval>) -> Inferred {
     let is_too_long = |regions: &Unf<Interval>| is_long(regions) && corners.iter().any(has_known_fixed);
     let at_least = if at_least.as_ref().is_some_and(is_too_long) {
@@ -152,12 +155,13 @@ fn has_known_fixed(read: &Corner) -> bool {
     read.iter().any(|component| matches!(component, Component::Within(DecodedIndex::Fixed(_) | DecodedIndex::Named(_))))
 }
 
-/// Returns whether a union has too many constants to be readable.
+/// Returns whether a region has too many region constants to be readable.
 fn is_long(regions: &Unf<Interval>) -> bool {
     regions.schemes().iter().map(IntervalScheme::constants).sum::<usize>() > MAX_CONSTANTS
 }
 
-/// The two staircases between which a union of reads lies.
+/// The largest staircase inside a set of reads, and the smallest staircase around it. A staircase is a union of
+/// products of intervals that touch the origin or are fixed.
 struct BoundingStaircases {
     inside: Vec<Corner>,
     around: Vec<Corner>,
@@ -167,7 +171,7 @@ struct BoundingStaircases {
 }
 
 impl BoundingStaircases {
-    /// Computes the staircases for these reads.
+    /// Computes the largest staircase inside the reads and the smallest staircase around them.
     fn new(reads: &[Corner]) -> Self {
         let mut budget = Budget::new(SHAPE_STEPS);
         let around = Staircase::around(reads.iter().cloned(), &mut budget);
@@ -197,8 +201,8 @@ impl BoundingStaircases {
     }
 }
 
-/// Sorts the reads and drops those that another read contains. Only a read with an unconstrained dimension or an
-/// unknown fixed index can contain another.
+/// Sorts the reads, and drops each read whose elements another read already covers. Only a read with an unconstrained
+/// dimension or an unknown fixed index can cover another.
 fn distinct(rank: usize, reads: &[SubscriptScheme]) -> Vec<&SubscriptScheme> {
     let of_rank = reads.iter().filter(|read| read.rank() == rank);
     let distinct: BTreeSet<&SubscriptScheme> = of_rank.collect();
@@ -211,7 +215,7 @@ fn distinct(rank: usize, reads: &[SubscriptScheme]) -> Vec<&SubscriptScheme> {
     distinct.iter().copied().filter(is_outermost).collect()
 }
 
-/// Returns whether extending a read to the origin adds no elements to it.
+/// Returns whether every offset of a read is -1, 0 or 1, so that extending the read to the origin adds no elements.
 fn touches_origin(read: &Corner) -> bool {
     let is_near = |component: &Component<DecodedIndex>| match component {
         Component::Within(DecodedIndex::Offset(_, value)) => (-1..=1).contains(value),
@@ -221,7 +225,7 @@ fn touches_origin(read: &Corner) -> bool {
     read.iter().all(is_near)
 }
 
-/// Returns the greatest staircase inside the reads. No read may contain another.
+/// Returns the largest staircase that is a subset of the reads. No read may cover the elements of another read.
 fn part_inside(reads: &[Corner], budget: &mut Budget) -> Result<Staircase, Exhausted> {
     if reads.iter().all(touches_origin) {
         Staircase::around(reads.iter().cloned(), budget)
@@ -230,7 +234,8 @@ fn part_inside(reads: &[Corner], budget: &mut Budget) -> Result<Staircase, Exhau
     }
 }
 
-/// Returns the corners of one product: every combination of one extreme per dimension.
+/// Returns the corners of a product of intervals: every vector that has an end of the interval, or the origin if
+/// included, in each dimension.
 fn extreme_corners(scheme: &IntervalScheme, budget: &mut Budget) -> Result<Vec<Corner>, Exhausted> {
     let mut corners: Vec<Corner> = vec![Vec::new()];
     for component in &scheme.components {
@@ -270,9 +275,9 @@ fn least_regions(rank: usize, corners: &[Corner], budget: &mut Budget) -> Result
     Ok(printable(Unf::new(rank, least_cover(corners.len(), &products, holds, budget)?)))
 }
 
-/// Joins schemes that differ in one dimension, then splits the intervals that no constant denotes. For a least cover,
-/// this preserves the number of products. It writes `[-2..1]` as backward plus forward, and not as overlapping backward
-/// and centered.
+/// Rewrites a union so that region constants can denote each of its intervals. Products that differ in one dimension
+/// are joined, and then asymmetric intervals are split. So `[-2..1]` becomes `backward` plus `forward`, and not an
+/// overlapping `backward` and `centered`. If the union is a smallest cover, its number of products is preserved.
 fn printable(union: Unf<Interval>) -> Unf<Interval> {
     let rank = union.rank();
     Unf::new(rank, join(union).schemes().iter().flat_map(split)).drop_subsumed()

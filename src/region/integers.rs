@@ -9,7 +9,7 @@ pub struct IntegerSet {
 }
 
 impl IntegerSet {
-    /// Returns the set of one integer.
+    /// Returns the set that contains only `value`.
     pub fn single(value: i64) -> Self {
         IntegerSet { ranges: vec![(value, value)] }
     }

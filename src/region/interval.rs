@@ -6,29 +6,29 @@ use super::integers::IntegerSet;
 use super::line::{ANY_FIXED, DecodedIndex, Direction, REACH, offsets_along};
 use std::cmp::Ordering;
 
-/// A non-empty set of offsets along one direction, contiguous except possibly at 0. It may instead be one fixed index,
-/// or all fixed indices.
+/// A non-empty set of offsets from one loop variable, contiguous except possibly at 0. An `Interval` may instead be one
+/// fixed index, or all fixed indices.
 ///
 /// Each set has a unique representation. In particular, `1..=k` is stored as beginning at the origin and excluding it.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Interval {
-    /// The direction of the offsets, or `None` for fixed indices.
+    /// The loop variable that the offsets are relative to, or `None` for fixed indices.
     direction: Option<Direction>,
     lower: i64,
     upper: i64,
     contains_zero: bool,
 }
 
-/// The region constant that denotes an interval. The variants are in printing order.
+/// The kind of region constant that denotes an interval. The variants are in printing order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum IntervalKind {
-    /// Only the origin.
+    /// Only offset 0, the origin.
     Pointed,
-    /// `[-k..0]`.
+    /// The offsets `[-k..0]`.
     Backward,
-    /// `[0..k]`.
+    /// The offsets `[0..k]`.
     Forward,
-    /// `[-k..k]`.
+    /// The offsets `[-k..k]`.
     Centered,
     /// `[-a..b]` with different `a` and `b`, both at least 1: no region constant denotes this interval, so it must be
     /// [split](super::split).
@@ -44,7 +44,7 @@ impl Interval {
     pub const ORIGIN: Interval =
         Interval { direction: Some(Direction::Usual), lower: 0, upper: 0, contains_zero: true };
 
-    /// Any fixed index.
+    /// The set of all fixed indices.
     pub const ANY_FIXED: Interval = Interval { direction: None, lower: -REACH, upper: REACH, contains_zero: true };
 
     /// Creates an interval relative to the default loop variable. Returns `None` unless `lower <= 0 <= upper` and the
@@ -67,7 +67,7 @@ impl Interval {
         known.then(|| Interval::run(Direction::Usual, by.min(end), by.max(end)))
     }
 
-    /// Creates the interval from `lower` to `upper`, where `lower <= upper`.
+    /// Creates the interval of the offsets from `lower` to `upper` along `direction`. `lower` must not exceed `upper`.
     pub(super) fn run(direction: Direction, lower: i64, upper: i64) -> Self {
         Interval {
             direction: Some(direction),
@@ -99,19 +99,20 @@ impl Interval {
         }
     }
 
-    /// Returns the same offsets along another direction, or `None` if that direction cannot be encoded. Fixed indices
-    /// have no direction.
+    /// Returns the same offsets relative to another loop variable, or `None` if `direction` cannot be encoded. A fixed
+    /// index is returned unchanged.
     pub fn along(self, direction: Direction) -> Option<Self> {
         offsets_along(direction)?;
         Some(Interval { direction: self.direction.map(|_| direction), ..self })
     }
 
-    /// Returns the direction of the offsets, or `None` for fixed indices.
+    /// Returns the loop variable that the offsets are relative to, or `None` for fixed indices.
     pub fn direction(&self) -> Option<Direction> {
         self.direction
     }
 
-    /// Returns the fixed index, which may be the unknown one, or `None` for offsets.
+    /// Returns the interval's fixed index, or `None` for an interval of offsets. The set of all fixed indices gives
+    /// `SomeFixed`.
     pub fn fixed(&self) -> Option<DecodedIndex> {
         match self.direction {
             Some(_) => None,
@@ -120,14 +121,14 @@ impl Interval {
         }
     }
 
-    /// Returns the lower bound, which is at most 0 unless the interval is shifted or fixed. If it is an excluded 0, the
-    /// least element is 1.
+    /// Returns the lower bound, which is at most 0 unless the interval is shifted or fixed. If the bound is 0 but the
+    /// interval excludes 0, the least element is 1.
     pub fn lower(&self) -> i64 {
         self.lower
     }
 
-    /// Returns the upper bound, which is at least 0 unless the interval is shifted or fixed. If it is an excluded 0,
-    /// the greatest element is -1.
+    /// Returns the upper bound, which is at least 0 unless the interval is shifted or fixed. If the bound is 0 but the
+    /// interval excludes 0, the greatest element is -1.
     pub fn upper(&self) -> i64 {
         self.upper
     }
@@ -181,8 +182,8 @@ impl Interval {
         self.lower.abs_diff(self.upper).saturating_add(u64::from(!is_hole))
     }
 
-    /// Returns the union of two intervals if it is also an interval. That is the case if one contains the other, or if
-    /// both have the same direction and leave no gap except 0.
+    /// Returns the union of two intervals, or `None` if the union is not an interval. The union is an interval if one
+    /// operand contains the other, or if both use the same loop variable and leave no gap except 0.
     pub fn hull(&self, other: &Self) -> Option<Self> {
         if self.is_subset(other) {
             return Some(*other);
@@ -198,8 +199,8 @@ impl Interval {
         (other.is_subset(self) || is_gapless && self.direction.is_some()).then_some(hull)
     }
 
-    /// Returns the two ends, and the origin if it is included. Any union of fixed or origin-touching intervals that
-    /// contains these points also contains the whole interval.
+    /// Returns the two ends of the interval, and the origin if the interval includes it. If a union of intervals that
+    /// touch the origin or are fixed contains these points, it contains the whole interval.
     pub fn extremes(&self) -> impl Iterator<Item = DecodedIndex> {
         let ends = self.direction.map(|direction| {
             let ends = [(self.lower, self.lower < 0), (0, self.contains_zero), (self.upper, self.upper > 0)];
@@ -224,8 +225,8 @@ impl Interval {
         }
     }
 
-    /// Returns the integer encodings of the two bounds and of offset 0. The bounds are limited to the encodable range,
-    /// which contains every index.
+    /// Returns the integer encodings of the lower bound, the upper bound and offset 0, in that order. The bounds are
+    /// clamped to the range that can be encoded.
     pub(super) fn integers(&self) -> (i64, i64, i64) {
         let (first, _) = match self.direction {
             None => ANY_FIXED,
@@ -235,7 +236,7 @@ impl Interval {
         (zero + self.lower.clamp(-REACH, REACH), zero + self.upper.clamp(-REACH, REACH), zero)
     }
 
-    /// Returns the same set as a set of integers.
+    /// Converts the interval to the set of its encoded indices.
     pub fn to_integers(&self) -> IntegerSet {
         let (first, last, zero) = self.integers();
         let below_and_above = [(first, last.min(zero - 1)), (first.max(zero + 1), last)];

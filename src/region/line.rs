@@ -6,35 +6,37 @@
 //! that are not on the left side, and the one after it the fixed indices. Then comes one band for each dimension of the
 //! left side. Sets and solvers are unaware of the encoding. Only the code that creates or prints indices uses it.
 
-/// The width of a band, as a power of two.
+/// The base-2 logarithm of the width of a band. A band is the range of integers that encodes one kind of index.
 const BAND_BITS: u32 = 56;
 /// The largest magnitude of an offset or fixed index that can be encoded.
 pub const REACH: i64 = (1 << (BAND_BITS - 1)) - 1;
-/// The band of the offsets along variables that are not on the left side.
+/// The number of the band (range of encodings) for offsets from a variable that is not on the assignment's left side.
 const FREE: i64 = 1;
-/// The band of the fixed indices.
+/// The number of the band (range of encodings) for fixed indices.
 const FIXED: i64 = 2;
-/// Dimension `d` of the left side, counted from 1, has the band `ALONG + d`.
+/// The base of the band numbers for `along`. Offsets from the variable in dimension `d` of the left side, counted from
+/// 1, are encoded in band `ALONG + d`.
 const ALONG: i64 = 2;
-/// The start of the part of the fixed band that encodes named constants with unknown values.
+/// The position, within the band of fixed indices, at which the encodings of named constants with unknown values start.
 const NAMES: i64 = 1 << (BAND_BITS - 2);
 
-/// The highest dimension of a left side that has a band: enough for four parts with fifteen subscripts each.
+/// The highest dimension of an assignment's left side that can be encoded. It is enough for a reference such as
+/// `a(…)%b(…)%c(…)%d(…)` with fifteen subscripts in each part.
 pub const HIGHEST_DIMENSION: usize = 60;
 
 /// The loop variable to which an offset is relative.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub enum Direction {
-    /// The variable that is expected in this dimension.
+    /// The default loop variable for this dimension of the array.
     #[default]
     Usual,
-    /// The variable in this dimension of the left side, from 1 to [`HIGHEST_DIMENSION`].
+    /// The loop variable in the given dimension of the assignment's left side, from 1 to [`HIGHEST_DIMENSION`].
     Along(usize),
-    /// A variable that is not on the left side.
+    /// A loop variable that is not on the assignment's left side.
     Free,
 }
 
-/// The meaning of an encoded index.
+/// An array index in decoded form: an offset from a loop variable, or a fixed index.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum DecodedIndex {
     /// An offset from a loop variable.
@@ -48,7 +50,7 @@ pub enum DecodedIndex {
 }
 
 impl DecodedIndex {
-    /// Encodes the index. Returns `None` if its value or its dimension is out of range.
+    /// Encodes the index as one integer. Returns `None` if the index's value or its `Along` dimension is out of range.
     pub fn code(self) -> Option<i64> {
         let (band, value) = match self {
             DecodedIndex::Offset(Direction::Usual, value) => (0, value),
@@ -64,7 +66,8 @@ impl DecodedIndex {
         (-REACH..=REACH).contains(&value).then(|| (band << BAND_BITS) + value)
     }
 
-    /// Decodes an index. An integer outside all bands is treated as an offset along the usual direction.
+    /// Decodes an index from its integer encoding. An integer that encodes no index is treated as an offset from the
+    /// default loop variable.
     pub fn decode(code: i64) -> Self {
         let (band, value) = split(code);
         match band {
@@ -79,7 +82,7 @@ impl DecodedIndex {
         }
     }
 
-    /// Returns the direction of an offset, or `None` for a fixed index.
+    /// Returns the loop variable that an offset is relative to, or `None` for a fixed index.
     pub fn direction(self) -> Option<Direction> {
         match self {
             DecodedIndex::Offset(direction, _) => Some(direction),
@@ -97,7 +100,7 @@ impl DecodedIndex {
     }
 }
 
-/// The first and last encoding of a fixed index. The last is that of [`DecodedIndex::SomeFixed`].
+/// The smallest and largest integers that encode a fixed index. The largest encodes [`DecodedIndex::SomeFixed`].
 pub const ANY_FIXED: (i64, i64) = ((FIXED << BAND_BITS) - REACH, (FIXED << BAND_BITS) + REACH);
 
 /// The encoding of the unknown fixed index.
@@ -108,13 +111,15 @@ pub fn integers_of(code: i64) -> (i64, i64) {
     if code == SOME_FIXED { ANY_FIXED } else { (code, code) }
 }
 
-/// Returns the first and the last integer of the offsets along a direction, or `None` if its dimension is too high.
+/// Returns the smallest and largest integers that encode an offset from the loop variable `direction`. Returns `None`
+/// if the dimension in `Along` is too high.
 pub fn offsets_along(direction: Direction) -> Option<(i64, i64)> {
     let end = |value| DecodedIndex::Offset(direction, value).code();
     Some((end(-REACH)?, end(REACH)?))
 }
 
-/// Returns the band of an integer, and its distance from the middle of the band.
+/// Splits an encoded index into its band number, which identifies the kind of index, and its signed distance from the
+/// middle of that band.
 fn split(code: i64) -> (i64, i64) {
     let band = code.saturating_add(1 << (BAND_BITS - 1)) >> BAND_BITS;
     (band, code - (band << BAND_BITS))

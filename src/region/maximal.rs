@@ -1,4 +1,4 @@
-//! The maximal products of intervals inside a set, dimension by dimension.
+//! Finds the maximal products of intervals inside a set, one dimension at a time.
 
 use super::budget::{Budget, Exhausted};
 use super::interval::Interval;
@@ -13,16 +13,19 @@ type Product = Vec<Component<Interval>>;
 /// Sets of vectors that can be decomposed one dimension at a time. The *section* of a set at a value `x` contains each
 /// vector `v` for which `(x, v…)` is in the set.
 pub(super) trait Sections {
-    /// A set of vectors. Equal values are the same set, but the same set may have unequal values.
+    /// A representation of a set of vectors. Equal values represent the same set, but one set may have several unequal
+    /// representations.
     type Set: Clone + Eq + Hash;
 
     /// Whether a set is empty.
     fn is_empty(&self, set: &Self::Set) -> bool;
 
-    /// Returns the components that a maximal product inside a set can have in the first dimension, and perhaps more.
+    /// Returns the candidates for the first component of a maximal product inside `set`. The list may include
+    /// components that no maximal product has.
     fn first_components(&self, set: &Self::Set, budget: &mut Budget) -> Result<Vec<Component<Interval>>, Exhausted>;
 
-    /// Returns the intersection of a set's sections at every value that a component allows in the first dimension.
+    /// Returns the set of vectors `v` for which `(x, v…)` is in the set for every value `x` that the given component
+    /// allows.
     fn section_over(
         &mut self,
         set: &Self::Set,
@@ -30,7 +33,7 @@ pub(super) trait Sections {
         budget: &mut Budget,
     ) -> Result<Self::Set, Exhausted>;
 
-    /// Whether a product lies inside a set.
+    /// Returns whether a product of intervals is a subset of `set`.
     fn holds(
         &mut self,
         set: &Self::Set,
@@ -46,8 +49,8 @@ pub(super) trait Sections {
     }
 }
 
-/// Returns the maximal products inside a set of this rank, sorted. They are built from the components that `sections`
-/// offers.
+/// Returns, sorted, the maximal products of intervals inside a set of the given rank. The candidate intervals come from
+/// `Sections::first_components`.
 pub(super) fn maximal_products<S: Sections>(
     sections: &mut S,
     set: &S::Set,
@@ -60,8 +63,9 @@ pub(super) fn maximal_products<S: Sections>(
     Ok(schemes)
 }
 
-/// Finds the maximal products recursively. For each first component, a maximal product of its section gives a maximal
-/// product of the set, unless a larger first component allows it too.
+/// Finds the maximal products recursively. Each candidate for the first component is combined with the maximal products
+/// of the remaining dimensions under that component. A combination is dropped if a larger first component allows the
+/// same remainder.
 fn maximal<S: Sections>(
     space: &mut S,
     set: &S::Set,

@@ -1,21 +1,21 @@
-//! Schemes: products of one component per dimension.
+//! Schemes: Cartesian products that have one set of indices, or no constraint, for each array dimension.
 
 use super::extent::Extent;
 use super::integers::IntegerSet;
 use super::interval::Interval;
 use super::line::integers_of;
 
-/// One dimension of a scheme.
+/// The constraint on one dimension of a Cartesian product (`Scheme`).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Component<T> {
     /// The dimension is constrained to a set.
     Within(T),
-    /// The dimension is unconstrained: all of Z.
+    /// The dimension is unconstrained, so it contains every integer.
     Every,
 }
 
 impl<T: Extent> Component<T> {
-    /// Returns the common elements, or `None` if there are none.
+    /// Returns the intersection of the two components, or `None` if it is empty.
     pub fn intersection(&self, other: &Self) -> Option<Self> {
         match (self, other) {
             (Component::Every, _) => Some(other.clone()),
@@ -33,7 +33,7 @@ impl<T: Extent> Component<T> {
         }
     }
 
-    /// Whether the integer is an element.
+    /// Returns whether the set contains `value`.
     pub fn holds(&self, value: i64) -> bool {
         match self {
             Component::Every => true,
@@ -89,12 +89,12 @@ impl<T: Extent> Scheme<T> {
         self.components.len()
     }
 
-    /// Whether the scheme is all of Z^rank.
+    /// Returns whether every dimension of the scheme is unconstrained.
     pub fn is_every(&self) -> bool {
         self.components.iter().all(Component::is_every)
     }
 
-    /// Returns the common elements of two schemes of equal rank, or `None` if there are none.
+    /// Returns the intersection of two schemes of equal rank, or `None` if it is empty.
     pub fn intersection(&self, other: &Self) -> Option<Self> {
         let pairs = self.components.iter().zip(&other.components);
         pairs.map(|(left, right)| left.intersection(right)).collect::<Option<Vec<_>>>().map(Scheme::new)
@@ -137,14 +137,14 @@ impl IntervalScheme {
         self.components.iter().fold(1, |size, component| size.saturating_mul(factor(component)))
     }
 
-    /// Returns the same set as an index scheme.
+    /// Converts the scheme to an `IndexScheme`, in which each constrained dimension is a set of integers.
     pub fn to_index(&self) -> IndexScheme {
         self.map(Interval::to_integers)
     }
 }
 
 impl SubscriptScheme {
-    /// Returns the same set as an index scheme.
+    /// Converts the scheme to an `IndexScheme`, in which each constrained dimension is a set of integers.
     pub fn to_index(&self) -> IndexScheme {
         self.map(|code| IntegerSet::range(integers_of(*code)))
     }

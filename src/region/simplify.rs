@@ -8,14 +8,14 @@ use super::scheme::{Component, IntervalScheme, Scheme, SubscriptScheme};
 use super::unf::Unf;
 use std::collections::BTreeMap;
 
-/// Extends a read to the origin, along the direction of each dimension. The result is the least enclosing product of
-/// intervals that touch the origin or are fixed.
+/// Extends a read to the origin in each dimension, so that offset 3 becomes the interval `[1..3]`. The result is the
+/// smallest product that contains the read and whose intervals touch the origin or are fixed.
 pub fn elongate(read: &SubscriptScheme) -> IntervalScheme {
     read.map(|code| Interval::reaching(DecodedIndex::decode(*code)))
 }
 
-/// Merges schemes that differ in one dimension until none do. The set is unchanged, and the result does not depend on
-/// the order of the schemes.
+/// Repeatedly merges two schemes that differ in only one dimension, until no such pair remains. The set is unchanged,
+/// and the result does not depend on the order of the schemes.
 pub fn coalesce(union: Unf<IntegerSet>) -> Unf<IntegerSet> {
     merge(union, |one, other| Some(one.union(other)))
 }
@@ -54,7 +54,8 @@ fn merge<T: Extent>(union: Unf<T>, unite: impl Fn(&T, &T) -> Option<T>) -> Unf<T
     }
 }
 
-/// Adds a set to a list in which no two sets can be merged. The new set is merged with every set that `unite` accepts.
+/// Adds `new` to `sets`, a list in which no two sets can be merged. `new` is first merged with every set for which
+/// `unite` returns a union.
 fn add<T: Extent>(sets: &mut Vec<Component<T>>, mut new: Component<T>, unite: &impl Fn(&T, &T) -> Option<T>) {
     let united = |one: &Component<T>, other: &Component<T>| match (one, other) {
         (Component::Within(one), Component::Within(other)) => unite(one, other).map(Component::Within),

@@ -20,20 +20,22 @@ use super::scheme::Component;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A corner of a staircase, with one component per dimension. The leading dimensions may have been removed.
+/// A corner of a staircase: one of its outermost index vectors, with one component per dimension. The leading
+/// dimensions may have been removed.
 pub(super) type Corner = Vec<Component<DecodedIndex>>;
 
-/// The cost of sorting and copying a vector, measured in comparisons.
+/// The number of budget steps that is charged for sorting and copying one vector.
 const BOOKKEEPING: usize = 16;
 
-/// A union of printable products, represented by its sorted corners. No corner lies in the elongation of another, and
-/// the empty set has no corners.
+/// A union of products of intervals that touch the origin or are fixed, represented by its sorted corners. The corners
+/// are the outermost vectors: none lies between another corner and the origin. The empty set has no corners.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Staircase {
     corners: Vec<Corner>,
 }
 
-/// Returns whether, in one dimension, extending `far` to the origin covers `near` extended to the origin.
+/// Returns whether, in one dimension, the interval from the origin to `far` contains the interval from the origin to
+/// `near`.
 fn reaches(far: &Component<DecodedIndex>, near: &Component<DecodedIndex>) -> bool {
     let (far, near) = match (far, near) {
         (Component::Every, _) => return true,
@@ -49,8 +51,8 @@ fn reaches(far: &Component<DecodedIndex>, near: &Component<DecodedIndex>) -> boo
     }
 }
 
-/// Returns the component that is nearer to the origin, or `None` if neither component reaches the other, as on opposite
-/// sides of the origin.
+/// Returns whichever of two components is nearer to the origin. Returns `None` if neither lies between the other and
+/// the origin, for example if they have opposite signs.
 fn meet(left: &Component<DecodedIndex>, right: &Component<DecodedIndex>) -> Option<Component<DecodedIndex>> {
     if reaches(left, right) {
         Some(*right)
@@ -65,8 +67,9 @@ fn corner_reaches(far: &Corner, near: &Corner) -> bool {
     far.iter().zip(near).all(|(far, near)| reaches(far, near))
 }
 
-/// Returns a sort key that is greater for a vector whose elongation contains another vector. The key consists of the
-/// number of unconstrained dimensions, the number of unknown fixed indices, and the distance from the origin.
+/// Returns a sort key for vectors. If a vector, extended to the origin, contains another vector, the first has the
+/// greater key. The key consists of the number of unconstrained dimensions, the number of unknown fixed indices, and
+/// the distance from the origin.
 fn distance(vector: &Corner) -> (usize, usize, u128) {
     let along = |component: &Component<DecodedIndex>| match component {
         Component::Within(DecodedIndex::Offset(_, value)) => u128::from(value.unsigned_abs()),
@@ -78,10 +81,11 @@ fn distance(vector: &Corner) -> (usize, usize, u128) {
     (unconstrained, vector.iter().filter(unknown).count(), vector.iter().map(along).sum())
 }
 
-/// The direction of a component and its side of the origin, or `None` for a fixed index.
+/// The loop variable of an offset and the offset's side of the origin, or `None` for a fixed index.
 type HalfAxis = Option<(Direction, i64)>;
 
-/// Returns the half-axis on which each component of a vector lies, or `None` if a component is unconstrained.
+/// Returns the loop variable and the side of the origin for each component of a vector, or `None` if a component is
+/// unconstrained.
 fn sides(vector: &Corner) -> Option<Vec<HalfAxis>> {
     let side = |component: &Component<DecodedIndex>| match component {
         Component::Within(DecodedIndex::Offset(direction, value)) => Some(Some((*direction, value.signum()))),
@@ -92,7 +96,7 @@ fn sides(vector: &Corner) -> Option<Vec<HalfAxis>> {
 }
 
 impl Staircase {
-    /// Returns the least staircase that holds these vectors.
+    /// Returns the smallest staircase that contains all the given vectors.
     pub(super) fn around(vectors: impl IntoIterator<Item = Corner>, budget: &mut Budget) -> Result<Self, Exhausted> {
         let distinct: BTreeSet<Corner> = vectors.into_iter().collect();
         let mut farthest_first: Vec<Corner> = distinct.into_iter().collect();
@@ -140,7 +144,8 @@ impl Staircase {
         Staircase::around(pairs.filter_map(common), budget)
     }
 
-    /// Returns the section of the staircase at one value of the first dimension, which has one dimension fewer.
+    /// Returns the slice of the staircase in which the first dimension equals `value`. The slice has one dimension
+    /// fewer.
     fn section(&self, value: &Component<DecodedIndex>, budget: &mut Budget) -> Result<Self, Exhausted> {
         let tails = self.corners.iter().filter_map(|corner| {
             let (first, tail) = corner.split_first()?;
@@ -160,7 +165,8 @@ impl Sections for Staircases {
         set.is_empty()
     }
 
-    /// Returns the candidates for the first component. Only the depths of the corners can occur.
+    /// Returns the candidate intervals for the first dimension of a maximal product. Their depths are taken from the
+    /// corners of the staircase, because no other depth can be maximal.
     fn first_components(&self, set: &Staircase, _: &mut Budget) -> Result<Vec<Component<Interval>>, Exhausted> {
         let mut directions: BTreeMap<Direction, BTreeSet<i64>> = BTreeMap::new();
         let mut fixed: BTreeSet<DecodedIndex> = BTreeSet::new();
@@ -178,7 +184,8 @@ impl Sections for Staircases {
         Ok(all.map(Component::Within).chain([Component::Every]).collect())
     }
 
-    /// Intersects the sections at the ends of the interval and, if the interval contains it, at the origin.
+    /// Intersects the slices of the staircase at the two ends of the given interval, and at the origin if the interval
+    /// contains it.
     fn section_over(
         &mut self,
         set: &Staircase,
@@ -198,8 +205,8 @@ impl Sections for Staircases {
     }
 }
 
-/// Returns the intervals along a direction that touch the origin and end at these values. If both sides have values, an
-/// interval may also end at the negation of a value.
+/// Returns the intervals along `direction` that touch the origin and end at one of `values`. If there are both positive
+/// and negative values, an interval may also end at the negation of a value.
 fn touching_intervals(direction: Direction, values: &BTreeSet<i64>) -> Vec<Interval> {
     let (below, above) = (values.range(..0), values.range(1..));
     let mirror = |value: &i64| value.checked_neg();
@@ -214,7 +221,8 @@ fn touching_intervals(direction: Direction, values: &BTreeSet<i64>) -> Vec<Inter
     intervals.flatten().filter_map(|interval| interval.along(direction)).collect()
 }
 
-/// Returns the greatest staircase inside the union of these reads: the vectors whose elongation consists of reads.
+/// Returns the largest staircase inside the union of the reads. A vector belongs to it if that vector and every offset
+/// between it and the origin are read.
 pub(super) fn exact_part(reads: &[Corner], budget: &mut Budget) -> Result<Staircase, Exhausted> {
     let tails: Vec<&[Component<DecodedIndex>]> = reads.iter().map(Vec::as_slice).collect();
     exact_tails(&tails, budget)

@@ -1,5 +1,5 @@
-//! Union normal form: a finite union of schemes of equal rank, with the operations of a lattice and an exact decision
-//! of inclusion.
+//! Union normal form: a finite union of Cartesian products (schemes) of equal rank. It supports union, intersection and
+//! an exact subset test.
 
 use super::budget::{Budget, Exhausted};
 use super::extent::Extent;
@@ -9,7 +9,8 @@ use super::line::integers_of;
 use super::scheme::{Component, IndexScheme, Scheme};
 use std::rc::Rc;
 
-/// A finite union of schemes of equal rank. The empty union is the empty set.
+/// A set of index vectors in union normal form: a finite union of Cartesian products (schemes) of equal rank. The empty
+/// union is the empty set.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Unf<T> {
     rank: usize,
@@ -17,7 +18,7 @@ pub struct Unf<T> {
 }
 
 impl<T: Extent> Unf<T> {
-    /// Creates the union of the given schemes, ignoring those of another rank.
+    /// Creates the union of the given schemes. A scheme whose rank is not `rank` is ignored.
     pub fn new(rank: usize, schemes: impl IntoIterator<Item = Scheme<T>>) -> Self {
         let schemes: Vec<_> = schemes.into_iter().filter(|scheme| scheme.rank() == rank).collect();
         Unf { rank, schemes }
@@ -53,18 +54,18 @@ impl<T: Extent> Unf<T> {
         self.schemes.iter().any(|scheme| scheme.holds(point))
     }
 
-    /// Returns the union, which is the least upper bound.
+    /// Returns the union of this set and `other`.
     pub fn union(&self, other: &Self) -> Self {
         Unf::new(self.rank, self.schemes.iter().chain(&other.schemes).cloned())
     }
 
-    /// Returns the intersection, which is the greatest lower bound. Products distribute over the union.
+    /// Returns the intersection of this set and `other`, by intersecting every pair of their schemes.
     pub fn intersection(&self, other: &Self) -> Self {
         let pairs = self.schemes.iter().flat_map(|left| other.schemes.iter().map(move |right| (left, right)));
         Unf::new(self.rank, pairs.filter_map(|(left, right)| left.intersection(right)))
     }
 
-    /// Returns the same set without the schemes that lie inside another one, in canonical order.
+    /// Removes each scheme that is a subset of another scheme, and sorts the rest. The set is unchanged.
     pub fn drop_subsumed(mut self) -> Self {
         self.schemes.sort_unstable();
         self.schemes.dedup();
@@ -80,21 +81,22 @@ impl<T: Extent> Unf<T> {
 }
 
 impl Unf<i64> {
-    /// Returns the same set as a union of index schemes.
+    /// Converts the union to a union of `IndexScheme`s, in which each constrained dimension is a set of integers.
     pub fn to_index(&self) -> Unf<IntegerSet> {
         self.map(|code| IntegerSet::range(integers_of(*code)))
     }
 }
 
 impl Unf<Interval> {
-    /// Returns the same set as a union of index schemes.
+    /// Converts the union to a union of `IndexScheme`s, in which each constrained dimension is a set of integers.
     pub fn to_index(&self) -> Unf<IntegerSet> {
         self.map(Interval::to_integers)
     }
 }
 
 impl Unf<IntegerSet> {
-    /// Returns the elements of this union that are not in the other, as pairwise disjoint parts of each scheme.
+    /// Returns the elements of this union that are not in `other`. The remainder of each scheme is split into disjoint
+    /// schemes.
     pub fn difference(&self, other: &Self, budget: &mut Budget) -> Result<Self, Exhausted> {
         let mut rest = Unf::empty(self.rank);
         for scheme in &self.schemes {
@@ -106,7 +108,8 @@ impl Unf<IntegerSet> {
         Ok(rest)
     }
 
-    /// Returns a part of this union that is disjoint from `other`, or `None` if this union is a subset of it.
+    /// Returns a scheme that lies inside this union and is disjoint from `other`, or `None` if this union is a subset
+    /// of `other`.
     pub fn uncovered(&self, other: &Self, budget: &mut Budget) -> Result<Option<IndexScheme>, Exhausted> {
         let mut found = None;
         for scheme in &self.schemes {
@@ -127,7 +130,7 @@ impl Unf<IntegerSet> {
     }
 }
 
-/// Passes the uncovered parts of a scheme to `visit`, until it returns false.
+/// Calls `visit` on each part of a scheme that the covering schemes do not contain, until `visit` returns `false`.
 ///
 /// The scheme is cut along the faces of the covering scheme that needs the fewest cuts. Each part is then processed
 /// with the remaining schemes. The order is depth first, so an uncovered part is found early. The stack is explicit,
@@ -158,7 +161,8 @@ fn subtract(
     Ok(())
 }
 
-/// Returns `scheme` minus an overlapping scheme, as at most one disjoint part per dimension.
+/// Returns the elements of `scheme` that are not in the overlapping scheme `other`, as disjoint schemes. There is at
+/// most one for each dimension.
 fn outside(scheme: &IndexScheme, other: &IndexScheme) -> Vec<IndexScheme> {
     let mut parts = Vec::new();
     let mut core = scheme.clone();

@@ -16,7 +16,8 @@ impl Solver for Both {
     }
 }
 
-/// Returns the common answer. The witnesses are equal, because Z3 reports the one that the native procedure finds.
+/// Returns the answer on which Z3 and the native procedure agree, or `Unknown` if they disagree or either gives up.
+/// Witnesses need no comparison, because the Z3 solver reports the witness that the native procedure finds.
 fn agreed(of_z3: Answer, of_native: Answer) -> Answer {
     match (of_z3, of_native) {
         (Answer::Unknown(reason), _) | (_, Answer::Unknown(reason)) => Answer::Unknown(reason),

@@ -1,4 +1,4 @@
-//! A cache of decided queries.
+//! A cache of solver answers about the difference of two sets of offsets.
 
 use std::collections::HashMap;
 use std::sync::{Mutex, PoisonError};
@@ -6,18 +6,18 @@ use std::sync::{Mutex, PoisonError};
 use super::{Answer, Solver};
 use crate::region::{IntegerSet, Unf, coalesce};
 
-/// The answers of all threads so far. Sets are keyed by their coalesced form, so the order of reads and terms does not
-/// matter.
+/// A cache of solver answers about set differences, shared by all threads. Sets are normalised (coalesced) before they
+/// are used as keys, so the order of reads and terms does not matter.
 #[derive(Debug, Default)]
 pub struct Memo {
     decided: Mutex<HashMap<Query, Answer>>,
 }
 
-/// Two sets, which stand for the question whether the first has elements outside the second.
+/// A pair of sets, which stands for the question whether the first set has elements outside the second.
 type Query = (Unf<IntegerSet>, Unf<IntegerSet>);
 
 impl Memo {
-    /// Returns the number of queries that reached the solver.
+    /// Returns the number of queries that were not found in the cache and were passed to the solver.
     #[cfg(test)]
     pub fn queries(&self) -> usize {
         self.lock().len()

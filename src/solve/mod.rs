@@ -31,12 +31,13 @@ pub enum DecisionProcedure {
     Z3,
     /// Uses the [`Native`] procedure.
     Native,
-    /// Uses [`Both`] and compares their answers.
+    /// Uses [`Both`], which runs Z3 and the native procedure and compares their answers.
     Both,
 }
 
 impl DecisionProcedure {
-    /// Creates the solver with its default limit. Its Z3 state belongs to the thread that uses it.
+    /// Creates the chosen solver with its default work limit. Any Z3 state of the solver belongs to the thread that
+    /// uses it.
     pub fn solver(self) -> Box<dyn Solver> {
         match self {
             DecisionProcedure::Z3 => Box::new(Z3::default()),

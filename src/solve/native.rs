@@ -18,7 +18,8 @@ impl Native {
 }
 
 impl Default for Native {
-    /// Uses a limit that is enough for any hand-written specification, and takes less than a second.
+    /// Creates a solver whose step limit is enough for any hand-written specification. Reaching the limit takes less
+    /// than a second.
     fn default() -> Self {
         Native::new(2_000_000)
     }

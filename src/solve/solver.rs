@@ -7,13 +7,13 @@ use crate::region::{Budget, Component, IntegerSet, Unf};
 pub enum Answer {
     /// The difference is empty: the first set is a subset of the second.
     Empty,
-    /// This vector is in the difference.
+    /// An index vector that is in the first set but not in the second.
     Witness(Vec<i64>),
-    /// The solver gave up, with its reason. Never to be read as [`Answer::Empty`].
+    /// The solver gave up, for the given reason. Callers must never treat this as [`Answer::Empty`].
     Unknown(String),
 }
 
-/// How two sets compare.
+/// The result of comparing two sets of index vectors for equality.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Comparison {
     /// The sets are equal.
@@ -22,7 +22,7 @@ pub enum Comparison {
     OnlyLeft(Vec<i64>),
     /// The left set is a proper subset of the right set. This vector is only in the right set.
     OnlyRight(Vec<i64>),
-    /// The solver gave up, with its reason.
+    /// The solver gave up, for the given reason.
     Undecided(String),
 }
 
@@ -38,7 +38,7 @@ impl Solver for Box<dyn Solver> {
     }
 }
 
-/// Compares two sets for equality, and finds a witness if they differ.
+/// Compares two sets for equality. If they differ, finds a witness: a vector that is in only one of the sets.
 pub fn compare(solver: &mut dyn Solver, left: &Unf<IntegerSet>, right: &Unf<IntegerSet>) -> Comparison {
     match solver.difference(left, right) {
         Answer::Witness(point) => return Comparison::OnlyLeft(point),
@@ -52,17 +52,17 @@ pub fn compare(solver: &mut dyn Solver, left: &Unf<IntegerSet>, right: &Unf<Inte
     }
 }
 
-/// Returns the answer for sets of different rank.
+/// Returns the `Unknown` answer that a solver gives for two sets of different rank.
 pub(super) fn ranks_differ() -> Answer {
     Answer::Unknown("the sets have different ranks".to_owned())
 }
 
-/// The maximum number of membership tests for moving a witness towards zero. It is enough for hand-written sets, and
-/// takes less than a second.
+/// The maximum number of membership tests that `towards_zero` spends on simplifying a witness. The limit is enough for
+/// hand-written sets, and reaching it takes less than a second.
 const MAX_TESTS: u64 = 2_000_000;
 
-/// Moves each component of a witness as near to zero as possible within the test limit. If the components depend on
-/// each other, the result depends on the initial witness.
+/// Simplifies a witness, a vector in `left` but not in `right`, by moving each component as near to zero as `MAX_TESTS`
+/// allows. If the components depend on each other, the result depends on the initial witness.
 pub(super) fn towards_zero(mut witness: Vec<i64>, left: &Unf<IntegerSet>, right: &Unf<IntegerSet>) -> Vec<i64> {
     let mut tests = Budget::new(MAX_TESTS);
     let cost_of_test = left.schemes().len() + right.schemes().len();

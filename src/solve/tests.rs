@@ -148,7 +148,8 @@ fn places(rank: usize) -> impl Strategy<Value = Unf<IntegerSet>> {
     prop::collection::vec(read, 0..=6).prop_map(move |reads| Unf::new(rank, reads).to_index())
 }
 
-/// Returns all points up to one step beyond the ranges, where unconstrained dimensions become visible.
+/// Returns the points on which a test compares sets by brute force. They extend one step beyond the generated ranges,
+/// so that an unconstrained dimension differs from a full range.
 fn window(rank: usize) -> Vec<Vec<i64>> {
     let beyond = reach(rank) + 1;
     let mut points = vec![Vec::new()];

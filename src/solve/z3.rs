@@ -1,4 +1,4 @@
-//! The encoding of regions for Z3.
+//! The encoding of stencil regions (sets of offset vectors) as formulas for Z3.
 //!
 //! Debian provides version 4.8.12, which is older than the bindings expect, and some enumerations (`FuncDecl::kind`)
 //! have wrong values with it. So this module only builds terms, checks them and reads numerals back. Tests verify these
@@ -22,7 +22,7 @@ pub struct Z3 {
 /// The maximum number of atoms in a formula. Z3's own resource limit does not cover the time to build the formula.
 const MAX_ATOMS: usize = 100_000;
 
-/// The memory that Z3 needs for one thread and a typical formula, with a margin.
+/// The number of bytes that Z3 needs for one thread and a typical formula, with a margin.
 const ROOM_BYTES: usize = 32 << 20;
 
 impl Z3 {
@@ -38,7 +38,7 @@ impl Z3 {
 }
 
 impl Default for Z3 {
-    /// Uses a limit of a few seconds. Typical specifications take milliseconds.
+    /// Creates a solver whose resource limit corresponds to a few seconds. Typical specifications take milliseconds.
     fn default() -> Self {
         Z3::new(20_000_000)
     }
@@ -82,8 +82,9 @@ impl Solver for Z3 {
     }
 }
 
-/// Aborts with the usual out-of-memory error unless Z3's memory is available, because Z3 does not check its allocations
-/// and would crash. The test uses the system allocator, as Z3 does. Our own allocator would not return the memory.
+/// Aborts with the usual out-of-memory error if `ROOM_BYTES` cannot be allocated, because Z3 does not check its
+/// allocations and would crash. The trial allocation uses the system allocator, as Z3 does; this program's own
+/// allocator would not release the memory to Z3 afterwards.
 pub(super) fn require_room() {
     std::hint::black_box(allocator_api2::vec::Vec::<u8, _>::with_capacity_in(ROOM_BYTES, std::alloc::System));
 }
@@ -96,7 +97,7 @@ fn atoms(union: &Unf<IntegerSet>) -> usize {
     union.schemes().iter().flat_map(|scheme| &scheme.components).map(of_component).sum()
 }
 
-/// Returns the formula for the membership of a vector in the union.
+/// Returns a Z3 formula that is true exactly if the vector `offsets` is in `union`.
 fn member(union: &Unf<IntegerSet>, offsets: &[Int]) -> Bool {
     let in_scheme = |scheme: &IndexScheme| {
         let factors = scheme.components.iter().zip(offsets).filter_map(|(component, offset)| match component {
@@ -119,8 +120,8 @@ fn in_set(set: &IntegerSet, offset: &Int) -> Bool {
     Bool::or(&set.ranges().iter().map(in_range).collect::<Vec<Bool>>())
 }
 
-/// Returns the native procedure's witness, so that the report does not depend on the solver. Falls back to Z3's witness
-/// if that procedure gives up.
+/// Returns the vector that the native procedure finds in `left` but not in `right`, so that the report does not depend
+/// on the solver. Falls back to Z3's vector `found` if the native procedure gives up.
 fn canonical_witness(found: Vec<i64>, left: &Unf<IntegerSet>, right: &Unf<IntegerSet>) -> Vec<i64> {
     match Native::default().difference(left, right) {
         Answer::Witness(witness) => witness,

@@ -1,4 +1,4 @@
-//! The per-file analysis of `shapes`.
+//! The `shapes` analysis of one file, which checks array extents and bounds.
 
 use std::path::PathBuf;
 use std::sync::{Arc, LazyLock};
@@ -21,7 +21,7 @@ use crate::workspace::{FileView, SummaryLookup, analyse_branches};
 /// The options of `shapes`.
 #[derive(Clone, Debug)]
 pub struct ShapeOptions {
-    /// The solver for conditions.
+    /// The decision procedure that checks conditions on extents and subscripts.
     pub solver: DecisionProcedure,
     /// Whether to also report checks that fail only for some values.
     pub possible: bool,
@@ -29,7 +29,7 @@ pub struct ShapeOptions {
     pub rules: Registry,
     /// The severities of the rules.
     pub levels: Levels,
-    /// The facts that the configuration states.
+    /// The facts about variables that the user states in the configuration.
     pub facts: Vec<StatedFact>,
 }
 
@@ -38,7 +38,7 @@ pub struct ShapeOptions {
 pub struct ShapesOutcome {
     /// The findings, in source order.
     pub findings: Vec<Finding>,
-    /// The number of obligations with each verdict.
+    /// The number of proof obligations with each verdict, such as *holds* or *fails*.
     pub counts: VerdictCounts,
     /// The procedures that have preconditions or undecided checks, in source order.
     pub procedures: Vec<ListedProcedure>,
@@ -58,7 +58,7 @@ impl Shapes {
         self.program = program;
     }
 
-    /// Returns the obligations of a file with their verdicts, as text.
+    /// Formats the proof obligations of a file and their verdicts as text.
     pub fn dump(
         &self,
         view: &FileView<'_>,
@@ -68,8 +68,8 @@ impl Shapes {
         super::file::dump(view, &self.program, others, solver, self.facts(view))
     }
 
-    /// Returns the program facts for a file. Derived facts depend on the constants of the primary preprocessor
-    /// configuration, so other configurations get only the facts that the user stated.
+    /// Returns the whole-program facts that apply to a file. Derived facts depend on the constants of the primary
+    /// preprocessor configuration, so other configurations get only the facts that the user stated.
     fn facts(&self, view: &FileView<'_>) -> ProgramFacts<'_> {
         static UNKNOWN: LazyLock<ProgramModel> = LazyLock::new(ProgramModel::default);
         let program = if view.configuration().is_primary() { &*self.program } else { &*UNKNOWN };

@@ -11,8 +11,8 @@ use super::rules;
 use super::storage::has_same_layout;
 
 impl DemandCollector {
-    /// Checks that each element of a whole-array argument has the same position in an explicit-shape dummy argument of
-    /// the same rank.
+    /// Checks that an explicit-shape dummy array does not shift the elements of a whole array of the same rank that is
+    /// passed to it. Elements shift if the extents differ, as with `a(0:n,m)` passed to `b(n,m)`.
     pub fn dummy_bounds(&mut self, point: &mut Point<'_, '_>, argument: &ExplicitArgument<'_>) -> Option<()> {
         let ExplicitArgument { dummy, actual, extents, lower_bounds, .. } = argument;
         let dimensions = point.whole_array(actual).filter(|dimensions| dimensions.len() == extents.len())?;
@@ -63,7 +63,8 @@ impl DemandCollector {
         Some(())
     }
 
-    /// Checks that each string in a call is as long as its scalar dummy argument (Fortran 2023, 15.5.2.5).
+    /// Checks that each string argument of a call is at least as long as its scalar dummy argument (Fortran 2023,
+    /// 15.5.2.5).
     pub fn string_lengths(&mut self, point: &Point<'_, '_>, call: &ProcedureCall<'_>) -> Option<()> {
         let callee = call.callee()?;
         if !callee.dummies.iter().any(|dummy| dummy.type_.is_some_and(|type_| type_.length.is_some())) {

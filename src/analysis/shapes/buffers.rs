@@ -1,4 +1,4 @@
-//! A009: the counts and buffers of MPI and BLAS calls.
+//! Rule A009: checks that the buffers in MPI and BLAS calls are large enough for the element counts that are passed.
 
 use crate::engines::forward::{Amount, Point, ProcedureCall, Subject};
 use crate::names::{BaseType, SymbolType};
@@ -23,8 +23,8 @@ enum CountUnit {
 /// The positions, from 0, of a buffer and its count in an argument list, and the unit of the count.
 type BufferArguments = (usize, usize, CountUnit);
 
-/// Returns the buffers that a library procedure certainly accesses up to their counts. A buffer that only the root
-/// process uses is omitted, because the other processes may pass a placeholder.
+/// Returns the argument positions of the buffers that the MPI or BLAS procedure `name` certainly accesses up to their
+/// counts. A buffer that only the root process uses is omitted, because the other processes may pass a placeholder.
 fn buffers(name: &str) -> &'static [BufferArguments] {
     use CountUnit::{Datatype, Increment};
     let blas = name.strip_prefix('i').filter(|rest| rest.ends_with("amax")).unwrap_or(name);
@@ -106,7 +106,7 @@ fn is_complex(type_: SymbolType) -> bool {
     matches!(type_.base, BaseType::Complex | BaseType::DoubleComplex)
 }
 
-/// Returns whether one value of a predefined MPI datatype occupies at least one element of a buffer of type `element`.
+/// Returns whether one value of a predefined MPI datatype is at least as large as one buffer element of type `element`.
 fn is_whole_elements(datatype: &str, element: SymbolType) -> bool {
     let (has_type, bytes) = match datatype {
         "mpi_real" | "mpi_real4" => (element.is_real(), 4),

@@ -19,21 +19,21 @@ use super::rules;
 /// The extents of an expression: empty for a scalar, `None` if they are unknown.
 pub type Extents = Option<Vec<Term>>;
 
-/// A collector of the obligations of one statement.
+/// Collects the proof obligations of one statement, such as that each subscript is within its bounds.
 #[derive(Default)]
 pub struct DemandCollector {
     /// The obligations collected so far.
     pub found: StatementObligations,
-    /// The conditions under which the current part of the statement is executed.
+    /// The conditions under which the subexpression that is being visited is evaluated.
     guard: Vec<Condition>,
-    /// The loops inside the statement that enclose the current part.
+    /// The loops within the statement, such as implied DOs, that enclose the subexpression that is being visited.
     regions: Vec<LoopRegionId>,
-    /// Whether the current part is inside an operand of a binary operation.
+    /// Whether the subexpression that is being visited is inside an operand of a binary operation.
     pub is_in_operation: bool,
 }
 
 impl DemandCollector {
-    /// Adds an obligation.
+    /// Adds the obligation that `condition` holds at `span`. Does nothing if `condition` is `None`.
     pub fn demand(&mut self, rule: &'static Rule, span: Span, condition: Option<Condition>, subject: Subject) {
         self.tolerant_demand(rule, span, condition, subject, None);
     }
@@ -80,12 +80,14 @@ impl DemandCollector {
         result
     }
 
-    /// Returns the condition under which the current part is executed, assuming that the statement is reached.
+    /// Returns the condition under which the current subexpression is evaluated, assuming that the statement is
+    /// reached.
     pub fn guard(&self) -> Condition {
         Condition::all(self.guard.iter().cloned())
     }
 
-    /// Adds an anomaly.
+    /// Records an anomaly: suspicious code that is intended only if the condition `meant` holds. Anomalies inside an
+    /// implied DO or another loop of the statement are ignored.
     pub fn oddity(&mut self, rule: &'static Rule, span: Span, meant: Condition, message: String) {
         if self.regions.is_empty() {
             let guard = self.guard();
@@ -93,7 +95,7 @@ impl DemandCollector {
         }
     }
 
-    /// Visits all parts of an expression and returns its shape.
+    /// Collects the obligations of an expression and its subexpressions, and returns the expression's extents.
     pub fn shape(&mut self, point: &mut Point<'_, '_>, expression: &Expression) -> Extents {
         match &expression.kind {
             ExpressionKind::Literal(_) | ExpressionKind::Complex(_) => Some(Vec::new()),
@@ -135,14 +137,14 @@ impl DemandCollector {
         }
     }
 
-    /// Visits the items of a list that is not a subscript list.
+    /// Collects the obligations of each item in an argument list. Subscript lists are handled elsewhere.
     pub fn list(&mut self, point: &mut Point<'_, '_>, list: &ArgumentList) {
         for item in &list.items {
             self.argument(point, item);
         }
     }
 
-    /// Visits an argument and returns its shape.
+    /// Collects the obligations of an actual argument, and returns the argument's extents.
     pub fn argument(&mut self, point: &mut Point<'_, '_>, argument: &Argument) -> Extents {
         match &argument.value {
             ArgumentValue::Expression(expression) => self.shape(point, expression),
@@ -227,7 +229,7 @@ impl DemandCollector {
         (self.conforming(&rules::SHAPES_DIFFER, operand.1, named(before), named(operand)), shaped)
     }
 
-    /// Requires two operands of an elementwise operation to conform, and returns their shape.
+    /// Adds the obligation that two operands of an elementwise operation have the same shape, and returns that shape.
     pub fn conforming(
         &mut self,
         rule: &'static Rule,
@@ -306,7 +308,7 @@ impl DemandCollector {
         shape
     }
 
-    /// Visits a reference to a function of the program.
+    /// Collects the obligations of a reference to a non-intrinsic function, and returns the extents of the result.
     fn function(&mut self, point: &mut Point<'_, '_>, reference: &Reference, part: &Part) -> Extents {
         let mut shapes = Vec::new();
         for item in part.lists.iter().flat_map(|list| &list.items) {
@@ -378,26 +380,26 @@ impl DemandCollector {
     }
 }
 
-/// Returns whether an actual argument is an optional dummy argument.
+/// Returns whether an actual argument may be absent, because it is an OPTIONAL dummy argument of the caller.
 fn may_be_absent(point: &Point<'_, '_>, actual: &Expression) -> bool {
     let ExpressionKind::Reference(reference) = &actual.kind else { return false };
     let symbol = point.symbol(reference).filter(|_| reference.as_name().is_some());
     symbol.is_some_and(|symbol| point.unit.code.resolved.symbol(symbol).is_optional)
 }
 
-/// Returns whether a reference begins with the name of a selector of unknown rank.
+/// Returns whether a reference begins with an associate name whose selector has an unknown rank.
 fn has_unknown_rank(point: &Point<'_, '_>, reference: &Reference) -> bool {
     let (tree, resolved) = (point.unit.code.tree, point.unit.code.resolved);
     let selector = point.symbol(reference).and_then(|symbol| selector_of(tree, resolved, symbol));
     selector.is_some_and(|(statement, selector)| resolved.rank(tree, statement, selector).is_none())
 }
 
-/// Returns the loop region to which a symbolic variable belongs.
+/// Returns the loop (as a `LoopRegionId`) in which a symbolic variable was created.
 fn place_regions(point: &Point<'_, '_>, place: &crate::symbolic::SymbolicVariable) -> LoopRegionId {
     point.unit.store.places.info(*place).region
 }
 
-/// Returns whether a loop region lies inside the current statement, as that of an implied DO does.
+/// Returns whether the loop `region` lies inside the current statement, as an implied DO does.
 fn place_is_new(region: &LoopRegionId, point: &Point<'_, '_>) -> bool {
     let of = &point.unit.store.regions[*region];
     of.first > of.end && !point.chain.contains(region)

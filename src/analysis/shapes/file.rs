@@ -31,7 +31,7 @@ use super::mitigation::{Mitigation, ReportedOverruns, mitigation, within_actual}
 use super::storage::element_count;
 use super::{invocation, provenance, rules, statement, text};
 
-/// The generator of shape obligations.
+/// Generates the proof obligations about array shapes and bounds for each statement.
 struct ShapeSource;
 
 impl DemandSource for ShapeSource {
@@ -48,19 +48,21 @@ impl DemandSource for ShapeSource {
     }
 }
 
-/// A finding that depends on a *proviso*: a condition that all calls of the procedure in this file may satisfy.
+/// A finding that depends on a *proviso*: a condition that drops or downgrades the finding if every call of the
+/// procedure in this file satisfies it.
 enum Provisional {
-    /// An equality of extents, which is not reported if it holds at every call.
+    /// A finding that the code requires two extents to be equal. It is dropped if they are equal at every call.
     Equality(Box<Finding>),
-    /// The index of a finding about a dummy array, which becomes a note if every call passes enough elements.
+    /// A finding about an access beyond the end of a dummy array, by its index among the unit's findings. The finding
+    /// becomes a note if every call passes enough elements.
     Overrun(usize),
 }
 
-/// The result for one unit.
+/// The result of the `shapes` analysis for one program unit.
 #[derive(Default)]
 struct UnitShapes {
     findings: Vec<Finding>,
-    /// The findings that have provisos, in the order of the statements.
+    /// The findings that are dropped or downgraded if a condition holds at every call, in the order of the statements.
     provisional: Vec<Provisional>,
     counts: VerdictCounts,
     undecided: Vec<UndecidedStatement>,
@@ -69,8 +71,8 @@ struct UnitShapes {
 }
 
 impl UnitShapes {
-    /// Reports, drops or downgrades each provisional finding. `holding` tells which provisos hold at all calls, and is
-    /// empty if there are no calls.
+    /// Reports, drops or downgrades each finding that depends on the procedure's calls. For each such finding,
+    /// `holding` is whether its condition holds at every call. `holding` is empty if there are no calls.
     fn settle(&mut self, holding: &[bool]) {
         for (number, provisional) in std::mem::take(&mut self.provisional).into_iter().enumerate() {
             match (provisional, holding.get(number) == Some(&true)) {
@@ -87,9 +89,9 @@ impl UnitShapes {
 pub struct FileRequest<'v> {
     /// The solver for conditions.
     pub solver: DecisionProcedure,
-    /// The solver answers that are shared between files.
+    /// The cache of solver answers, which is shared between files.
     pub answers: Arc<SharedAnswers>,
-    /// The facts of the whole program.
+    /// The facts about variables that hold throughout the program.
     pub facts: ProgramFacts<'v>,
     /// Whether to find examples for checks that fail only for some values.
     pub possible: bool,
@@ -105,12 +107,13 @@ pub struct FileShapes<'v> {
     public: PublicProcedures<Arc<ProcedureSummary>>,
 }
 
-/// The procedures that units of a file call.
+/// Provides the summaries of the procedures that the units of a file call.
 struct FileCallees<'v> {
     file: &'v FileContext<'v>,
     effects: &'v ProgramEffects,
     known: &'v RefCell<BTreeMap<UnitId, Arc<ProcedureSummary>>>,
-    /// For each callee, which of its provisos hold at all calls.
+    /// For each callee, one flag per provisional finding: whether the condition that excuses the finding holds at all
+    /// calls.
     holding: &'v RefCell<BTreeMap<UnitId, Vec<bool>>>,
 }
 
@@ -203,7 +206,7 @@ impl<'v> FileShapes<'v> {
         FileShapes { tree, outcomes, procedures, public }
     }
 
-    /// Returns the results that are cached for the file.
+    /// Reduces the analysed file to the results that are cached: its findings, counts and procedure summaries.
     pub fn kept(self) -> ShapesOfFile {
         let mut kept = ShapesOfFile { procedures: self.public, ..ShapesOfFile::default() };
         for (unit, outcome) in self.outcomes {
@@ -219,7 +222,7 @@ impl<'v> FileShapes<'v> {
     }
 }
 
-/// Prints the obligations of a file with their verdicts.
+/// Formats the proof obligations of a file and their verdicts as text.
 pub fn dump(
     view: &FileView<'_>,
     program: &ProgramModel,
@@ -238,7 +241,7 @@ pub fn dump(
     texts.collect::<Vec<_>>().join("\n")
 }
 
-/// The inputs for the analysis of units.
+/// The inputs for analysing the program units of one file.
 pub(super) struct UnitAnalysis<'v> {
     pub(super) context: &'v FileContext<'v>,
     pub(super) declared: &'v DeclaredArrays<'v>,
@@ -250,7 +253,7 @@ pub(super) struct UnitAnalysis<'v> {
     holding: &'v RefCell<BTreeMap<UnitId, Vec<bool>>>,
 }
 
-/// A visitor that checks each statement.
+/// A visitor that checks the proof obligations of each statement, and collects the verdicts.
 #[derive(Default)]
 struct Judging {
     possible: bool,

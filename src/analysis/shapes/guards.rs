@@ -7,8 +7,9 @@ use super::collect::DemandCollector;
 use super::rules;
 
 impl DemandCollector {
-    /// Checks the obligations of one operand of `.and.` or `.or.`, which start at index `first`. `guards` holds, for
-    /// each earlier operand, the condition under which that operand does not decide the result.
+    /// Checks whether an operand of `.and.` or `.or.` stays within array bounds only under short-circuit evaluation.
+    /// The operand's obligations start at index `first`. `guards` holds, for each earlier operand, the condition under
+    /// which that operand does not decide the result.
     pub fn short_circuits(&mut self, point: &Point<'_, '_>, first: usize, guards: &[Condition]) {
         let outer = self.guard();
         for demand in self.found.demands[first..].iter().filter(|demand| demand.regions.is_empty()) {

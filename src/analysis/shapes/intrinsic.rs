@@ -10,7 +10,8 @@ use crate::syntax::{ArgumentList, Expression, ExpressionKind, NameTable};
 use super::collect::{DemandCollector, Extents};
 use super::rules;
 
-/// The arguments of a reference to an intrinsic function. Each is visited once.
+/// The actual arguments of a reference to an intrinsic function, with their shapes, so that each argument is visited
+/// only once.
 struct IntrinsicArguments<'a> {
     function: &'a Intrinsic,
     list: &'a ArgumentList,
@@ -113,7 +114,7 @@ impl DemandCollector {
         usize::try_from(value.as_constant()?).ok()?.checked_sub(1).filter(|&at| at < rank)
     }
 
-    /// Handles reductions such as SUM and MAXLOC.
+    /// Collects the obligations of a reduction such as SUM or MAXLOC, and returns the extents of its result.
     fn reduction(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
         let (dim, mask) = arguments.dimension_and_mask(point);
         let array = arguments.first_shape().map(<[Term]>::to_vec);
@@ -141,7 +142,7 @@ impl DemandCollector {
         Some(array)
     }
 
-    /// Handles CSHIFT and EOSHIFT.
+    /// Collects the obligations of CSHIFT or EOSHIFT, and returns the extents of the result.
     fn shifted(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
         let array = arguments.first_shape()?.to_vec();
         let at = match arguments.expression("dim") {
@@ -246,8 +247,8 @@ impl DemandCollector {
         Some(outer.cloned().collect())
     }
 
-    /// Marks the arguments that are whole dummy arrays without an explicit shape. The caller is responsible for making
-    /// their shapes conform.
+    /// Marks each argument of the intrinsic that is a whole dummy array without an explicit shape. The caller of the
+    /// enclosing procedure is responsible for passing arrays whose shapes conform.
     fn mark_contracts(&mut self, point: &Point<'_, '_>, arguments: &IntrinsicArguments<'_>) {
         for item in &arguments.list.items {
             let Some(ExpressionKind::Reference(reference)) = item.expression().map(|of| &of.kind) else { continue };
@@ -316,7 +317,7 @@ impl<'a> IntrinsicArguments<'a> {
         self.function.argument(keyword, self.list, self.names)
     }
 
-    /// Returns the shape of a visited argument.
+    /// Returns the shape that was computed for one of the intrinsic's actual arguments.
     fn shape_of(&self, expression: &Expression) -> Extents {
         let at =
             self.list.items.iter().position(|item| item.expression().is_some_and(|of| std::ptr::eq(of, expression)))?;

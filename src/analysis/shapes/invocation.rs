@@ -13,7 +13,7 @@ use super::rules;
 use super::storage::has_same_layout;
 
 impl DemandCollector {
-    /// Visits a CALL statement.
+    /// Collects the obligations of a CALL statement.
     pub fn call(&mut self, point: &mut Point<'_, '_>, procedure: &Reference) {
         let mut shapes = Vec::new();
         for item in procedure.parts.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items) {
@@ -134,7 +134,8 @@ fn unused_surplus(extents: &[Term], size: &Term, accessed: &[Term], available: &
     Some(Tolerance::UnusedSurplus(Condition::all(fits.chain(has_columns))))
 }
 
-/// Returns the number of elements that an actual argument passes, provided that it is not empty.
+/// Returns the number of array elements that an actual argument passes. The number is valid only if the argument is not
+/// empty.
 pub fn storage(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
     let (count, _) = available(point, actual)?;
     match point.shape(actual).filter(|extents| !extents.is_empty()) {
@@ -185,7 +186,8 @@ fn available(point: &mut Point<'_, '_>, actual: &Expression) -> Option<(Term, Ve
     Some((difference(&stride, &before)?, guards))
 }
 
-/// Returns the product of the extents, and for each extent the condition that it is at least 1.
+/// Returns the number of elements of an array with these extents, and the conditions under which that number is valid:
+/// each extent is at least 1.
 fn count(extents: Vec<Term>) -> Option<(Term, Vec<Condition>)> {
     let count = extents.iter().try_fold(constant(1), |count, extent| product(&count, extent))?;
     let guards = extents.iter().filter_map(|extent| Condition::at_most(&constant(1), extent)).collect();

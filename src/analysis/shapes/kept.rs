@@ -19,9 +19,9 @@ use super::listed::ListedProcedure;
 pub struct ShapesOfFile {
     /// The summaries of the file's public procedures.
     pub procedures: PublicProcedures<Arc<ProcedureSummary>>,
-    /// The findings of each unit, and which of them are out-of-bounds subscripts.
+    /// The findings of each program unit, with a list of the findings among them that concern out-of-bounds subscripts.
     pub findings: Vec<(Vec<Finding>, Vec<OutOfBoundsFinding>)>,
-    /// The number of obligations with each verdict.
+    /// The number of proof obligations with each verdict, such as *holds* or *fails*.
     pub counts: VerdictCounts,
     /// The procedures that have preconditions or undecided checks, in source order.
     pub listed: Vec<ListedProcedure>,
@@ -30,7 +30,7 @@ pub struct ShapesOfFile {
 /// A finding about an out-of-bounds subscript.
 #[derive(Debug)]
 pub struct OutOfBoundsFinding {
-    /// The index of the finding.
+    /// The index of the finding among the findings of its program unit.
     pub finding: usize,
     pub statement: StatementId,
     pub array: String,
@@ -52,7 +52,7 @@ impl ShapesOfFile {
     }
 }
 
-/// Describes the inferred reads of an array in a statement.
+/// Returns one note for each inferred stencil specification of `array` at a statement.
 fn region_of(inferred: &Inference, statement: StatementId, array: &str) -> Vec<Note> {
     let own = inferred.computations.iter().filter(|computation| computation.statement == statement);
     let of_array = own

@@ -10,7 +10,7 @@ use crate::engines::forward::{Assumption, ProcedureSummary};
 use crate::source::{SourceTexts, Span};
 use crate::syntax::{Tree, UnitId};
 
-/// A statement for which it could not be decided whether it certainly fails.
+/// A statement for which the analysis could not decide whether a shape or bounds check certainly fails.
 #[derive(Clone, Debug)]
 pub struct UndecidedStatement {
     /// The line of the statement.
@@ -21,7 +21,7 @@ pub struct UndecidedStatement {
     pub why: String,
 }
 
-/// The details of procedures that the user asked to see.
+/// Which details of each procedure the user asked to have listed.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct Shown {
     /// Whether to list the preconditions of each procedure.
@@ -37,14 +37,14 @@ impl Shown {
     }
 }
 
-/// The entry of a procedure or main program in the listing.
+/// A procedure or main program as it is listed by `--assumptions` and `--undecided`.
 #[derive(Clone, Debug)]
 pub struct ListedProcedure {
     /// The name of the unit, qualified by its hosts.
     unit: String,
-    /// The first statement of the unit.
+    /// The span of the unit's first statement.
     span: Span,
-    /// The summary with its preconditions, or `None` for a main program.
+    /// The procedure's summary, which holds its preconditions, or `None` for a main program.
     procedure: Option<Arc<ProcedureSummary>>,
     undecided: Vec<UndecidedStatement>,
     /// The details to show.
@@ -137,7 +137,7 @@ impl Entry for ListedProcedure {
     }
 }
 
-/// Formats the exactness, rule and line of a precondition.
+/// Formats `exact` or `approx.`, the rule code and the source line of a precondition.
 fn source_of(one: &Assumption, rule: &Rule) -> String {
     format!("{}  {}  line {}", if one.is_exact { "exact" } else { "approx." }, rule.code, one.line)
 }

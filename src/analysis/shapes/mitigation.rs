@@ -19,13 +19,14 @@ use super::storage::element_count;
 pub enum Mitigation {
     /// A subscript deliberately runs over several columns of a contiguous array.
     Walk,
-    /// A dummy array is declared larger than its actual argument, but the extra elements are not known to be accessed.
+    /// A dummy array is declared larger than its actual argument, but no access to the extra elements was found.
     UnusedSurplus,
-    /// A dummy array is declared too small, and every call in the file passes enough elements.
+    /// A dummy array is accessed beyond its declared size, but every call in the file passes enough elements.
     LargerActual,
     /// The statement is reached only if `variable` exceeds the size of `array`, and a named constant sets that size.
     ConfiguredSize { variable: String, array: String },
-    /// The required sizes contradict each other only because of the size that a named constant gives to this array.
+    /// The sizes that the statement requires contradict each other only because a named constant sets the size of the
+    /// array with this name.
     Placeholder(String),
     /// The statement is reached only if named constants of unknown value make this array empty.
     EmptyArray(String),
@@ -35,7 +36,8 @@ pub enum Mitigation {
     UnusedIndex(String),
     /// Whether the statement is reached depends on this named constant, whose value is not known.
     Switch(String),
-    /// The statement fails only if this untracked value passes a test, which may never happen.
+    /// The statement fails only if the value with this name, which the analysis does not track, satisfies a branch
+    /// condition. That may never happen.
     UntrackedTest(String),
     /// An earlier finding in the unit already reports an out-of-bounds access to this array.
     Consequence(String),
@@ -44,7 +46,7 @@ pub enum Mitigation {
 }
 
 impl Mitigation {
-    /// Makes a finding a note, and adds the reason.
+    /// Downgrades a finding to a note, and adds this reason to it.
     pub fn apply(&self, finding: &mut Finding) {
         finding.severity = Severity::Note;
         finding.remark(match self {
@@ -81,13 +83,13 @@ impl Mitigation {
     }
 }
 
-/// The arrays of a unit whose overruns have been reported so far.
+/// The names of the arrays in a unit for which an out-of-bounds access has already been reported.
 #[derive(Default)]
 pub struct ReportedOverruns<'j>(Vec<&'j str>);
 
 impl<'j> ReportedOverruns<'j> {
-    /// Records a statement that has an error or a warning. Returns a mitigation if the statement needs particular sizes
-    /// only because of an array that is already known to be too small.
+    /// Records the arrays that a statement with a finding accesses out of bounds. If the statement instead requires
+    /// particular sizes, and subscripts an array that was recorded earlier, returns a reason to downgrade its finding.
     pub fn consequence(&mut self, judged: &'j CheckedStatement) -> Option<Mitigation> {
         if !matches!(judged.verdict, Verdict::Contradicts(_) | Verdict::OnlyIf(_)) {
             self.0.extend(judged.leaves_bounds_of());
@@ -139,7 +141,8 @@ fn tolerated(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, demand: &Ob
     }
 }
 
-/// Returns whether a part of a path condition is a branch condition that does not concern a loop range or loop counter.
+/// Returns whether a conjunct of a path condition comes from a branch, and does not concern a loop range or loop
+/// counter.
 fn is_test(unit: &SymbolicUnit<'_>, part: &Condition) -> bool {
     !part.any_place(&mut |place| unit.store.places.info(place).origin == PlaceOrigin::Counted)
 }
@@ -152,8 +155,8 @@ fn switch(unit: &SymbolicUnit<'_>, reached: &Condition) -> Option<Mitigation> {
     Some(Mitigation::Switch(unit.store.places.info(*places.first()?).text.to_string()))
 }
 
-/// Recognises a branch that is reached only if the array is empty. For example, a switch sets `level = nr` or
-/// `level = -1`, and `if (level == -1) x = depth(k)` follows, with the declaration `depth(nr)`.
+/// Recognises a branch that is reached only if the subscripted array is empty. For example, the array is declared as
+/// `depth(nr)`, a switch sets `level = nr` or `level = -1`, and `if (level == -1) x = depth(k)` follows.
 fn empty_array(unit: &mut SymbolicUnit<'_>, demand: &Obligation, reached: &Condition) -> Option<Mitigation> {
     let Subject::Subscript(BoundedSubscript { array, lower, upper: Some(upper), .. }) = &demand.subject else {
         return None;
@@ -167,8 +170,8 @@ fn empty_array(unit: &mut SymbolicUnit<'_>, demand: &Obligation, reached: &Condi
     unit.solver.is_impossible(&[question]).then(|| Mitigation::EmptyArray(array.clone()))
 }
 
-/// Recognises a branch for a larger size than this build of the program has: `if (p == 5) x = area(p)` with the
-/// declaration `area(npanel)` and `npanel = 2`.
+/// Recognises a branch that is meant for a build of the program with larger arrays. An example is
+/// `if (p == 5) x = area(p)`, where `area` is declared as `area(npanel)` and `npanel` is the constant 2.
 fn configured_size(
     unit: &mut SymbolicUnit<'_>,
     judged: &CheckedStatement,
@@ -219,8 +222,9 @@ fn unused_option(unit: &mut SymbolicUnit<'_>, demand: &Obligation, reached: &Con
     is_unused.then(|| Mitigation::UnusedIndex(unit.store.places.text(value)))
 }
 
-/// Recognises code for a feature that is built with a capacity of 0, as by `parameter (maxnests = 0)`. The constant is
-/// part of a declared bound, or it is passed to the procedure, or every allocation leaves the array empty.
+/// Recognises code for a feature that is disabled by a size constant of 0, as in `parameter (maxnests = 0)`. There are
+/// three cases: the constant is part of a declared bound, the constant is passed to the procedure, or every allocation
+/// leaves the array empty.
 fn zero_capacity(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, demand: &Obligation) -> Option<Mitigation> {
     match &demand.subject {
         Subject::Subscript(BoundedSubscript { array, lower, upper, .. }) => {
@@ -279,8 +283,8 @@ fn untracked_test(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, demand
     unit.solver.is_possible(&[without_tests]).then_some(Mitigation::UntrackedTest(name))
 }
 
-/// Returns whether a requirement that an extent equals 1 may be intended. It is not intended if the extent is a dummy
-/// argument and the statement relies on a 1 that does not come from a named constant.
+/// Returns whether code that works only if an extent equals 1 may be written that way on purpose. It is taken to be a
+/// mistake if the extent is a dummy argument and the 1 does not come from a named constant.
 fn may_be_one_by_design(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, equality: &Equality) -> bool {
     let is_argument = |place: SymbolicVariable| {
         let PlaceOrigin::Entry(entry) = &unit.store.places.info(place).origin else { return false };

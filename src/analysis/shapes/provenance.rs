@@ -1,4 +1,5 @@
-//! Shows the whole-program facts on which a finding depends, and reports the user-stated facts that are wrong.
+//! Adds to a finding the whole-program facts on which it depends, and reports the facts that the user stated but the
+//! code contradicts.
 
 use crate::diagnostics::{Finding, Location};
 use crate::engines::forward::{CheckedStatement, FactContradiction, Obligation, Subject, SymbolicUnit, Verdict};
@@ -34,7 +35,8 @@ pub fn explain(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, finding: 
     }
 }
 
-/// Returns a finding at the first statement of a unit for each stated fact that the unit contradicts.
+/// Returns a finding for each fact that the user stated and that a unit contradicts. The findings are placed at the
+/// unit's first statement.
 pub fn contradictions(unit: &mut SymbolicUnit<'_>) -> Vec<Finding> {
     let tree = unit.code.tree;
     let mut findings = Vec::new();

@@ -12,7 +12,7 @@ use crate::syntax::{
 use super::collect::{DemandCollector, Extents};
 use super::rules;
 
-/// Returns the obligations of the statement at a point.
+/// Returns the proof obligations of the statement that is being analysed at `point`.
 pub fn demands(point: &mut Point<'_, '_>) -> StatementObligations {
     let mut collector = DemandCollector::default();
     let tree = point.unit.code.tree;
@@ -54,7 +54,8 @@ impl DemandCollector {
         self.forall(point, header, |collector, point| collector.within_foralls(point, rest, kind));
     }
 
-    /// Visits the part of a statement that a FORALL header controls.
+    /// Calls `look` to collect the obligations of the code that a FORALL header controls, assuming that each index
+    /// variable is within its range.
     fn forall(
         &mut self,
         point: &mut Point<'_, '_>,
@@ -133,7 +134,7 @@ impl DemandCollector {
         }
     }
 
-    /// Visits an expression whose shape does not matter.
+    /// Collects the obligations of an expression, and discards its shape.
     fn visit(&mut self, point: &mut Point<'_, '_>, expression: &Expression) {
         self.shape(point, expression);
     }
@@ -193,7 +194,7 @@ impl DemandCollector {
         }
     }
 
-    /// Checks an assignment against the masks of the enclosing WHERE constructs.
+    /// Adds the obligation that an array inside a WHERE construct has the same shape as the construct's mask.
     fn masked_by_construct(
         &mut self,
         point: &mut Point<'_, '_>,
@@ -210,7 +211,7 @@ impl DemandCollector {
         self.conforming(&rules::SHAPES_DIFFER, span, pair.0, pair.1);
     }
 
-    /// Checks a mask inside a WHERE construct.
+    /// Collects the obligations of a mask expression inside a WHERE construct.
     fn in_where(&mut self, point: &mut Point<'_, '_>, mask: &Expression) {
         let shape = point.shape(mask);
         let text = point.text(mask.span);
@@ -302,7 +303,8 @@ fn as_expression(reference: &Reference) -> Expression {
     Expression { kind: ExpressionKind::Reference(reference.clone()), span }
 }
 
-/// Returns the header of the innermost WHERE construct around a statement, unless the statement is that header.
+/// Returns the opening statement of the innermost WHERE construct around `statement`. Returns `None` if `statement` is
+/// that opening statement itself.
 fn where_header(point: &Point<'_, '_>, statement: StatementId) -> Option<StatementId> {
     let tree = point.unit.code.tree;
     let constructs = std::iter::successors(tree.construct_of[statement], |&of| tree.constructs[of].parent);

@@ -13,7 +13,7 @@ use crate::syntax::{Argument, ArgumentValue, ExpressionKind, Reference};
 use super::collect::DemandCollector;
 
 impl DemandCollector {
-    /// Records the last element that a reference accesses, if it is a reference to a dummy array.
+    /// If a reference names a dummy array, records the last element that the reference accesses.
     pub fn record_access(&mut self, point: &mut Point<'_, '_>, reference: &Reference, span: Span) {
         let Some(dummy) = dummy_array(point, reference) else { return };
         let guard = point.unit.store.tests_of_entry(&Condition::all([point.reached.clone(), self.guard()]));
@@ -21,8 +21,8 @@ impl DemandCollector {
         self.found.accesses.push(DummyAccess { dummy, span, ends });
     }
 
-    /// Records which elements a callee accesses in each dummy array that is passed on to it. These accesses replace the
-    /// ones recorded for the actual argument itself.
+    /// Records which elements a callee accesses in each of the caller's dummy arrays that the call passes on. These
+    /// accesses replace the accesses that were recorded for the actual argument itself.
     pub fn record_passed_on(&mut self, point: &mut Point<'_, '_>, call: &ProcedureCall<'_>) {
         for (position, argument) in call.site.arguments.iter().enumerate() {
             let Some(actual) = argument.expression() else { continue };

@@ -14,7 +14,8 @@ use super::rules;
 use super::storage::is_walk;
 
 impl DemandCollector {
-    /// Checks the subscripts of one array part of a reference against its bounds.
+    /// Adds the bounds obligations for the subscripts of part number `at` of a reference, such as `b(j)` in
+    /// `a(i)%b(j)`. Returns the extents that those subscripts select.
     pub fn array_part(&mut self, point: &mut Point<'_, '_>, reference: &Reference, at: usize, span: Span) -> Extents {
         let part = &reference.parts[at];
         let shortened = (at + 1 < reference.parts.len())
@@ -78,7 +79,8 @@ impl DemandCollector {
         }
     }
 
-    /// Checks a subscript. A scalar adds nothing to the shape, and a vector adds its extent.
+    /// Collects the obligations of a scalar or vector subscript. A vector subscript contributes its extent to the shape
+    /// of the reference, whereas a scalar contributes nothing.
     fn subscript(
         &mut self,
         point: &mut Point<'_, '_>,
@@ -127,7 +129,7 @@ impl DemandCollector {
         }
     }
 
-    /// Checks a section and returns its extent.
+    /// Adds the bounds obligations of an array section, and returns the section's extent.
     fn section(
         &mut self,
         point: &mut Point<'_, '_>,
@@ -219,7 +221,7 @@ fn is_scalar(point: &Point<'_, '_>, expression: &Expression) -> bool {
     }
 }
 
-/// The position of a subscript in its reference.
+/// The context of one subscript: its array, its source spans and its dimension.
 struct About<'r> {
     array: &'r Reference,
     reference: Span,

@@ -1,4 +1,4 @@
-//! A008: the bounds of substrings.
+//! Rule A008: checks that a substring lies within the bounds of its string.
 
 use crate::engines::forward::{BoundedSubscript, Point, Subject};
 use crate::names::PartClass;

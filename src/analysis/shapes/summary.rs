@@ -46,7 +46,8 @@ impl UnitAnalysis<'_> {
     }
 
     /// Creates the initial summaries of mutually recursive procedures. Each procedure is assumed to change every
-    /// variable that any of them or their callees change, and every argument that its declarations allow it to change.
+    /// variable that any procedure in the cycle, or any of their callees, changes. It is also assumed to change every
+    /// argument that its declarations allow it to change.
     pub(super) fn seed_cycle(&self, ring: &[UnitId]) {
         let expected = ring.iter().filter_map(|&unit| Some((unit, self.expected(unit)?)));
         let expected: Vec<(UnitId, ProcedureSummary)> = expected.collect();
@@ -64,7 +65,8 @@ impl UnitAnalysis<'_> {
         expect(&changes);
     }
 
-    /// Returns the provisional summary of a procedure, without its changes to non-local variables.
+    /// Returns the initial summary of a procedure in a recursive cycle, built from its declarations. The summary omits
+    /// changes to non-local variables.
     fn expected(&self, id: UnitId) -> Option<ProcedureSummary> {
         let subprogram = self.context.calls.procedures.subprogram(id)?;
         let mut parts = self.with_unit(id, |unit| self.declared_parts(unit, subprogram, may_be_changed)).ok()?;
@@ -74,8 +76,8 @@ impl UnitAnalysis<'_> {
         Some(ProcedureSummary::expected(parts))
     }
 
-    /// Builds the parts of a summary that follow from declarations alone. They assume that the procedure may end the
-    /// program and changes only its arguments.
+    /// Builds the parts of a summary that follow from declarations alone. These parts assume that the procedure may end
+    /// the program and changes only its arguments.
     fn declared_parts(
         &self,
         unit: &mut SymbolicUnit<'_>,

@@ -1,4 +1,4 @@
-//! Builds the messages of the A rules.
+//! Builds the findings of `shapes` and their messages.
 
 use crate::diagnostics::counts::capitalised;
 use crate::diagnostics::{Finding, Location, Mark, Rule, Severity};
@@ -16,7 +16,7 @@ use super::rules;
 /// The maximum number of obligations that one finding lists.
 const MAX_REQUIREMENTS: usize = 6;
 
-/// Returns the finding for a statement, if its verdict is reportable.
+/// Returns the finding for a checked statement, or `None` if the statement's verdict does not need to be reported.
 pub fn finding(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, is_outermost: bool) -> Option<Finding> {
     match &judged.verdict {
         Verdict::Holds | Verdict::Unreachable | Verdict::Undecided(_) => None,
@@ -41,8 +41,8 @@ pub fn undecided(unit: &SymbolicUnit<'_>, judged: &CheckedStatement) -> Option<U
     })
 }
 
-/// Returns the findings about the anomalies of a statement, at most one per rule. If `has_error` is set, the statement
-/// already has an error, and no further finding about its bounds is returned.
+/// Returns the findings for a statement's anomalies (code that is suspicious but need not fail), at most one per rule.
+/// If `has_error` is set, the statement already has an error, and no further finding about array bounds is returned.
 pub fn oddities(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, has_error: bool) -> Vec<Finding> {
     let has_rule = |rule: &Rule| judged.oddities.iter().any(|oddity| oddity.rule == rule);
     let mut findings: Vec<Finding> = Vec::new();
@@ -95,7 +95,7 @@ fn failing(
     finding
 }
 
-/// Describes the values that the named variables must have where the statement fails.
+/// Adds to a finding the values that the variables in a failing obligation must have when the statement fails.
 fn known_values(
     unit: &mut SymbolicUnit<'_>,
     judged: &CheckedStatement,
@@ -125,7 +125,8 @@ fn known_values(
     }
 }
 
-/// Describes a failing obligation, in the failing iteration if that is known.
+/// Returns the message for a failing obligation. If `instance` identifies the failing loop iteration, the message
+/// describes that iteration.
 fn described(unit: &SymbolicUnit<'_>, demand: &Obligation, instance: Option<&Instance>) -> String {
     let places = &unit.store.places;
     let at = instance.map_or(String::new(), |instance| iteration_text(unit, instance));
@@ -173,7 +174,7 @@ fn bounds_text(unit: &SymbolicUnit<'_>, of: &BoundedSubscript) -> String {
     format!("{}:{upper}", unit.store.places.text(&of.lower))
 }
 
-/// Replaces the loop counters in a term by their values in the iterations that `instance` selects.
+/// Replaces each loop counter in a term by its value in the failing iteration, which `instance` identifies.
 fn in_iteration(unit: &SymbolicUnit<'_>, term: &Term, instance: Option<&Instance>) -> Term {
     let Some(instance) = instance else { return term.clone() };
     let replace = |place: SymbolicVariable| {
@@ -269,7 +270,7 @@ fn contradiction(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, with_earlie
     finding
 }
 
-/// Formats an obligation as a clause.
+/// Formats a proof obligation as a clause for use in a message.
 pub fn demand_text(unit: &SymbolicUnit<'_>, demand: &Obligation) -> String {
     let places = &unit.store.places;
     match &demand.subject {

@@ -20,7 +20,7 @@ use crate::source::{LineColumn, SourceForm, SourceTexts, Span};
 use crate::syntax::{Tree, UnitId, UnitKind};
 use crate::workspace::{FileView, SummaryLookup, analyse_branches};
 
-/// The options of the analysis for editors.
+/// The options of `Assist`, the stencil analysis for editors.
 #[derive(Clone, Debug)]
 pub struct AssistOptions {
     /// The options for checking specifications, as in the `check` command.
@@ -36,9 +36,9 @@ pub struct AssistOptions {
 pub struct AssistOutcome {
     /// The findings, sorted by location.
     pub findings: Vec<Finding>,
-    /// The computations of the input file, in source order.
+    /// The array computations of the input file, in source order.
     pub computations: Vec<AssistedComputation>,
-    /// The attached specifications of the input file, in source order.
+    /// The specifications in the input file that are attached to a statement, in source order.
     pub specifications: Vec<WrittenSpecification>,
     /// Every mention of a region variable in the input file.
     pub regions: Vec<RegionMention>,
@@ -49,9 +49,8 @@ pub struct AssistOutcome {
 }
 
 impl AssistOutcome {
-    /// Merges in the results for another preprocessor configuration, adding the items that only that configuration has.
-    /// A proposed insertion is withdrawn if that configuration compiles the statement but does not propose the same
-    /// lines.
+    /// Adds the items that appear only in `further`, the results for another preprocessor configuration. A proposed
+    /// comment insertion is withdrawn if that configuration compiles the statement but does not propose the same lines.
     fn add_configuration(&mut self, view: &FileView<'_>, further: AssistOutcome) {
         for known in self.computations.iter_mut().filter(|one| view.is_active(view.path(), one.location.start.line)) {
             let counterpart = further.computations.iter().find(|other| other.location.start == known.location.start);
@@ -68,7 +67,8 @@ impl AssistOutcome {
     }
 }
 
-/// Inserts the items whose positions are new into a list that is sorted by position.
+/// Inserts the items of `further` into `known`, which is sorted by position. An item is skipped if `known` already has
+/// an item at the same position.
 fn add_new<T>(known: &mut Vec<T>, further: Vec<T>, position: fn(&T) -> LineColumn) {
     for item in further {
         if let Err(index) = known.binary_search_by_key(&position(&item), position) {
@@ -86,7 +86,7 @@ pub struct AssistedComputation {
     pub unit: String,
     /// The arrays that the computation reads, in the order of their first reads.
     pub arrays: Vec<AssistedArray>,
-    /// The comments that can be inserted for the arrays without a specification.
+    /// The specification comments that can be inserted for the arrays that do not have a specification yet.
     pub insertions: Vec<LineInsertion>,
 }
 
@@ -116,7 +116,7 @@ pub struct AssistedRead {
     pub text: String,
 }
 
-/// A specification in a comment.
+/// A stencil or access specification that is written in a source comment.
 #[derive(Clone, Debug)]
 pub struct WrittenSpecification {
     /// The location of the specification, from its keyword to its end.
@@ -132,7 +132,7 @@ pub struct WrittenSpecification {
 /// One occurrence of a region variable: its declaration or a use.
 #[derive(Clone, Debug)]
 pub struct RegionMention {
-    /// The variable.
+    /// The region variable that is declared or used here.
     pub variable: RegionVariable,
     /// The location of the variable's name.
     pub location: Location,
@@ -151,7 +151,7 @@ pub struct RegionVariable {
     pub scope: String,
 }
 
-/// The analysis for editors.
+/// The stencil analysis that supplies an editor with findings, array reads and inferred specifications.
 #[derive(Debug)]
 pub struct Assist {
     stencils: Stencils,
@@ -228,7 +228,7 @@ impl Assist {
     }
 }
 
-/// Returns the computations of the input file, with the `lines` that can be inserted for each.
+/// Returns the array computations of the input file. `lines` supplies the comment lines that can be inserted for them.
 fn computations(input: CheckInput<'_>, lines: impl Fn(&Inference) -> Vec<LineInsertion>) -> Vec<AssistedComputation> {
     let tree = input.scopes.tree;
     let inferred: HashMap<_, &InferredComputation> =
@@ -339,8 +339,8 @@ fn region_mentions(scopes: &RegionScopes<'_>, specifications: &Specifications) -
     found
 }
 
-/// Collects the uses of region variables in a region expression. The expression is located by its comment text, its
-/// program unit, and the number of specification comments before it.
+/// Collects the uses of region variables in a region expression. The variables are resolved from the expression's
+/// program unit and from the number of specification comments that precede the expression.
 fn uses(
     scopes: &RegionScopes<'_>,
     region: &Region,
@@ -369,7 +369,7 @@ fn uses(
     });
 }
 
-/// Returns a region variable that this file declares.
+/// Returns the identity of a region variable that is declared in this file.
 fn own_variable(tree: &Tree, declared: &attach::DeclaredRegion) -> RegionVariable {
     let of_module = declared.unit.filter(|unit| tree.units[*unit].kind == UnitKind::Module);
     let scope = match of_module {

@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use super::infer::{Inference, Reason, Unspecified};
 use crate::diagnostics::counts::{Additive, counted, table};
 
-/// The counts of `check`.
+/// The numbers of specifications that `check` reports in its summary.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct CheckCounts {
-    /// Specifications in comments.
+    /// The number of specifications in comments.
     pub checked: usize,
-    /// Specifications that hold.
+    /// The number of specifications that hold.
     pub holding: usize,
 }
 
@@ -33,22 +33,23 @@ impl CheckCounts {
     }
 }
 
-/// The counts of `infer`.
+/// The numbers of computations and specifications that `infer` reports in its summary.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct InferenceCounts {
-    /// Array computations.
+    /// The number of array computations.
     computations: usize,
-    /// Computations with at least one specification.
+    /// The number of computations with at least one specification.
     specified_computations: usize,
-    /// Computations with a specification for every array, except arrays that are read only at fixed indices.
+    /// The number of computations with a specification for every array, except arrays that are read only at fixed
+    /// indices.
     fully_specified: usize,
-    /// Computations without an index that is non-linear, read from an array or computed by a function.
+    /// The number of computations in which no index is non-linear, read from an array or computed by a function.
     linear_computations: usize,
-    /// Specification lines.
+    /// The number of inferred specification lines.
     specifications: usize,
-    /// Arrays without a specification, by reason.
+    /// The number of arrays without a specification, for each reason.
     unspecified: BTreeMap<Reason, usize>,
-    /// Lines that were inserted, or would be.
+    /// The number of comment lines that were inserted, or would be inserted.
     pub insertions: usize,
 }
 
@@ -99,8 +100,8 @@ impl InferenceCounts {
         }
     }
 
-    /// Returns two lines with the share of fully specified computations, or an empty string if there are no
-    /// computations.
+    /// Formats the percentage of computations that have a specification for every array. Returns an empty string if
+    /// there are no computations.
     pub fn shares(&self) -> String {
         let share = |of: usize| 100.0 * self.fully_specified as f64 / of.max(1) as f64;
         match self.computations {
@@ -122,7 +123,7 @@ impl InferenceCounts {
     }
 }
 
-/// Returns whether an array has no stencil shape, because it is read only at fixed indices.
+/// Returns whether an array lacks a specification because it is read only at fixed indices, and so is not a stencil.
 fn is_shapeless(array: &Unspecified) -> bool {
     array.reason == Reason::AbsoluteOnly
 }

@@ -63,7 +63,7 @@ impl StencilOptions {
     }
 }
 
-/// The computations to find in a file.
+/// How much of a file to analyse for array computations.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Depth {
     /// The computations of the program units that hold a specification.
@@ -72,7 +72,7 @@ pub enum Depth {
     Inference,
 }
 
-/// The state that a stencil analysis retains over a run.
+/// The options and caches of a stencil analysis, which last for a whole run.
 #[derive(Debug)]
 pub struct Stencils {
     /// The options of the run.
@@ -105,7 +105,7 @@ impl Stencils {
         self.decided.before(self.options.solver.solver())
     }
 
-    /// Finds the specification comments of a file and the requested computations.
+    /// Finds the specification comments of a file, and the array computations that the `Depth` argument selects.
     pub fn file<'v>(
         &'v self,
         view: &'v FileView<'v>,

@@ -54,7 +54,7 @@ pub enum RangeRecord {
     Every(()),
 }
 
-/// Returns the indices of a read.
+/// Converts the indices of a read to JSON records, one per dimension.
 pub fn index_records(offsets: &Offsets, names: &ConstantNames) -> Vec<IndexRecord> {
     let record = |(dimension, code): (usize, &Option<i64>)| match code {
         None => IndexRecord::Any(()),

@@ -38,7 +38,7 @@ macro_rules! classes {
 }
 
 classes! {
-    /// The class of an assignment's left side, by its indices.
+    /// The class of an assignment's left side, by the forms of its subscripts.
     LeftClass {
         Variable = "variable": "a scalar",
         InductionVariables = "induction-variables": "every index is an induction variable: b(i,j)",
@@ -52,7 +52,7 @@ classes! {
 }
 
 classes! {
-    /// The class of the reads of one array, by their indices.
+    /// The class of an array's reads, by the forms of their subscripts.
     RightClass {
         Neighbourhood = "neighbourhood": "every index is i + c: a(i,j-1)",
         NeighbourhoodAbsolute = "neighbourhood+absolute": "indices i + c and absolute indices: a(i,1)",
@@ -72,7 +72,7 @@ classes! {
 }
 
 classes! {
-    /// The position of the reads relative to the origin.
+    /// The position of the reads relative to the origin (offset 0 in every dimension).
     Position {
         Origin = "origin": "includes the origin: a(i)",
         Straddle = "straddle": "next to the origin: a(i-1) + a(i+1)",
@@ -81,7 +81,7 @@ classes! {
 }
 
 classes! {
-    /// Whether an element is read again.
+    /// Whether a computation reads any array element more than once.
     Reuse {
         Once = "once": "no subscripts are repeated: a(i) + a(i+1)",
         Repeated = "repeated": "some subscripts are repeated: a(i) * a(i)",
@@ -89,7 +89,7 @@ classes! {
 }
 
 classes! {
-    /// The relation between the induction variables on the left and on the right.
+    /// The relation between the induction variables on the left and right sides of an assignment.
     Relation {
         Direct = "direct": "same loop variables in the same dimensions: b(i,j) = a(i,j)",
         Permutation = "permutation": "same loop variables in different dimensions: b(i,j) = a(j,i)",
@@ -100,7 +100,8 @@ classes! {
 }
 
 classes! {
-    /// The class of a specification, by its region constants other than `pointed` (paper, section 7).
+    /// The class of a specification by the region constants that it uses, such as `forward`, ignoring `pointed` (paper,
+    /// section 7).
     Action {
         AllPointed = "all-pointed": "pointed only",
         Single = "single-action": "one region other than pointed, such as forward",
@@ -111,7 +112,7 @@ classes! {
 }
 
 classes! {
-    /// How a specification relates to the code (paper, section 4.3).
+    /// Whether a specification is exact, an upper bound or a lower bound (paper, section 4.3).
     Bound {
         Exact = "exact": "the specification describes exactly the reads",
         AtMost = "atMost": "the code reads at most the specified elements",
@@ -120,26 +121,29 @@ classes! {
 }
 
 impl LeftClass {
-    /// Returns whether the left side is an array with neighbourhood indices, which makes the assignment a stencil.
+    /// Returns whether the left side is an array with subscripts such as `i+1` (neighbourhood indices), which makes the
+    /// assignment a stencil.
     pub fn is_neighbourhood(self) -> bool {
         matches!(self, LeftClass::InductionVariables | LeftClass::Neighbourhood | LeftClass::NeighbourhoodAbsolute)
     }
 }
 
 impl RightClass {
-    /// Whether every index is a neighbourhood index or absolute, and not all absolute.
+    /// Returns whether every subscript is an offset such as `i+1` or an absolute index such as `n`, and at least one is
+    /// an offset.
     pub fn is_neighbourhood(self) -> bool {
         matches!(self, RightClass::Neighbourhood | RightClass::NeighbourhoodAbsolute)
     }
 
-    /// Whether the pattern is static: constant offsets from induction variables or multiples of them.
+    /// Returns whether the reads are static: each subscript has a constant offset from an induction variable or from a
+    /// multiple of one, as in `2*i+1`.
     pub fn is_static(self) -> bool {
         self.is_neighbourhood() || matches!(self, RightClass::Affine | RightClass::AffineAbsolute)
     }
 }
 
-/// The classes of one array in one computation. Every table in section 2 of the paper is computed from the counts of
-/// these categories.
+/// The survey's classification of one array in one computation. Every table in section 2 of the paper is computed from
+/// the counts of these categories.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct Category {
     /// The class of the left side.
@@ -148,14 +152,16 @@ pub struct Category {
     pub right: RightClass,
     /// Whether the offsets are contiguous. It is `None` unless all offsets are constant.
     pub contiguity: Option<Contiguity>,
-    /// The position of the reads relative to the origin. It is `None` unless all offsets are constant.
+    /// The position of the reads relative to the origin (offset 0 in every dimension). It is `None` unless all offsets
+    /// are constant.
     pub position: Option<Position>,
     /// Whether an element is read twice. It is `None` unless all offsets are constant.
     pub reuse: Option<Reuse>,
     /// The relation between the induction variables of the two sides. It is `None` unless all offsets are constant and
     /// the left side has a known form.
     pub relation: Option<Relation>,
-    /// Whether the offsets differ from the written ones, because the left side has an offset too.
+    /// Whether the offsets of the reads were adjusted for an offset on the left side. In `b(i+1) = a(i)`, the read has
+    /// offset -1.
     pub relativised: bool,
 }
 

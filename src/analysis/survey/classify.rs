@@ -6,21 +6,21 @@ use super::class::{Category, LeftClass, Relation, Reuse, RightClass};
 use super::pattern::{self, OffsetVector};
 use crate::analysis::stencil::computations::{Axis, FormedRead, IndexForm};
 
-/// The direction of an index: an induction variable or section, and its factor. Sides with different factors are
-/// unrelated: `b(i) = a(2*i)`.
+/// The induction variable or section that a subscript varies with, and its factor, such as `i` and 2 for `2*i+1`.
+/// Subscripts with different factors count as unrelated, as in `b(i) = a(2*i)`.
 type Scan = (Axis, i64);
 
 /// The classification of the reads of one array.
 #[derive(Clone, Debug)]
 pub struct ReadClasses {
-    /// The classes.
+    /// The classes of the left side and of the array's reads.
     pub category: Category,
-    /// The canonical text of the offsets, such as `(-1) (0) (1)`. It is present only for neighbourhood reads that agree
-    /// on the loop variable of each dimension.
+    /// The stencil as a list of offsets, such as `(-1) (0) (1)`. It is present only if the subscripts are offsets such
+    /// as `i+1`, and all reads agree on the loop variable of each dimension.
     pub shape: Option<String>,
 }
 
-/// Classifies a left side. `None` is a scalar.
+/// Classifies the left side of an assignment by the forms of its subscripts. `left` is `None` for a scalar.
 pub fn left_class(left: Option<&[IndexForm]>) -> LeftClass {
     let Some(indices) = left else { return LeftClass::Variable };
     let is_bare = |index: &IndexForm| matches!(index, IndexForm::Neighbour(_, 0));
@@ -47,8 +47,8 @@ pub fn right_class(reads: &[FormedRead]) -> RightClass {
     }
 }
 
-/// Classifies the reads of one array relative to the left side. If the name is not known to be an array, only that fact
-/// is recorded.
+/// Classifies the reads of one array relative to the left side. If `is_array` is false, the name may be a function, and
+/// the reads are not classified further.
 pub fn classify(left: Option<&[IndexForm]>, reads: &[FormedRead], is_array: bool) -> ReadClasses {
     let right = if is_array { right_class(reads) } else { RightClass::Other };
     let left_class = left_class(left);
@@ -91,7 +91,7 @@ pub fn references(reads: &[FormedRead]) -> usize {
     reads.iter().map(|read| (read.span.start, read.span.end, read.ordinal)).collect::<BTreeSet<_>>().len()
 }
 
-/// The index forms that occur in the reads of one array.
+/// Which forms of subscript, such as `i + c`, occur in the reads of one array.
 struct Forms {
     neighbour: bool,
     affine: bool,
@@ -114,7 +114,8 @@ impl Forms {
     }
 }
 
-/// Returns the direction and offset of an index.
+/// Splits a subscript `f * i + c` into its variable and factor (`i`, `f`) and its offset `c`. Returns `None` if the
+/// subscript has another form.
 fn scan(index: &IndexForm) -> Option<(Scan, i64)> {
     match index {
         IndexForm::Neighbour(axis, offset) => Some(((*axis, 1), *offset)),
@@ -123,8 +124,8 @@ fn scan(index: &IndexForm) -> Option<(Scan, i64)> {
     }
 }
 
-/// Returns the direction of each dimension, with `None` for a dimension where all reads are absolute. Returns `None` if
-/// the reads disagree.
+/// Returns the loop variable and factor that the reads use in each dimension, with `None` for a dimension where all
+/// reads are absolute. The whole result is `None` if the reads disagree.
 fn scans_of(reads: &[FormedRead]) -> Option<Vec<Option<Scan>>> {
     let mut scans: Vec<Option<Scan>> = vec![None; reads.first()?.indices.len()];
     for read in reads {
@@ -142,7 +143,7 @@ fn scans_of(reads: &[FormedRead]) -> Option<Vec<Option<Scan>>> {
     Some(scans)
 }
 
-/// Relates the left side to reads with the given directions.
+/// Compares the loop variables on the left side of an assignment with `right`, the loop variables of an array's reads.
 fn relation(left: &[IndexForm], right: Option<&[Option<Scan>]>) -> Relation {
     let (Some(right), Some(_)) = (right, shifts_of(left)) else { return Relation::Inconsistent };
     let placed = |scans: &mut dyn Iterator<Item = Option<Scan>>| -> BTreeSet<(usize, Scan)> {
@@ -161,7 +162,8 @@ fn relation(left: &[IndexForm], right: Option<&[Option<Scan>]>) -> Relation {
     }
 }
 
-/// Returns the offsets on the left, or `None` if a variable has several: `b(i,i+1)` has no origin.
+/// Returns the offset of each loop variable on the left side. Returns `None` if a variable has several offsets, as in
+/// `b(i,i+1)`.
 fn shifts_of(left: &[IndexForm]) -> Option<BTreeMap<Scan, i64>> {
     let mut shifts = BTreeMap::new();
     for (scan, offset) in left.iter().filter_map(scan) {
@@ -172,7 +174,7 @@ fn shifts_of(left: &[IndexForm]) -> Option<BTreeMap<Scan, i64>> {
     Some(shifts)
 }
 
-/// Returns the offsets of the reads, relative to those on the left.
+/// Returns the offsets of the reads, after subtracting `shifts`, the offsets on the assignment's left side.
 fn points(reads: &[FormedRead], shifts: &BTreeMap<Scan, i64>) -> BTreeSet<OffsetVector> {
     let component = |index: &IndexForm| {
         let (scan, offset) = scan(index)?;

@@ -1,5 +1,5 @@
-//! Exact counts for a file, a package or several packages. Addition is associative and commutative, and the empty
-//! counts are its identity.
+//! The survey's counts for a file, a package or several packages. Counts can be added in any order and grouping with
+//! the same result.
 
 use std::collections::BTreeMap;
 
@@ -20,30 +20,31 @@ pub struct Counts {
     /// The sizes of the files, and how much of them was parsed.
     #[serde(flatten)]
     pub sizes: Sizes,
-    /// Assignments to which arrays flow.
+    /// The number of assignments whose values depend on array reads.
     pub assignments: u64,
-    /// Array computations by their classes.
+    /// The number of array computations in each category.
     #[serde(with = "pairs")]
     pub categories: Histogram<Category>,
-    /// Array computations by the kind of specification inferred, or the reason why there is none.
+    /// The number of array computations by the kind of specification inferred, or the reason why there is none.
     #[serde(with = "pairs")]
     pub outcomes: Histogram<SpecificationOutcome>,
-    /// Array computations by the number of dimensions.
+    /// A histogram of array computations by the array's number of dimensions.
     #[serde(with = "pairs")]
     pub dimensionality: Histogram<u32>,
-    /// Array computations by the number of references.
+    /// A histogram of array computations by the number of references to the array.
     #[serde(with = "pairs")]
     pub subscripts: Histogram<u32>,
-    /// Array computations with a neighbourhood pattern, by the canonical text of their offsets.
+    /// The number of array computations with each stencil, keyed by the stencil's list of offsets, such as
+    /// `(-1) (0) (1)`.
     #[serde(with = "pairs")]
     pub shapes: Histogram<String>,
-    /// Specifications by their classes.
+    /// The number of inferred specifications in each class.
     #[serde(with = "pairs")]
     pub specifications: Histogram<SpecificationClass>,
-    /// Assignments by the number of arrays.
+    /// A histogram of assignments by the number of arrays that they read.
     #[serde(with = "pairs")]
     pub arrays: Histogram<u32>,
-    /// Assignments by the number of further assignments that flow to them.
+    /// A histogram of assignments by the number of other assignments whose values flow into them.
     #[serde(with = "pairs")]
     pub flow_lengths: Histogram<u32>,
 }
@@ -81,7 +82,8 @@ impl Counts {
         add(&mut self.flow_lengths, &other.flow_lengths);
     }
 
-    /// Converts each count to a share of its histogram, so that packages of different sizes weigh the same.
+    /// Converts each count to a fraction of its histogram's total, so that packages of different sizes have equal
+    /// weight.
     fn normalized(&self) -> Self {
         Counts {
             sizes: self.sizes,
@@ -107,16 +109,16 @@ fn count<K: Ord>(histogram: &mut Histogram<K>, key: K) {
     *histogram.entry(key).or_default() += 1;
 }
 
-/// The sum of a normalised histogram.
+/// The total of a normalised histogram: the fixed-point number that represents 100 %.
 const ALL_SHARES: u64 = 1_000_000_000_000;
 
-/// Returns the counts as shares of their sum.
+/// Scales the counts of a histogram so that they add up to `ALL_SHARES`.
 fn normalized<K: Ord + Clone>(histogram: &Histogram<K>) -> Histogram<K> {
     shares(histogram, histogram.values().sum())
 }
 
-/// Converts counts to shares of a whole. Running sums are rounded instead of single counts, so the shares add up
-/// exactly.
+/// Converts counts to fractions of `whole`, in units of `1 / ALL_SHARES`. Running sums are rounded instead of single
+/// counts, so that the fractions add up exactly.
 fn shares<K: Ord + Clone>(histogram: &Histogram<K>, whole: u64) -> Histogram<K> {
     let share = |count: u64| (u128::from(count) * u128::from(ALL_SHARES)).checked_div(u128::from(whole)).unwrap_or(0);
     let mut sum = 0;
@@ -138,7 +140,7 @@ fn add<K: Ord + Clone>(sum: &mut Histogram<K>, other: &Histogram<K>) {
 /// The results of a survey: the counts of each package, keyed by package name.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Study {
-    /// The packages.
+    /// The counts of each package, keyed by package name.
     pub packages: BTreeMap<String, Counts>,
 }
 

@@ -39,13 +39,13 @@ use crate::syntax::Tree;
 /// The survey's results for one file.
 #[derive(Clone, Debug, Default)]
 pub struct FileSurvey {
-    /// The size of the file.
+    /// The file's numbers of lines and statements, and how much of it was parsed.
     pub sizes: Sizes,
     /// The file's assignments, in source order.
     pub assignments: Vec<Assignment>,
 }
 
-/// One assignment with the arrays that flow to it.
+/// A surveyed assignment, with the arrays whose elements flow into its value.
 #[derive(Clone, Debug)]
 pub struct Assignment {
     /// The line of the assignment, from 1.
@@ -54,11 +54,12 @@ pub struct Assignment {
     pub column: u32,
     /// The program unit, as `module::procedure`.
     pub unit: String,
-    /// Whether `infer` treats the assignment as a root, because an index on the right has an induction variable.
+    /// Whether `infer` treats the assignment as the root of an array computation, because it depends on an array read
+    /// whose subscript has an induction variable.
     pub is_root: bool,
     /// Number of other assignments whose values flow to this assignment.
     pub flow_length: u32,
-    /// One computation per array, in the order of their first reads.
+    /// One entry for each array that the assignment reads, in the order of the arrays' first reads.
     pub arrays: Vec<ArrayRow>,
 }
 
@@ -67,17 +68,18 @@ pub struct Assignment {
 pub struct ArrayRow {
     /// The array's name as spelt in the source.
     pub array: String,
-    /// The classes of the computation.
+    /// The survey's classification of the left side and of the array's reads.
     pub category: Category,
-    /// Number of dimensions, taken from the read with the most subscripts.
+    /// The number of dimensions of the array, taken from the read with the most subscripts.
     pub dimensionality: u32,
     /// Number of references to the array.
     pub subscripts: u32,
-    /// The canonical text of the offsets of a neighbourhood pattern. [`points`] parses it.
+    /// The stencil as a list of offsets, such as `(-1) (0) (1)`, if the reads form a stencil. [`points`] parses the
+    /// text.
     pub shape: Option<String>,
     /// The kind of specification that is inferred, or the reason why there is none.
     pub outcome: SpecificationOutcome,
-    /// The specifications: none, one, or two bounds.
+    /// The classes of the inferred specifications: none, one, or a lower and an upper bound.
     pub specifications: Vec<SpecificationClass>,
 }
 

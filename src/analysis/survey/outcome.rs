@@ -1,4 +1,5 @@
-//! The specification outcome for one array in one computation (paper, section 7), or the reason why there is none.
+//! The kind of specification that is inferred for one array in one computation (paper, section 7), or the reason why
+//! none is inferred.
 
 use serde::{Deserialize, Serialize};
 
@@ -14,11 +15,11 @@ use crate::region::IntervalKind;
 pub enum SpecificationOutcome {
     /// An exact specification.
     Exact,
-    /// An upper bound alone.
+    /// Only an upper bound (`atMost`).
     AtMost,
-    /// Only a lower bound, because the least enclosing region is everything.
+    /// Only a lower bound (`atLeast`), because the smallest region that encloses the reads is unconstrained.
     AtLeast,
-    /// Both bounds.
+    /// Both a lower bound (`atLeast`) and an upper bound (`atMost`).
     Both,
     /// No specification, for this reason.
     Nothing(Reason),
@@ -80,7 +81,7 @@ pub struct SpecificationClass {
     pub is_stencil: bool,
     /// Whether the specification is exact, an upper bound or a lower bound.
     pub bound: Bound,
-    /// Whether nothing is read twice.
+    /// Whether the specification has `readOnce`, because no element is read twice.
     pub read_once: bool,
     /// The class of the specification by the region constants that it uses.
     pub action: Action,
@@ -92,7 +93,7 @@ pub struct SpecificationClass {
     pub sums: u32,
 }
 
-/// Returns the specifications of one array: none, one, or a pair of bounds.
+/// Infers and classifies the specifications of one array. The result is empty, one specification, or a pair of bounds.
 pub fn specifications(access: &ArrayAccess, language: Language) -> Vec<SpecificationClass> {
     let regions = regions_of(access, language);
     let classified = regions.iter().filter_map(|(approximation, region)| {
@@ -127,7 +128,7 @@ pub fn outcome(specifications: &[SpecificationClass]) -> SpecificationOutcome {
     }
 }
 
-/// The counts of the parts of a region expression.
+/// The numbers of operators and region constants in a region expression.
 #[derive(Default)]
 struct Operators {
     products: u32,

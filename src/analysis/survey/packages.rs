@@ -9,7 +9,7 @@ use anyhow::Context;
 use super::partial::FileName;
 use crate::workspace::discovery::{self, DiscoveredFiles, Exclusions};
 
-/// Files that are analysed together.
+/// A set of source files that the survey analyses together and reports under one name.
 #[derive(Debug)]
 pub struct Package {
     /// The name of the package's directory, or the whole path if that name is ambiguous.
@@ -33,7 +33,7 @@ impl Package {
 /// The packages that were found, and the paths that could not be read.
 #[derive(Debug, Default)]
 pub struct Packages {
-    /// The packages by name.
+    /// The packages, sorted by name.
     pub all: Vec<Package>,
     /// The unreadable paths, each with its error message.
     pub unreadable: Vec<(PathBuf, String)>,

@@ -1,5 +1,5 @@
-//! The format of partial results: JSON Lines, with a header and one record per file. Records are only appended, so an
-//! interrupted run loses at most the line that it was writing.
+//! The format of the survey's partial results: JSON Lines, with a header and one record per source file. Records are
+//! only appended, so an interrupted run loses at most the line that it was writing.
 
 use std::collections::BTreeMap;
 use std::io::{self, BufRead};
@@ -17,7 +17,7 @@ const VERSION: u32 = 1;
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PartialHeader {
-    /// The version of the records.
+    /// The version of the record format.
     #[serde(rename = "camfort-rs survey")]
     version: u32,
     /// The version of camfort-rs that wrote the file, because another version may classify differently.
@@ -27,27 +27,27 @@ pub struct PartialHeader {
 }
 
 impl PartialHeader {
-    /// Creates the header for this program with these options.
+    /// Creates the header for this version of camfort-rs and the given classification options.
     pub fn new(options: String) -> Self {
         PartialHeader { version: VERSION, program: env!("CARGO_PKG_VERSION").to_owned(), options }
     }
 }
 
-/// A file of a package.
+/// The name of a source file in survey results: its package and its path within the package.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FileName {
-    /// The package.
+    /// The name of the file's package.
     pub package: String,
     /// The path below the package's directory, with slashes.
     pub path: String,
 }
 
-/// The record for one file.
+/// The record for one source file in a partial result file.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FileCounts {
-    /// The file.
+    /// The package and path of the source file.
     pub file: FileName,
     /// The digest of the file's contents.
     pub digest: Digest,
@@ -81,7 +81,7 @@ impl TryFrom<String> for Digest {
     }
 }
 
-/// The reason why a partial result cannot be used.
+/// The reason why a file of partial survey results cannot be used.
 #[derive(Debug, Error)]
 #[allow(missing_docs, reason = "the messages say it")]
 pub enum PartialError {
@@ -103,7 +103,7 @@ pub enum PartialError {
     OtherText(FileName),
 }
 
-/// Serialises a record as one line of a partial result.
+/// Serialises a header or record as one line of a partial result file.
 pub fn line<T: Serialize>(of: &T) -> String {
     let text = serde_json::to_string(of);
     text.expect("records of texts and numbers can always be written") + "\n"
@@ -114,7 +114,7 @@ pub struct PartialReader<R> {
     input: R,
     header: PartialHeader,
     line: usize,
-    /// Bytes up to the end of the last whole line.
+    /// The number of bytes up to the end of the last complete line that was read.
     whole: u64,
 }
 
@@ -144,7 +144,7 @@ impl<R: BufRead> PartialReader<R> {
         &self.header
     }
 
-    /// Returns the number of bytes up to the end of the last line that was read whole.
+    /// Returns the number of bytes up to the end of the last complete line that was read.
     pub fn whole(&self) -> u64 {
         self.whole
     }
@@ -167,20 +167,20 @@ impl<R: BufRead> PartialReader<R> {
     }
 }
 
-/// The sum of partial results, in which each file is counted once. Besides the sums, it stores a name and a digest per
-/// file.
+/// The sum of several partial survey results, in which each source file is counted once. The name and digest of each
+/// source file are stored to detect duplicates.
 #[derive(Debug, Default)]
 pub struct PartialMerge {
     /// The counts merged so far.
     pub study: Study,
-    /// The number of records that were skipped because their file was already merged.
+    /// The number of records that were skipped because their source file was already merged.
     pub met_again: u64,
     header: Option<PartialHeader>,
     known: BTreeMap<FileName, Digest>,
 }
 
 impl PartialMerge {
-    /// Records a header.
+    /// Records the header of a partial result file that is about to be merged.
     ///
     /// # Errors
     ///
@@ -197,7 +197,7 @@ impl PartialMerge {
         }
     }
 
-    /// Adds a record, and returns whether its file is new.
+    /// Adds the record of one source file, and returns whether that file had not been added before.
     ///
     /// # Errors
     ///
@@ -216,7 +216,7 @@ impl PartialMerge {
         Ok(true)
     }
 
-    /// Returns the digests of the files.
+    /// Returns the digest of each source file that has been merged.
     pub fn known(&self) -> &BTreeMap<FileName, Digest> {
         &self.known
     }

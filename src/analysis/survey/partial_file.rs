@@ -1,4 +1,4 @@
-//! The file of `--partial`, to which a record is appended as soon as a source file is done.
+//! The file that `--partial` names. A record is appended to it as soon as a source file has been surveyed.
 
 use std::fs::{File, OpenOptions};
 use std::io::{BufRead, BufReader, Seek, SeekFrom, Write};
@@ -14,12 +14,12 @@ use crate::workspace::files;
 pub struct PartialFile {
     path: PathBuf,
     file: File,
-    /// The records that the file already held when it was opened.
+    /// The records that the partial result file already held when it was opened.
     before: PartialMerge,
 }
 
 impl PartialFile {
-    /// Opens or creates a partial result, and removes a truncated last line.
+    /// Opens or creates a partial result file, and removes a truncated last line.
     pub fn open(path: &Path, header: &PartialHeader) -> anyhow::Result<Self> {
         let about = || format!("partial result '{}'", path.display());
         refuse_escaping_links(path).with_context(|| format!("cannot write '{}'", path.display()))?;
@@ -58,7 +58,7 @@ impl PartialFile {
         }
     }
 
-    /// Adds a record.
+    /// Appends the record of one source file.
     pub fn add(&mut self, record: &FileCounts) -> anyhow::Result<()> {
         // Write in one call, so that an interruption damages at most one line.
         let written = self.file.write_all(line(record).as_bytes());
@@ -71,8 +71,8 @@ impl PartialFile {
     }
 }
 
-/// Adds the records of a partial result to a merge, and passes each new record to a callback. Returns the number of
-/// bytes up to the end of the last complete line.
+/// Reads a partial result file, adds its records to a `PartialMerge`, and passes each new record to a callback. Returns
+/// the number of bytes up to the end of the last complete line.
 fn read(
     input: impl BufRead,
     merge: &mut PartialMerge,

@@ -1,6 +1,7 @@
 //! The set of offsets at which an array is read: its contiguity, its position and its canonical text.
 //!
-//! A point has one component per dimension: an offset, or `None` (every offset) for an absolute index.
+//! A *point* describes one read and has one component per dimension: an offset, or `None` (every offset) for an
+//! absolute index.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -9,11 +10,12 @@ use super::class::{Contiguity, Position};
 /// The position of a read: for each dimension an offset, or `None` for every offset.
 pub type OffsetVector = Vec<Option<i64>>;
 
-/// Patterns of more points than this are described by their number of dimensions only.
+/// The maximum number of offsets that the text of a stencil lists. A larger stencil is described by its number of
+/// dimensions only.
 pub const MAX_POINTS: usize = 125;
 
-/// Classifies whether the points are connected by unit steps in one dimension. The origin may serve as a connection
-/// even if it is not read, because `centered(…, nonpointed)` denotes `a(i-1) + a(i+1)`.
+/// Classifies whether the offsets of a stencil are connected by steps of 1 along one dimension at a time. The origin
+/// may serve as a connection even if it is not read, because `centered(…, nonpointed)` denotes `a(i-1) + a(i+1)`.
 pub fn contiguity(points: &BTreeSet<OffsetVector>) -> Contiguity {
     let mut with_origin = points.clone();
     if let Some(first) = points.first() {
@@ -36,7 +38,8 @@ fn is_connected(points: &BTreeSet<OffsetVector>) -> bool {
     pending.is_empty()
 }
 
-/// Returns whether two points are at most one step apart. An unconstrained component is at distance 0 from any other.
+/// Returns whether two offset vectors are at most one step apart. An unconstrained component is at distance 0 from any
+/// other component.
 fn are_neighbours(left: &OffsetVector, right: &OffsetVector) -> bool {
     let apart = |(left, right): (&Option<i64>, &Option<i64>)| match (left, right) {
         (Some(left), Some(right)) => left.abs_diff(*right),
@@ -45,7 +48,7 @@ fn are_neighbours(left: &OffsetVector, right: &OffsetVector) -> bool {
     left.len() == right.len() && left.iter().zip(right).map(apart).fold(0, u64::saturating_add) <= 1
 }
 
-/// Classifies the position of the point that is nearest to the origin.
+/// Classifies a stencil by the position of its offset vector that is nearest to the origin.
 pub fn position(points: &BTreeSet<OffsetVector>) -> Position {
     let distance = |point: &OffsetVector| point.iter().flatten().map(|offset| offset.unsigned_abs()).max().unwrap_or(0);
     match points.iter().map(distance).min() {
@@ -55,7 +58,7 @@ pub fn position(points: &BTreeSet<OffsetVector>) -> Position {
     }
 }
 
-/// Returns the canonical text of a pattern: `(-1,0) (0,*) (1,0)`.
+/// Formats a stencil as its list of offsets, such as `(-1,0) (0,*) (1,0)`.
 pub fn text(points: &BTreeSet<OffsetVector>) -> String {
     if points.len() > MAX_POINTS {
         let rank = points.first().map_or(0, Vec::len);
@@ -66,7 +69,8 @@ pub fn text(points: &BTreeSet<OffsetVector>) -> String {
     points.iter().map(one).collect::<Vec<_>>().join(" ")
 }
 
-/// Parses a canonical text. Returns `None` if it is invalid, or if it only summarises a large pattern.
+/// Parses a stencil's list of offsets, such as `(-1,0) (0,*) (1,0)`. Returns `None` if the text is invalid, or if it
+/// only summarises a large stencil.
 pub fn points(text: &str) -> Option<BTreeSet<OffsetVector>> {
     let component = |text: &str| match text {
         "*" => Some(None),

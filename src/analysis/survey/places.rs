@@ -1,17 +1,18 @@
-//! Sample source locations for each class of each package, so that the HTML page can link its numbers to code.
+//! Sample source locations for each class of array computation in each package, so that the HTML report can link its
+//! numbers to code.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::partial::FileName;
 use super::{ArrayRow, Assignment, Category, Counts, FileSurvey, SpecificationClass, SpecificationOutcome};
 
-/// The number of sample computations per class.
+/// The number of sample computations that are retained for each histogram key of each package.
 const KEPT: usize = 3;
 
 /// One array computation with its source location. Occurrences are ordered by location.
 #[derive(Clone, Debug)]
 pub struct Occurrence {
-    /// The file.
+    /// The package and path of the source file.
     pub file: FileName,
     /// The assignment, with every array except this computation's array removed.
     pub assignment: Assignment,
@@ -20,7 +21,7 @@ pub struct Occurrence {
 }
 
 impl Occurrence {
-    /// Returns the array.
+    /// Returns the survey's data for the array that this computation reads.
     pub fn array(&self) -> &ArrayRow {
         &self.assignment.arrays[0]
     }
@@ -31,7 +32,7 @@ impl Occurrence {
         Counts { arrays: BTreeMap::from([(self.arrays, 1)]), ..Counts::of_file(&file) }
     }
 
-    /// Returns the classes in which the computation is counted.
+    /// Returns the histogram keys under which the survey counts this computation.
     fn classes(&self) -> Vec<CountClass> {
         let array = self.array();
         let mut classes = vec![
@@ -65,7 +66,8 @@ enum CountClass {
     FlowLength(u32),
 }
 
-/// The first computations of each class by location, independent of the order in which files are added.
+/// Sample computations for each histogram key. The samples are the first by source location, so they do not depend on
+/// the order in which files are added.
 #[derive(Clone, Debug, Default)]
 pub struct FirstOccurrences {
     packages: BTreeMap<String, BTreeMap<CountClass, Vec<Occurrence>>>,
@@ -92,7 +94,7 @@ impl FirstOccurrences {
         }
     }
 
-    /// Returns each occurrence once, in order.
+    /// Returns each sample computation once, sorted by source location.
     pub fn all(&self) -> Vec<&Occurrence> {
         let mut known = BTreeSet::new();
         let places = self.packages.values().flat_map(BTreeMap::values).flatten();

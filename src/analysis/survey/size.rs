@@ -54,13 +54,14 @@ impl Sizes {
         }
     }
 
-    /// Combines the sizes of one file in two configurations. The file counts as parsed only if it parses in both.
+    /// Combines the sizes of one file in two preprocessor configurations. The file counts as parsed only if it parses
+    /// in both.
     pub(super) fn with_configuration(self, other: Self) -> Self {
         let not_understood_statements = self.not_understood_statements.max(other.not_understood_statements);
         Sizes { not_understood_statements, ..if self.understood_files == 0 { self } else { other } }
     }
 
-    /// Returns each number with its name. The first six are in the paper's Table 1.
+    /// Returns each count with its name. The first six counts are in the paper's Table 1.
     pub fn named(self) -> [(&'static str, u64); 8] {
         [
             ("files", self.files),
@@ -74,7 +75,7 @@ impl Sizes {
         ]
     }
 
-    /// Adds two sizes.
+    /// Adds two sets of file, line and statement counts, field by field.
     pub fn plus(self, other: Self) -> Self {
         Sizes {
             files: self.files.saturating_add(other.files),

@@ -1,4 +1,4 @@
-//! Tests that addition is exact in any order and grouping.
+//! Tests that survey counts add up to the same result in any order and grouping.
 
 use std::io::Cursor;
 
@@ -78,7 +78,7 @@ prop_compose! {
     }
 }
 
-/// Records of different files in a few packages.
+/// Generates partial result records for distinct source files in a few packages.
 fn records() -> impl Strategy<Value = Vec<FileCounts>> {
     prop::collection::vec((select(vec!["p", "q", "r"]), file()), 0..8).prop_map(|files| {
         let record = |(number, (package, file)): (usize, (&str, FileSurvey))| FileCounts {
@@ -104,7 +104,7 @@ fn sum(left: &Study, right: &Study) -> Study {
     sum
 }
 
-/// In the mean, a package of one computation weighs as much as one of many.
+/// Tests that a package with one computation has the same weight in the mean as a package with many.
 #[test]
 fn the_mean_weighs_packages_alike() {
     let one = |left, count| Counts { categories: [(of_left(left), count)].into(), ..Counts::default() };
@@ -133,7 +133,8 @@ fn of_left(left: LeftClass) -> Category {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 128, ..ProptestConfig::default() })]
 
-    /// Merging the parts of any partition, in any order and grouping, gives the same counts as the whole.
+    /// Tests that splitting the records in any way and merging the parts, in any order, gives the same counts as not
+    /// splitting them.
     #[test]
     fn any_partition_gives_the_whole(
         records in records(), parts in prop::collection::vec(0..3_usize, 8), swap in any::<bool>(),

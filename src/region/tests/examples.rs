@@ -1,4 +1,4 @@
-//! Tests with known answers: the kernels of the paper.
+//! Tests region inference on the example stencils of the paper, whose specifications are known.
 
 use super::{read, text};
 use crate::region::{Component, Inferred, RegionLanguage, infer_regions, shortest};

@@ -1,4 +1,5 @@
-//! The extended language: offsets away from the origin and with gaps, along several directions, and fixed indices.
+//! Tests the extended specification language: offsets away from the origin, offsets with gaps, offsets from several
+//! loop variables, and fixed indices.
 
 use super::{read, text};
 use crate::region::DecodedIndex::{Fixed, Offset, SomeFixed};
@@ -139,7 +140,7 @@ fn irregular_reads_take_bounded_time() {
     }
 }
 
-/// The indices at which the tests read.
+/// Generates an index for a read in these tests, or `None` for an unconstrained dimension.
 fn place() -> impl Strategy<Value = Option<DecodedIndex>> {
     prop_oneof![
         1 => Just(None),
@@ -156,7 +157,8 @@ fn reads(rank: usize, most: usize) -> impl Strategy<Value = Vec<SubscriptScheme>
         .prop_map(|reads| places(&reads.iter().map(Vec::as_slice).collect::<Vec<_>>()))
 }
 
-/// The integers at which sets of these indices can differ.
+/// Returns the encoded index vectors on which the tests compare sets. Two generated sets that differ must differ on one
+/// of these vectors.
 fn window(rank: usize) -> Vec<Vec<i64>> {
     let offsets = (-4..=4).map(usual).chain((-3..=3).map(|offset| along(2, offset))).chain((-1..=1).map(free));
     let fixed = [Fixed(1), Fixed(2), DecodedIndex::named("wall"), SomeFixed].map(Some);
@@ -214,7 +216,8 @@ fn products_inside(union: &Unf<Interval>) -> Vec<IntervalScheme> {
     Unf::new(union.rank(), inside).drop_subsumed().schemes().to_vec()
 }
 
-/// The fewest constants in a cover of the points by `count` of these products.
+/// Returns the fewest region constants with which `count` of the given products cover all `points`, or `None` if there
+/// is no such cover.
 fn fewest_constants(points: &[Vec<i64>], products: &[IntervalScheme], count: usize) -> Option<usize> {
     let Some(first) = points.first() else { return Some(0) };
     let next = count.checked_sub(1)?;

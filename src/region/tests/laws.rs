@@ -1,4 +1,4 @@
-//! Tests the laws of the lattice and of inference against brute force on a small window.
+//! Tests the laws of union, intersection and inference against brute force on a small range of offsets.
 
 use super::{read, text};
 use crate::region::{
@@ -44,7 +44,8 @@ pub(crate) fn reads(rank: usize, most: usize) -> impl Strategy<Value = Vec<Subsc
         .prop_map(|reads| reads.iter().map(|offsets| read(offsets)).collect())
 }
 
-/// The reads of code that implements the specification: absolute in free dimensions, and point by point in the others.
+/// Returns the reads of code that implements a region exactly: an absolute index in each unconstrained dimension, and
+/// every offset in the other dimensions.
 fn reads_of(union: &Unf<Interval>) -> Vec<SubscriptScheme> {
     let mut reads = Vec::new();
     for scheme in union.schemes() {
@@ -73,7 +74,8 @@ pub(crate) fn all_printable(union: &Unf<Interval>) -> bool {
     union.schemes().iter().all(|scheme| scheme.components.iter().all(printable))
 }
 
-/// The products of printable intervals of depth at most 2 that lie inside a set.
+/// Returns the products that lie inside the set `holds`, using only intervals that a region constant of depth at most 2
+/// denotes.
 fn products_inside(rank: usize, holds: impl Fn(&[i64]) -> bool) -> Vec<IntervalScheme> {
     let bounds = (0..=2i64).flat_map(|depth| [(-depth, 0), (0, depth), (-depth, depth)]);
     let intervals =

@@ -1,4 +1,4 @@
-//! Known answers and laws of the region algebra.
+//! Tests of the region algebra: examples with known answers, and algebraic laws.
 
 mod examples;
 mod extended;
@@ -6,7 +6,7 @@ mod laws;
 
 use super::{Component, DecodedIndex, Direction, IntervalKind, IntervalScheme, Scheme, SubscriptScheme, Unf};
 
-/// A read from one offset per dimension; `None` is an absolute index.
+/// Creates a read from one offset per dimension. `None` is an absolute index.
 pub(crate) fn read(offsets: &[Option<i64>]) -> SubscriptScheme {
     Scheme::new(offsets.iter().map(|offset| offset.map_or(Component::Every, Component::Within)).collect())
 }

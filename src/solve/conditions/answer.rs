@@ -15,11 +15,13 @@ pub enum Satisfiable {
     Model(Model),
     /// The condition never holds.
     No,
-    /// The limit was reached, or the approximation of a non-linear operation is too weak.
+    /// The solver could not decide, because it reached its work limit or approximated a non-linear operation too
+    /// coarsely.
     Unknown,
 }
 
-/// Converts the values of a problem's variables to a model, if they satisfy the condition.
+/// Converts the values of a linear problem's variables to a model of `condition`. Returns `None` if the values do not
+/// satisfy the condition.
 pub fn model(problem: &Problem, condition: &Condition, values: &[i64]) -> Option<Model> {
     let value = |place: SymbolicVariable| problem.variable_of(place).map_or(0, |variable| values[variable as usize]);
     let holds = condition.conjuncts().iter().all(|part| part.holds(&value) == Some(true));
@@ -29,11 +31,11 @@ pub fn model(problem: &Problem, condition: &Condition, values: &[i64]) -> Option
 /// The kind of answer that the caller needs.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Effort {
-    /// Only whether the condition is unsatisfiable.
+    /// The caller only needs to know whether the condition is unsatisfiable.
     Refute,
-    /// Unsatisfiability, or any model.
+    /// The caller needs a proof of unsatisfiability or a model. Any model will do.
     Decide,
-    /// Unsatisfiability, or a model with small values if possible.
+    /// The caller needs a proof of unsatisfiability or a model, preferably a model with small values.
     FindSmall,
 }
 
@@ -46,7 +48,7 @@ pub enum Preference {
     Different,
 }
 
-/// Returns the value for an unconstrained variable.
+/// Returns the value to assign to a variable that no constraint restricts.
 pub fn preferred(variable: u32, preference: Preference) -> i64 {
     match preference {
         Preference::Small => 1,

@@ -1,4 +1,4 @@
-//! The bounds on single variables that follow from the individual rows of a conjunction.
+//! The lower and upper bounds on variables that follow from each linear constraint of a conjunction on its own.
 
 use super::conjunction::Conjunction;
 use super::linear::{LinearFormula, Row, Variable};
@@ -10,11 +10,11 @@ pub struct VariableBounds {
     pub is_empty: bool,
 }
 
-/// The magnitude beyond which a bound is ignored.
+/// The largest magnitude of a variable bound that is recorded. Larger bounds are ignored.
 const FAR: i64 = 1 << 40;
 
 impl VariableBounds {
-    /// Returns the bounds that the rows of a conjunction give.
+    /// Computes the bounds on each variable that follow from the linear constraints of a conjunction.
     pub fn new(conjunction: &Conjunction<'_>, variable_count: usize) -> Self {
         let mut bounds = VariableBounds { of: vec![(-FAR, FAR); variable_count], is_empty: false };
         for _ in 0..4 {
@@ -36,14 +36,15 @@ impl VariableBounds {
         self.of[variable as usize]
     }
 
-    /// Returns the greatest value of `factor * variable` within the bounds.
+    /// Returns the greatest value of `factor * variable` within the variable's bounds, or `None` if there is no known
+    /// limit.
     fn greatest(&self, variable: Variable, factor: i64) -> Option<i64> {
         let (least, most) = self.get(variable);
         let bound = if factor > 0 { most } else { least };
         if bound.abs() >= FAR { None } else { bound.checked_mul(factor) }
     }
 
-    /// Tightens the bounds of the variables in a row, given that `sign * row >= 0`.
+    /// Tightens the bounds of the variables in the linear expression `row`, using the constraint `sign * row >= 0`.
     fn tighten(&mut self, row: &Row, sign: i64) -> bool {
         let mut finite = Some(0_i64);
         let mut unbounded = 0;
@@ -82,24 +83,24 @@ impl VariableBounds {
         changed
     }
 
-    /// Returns the greatest value of `sign * row` within the bounds.
+    /// Returns the greatest value of the linear expression `sign * row` when every variable is within its bounds.
     fn greatest_of(&self, row: &Row, sign: i64) -> Option<i64> {
         row.terms().try_fold(row.constant_term().checked_mul(sign)?, |sum, (&variable, factor)| {
             sum.checked_add(self.greatest(variable, factor * sign)?)
         })
     }
 
-    /// Returns whether `sign * row >= 0` for all values within the bounds.
+    /// Returns whether `sign * row >= 0` whenever every variable is within its bounds.
     fn is_never_negative(&self, row: &Row, sign: i64) -> bool {
         self.greatest_of(row, -sign).is_some_and(|greatest| greatest <= 0)
     }
 
-    /// Returns whether `sign * row < 0` for all values within the bounds.
+    /// Returns whether `sign * row < 0` whenever every variable is within its bounds.
     fn is_always_negative(&self, row: &Row, sign: i64) -> bool {
         self.greatest_of(row, sign).is_some_and(|greatest| greatest < 0)
     }
 
-    /// Returns the truth value of a formula, if the bounds determine it.
+    /// Returns whether a formula is true or false, or `None` if the bounds of its variables do not determine that.
     pub fn decide(&self, formula: &LinearFormula) -> Option<bool> {
         match formula {
             LinearFormula::NotNegative(row) => {

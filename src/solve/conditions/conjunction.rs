@@ -1,25 +1,25 @@
-//! A conjunction of constraints, with the disjunctions that remain to be split.
+//! A conjunction of linear constraints, with the disjunctions that the search has not yet split into cases.
 
 use smallvec::SmallVec;
 
 use super::linear::{LinearFormula, Row, Variable};
 
-/// A disjunction of formulas. Each case of the search has its own copy.
+/// The alternatives of a disjunction. Each case of the search has its own copy of the list.
 pub type Alternatives<'p> = SmallVec<[&'p LinearFormula; 4]>;
 
-/// A conjunction of equalities, inequalities, and disjunctions that have not been split yet.
+/// A conjunction of linear equalities, linear inequalities, and disjunctions that have not been split into cases yet.
 #[derive(Clone, Default)]
 pub struct Conjunction<'p> {
-    /// Rows that are 0.
+    /// The linear expressions that must equal 0.
     pub zero: Vec<&'p Row>,
-    /// Rows that are not negative.
+    /// The linear expressions that must be at least 0.
     pub not_negative: Vec<&'p Row>,
-    /// The disjunctions.
+    /// The disjunctions that have not been split into cases yet.
     pub choices: Vec<Alternatives<'p>>,
 }
 
 impl<'p> Conjunction<'p> {
-    /// Adds a formula. Returns `false` if the conjunction is then evidently unsatisfiable.
+    /// Adds a formula to the conjunction. Returns `false` if the conjunction is then evidently unsatisfiable.
     pub fn assume(&mut self, formula: &'p LinearFormula) -> bool {
         match formula {
             LinearFormula::All(parts) => parts.iter().all(|part| self.assume(part)),
@@ -48,7 +48,7 @@ impl<'p> Conjunction<'p> {
         }
     }
 
-    /// Splits the conjunction into parts without common variables, ordered by their first constraint.
+    /// Splits the conjunction into independent conjunctions that share no variables, ordered by their first constraint.
     pub fn parts(self, variable_count: usize) -> Vec<Self> {
         let mut sets = Sets((0..variable_count as Variable).collect());
         for row in self.zero.iter().chain(&self.not_negative) {
@@ -107,7 +107,7 @@ impl Sets {
     }
 }
 
-/// Merges the sets of all variables of a formula with the set of `first`.
+/// Merges all variables of a formula into one union-find set, the set of the variable `first`.
 fn unite_variables(sets: &mut Sets, formula: &LinearFormula, first: &mut Option<Variable>) {
     match formula {
         LinearFormula::All(parts) | LinearFormula::Any(parts) => {

@@ -1,5 +1,5 @@
-//! Fourier-Motzkin elimination. Because the variables are integers, each row is divided by the greatest common divisor
-//! of its coefficients, and its constant is rounded down.
+//! Fourier-Motzkin elimination. Because the variables are integers, each linear inequality (*row*) is divided by the
+//! greatest common divisor of its coefficients, and its constant is rounded down.
 
 use super::answer::{Preference, preferred};
 use super::conjunction::Conjunction;
@@ -8,30 +8,30 @@ use super::rows::Inequalities;
 use crate::limits;
 use crate::symbolic::gcd;
 
-/// The maximum number of rows in one conjunction.
+/// The maximum number of linear constraints in one conjunction during elimination.
 const MAX_ROWS: usize = 120;
 
-/// The result of eliminating all variables.
+/// The result of eliminating all variables from a set of linear constraints.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Eliminated {
-    /// The rows are unsatisfiable.
+    /// The constraints are unsatisfiable.
     Impossible,
-    /// The rows hold for the values that were assigned to their variables.
+    /// The constraints hold for the values that were assigned to their variables.
     Values,
-    /// The rows have a rational solution but no integer one was found, or the limit was reached.
+    /// The constraints have a rational solution but no integer solution was found, or the size limit was reached.
     Unclear,
 }
 
 /// How a variable was eliminated.
 enum EliminationStep {
-    /// The variable equals this row, whose variables are eliminated later.
+    /// The variable equals this linear expression, whose variables are eliminated later.
     Equals(Variable, Row),
-    /// The variable occurs in these rows, which are non-negative.
+    /// The variable is bounded by these linear expressions, each of which must be at least 0.
     Bounded(Variable, Vec<Row>),
 }
 
-/// Eliminates all variables from the rows of a conjunction, and assigns them values that satisfy the rows. Other
-/// variables keep their values.
+/// Solves the linear constraints of a conjunction by eliminating their variables, and stores a solution in `values`.
+/// The entries of `values` for other variables are unchanged.
 pub fn eliminate(conjunction: &Conjunction<'_>, values: &mut [i64], preference: Preference) -> Eliminated {
     let mut zero: Vec<Row> = conjunction.zero.iter().map(|&row| row.clone()).collect();
     let mut sums = Inequalities::default();
@@ -70,7 +70,7 @@ pub fn eliminate(conjunction: &Conjunction<'_>, values: &mut [i64], preference: 
     if give_values(&steps, values).is_some() { Eliminated::Values } else { Eliminated::Unclear }
 }
 
-/// Returns the equality that is eliminated next: one with a coefficient of 1 or -1, if there is one.
+/// Removes and returns the next equality to eliminate, preferring an equality with a coefficient of 1 or -1.
 fn take_equality(zero: &mut Vec<Row>) -> Option<Row> {
     let has_unit = |sum: &Row| sum.terms().any(|(_, factor)| factor.abs() == 1);
     let at = zero.iter().position(has_unit).or(if zero.is_empty() { None } else { Some(0) })?;
@@ -112,7 +112,7 @@ fn eliminate_equality(
     Some(true)
 }
 
-/// Combines two rows in which a variable has opposite signs into one row without it.
+/// Combines two inequalities in which `variable` has opposite signs into one inequality without that variable.
 fn combine(below: &Row, above: &Row, variable: Variable) -> Option<Row> {
     let (positive, negative) = (below.coefficient(&variable), above.coefficient(&variable).checked_neg()?);
     let divisor = i64::try_from(gcd(positive.unsigned_abs(), negative.unsigned_abs())).ok()?;
@@ -150,7 +150,7 @@ fn give_values(steps: &[EliminationStep], values: &mut [i64]) -> Option<()> {
     Some(())
 }
 
-/// Returns the value of a row without the term of one variable, or `None` on overflow.
+/// Evaluates a linear expression, omitting the term of `variable`. Returns `None` on overflow.
 fn value_without(row: &Row, variable: Variable, values: &[i64]) -> Option<i64> {
     let mut others = row.terms().filter(|(other, _)| **other != variable);
     others.try_fold(row.constant_term(), |sum, (&other, factor)| {

@@ -7,18 +7,18 @@ use rustc_hash::FxHashMap;
 use crate::limits;
 use crate::symbolic::{Affine, Applied, Atom, Condition, Operation, Relation, SymbolicVariable, Term};
 
-/// A variable of a problem.
+/// The index of a solver variable in a linear `Problem`.
 pub type Variable = u32;
 
 /// A linear expression over solver variables.
 pub type Row = Affine<Variable, 4>;
 
-/// A formula over rows.
+/// A Boolean combination of linear equalities and inequalities.
 #[derive(Clone, Debug)]
 pub enum LinearFormula {
-    /// This row is not negative.
+    /// The linear expression is at least 0.
     NotNegative(Row),
-    /// This row is 0.
+    /// The linear expression equals 0.
     Zero(Row),
     /// A conjunction, which is true if empty.
     All(Vec<LinearFormula>),
@@ -27,7 +27,7 @@ pub enum LinearFormula {
 }
 
 impl LinearFormula {
-    /// Returns one of the formula's variables.
+    /// Returns the first variable that occurs in the formula, or `None` if the formula has no variables.
     pub fn first_variable(&self) -> Option<Variable> {
         match self {
             LinearFormula::NotNegative(row) | LinearFormula::Zero(row) => row.atoms().next().copied(),
@@ -38,10 +38,12 @@ impl LinearFormula {
     }
 }
 
-/// A linear relaxation of a condition: it is satisfiable whenever the condition is.
+/// A linear relaxation of a condition. The relaxation is satisfiable whenever the condition is, but not always the
+/// reverse.
 #[derive(Debug)]
 pub struct Problem {
-    /// The formulas for the condition and for its operations.
+    /// The linear formulas for the condition itself, and the formulas that constrain the results of its non-linear
+    /// operations.
     pub formulas: Vec<LinearFormula>,
     variables: FxHashMap<Atom, Variable>,
     /// The 0-or-1 variable for each Boolean symbolic variable. The map is ordered, so that conditions that differ only
@@ -49,7 +51,7 @@ pub struct Problem {
     truths: BTreeMap<SymbolicVariable, Variable>,
     count: Variable,
     products: usize,
-    /// The operations that are only approximated.
+    /// The non-linear operations whose results the formulas only approximate.
     inexact: Vec<Inexact>,
 }
 
@@ -61,7 +63,8 @@ struct Inexact {
     operands: Vec<Row>,
 }
 
-/// The maximum number of products that get constraints, because each adds disjunctions.
+/// The maximum number of multiplications for which constraints are generated. The number is limited because each
+/// multiplication adds disjunctions.
 const MAX_PRODUCTS: usize = 3;
 
 impl Problem {
@@ -103,9 +106,9 @@ impl Problem {
         numbers.chain(truths.map(|(&place, &variable)| (place, variable)))
     }
 
-    /// Returns a linear special case of the problem. Each divisor is fixed at its entry in `values`. So are all
-    /// operands of each product except one: the first if `first` is set, and otherwise the last. Returns `None` if the
-    /// problem is already linear, or on overflow.
+    /// Returns a special case of the problem in which every operation is linear. Each divisor is fixed at its entry in
+    /// `values`. In each product, all operands but one are fixed in the same way; the free operand is the first if
+    /// `first` is set, and otherwise the last. Returns `None` if the problem is already linear, or on overflow.
     pub fn linearised(&self, values: &[i64], first: bool) -> Option<Problem> {
         if self.inexact.is_empty() {
             return None;
@@ -143,7 +146,8 @@ impl Problem {
         Some(special)
     }
 
-    /// Constrains a variable that is used both as a Boolean and as a number to be true exactly if it is not 0.
+    /// For each variable that is used both as a Boolean and as an integer, adds the constraint that the Boolean is true
+    /// exactly if the integer is not 0.
     fn link_truths(&mut self) -> Option<()> {
         for (&place, &truth) in &self.truths {
             let Some(&number) = self.variables.get(&Atom::SymbolicVariable(place)) else { continue };
@@ -189,7 +193,7 @@ impl Problem {
         Some(row)
     }
 
-    /// Returns the row for the Boolean value of a symbolic variable.
+    /// Returns a linear expression that is 1 if a symbolic variable is true and 0 if it is false.
     fn truth(&mut self, place: SymbolicVariable) -> Option<Row> {
         if let Some(&known) = self.truths.get(&place) {
             return Some(Row::atom(known));
@@ -213,7 +217,7 @@ impl Problem {
         Some(variable)
     }
 
-    /// Adds the constraints on the result of an operation.
+    /// Adds the constraints that relate the variable `result` to the operands of the non-linear operation `of`.
     fn define(&mut self, result: Variable, of: &Applied) -> Option<()> {
         let operands = of.operands.iter().map(|operand| self.row(operand)).collect::<Option<Vec<Row>>>()?;
         let result = Row::atom(result);
@@ -255,7 +259,8 @@ impl Problem {
         Some(())
     }
 
-    /// Constrains the result to `left - right * q`, for a fresh quotient `q`.
+    /// Returns the constraints for a remainder: `result = left - right * q`, where `q` is a fresh variable for the
+    /// quotient.
     fn remainder(&mut self, result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
         let Some(divisor) = right.as_constant() else {
             let positive = at_least(right, 1)?;
@@ -304,7 +309,7 @@ impl Problem {
     }
 }
 
-/// Returns the value of a row, or `None` on overflow.
+/// Evaluates a linear expression for the given values of its variables. Returns `None` on overflow.
 pub fn value_of(row: &Row, values: &[i64]) -> Option<i64> {
     row.terms().try_fold(row.constant_term(), |sum, (&variable, factor)| {
         sum.checked_add(factor.checked_mul(*values.get(variable as usize)?)?)
@@ -331,8 +336,8 @@ fn at_least(row: &Row, least: i64) -> Option<LinearFormula> {
     Some(not_negative(row.clone().checked_add_constant(least.checked_neg()?)?))
 }
 
-/// Constrains the result to the maximum (sign 1) or minimum (sign -1) of the given rows: it bounds all of them and
-/// equals one.
+/// Returns the constraints that make `result` the maximum (`sign` 1) or minimum (`sign` -1) of `operands`: the result
+/// bounds every operand and equals one of them.
 fn extreme(result: &Row, operands: &[Row], sign: i64) -> Option<Vec<LinearFormula>> {
     let mut known = Vec::new();
     let mut one_of = Vec::new();
@@ -345,8 +350,8 @@ fn extreme(result: &Row, operands: &[Row], sign: i64) -> Option<Vec<LinearFormul
     Some(known)
 }
 
-/// Constrains the result to `left / right`, truncated. This is exact for a constant divisor. Otherwise the result is
-/// only bounded by 0 and the dividend.
+/// Returns the constraints that make `result` the truncated quotient `left / right`. The constraints are exact for a
+/// constant divisor. Otherwise they only place the result between 0 and the dividend.
 fn quotient(result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
     let Some(divisor) = right.as_constant() else {
         let within = not_negative(minus(left, result)?);
@@ -360,8 +365,8 @@ fn quotient(result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>>
     Some(vec![LinearFormula::Any(vec![LinearFormula::All(positive), LinearFormula::All(negative)])])
 }
 
-/// Returns the linear facts about a product: it is 0 if a factor is, and `(left - 1) * (right - 1)` is not negative if
-/// both factors are positive.
+/// Returns linear constraints that approximate `result = left * right`. The product is 0 if a factor is 0, and
+/// `(left - 1) * (right - 1)` is not negative if both factors are positive.
 fn product(result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
     let grows = not_negative(minus(&minus(result, left)?, right)?.checked_add_constant(1)?);
     let grows = LinearFormula::Any(vec![at_most(left, 0)?, at_most(right, 0)?, grows]);

@@ -1,8 +1,8 @@
 //! Decides whether a condition over integers is satisfiable.
 //!
 //! Each non-linear operation is replaced by a fresh variable with constraints (`linear`). The constraints are exact for
-//! minima, maxima and division by a constant, and approximate for products. So *no* is always right, and a model is
-//! accepted only after evaluating the original condition with it.
+//! minima, maxima and division by a constant, and approximate for products. So the answer "unsatisfiable" is always
+//! right, and a model is accepted only after evaluating the original condition with it.
 //!
 //! If any model will do, the previous model is tried first, with a few values changed (`repair`). The native procedure
 //! (`native`) comes next. It separates independent parts, splits cases and eliminates variables, and answers nearly
@@ -48,20 +48,22 @@ pub struct ConditionSolver {
     procedure: DecisionProcedure,
     shared: Arc<SharedAnswers>,
     known: FxHashMap<Condition, Satisfiable>,
-    /// The satisfiability of earlier conditions, if it was decided, and the effort that was used.
+    /// For each earlier condition, whether it is satisfiable (`None` if undecided), and the kind of answer that was
+    /// requested.
     answered: FxHashMap<Condition, (Option<bool>, Effort)>,
-    /// The last model found while refuting, and the last one found while satisfying. The next query of each kind
-    /// usually has a similar model.
+    /// The last model found while trying to refute a condition. The field `example` holds the last model found while
+    /// trying to satisfy a condition. The next query of the same kind usually has a similar model.
     counterexample: Valuation,
     example: Valuation,
-    /// The remaining work budget, counted in conjunctions of the native procedure. One query to Z3 costs `WORK_OF_Z3`.
+    /// The remaining work budget. One unit is one conjunction that the native procedure examines, and one query to Z3
+    /// costs `WORK_OF_Z3` units.
     left: u32,
 }
 
-/// The work limit of one solver, which takes at most a few tenths of a second.
+/// The work budget of one solver, in conjunctions examined. Using it up takes at most a few tenths of a second.
 const MAX_WORK: u32 = 4_000;
 
-/// The work that one query to Z3 counts as.
+/// The amount that one query to Z3 subtracts from a solver's work budget.
 const WORK_OF_Z3: u32 = 50;
 
 /// The maximum number of variables in a query to Z3. Z3 is used for problems with hard arithmetic, not for large
@@ -190,7 +192,7 @@ fn decided(condition: &Condition, effort: Effort, procedure: DecisionProcedure) 
     }
 }
 
-/// Returns the answer if it needs no search.
+/// Returns the answer for a condition that is literally true or false, and `None` for any other condition.
 fn trivial(condition: &Condition) -> Option<Satisfiable> {
     match condition {
         Condition::True => Some(Satisfiable::Model(Model::new())),

@@ -1,5 +1,5 @@
-//! The native procedure. It eliminates variables from the unconditional constraints, and splits a disjunction into
-//! cases only if the resulting model violates it.
+//! The built-in (native) decision procedure for conditions. It solves the linear constraints outside disjunctions by
+//! variable elimination, and splits a disjunction into cases only if the resulting model violates that disjunction.
 
 use super::answer::{Effort, Model, Preference, Satisfiable, model, preferred};
 use super::bounds::VariableBounds;
@@ -23,7 +23,8 @@ const WORK_FOR_NO: usize = 60_000;
 /// The answer of the native procedure, and the work that it took.
 pub struct Decided {
     pub answer: Satisfiable,
-    /// Whether the linear relaxation is satisfiable, so that the answer cannot be *no*.
+    /// Whether the linear relaxation of the condition is satisfiable, so that it cannot prove the condition
+    /// unsatisfiable.
     pub is_relaxed: bool,
     /// The number of conjunctions examined.
     pub work: u32,
@@ -92,8 +93,8 @@ fn prune(conjunction: &mut Conjunction<'_>, variable_count: usize) -> bool {
     }
 }
 
-/// A search for a model. Parts of a conjunction that share no variable are solved separately, so that their cases do
-/// not multiply.
+/// A search for values that satisfy a conjunction. Parts of the conjunction that share no variable are solved
+/// separately, so that their cases do not multiply.
 struct ModelSearch<'p> {
     problem: &'p Problem,
     condition: &'p Condition,
@@ -112,7 +113,7 @@ enum CaseOutcome {
     Values,
     /// The conjunction is unsatisfiable.
     Impossible,
-    /// Some cases were skipped because of the limit.
+    /// Some cases were skipped because the work limit was reached.
     GaveUp,
 }
 
@@ -177,7 +178,8 @@ impl<'p> ModelSearch<'p> {
         outcome
     }
 
-    /// Splits a disjunction and tries its cases. `has_values` is whether the current values satisfy the rows.
+    /// Splits one disjunction into cases and tries each case. `has_values` is whether the current values satisfy the
+    /// conjunction's linear constraints.
     fn choose(&mut self, mut conjunction: Conjunction<'p>, has_values: bool) -> CaseOutcome {
         let values = has_values.then_some(self.values.as_slice());
         let Some(next) = next_choice(&conjunction.choices, values) else { return CaseOutcome::GaveUp };
@@ -201,7 +203,8 @@ impl<'p> ModelSearch<'p> {
     }
 }
 
-/// Selects the next disjunction to split: the shortest one that `values` violate or, without values, the shortest one.
+/// Returns the index of the next disjunction to split into cases. This is the shortest disjunction that `values`
+/// violate, or the shortest of all if `values` is `None`.
 fn next_choice(choices: &[Alternatives<'_>], values: Option<&[i64]>) -> Option<usize> {
     let is_broken =
         |choice: &[&LinearFormula]| values.is_some_and(|values| !choice.iter().any(|part| holds(part, values)));

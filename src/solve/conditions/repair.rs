@@ -1,16 +1,17 @@
-//! Finds a model by local search from the model of a similar condition. Consecutive queries share most of their parts,
-//! so few values need to change. Each step satisfies one violated part, by the change that violates the fewest others.
+//! Finds a model by local search, starting from the model of a similar condition. Consecutive queries share most of
+//! their conjuncts, so few values need to change. Each step satisfies one violated conjunct, by the change that
+//! violates the fewest other conjuncts.
 
 use super::answer::{Preference, preferred};
 use crate::symbolic::{Atom, Condition, Relation, SymbolicVariable, Term, places_of, value_of};
 
-/// The maximum number of changes tried in one step.
+/// The maximum number of candidate value changes that one step of the local search tries.
 const MAX_CHANGES: usize = 12;
 
-/// The maximum number of steps, in addition to one for each part that is violated initially.
+/// The maximum number of local search steps, in addition to one step for each conjunct that is violated initially.
 const MAX_STEPS: usize = 12;
 
-/// The number of steps for which a changed variable keeps its new value.
+/// The number of local search steps during which a variable that was just changed cannot be changed again.
 const KEPT: usize = 2;
 
 /// A value for each symbolic variable.
@@ -48,7 +49,8 @@ impl Valuation {
         is_repaired
     }
 
-    /// Satisfies one part after another, and records the previous value of each changed variable in `before`.
+    /// Changes values to satisfy the conditions in `parts` one after another, and records the previous value of each
+    /// changed variable in `before`.
     fn search(&mut self, parts: &[&Condition], before: &mut Vec<(SymbolicVariable, i64)>) -> Option<()> {
         let mut broken: Vec<&Condition> = parts.iter().copied().filter(|part| !self.holds(part)).collect();
         let (mut changes, mut tried, mut fewest) = (Vec::new(), Vec::new(), Vec::new());
@@ -87,7 +89,7 @@ impl Valuation {
         Some(())
     }
 
-    /// Collects changes of one variable that may satisfy a condition.
+    /// Adds to `found` the pairs of a variable and a new value that may make `condition` true.
     fn changes(&self, condition: &Condition, found: &mut Vec<(SymbolicVariable, i64)>) {
         match condition {
             Condition::True | Condition::False => {}
@@ -104,7 +106,8 @@ impl Valuation {
         }
     }
 
-    /// Collects changes of one variable that may satisfy a comparison whose term currently has this value.
+    /// Adds to `found` the pairs of a variable and a new value that may make a comparison of `term` with 0 true.
+    /// `value` is the current value of `term`.
     fn changes_of_term(&self, relation: Relation, term: &Term, value: i64, found: &mut Vec<(SymbolicVariable, i64)>) {
         for (atom, factor) in term.terms() {
             match atom {

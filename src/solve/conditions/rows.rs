@@ -1,4 +1,5 @@
-//! The sparse rows used during elimination. Each has few variables, and they are combined repeatedly.
+//! The set of linear inequalities (*rows*) used during variable elimination. Rows are stored sparsely, because each has
+//! few variables and they are combined repeatedly.
 
 use std::hash::{Hash, Hasher};
 
@@ -6,8 +7,8 @@ use rustc_hash::FxHasher;
 
 use super::linear::{Row, Variable};
 
-/// Non-negative rows, each with a hash of its terms. Among rows that differ only in their constant, only the strictest
-/// is stored.
+/// A set of inequalities of the form `row >= 0`, each with a hash of its variable terms. Among inequalities that differ
+/// only in their constant, only the strictest is stored.
 #[derive(Default)]
 pub struct Inequalities {
     hashes: Vec<u64>,
@@ -15,7 +16,7 @@ pub struct Inequalities {
 }
 
 impl Inequalities {
-    /// Adds a row. Returns `None` if it is unsatisfiable.
+    /// Adds the inequality `sum >= 0`. Returns `None` if the inequality is unsatisfiable.
     pub fn add(&mut self, sum: Row) -> Option<()> {
         // If the divisor overflows, leaving the row undivided is also correct.
         let divisor = sum.divisor().unwrap_or(1);
@@ -38,7 +39,7 @@ impl Inequalities {
         Some(())
     }
 
-    /// Returns the number of rows.
+    /// Returns the number of inequalities.
     pub fn len(&self) -> usize {
         self.sums.len()
     }
@@ -47,7 +48,7 @@ impl Inequalities {
         self.sums.iter()
     }
 
-    /// Removes and returns the rows in which a variable occurs.
+    /// Removes and returns the inequalities in which a variable occurs.
     pub fn take(&mut self, variable: Variable) -> Vec<Row> {
         let mut kept = 0;
         for at in 0..self.sums.len() {
@@ -62,7 +63,8 @@ impl Inequalities {
         self.sums.split_off(kept)
     }
 
-    /// Returns the variable whose elimination adds the fewest rows.
+    /// Returns the variable whose elimination creates the fewest new inequalities. `counts` is scratch space with one
+    /// entry per variable.
     pub fn cheapest(&self, counts: &mut [(usize, usize)]) -> Option<Variable> {
         counts.iter_mut().for_each(|count| *count = (0, 0));
         for (&variable, factor) in self.sums.iter().flat_map(Row::terms) {

@@ -1,6 +1,6 @@
-//! A cache of answers shared by all solvers of a run. The procedures of a library often differ only in their numeric
-//! type, so their queries differ only in the numbering of variables. An answer depends only on the condition, so the
-//! order of queries does not matter.
+//! A cache of answers shared by all solvers of a run. The procedures of a Fortran library often differ only in their
+//! numeric type, so their queries differ only in the numbering of variables. An answer depends only on the condition,
+//! so the order of queries does not matter.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
@@ -17,13 +17,13 @@ const MAX_KEPT: usize = 1 << 16;
 /// The minimum number of comparisons in a cached condition. Smaller ones are faster to decide than to look up.
 const SMALLEST: usize = 12;
 
-/// The answers to the queries of all threads so far.
+/// A cache of the condition solvers' answers, shared by all threads.
 #[derive(Debug, Default)]
 pub struct SharedAnswers {
     kept: Mutex<FxHashMap<u128, Kept>>,
 }
 
-/// An answer with the work that it took.
+/// A cached solver answer, with the amount of work that it took to compute.
 #[derive(Debug)]
 struct Kept {
     answer: KeptAnswer,
@@ -32,7 +32,7 @@ struct Kept {
 
 #[derive(Debug)]
 enum KeptAnswer {
-    /// The values of the condition's variables, in order.
+    /// The condition is satisfiable with these values, listed in the order of the condition's variables.
     Model(Box<[i64]>),
     No,
     Unknown,
@@ -103,7 +103,8 @@ impl SharedAnswers {
     }
 }
 
-/// The terminator of a list of parts, atoms or operands. No item begins with this byte.
+/// The byte that ends a list of subconditions, atoms or operands in a serialised condition. No item begins with this
+/// byte.
 const END: u8 = u8::MAX;
 
 /// Serialises a condition, with each variable replaced by its index in `places`.

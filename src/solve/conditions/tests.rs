@@ -1,4 +1,4 @@
-//! Compares the two procedures with each other and with exhaustive search over small values.
+//! Compares the native decision procedure and Z3 with each other, and with exhaustive search over small values.
 
 use proptest::prelude::*;
 
@@ -10,7 +10,7 @@ use crate::symbolic::{
 /// The number of variables in random conditions.
 const PLACES: u32 = 3;
 
-/// The values that are tried.
+/// The values that the exhaustive search tries for each variable.
 const VALUES: std::ops::RangeInclusive<i64> = -4..=8;
 
 fn linear() -> impl Strategy<Value = Term> {

@@ -1,5 +1,5 @@
-//! Uses Z3 for the conditions that the native procedure cannot decide. It calls only the same small part of Z3's
-//! interface as the encoding of regions.
+//! Uses Z3 for the conditions that the native procedure cannot decide. This module calls only the small part of Z3's
+//! interface that the solver for stencil regions uses too.
 
 use std::{panic, thread};
 
@@ -11,7 +11,7 @@ use crate::symbolic::Condition;
 use ::z3::ast::{Bool, Int};
 use ::z3::{Params, SatResult};
 
-/// The resource limit of one query, in Z3's own unit. It takes a few milliseconds.
+/// The resource limit of one query, in Z3's own unit. Reaching the limit takes a few milliseconds.
 const RESOURCES: u32 = 8_000;
 
 /// The stack size of the querying thread, in bytes. It equals the stack that Z3 has as a standalone program.
@@ -20,7 +20,7 @@ const STACK: usize = 8 << 20;
 /// Decides whether a condition is satisfiable. `problem` is its linearisation.
 ///
 /// Z3's progress and models depend on the earlier queries in its context, and would therefore depend on thread
-/// scheduling. A context belongs to a thread, so each query runs on a new one.
+/// scheduling. A context belongs to a thread, so each query runs on a new thread.
 pub fn decide(problem: &Problem, condition: &Condition) -> Satisfiable {
     let ask = || decide_in_this_context(problem, condition);
     thread::scope(|scope| match thread::Builder::new().stack_size(STACK).spawn_scoped(scope, ask) {

@@ -1,4 +1,4 @@
-//! The A rules and their explanations.
+//! The rules of `shapes` (codes that start with A) and their explanations.
 
 mod arguments;
 mod bounds;

@@ -1,4 +1,4 @@
-//! The rules about code that is correct only for some values, and about stated values.
+//! The rules about code that is correct only for some values, and about facts that the user states.
 
 use crate::diagnostics::{Example, Level, Rule};
 

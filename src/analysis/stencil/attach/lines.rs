@@ -26,7 +26,8 @@ pub struct CommentLines {
 }
 
 impl CommentLines {
-    /// Returns the lines of a comment, or `None` if text that is not part of the file precedes it on its line.
+    /// Returns the source lines of a specification comment, or `None` if the comment's column in the file cannot be
+    /// determined.
     pub fn from_text(tree: &Tree, text: &SpecificationText) -> Option<Self> {
         let texts = &tree.source.texts;
         let span = whole_span(text);
@@ -45,12 +46,13 @@ impl CommentLines {
         })
     }
 
-    /// Returns whether both comments have the same prefix and no trailing comment.
+    /// Returns whether this comment and `other` have the same prefix (blanks, comment sign and marker), and neither has
+    /// a trailing comment.
     pub fn is_like(&self, other: &CommentLines) -> bool {
         self.sign == other.sign && self.note.is_empty() && other.note.is_empty()
     }
 
-    /// Returns the numbers of the lines between this comment and a later one.
+    /// Returns the line numbers between the end of this comment and the start of the comment `later`.
     pub fn lines_up_to(&self, later: &CommentLines) -> Range<u32> {
         self.first + self.count..later.first
     }

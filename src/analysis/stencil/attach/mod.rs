@@ -48,10 +48,10 @@ pub struct Attached {
     pub old_spellings: Vec<OldSpelling>,
 }
 
-/// Everything that the comments of a file specify.
+/// The stencil specifications and region declarations in the comments of a file.
 #[derive(Clone, Debug, Default)]
 pub struct Specifications {
-    /// The specifications that are attached to a suitable statement.
+    /// The specifications that are attached to an assignment or to a DO, FORALL or WHERE construct.
     pub attached: Vec<Attached>,
     /// The declarations of region variables.
     pub regions: RegionDeclarations,
@@ -82,7 +82,7 @@ pub fn specifications(tree: &Tree, resolved: &Resolved, modules: ModuleRegions<'
     found
 }
 
-/// Parses one specification comment above the statement `next`.
+/// Parses one specification comment above the statement `next`, and adds the result or the error to `found`.
 fn read(
     tree: &Tree,
     resolved: &Resolved,

@@ -6,7 +6,7 @@ use crate::diagnostics::{Finding, Location, Rule};
 use crate::source::{Comment, Span};
 use crate::syntax::{StatementId, Tree, UnitId};
 
-/// Returns the source span of a part of a specification's text.
+/// Returns the source span of the `length` bytes at `offset` in a specification's text.
 pub fn span_of(text: &SpecificationText, offset: usize, length: usize) -> Span {
     Span::new(text.source_offset(offset), text.source_offset(offset + length))
 }
@@ -40,7 +40,7 @@ pub fn statement_below(comments: &[CommentText<'_>], text: &SpecificationText) -
         .map_or(StatementId::default(), |comment| StatementId::from_raw(comment.statements_before))
 }
 
-/// Returns the unit that contains a comment above a statement.
+/// Returns the program unit that contains a comment directly above the statement `next`.
 pub fn unit_at(tree: &Tree, next: StatementId) -> Option<UnitId> {
     let unit = tree.unit_of.get(next).copied().flatten()?;
     let of = &tree.units[unit];

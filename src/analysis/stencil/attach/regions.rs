@@ -19,7 +19,7 @@ use crate::workspace::{PerFile, Project};
 /// The declaration of a region variable.
 #[derive(Clone, Debug)]
 pub struct DeclaredRegion {
-    /// The declaration.
+    /// The parsed declaration: the variable's name and its region expression.
     pub declaration: RegionDeclaration,
     /// The text of the comment, with a map from its offsets to source positions.
     pub text: SpecificationText,
@@ -47,7 +47,7 @@ pub struct RegionDeclarations {
 }
 
 impl RegionDeclarations {
-    /// Adds a declaration. Its program unit must not already declare the same name.
+    /// Adds a declaration. The program unit of the declaration must not already have a region variable with that name.
     pub(super) fn push(&mut self, region: DeclaredRegion, meaning: Denotation) {
         let at = self.declared.len();
         self.by_scope.entry(region.unit).or_default().insert(region.declaration.name.key(), at);
@@ -92,13 +92,14 @@ pub struct RegionScopes<'t> {
     pub resolved: &'t Resolved,
     /// The region variables of the project's modules.
     pub modules: ModuleRegions<'t>,
-    /// The declarations of this file.
+    /// The region variables that this file declares.
     pub regions: &'t RegionDeclarations,
 }
 
 impl<'t> RegionScopes<'t> {
     /// Evaluates a region expression for an array of the given rank. Variables are looked up in `unit`, among the
-    /// declarations in the first `order` specification comments. `usual` is as in [`Meanings`].
+    /// declarations in the first `order` specification comments. `usual` has the default loop variable of each array
+    /// dimension, as in [`Meanings`].
     ///
     /// # Errors
     ///
@@ -144,8 +145,8 @@ impl<'t> RegionScopes<'t> {
             .map_err(|error| Box::new(denote_finding(self.tree, text, &error)))
     }
 
-    /// Returns the region variables of this file that are neither used nor exported. `regions` has the region
-    /// expressions of the specifications, each with its position.
+    /// Returns the region variables of this file that are neither used nor exported. `regions` yields the region
+    /// expression of each specification, with its program unit and the number of specification comments before it.
     pub fn unused<'r>(
         &self,
         regions: impl Iterator<Item = (&'r Region, Option<UnitId>, usize)>,
@@ -175,8 +176,8 @@ impl<'t> RegionScopes<'t> {
             .find(|&at| self.regions.declared[at].0.order < order)
     }
 
-    /// Returns the lower-case names of the region variables that a region mentions, each with its declaration. Used
-    /// modules may supply several declarations.
+    /// Returns the lower-case names of the region variables in a region expression, each with the site of its
+    /// declaration. A name has several sites if several used modules declare it.
     pub fn sources<'r>(
         &self,
         region: &'r Region,
@@ -205,7 +206,8 @@ impl<'t> RegionScopes<'t> {
         self.resolved.used_modules(scope).into_iter().map(|(module, _)| module)
     }
 
-    /// Resolves a name in the unit and its hosts, innermost first, and then in the modules that they use.
+    /// Returns the region that the region variable `name` denotes. The name is looked up in the unit and its hosts,
+    /// innermost first, and then in the modules that these units use.
     fn meaning(&self, name: &str, unit: Option<UnitId>, order: usize) -> Option<Denotation> {
         if let Some(at) = self.own_declaration(name, unit, order) {
             return Some(self.regions.declared[at].1.clone());
@@ -254,8 +256,8 @@ impl<'t> Exports<'t> {
         declaring
     }
 
-    /// Finds the modules whose declaration of `name` is visible through one module. This is the module itself if it
-    /// declares the name. Otherwise the search continues in the modules that it uses.
+    /// Finds the modules whose declaration of the region variable `name` is visible to a user of one module. If that
+    /// module declares the name, it is the only result. Otherwise the search continues in the modules that it uses.
     fn find_declaring<'m>(
         &self,
         module: &'m str,
@@ -312,7 +314,8 @@ impl<'t> Exports<'t> {
     }
 }
 
-/// The maximum length of a chain of module region variables that refer to each other. It bounds the recursion.
+/// The maximum length of a chain of module region variables in which each is defined in terms of the next. The limit
+/// bounds the recursion depth.
 const VARIABLES_DEEP: usize = 100;
 
 /// A region variable that a module declares.
@@ -338,12 +341,12 @@ pub struct ModuleRegions<'p> {
 }
 
 impl<'p> ModuleRegions<'p> {
-    /// Creates the lookup for a project, with its cache.
+    /// Creates a lookup of the region variables in the modules of `project`. `known` caches them by file.
     pub fn new(project: &'p Project, known: &'p RegionsByFile) -> Self {
         ModuleRegions { project, known }
     }
 
-    /// Returns the text of the first declaration of a name in a module.
+    /// Returns the text of the first declaration of the region variable `name` in a module.
     fn text(self, resolved: &Resolved, module: &str, name: &str) -> Option<Vec<u8>> {
         let file = resolved.file_of_module(module)?;
         let find_out = |file: &Path| Some(module_regions(&self.project.declarations(file).ok()?));
@@ -353,7 +356,7 @@ impl<'p> ModuleRegions<'p> {
     }
 }
 
-/// Returns the region variables of the modules of a file.
+/// Returns the region variables that the modules in a file declare.
 fn module_regions(tree: &Tree) -> Vec<ModuleRegion> {
     let comments = comment_texts(tree);
     let mut found = Vec::new();

@@ -47,7 +47,7 @@ fn attached(text: &str) -> (Vec<String>, Vec<(&'static str, String)>) {
 
 const SAID: &str = "!= stencil readOnce, pointed(dim=1) :: a\n";
 
-/// Attaches a specification that precedes the given lines of a subroutine.
+/// Returns the specified statements and the findings for a subroutine in which a specification precedes `lines`.
 fn before(lines: &str) -> (Vec<String>, Vec<(&'static str, String)>) {
     attached(&format!("subroutine s(a, b, n)\n integer :: n, i\n real :: a(n), b(n)\n{SAID}{lines}end subroutine\n"))
 }

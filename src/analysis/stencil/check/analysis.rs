@@ -51,7 +51,7 @@ impl CheckOutcome {
     }
 }
 
-/// Checks specifications.
+/// The analysis `check`, which verifies stencil specifications against the code.
 #[derive(Debug)]
 pub struct Check {
     stencils: Stencils,
@@ -86,7 +86,8 @@ impl Analysis for Check {
 }
 
 impl Check {
-    /// Checks a file, or only the selected claims in it.
+    /// Checks the specifications of a file. If a filter is given, only the claims (pairs of a specification and an
+    /// array) that it selects are reported.
     pub fn check(
         &self,
         view: &FileView<'_>,
@@ -112,7 +113,8 @@ impl Check {
         CheckOutcome { findings, specifications, holding, verdicts }
     }
 
-    /// Lets another analysis access the specifications of a file.
+    /// Calls `with` on the specifications and computations of a file and on a solver, so that another analysis can use
+    /// them.
     pub fn with_subject<R>(
         &self,
         view: &FileView<'_>,

@@ -13,7 +13,7 @@ pub struct CommentEdit {
     pub dropped: BTreeSet<usize>,
     /// The specifications to add next to the comment.
     pub added: Vec<String>,
-    /// A shorter region expression for the arrays that remain in the comment.
+    /// A shorter region expression that replaces the comment's region, for the arrays that remain in the comment.
     pub region: Option<Region>,
     /// The offsets of the obsolete keywords to replace.
     pub old_words: BTreeSet<usize>,
@@ -25,7 +25,7 @@ impl CommentEdit {
         self.dropped.is_empty() && self.added.is_empty() && self.region.is_none() && self.old_words.is_empty()
     }
 
-    /// Merges the edits of another finding.
+    /// Adds the edits that another finding proposes for the same comment.
     pub fn join(&mut self, other: &CommentEdit) {
         self.dropped.extend(&other.dropped);
         // Several findings on one array may add the same specification.
@@ -41,7 +41,7 @@ impl CommentEdit {
 /// The edit for each comment, keyed by the comment's index among the attached specifications.
 pub type CommentEdits = BTreeMap<usize, CommentEdit>;
 
-/// A finding with its statement, array and edits.
+/// A finding, with the statement and array that it concerns and the comment edits that would fix it.
 pub struct AttributedFinding {
     pub finding: Finding,
     /// The statement below the specifications that the finding concerns.

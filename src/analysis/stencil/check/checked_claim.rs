@@ -11,7 +11,8 @@ use crate::solve::Solver;
 /// A claim of one specification about one array, with its verdict.
 #[derive(Clone, Copy, Debug)]
 pub struct CheckedClaim<'s> {
-    /// The computation and its reads of the array, or `None` if no computation reads an array with this name.
+    /// The computation that the specification describes, with its reads of the array. It is `None` if no computation
+    /// reads an array with this name.
     pub read: Option<(&'s Computation, Result<&'s ArrayAccess, &'s Undescribed>)>,
     /// Whether the claim holds, regardless of other claims on the same array.
     pub holds: bool,

@@ -12,7 +12,7 @@ use crate::values::ArrayKey;
 pub struct Claim<'s> {
     /// The index of the specification among the attached specifications of the file.
     pub number: usize,
-    /// The specification.
+    /// The specification that makes this claim.
     pub attached: &'s Attached,
     /// The array's name as written in the specification.
     pub variable: &'s SpelledName,
@@ -30,8 +30,8 @@ pub struct DenotedClaim<'s> {
 }
 
 impl<'s> Claim<'s> {
-    /// Returns the reads of the array that this claim is compared with. For an `atMost` claim, a dimension with an
-    /// unknown index may be left unconstrained.
+    /// Returns the array reads that this claim is compared with, or the reason why they cannot be described. For an
+    /// `atMost` claim, a dimension with an unknown index may be left unconstrained.
     pub fn access(&self) -> Result<&'s ArrayAccess, &'s Undescribed> {
         let is_upper = self.attached.specification.approximation == Approximation::AtMost;
         self.array.described.or_else(|undescribed| undescribed.at_most().filter(|_| is_upper).ok_or(undescribed))
@@ -88,8 +88,8 @@ pub fn denote<'s>(input: CheckInput<'s>, claim: Claim<'s>) -> Result<DenotedClai
     }
 }
 
-/// Evaluates the region of a specification for an array of the given rank. For each array dimension, `usual` has the
-/// dimension of the left side whose loop variable is expected there.
+/// Evaluates the region of a specification for an array of the given rank. `usual` maps each array dimension to the
+/// dimension of the assignment's left side whose loop variable it uses by default.
 ///
 /// # Errors
 ///

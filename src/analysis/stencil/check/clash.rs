@@ -8,8 +8,9 @@ use crate::analysis::stencil::spec::Approximation;
 use crate::diagnostics::{Finding, Location, Mark};
 use crate::solve::{Answer, Comparison, Solver, compare};
 
-/// Returns the finding for a claim that repeats (S007) or contradicts (S008) an earlier claim, and identifies the
-/// earlier claim. If the solver cannot decide, no clash is reported and each claim is checked separately.
+/// Checks whether a claim repeats (S007) or contradicts (S008) an earlier claim on the same array, and if so returns
+/// the finding and the earlier claim. If the solver cannot decide, nothing is reported and each claim is checked
+/// separately.
 pub fn clash(
     input: CheckInput<'_>,
     earlier: &[DenotedClaim<'_>],

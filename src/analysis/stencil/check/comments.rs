@@ -14,8 +14,8 @@ use crate::diagnostics::{Finding, Note};
 use crate::source::Span;
 use crate::syntax::Tree;
 
-/// Returns the findings from parsing the comments, and those for unused region variables (S004) and obsolete keywords
-/// (S017).
+/// Returns the findings for malformed or unattached specification comments, unused region variables (S004) and obsolete
+/// keywords (S017).
 pub fn findings(input: CheckInput<'_>) -> Vec<AttributedFinding> {
     let tree = input.scopes.tree;
     let mut found: Vec<AttributedFinding> =
@@ -47,8 +47,8 @@ pub fn findings(input: CheckInput<'_>) -> Vec<AttributedFinding> {
     found
 }
 
-/// Returns the findings for specifications in inactive preprocessor branches (S009). The number counts the `stencil`
-/// and `access` specifications among them.
+/// Returns the findings for specifications in inactive preprocessor branches (S009), and the number of `stencil` and
+/// `access` specifications in those branches.
 pub fn in_inactive_branches(tree: &Tree, request: CheckRequest<'_>) -> (Vec<AttributedFinding>, usize) {
     let message = "The specification is not checked, because no configuration compiles its branch";
     let texts = &tree.source.texts;
@@ -73,7 +73,7 @@ fn old_words<'t>(
     })
 }
 
-/// Returns the S021 finding for an overlong specification, with the shorter region.
+/// If a specification's region can be written more briefly, returns the S021 finding and the shorter region.
 pub fn overlong(input: CheckInput<'_>, claim: &DenotedClaim<'_>) -> Option<(Finding, Region)> {
     let region = shorter(&claim.meaning)?;
     let message = format!("The specification can be shortened to '{region}'");

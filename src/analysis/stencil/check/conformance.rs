@@ -7,7 +7,7 @@ use crate::analysis::stencil::spec::{Approximation, ComputationKind, Specificati
 use crate::region::{Interval, Unf};
 use crate::solve::{Answer, Solver};
 
-/// The properties of an array's reads that claims describe.
+/// The properties of an array's reads that a specification describes.
 #[derive(Clone, Copy, Debug)]
 pub struct ArrayReads<'r> {
     /// Whether the reads form a `stencil` or an `access`.
@@ -35,7 +35,7 @@ impl<'r> From<&'r RelativeReads> for ArrayReads<'r> {
 pub enum Violation {
     /// A `stencil` is specified as an `access`, or the reverse (S013).
     Kind,
-    /// A subscript uses a different loop variable from the specified one (S024).
+    /// A subscript uses a different loop variable from the one that the specification requires (S024).
     Direction {
         /// The first dimension, from 0, in which the code follows different loop variables than specified.
         dimension: usize,
@@ -63,7 +63,7 @@ pub enum Violation {
 }
 
 impl Violation {
-    /// Returns whether a change of the reads could remove the violation.
+    /// Returns whether changing the array references in the code could remove the violation.
     pub fn is_of_reads(&self) -> bool {
         match self {
             Violation::Direction { .. }
@@ -88,7 +88,8 @@ impl Violation {
     }
 }
 
-/// Returns the violation to report and the claim that it concerns, or `None` if all claims hold.
+/// Returns the violation with the highest priority among the claims on one array, and the violated claim. Returns
+/// `None` if all claims hold.
 pub fn first_violation(
     reading: ArrayReads<'_>,
     claims: &[DenotedClaim<'_>],
@@ -104,7 +105,7 @@ pub fn first_violation(
     worst
 }
 
-/// Returns the violation of one claim, or `None` if it holds.
+/// Returns how an array's reads violate one claim, or `None` if the claim holds.
 pub fn violation_of(reading: ArrayReads<'_>, claim: &DenotedClaim<'_>, solver: &mut dyn Solver) -> Option<Violation> {
     violation(reading, &claim.claim.attached.specification, &claim.meaning.union, solver)
 }
@@ -141,7 +142,8 @@ pub fn violation(
     }
 }
 
-/// Finds a difference between the set that is read and the specified set, unless `atMost` or `atLeast` allows it.
+/// Finds an index vector that is in only one of two sets: the indices that the code reads, and the specified indices.
+/// Differences that `atMost` or `atLeast` allows are ignored.
 fn difference(sets: &ComparedSets, approximation: Approximation, solver: &mut dyn Solver) -> Option<Violation> {
     let ComparedSets { code, specified, .. } = sets;
     let mut not_allowed = None;

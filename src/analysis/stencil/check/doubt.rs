@@ -1,5 +1,5 @@
-//! Finds names with an unknown meaning on which a claim's verdict depends. Such a claim is reported as not checked
-//! (S018), and never as wrong.
+//! Finds the Fortran names whose meaning is unknown and could change whether a specification holds. The specification
+//! is then reported as not checked (S018), and never as wrong.
 
 use super::claim::{Claim, arrays};
 use super::input::CheckInput;
@@ -11,8 +11,9 @@ use crate::source::Span;
 use crate::syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
 use crate::syntax::{Expression, Identifier, NameTable, Reference, Statement, StatementId};
 
-/// For an array whose reads can be described, returns a sentence about an unknown name in those reads, if any.
-/// `of_kind` is whether the violation confuses `stencil` and `access`; the left side is then searched too.
+/// Returns a sentence about a name of unknown meaning in the reads of an array, if there is such a name. `of_kind` is
+/// set if the violation is a `stencil` specified as an `access` or the reverse; the assignment's left side is then
+/// searched too.
 pub fn of_described(input: CheckInput<'_>, claim: &Claim<'_>, access: &ArrayAccess, of_kind: bool) -> Option<String> {
     let in_reads = access.reads.iter().find_map(|read| {
         let is_in_read = |span: Span| read.span.encloses(span);
@@ -27,8 +28,8 @@ pub fn of_described(input: CheckInput<'_>, claim: &Claim<'_>, access: &ArrayAcce
     in_reads.or_else(|| of_kind.then(on_left).flatten()).map(sentence)
 }
 
-/// For an array whose reads cannot be described, returns a sentence about the unknown name that may be the cause, if
-/// any.
+/// Returns a sentence about a name of unknown meaning that may be the reason why an array's reads cannot be described,
+/// if there is such a name.
 pub fn of_undescribed(input: CheckInput<'_>, computation: &Computation, undescribed: &Undescribed) -> Option<String> {
     let blamed = undescribed.span;
     // The reference to a procedure encloses the array that is passed to it.
@@ -41,7 +42,8 @@ pub fn of_undescribed(input: CheckInput<'_>, computation: &Computation, undescri
     at_place().or_else(|| may_be_of_bounds.then(on_left).flatten()).map(sentence)
 }
 
-/// Describes the unknown name that may explain why a computation does not read a specified variable, if any.
+/// Returns a sentence about a name of unknown meaning that may explain why a computation does not appear to read a
+/// specified array, if there is such a name.
 pub fn of_not_read(
     input: CheckInput<'_>,
     statement: StatementId,
@@ -84,7 +86,8 @@ fn left_side<'s>(input: CheckInput<'s>, computation: &Computation) -> Option<&'s
     assignment_of(&input.scopes.tree.statements[computation.statement].kind).map(|(target, ..)| target)
 }
 
-/// Finds the first reference with an unknown meaning among the selected spans of a statement.
+/// Finds the first reference in a statement whose meaning is unknown. Only references whose span `is_meant` accepts are
+/// considered.
 fn doubt(
     input: CheckInput<'_>,
     computation: &Computation,

@@ -35,7 +35,7 @@ pub struct WitnessRecord {
     reference: String,
 }
 
-/// Builds the finding for the violation of one claim on an array.
+/// Builds the finding for an array whose reads violate a specification.
 pub fn violation_finding(
     input: CheckInput<'_>,
     claims: &[DenotedClaim<'_>],
@@ -106,7 +106,7 @@ fn at_computation(input: CheckInput<'_>, computation: &Computation, rule: &'stat
     finding(input.scopes.tree, rule, input.statement_span(computation.statement), message)
 }
 
-/// Returns the kind with its indefinite article: "a stencil" or "an access".
+/// Returns "a stencil" or "an access", for use in a message.
 fn a(kind: ComputationKind) -> String {
     match kind {
         ComputationKind::Stencil => format!("a {kind}"),
@@ -133,7 +133,8 @@ fn mark(input: CheckInput<'_>, finding: &mut Finding, span: Span, label: &str, i
     }
 }
 
-/// Completes an S010 finding: marks the reads that are not allowed, and names a specified offset that is not read.
+/// Completes an S010 finding: marks the reads that the specification does not allow, and names an offset that is
+/// specified but not read.
 fn explain_region(
     input: CheckInput<'_>,
     finding: &mut Finding,
@@ -171,7 +172,7 @@ fn explain_region(
     }
 }
 
-/// Returns the plural ending, if any, of the word "offset" when it introduces this set in a message.
+/// Returns the ending of "offset" or "offsets", whichever word introduces the set `union` in a message.
 fn plural(union: &Unf<IntegerSet>) -> &'static str {
     let is_one = |component: &Component<IntegerSet>| match component {
         Component::Within(set) => matches!(set.ranges(), [(first, last)] if first == last),
@@ -181,8 +182,8 @@ fn plural(union: &Unf<IntegerSet>) -> &'static str {
     if is_single { "" } else { "s" }
 }
 
-/// Completes an S024 finding: marks the reads that use an unspecified loop variable in a dimension, or all reads if
-/// none does.
+/// Completes an S024 finding: marks the reads whose subscript in one dimension uses a loop variable that the
+/// specification does not name. If there is no such read, marks all reads.
 fn explain_direction(
     input: CheckInput<'_>,
     finding: &mut Finding,
@@ -213,7 +214,7 @@ fn explain_direction(
     mark_specification(input, finding, &claim.claim, &says);
 }
 
-/// Returns the words for the loop variable that a subscript uses in a dimension.
+/// Returns the phrase with which a message names the loop variable of a subscript.
 fn direction_text(
     input: CheckInput<'_>,
     left: &LeftSide,
@@ -279,7 +280,8 @@ fn mark_repeated(input: CheckInput<'_>, finding: &mut Finding, access: &ArrayAcc
     }
 }
 
-/// Builds S018 for a claim. `doubt` describes the unknown name that it depends on.
+/// Builds the S018 finding for a claim that cannot be checked. `doubt` describes the name of unknown meaning on which
+/// the verdict depends.
 pub fn not_checked(input: CheckInput<'_>, claim: &Claim<'_>, doubt: &str) -> Finding {
     let message = format!("The specification of '{}' is not checked: {doubt}", claim.variable.text);
     let mut finding = at_computation(input, claim.computation, &rules::NOT_CHECKED, message);
@@ -305,7 +307,8 @@ pub fn not_specifiable(input: CheckInput<'_>, claim: Claim<'_>, undescribed: &Un
     finding
 }
 
-/// Reports an array that is not read (S014), or that cannot be checked (S018).
+/// Reports a specified array that the computation does not read (S014), or whose specification cannot be checked
+/// (S018).
 pub fn not_read(
     input: CheckInput<'_>,
     attached: &Attached,

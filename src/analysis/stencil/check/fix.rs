@@ -18,7 +18,7 @@ use crate::diagnostics::edit::LineChange;
 use crate::diagnostics::{Fix, Rule};
 use crate::syntax::Tree;
 
-/// Returns the edits that remove these claims from their comments.
+/// Returns the edits that remove the array of each given claim from the claim's comment.
 pub fn dropping<'s>(claims: impl IntoIterator<Item = Claim<'s>>) -> CommentEdits {
     let mut edits = CommentEdits::new();
     for claim in claims {
@@ -27,7 +27,7 @@ pub fn dropping<'s>(claims: impl IntoIterator<Item = Claim<'s>>) -> CommentEdits
     edits
 }
 
-/// Attaches a fix to every finding that a change of comment lines would remove.
+/// Attaches a fix to every finding that can be resolved by editing specification comments.
 pub fn attach_fixes(input: CheckInput<'_>, found: &mut [AttributedFinding]) {
     let whole = rewritten(input, &joined(found, |_| true));
     let safe = rewritten(input, &joined(found, |rule| rule.is_fix_safe));
@@ -59,7 +59,7 @@ pub fn attach_fixes(input: CheckInput<'_>, found: &mut [AttributedFinding]) {
     }
 }
 
-/// Merges the edits of the selected rules' findings, comment by comment.
+/// Merges the comment edits of all findings whose rule `is_wanted` accepts, giving one edit per comment.
 fn joined(found: &[AttributedFinding], is_wanted: impl Fn(&Rule) -> bool) -> CommentEdits {
     let mut joined = CommentEdits::new();
     let wanted = found.iter().filter(|found| is_wanted(found.finding.rule));
@@ -81,8 +81,8 @@ pub fn declaration_fix(tree: &Tree, declared: &DeclaredRegion) -> Option<Fix> {
     Some(safe_fix(rules::OLD_SPELLING.fix?, change))
 }
 
-/// Returns the fix for S020 that inserts the missing specifications directly above the statement. It is used when they
-/// cannot be merged into the existing comments.
+/// Returns the S020 fix that inserts the missing specifications directly above the statement. This fix is used when the
+/// new specifications cannot be merged into the existing comments.
 pub fn insertion(input: CheckInput<'_>, computation: &InferredComputation, texts: &[String]) -> Option<Fix> {
     let place = insertion_point(input.scopes.tree, computation, '=');
     let lines = texts.iter().map(|text| [place.start.as_slice(), text.as_bytes()].concat()).collect();

@@ -1,4 +1,4 @@
-//! The input and the result of a check.
+//! The input and the result of checking the specifications of one file.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -16,13 +16,14 @@ pub enum Require {
     /// No computation.
     #[default]
     Nothing,
-    /// Computations whose specification would say more than `pointed`.
+    /// The computations whose specification would have a region constant other than `pointed`.
     Nontrivial,
     /// All computations that can have a specification.
     All,
 }
 
-/// A predicate that selects claims by the location of their computation and the lower-case name of their array.
+/// A predicate that selects which specifications to check, given the location of a computation and the lower-case name
+/// of an array.
 pub type ClaimFilter<'o> = dyn Fn(&Location, &str) -> bool + 'o;
 
 /// The options for checking one file.
@@ -32,12 +33,12 @@ pub struct CheckRequest<'d> {
     pub require: Require,
     /// All known rules.
     pub registry: Registry,
-    /// The levels of the rules. A rule that is off is neither reported nor fixed.
+    /// The severities of the rules. A rule that is off is neither reported nor fixed.
     pub levels: &'d Levels,
-    /// Returns whether an included file is also checked as an input. If so, its inactive branches are not reported
-    /// again for the files that include it.
+    /// Returns whether an included file is also checked as an input file. If so, the specifications in its inactive
+    /// preprocessor branches are not reported again for each file that includes it.
     pub is_checked_itself: &'d dyn Fn(&Path) -> bool,
-    /// If given, the only claims to report on.
+    /// If present, only the claims that this filter selects are reported.
     pub only: Option<&'d ClaimFilter<'d>>,
 }
 
@@ -70,7 +71,7 @@ impl CheckInput<'_> {
     }
 }
 
-/// The result of checking a file.
+/// The result of checking the stencil specifications of a file.
 #[derive(Clone, Debug, Default)]
 pub struct Checked {
     /// The findings, sorted by location.

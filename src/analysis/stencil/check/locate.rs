@@ -48,14 +48,16 @@ fn above_assignment<'s>(
     }
 }
 
-/// Returns the computation of an assignment, if the assignment is a computation root or has a specification.
+/// Returns the array computation for an assignment, or `None` if the assignment is not a computation root and has no
+/// specification.
 pub fn computation_of(input: CheckInput<'_>, statement: StatementId) -> Option<&Computation> {
     let computations = input.computations;
     let at = computations.binary_search_by_key(&statement, |computation| computation.statement).ok()?;
     computations.get(at)
 }
 
-/// Finds the array in the construct below a specification. Exactly one computation there must read it.
+/// Finds the array that a specification names, if the specification is above a DO, FORALL or WHERE construct. Exactly
+/// one computation in the construct must read the array.
 fn above_construct<'s>(
     input: CheckInput<'s>,
     attached: &Attached,
@@ -97,7 +99,7 @@ fn unattached(input: CheckInput<'_>, attached: &Attached, variable: &SpelledName
 
 /// Returns the arrays that a name in a specification can refer to. An array with exactly this designator, such as
 /// `grid%t`, is preferred; if there are two, the one in scope wins. Otherwise the name may match one part of a
-/// designator.
+/// designator, as `t` matches `grid%t`.
 fn find<'s>(
     input: CheckInput<'s>,
     computation: &'s Computation,

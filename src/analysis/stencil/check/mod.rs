@@ -108,7 +108,8 @@ pub fn check(
     }
 }
 
-/// Adds hints to the findings of a statement. Each hint is a code change that would remove all of those findings.
+/// Adds repair hints to the findings of each statement. A hint is a code change that would remove all findings of that
+/// statement.
 fn add_hints<'s, 'j>(
     input: CheckInput<'_>,
     judged: impl Iterator<Item = &'j JudgedStatement<'s>> + Clone,
@@ -151,7 +152,7 @@ fn silence(
     found
 }
 
-/// Returns the rules that have an error in the input file.
+/// Returns the rules for which an error was found in the input file.
 fn broken(input: CheckInput<'_>, found: &[AttributedFinding]) -> BTreeSet<&'static Rule> {
     let here = &input.scopes.tree.source.texts.root().path;
     let findings = found.iter().map(|found| &found.finding);
@@ -181,7 +182,7 @@ struct Checking<'s, 'c> {
     input: CheckInput<'s>,
     solver: &'c mut dyn Solver,
     found: Vec<AttributedFinding>,
-    /// The checked claims so far, by the statement of their computation.
+    /// The claims that have been checked so far, keyed by the assignment that they describe.
     judged: BTreeMap<StatementId, JudgedStatement<'s>>,
     /// The specifications that were already reported as overlong (S021).
     shortened: BTreeSet<usize>,
@@ -193,9 +194,10 @@ struct ClaimGroup<'s> {
     standing: Vec<DenotedClaim<'s>>,
     /// The claims that repeat or contradict an earlier claim.
     clashing: Vec<DenotedClaim<'s>>,
-    /// The claims that cannot be interpreted for the array, each with its finding.
+    /// The claims whose region cannot be evaluated for the array, each with the finding that explains why.
     meaningless: Vec<(Claim<'s>, Finding)>,
-    /// Whether every claim can be interpreted and none contradicts another. Duplicates are allowed.
+    /// Whether the region of every claim can be evaluated, and no two claims contradict each other. Duplicates are
+    /// allowed.
     all_stand: bool,
 }
 
@@ -208,8 +210,8 @@ impl<'s> ClaimGroup<'s> {
 }
 
 impl<'s> Checking<'s, '_> {
-    /// Records, for repair hints, that a specified array is not read. The caller must add `finding` to the findings
-    /// next.
+    /// Records that a specified array is not read, so that a repair hint can be searched for later. The caller must
+    /// append `finding` to the findings immediately afterwards.
     fn note_missing(&mut self, attached: &'s Attached, variable: &'s SpelledName, finding: &Finding) {
         let computation = locate::computation_of(self.input, attached.statement);
         if let (Some(computation), true) = (computation, finding.rule == &rules::ARRAY_NOT_READ) {
@@ -219,8 +221,8 @@ impl<'s> Checking<'s, '_> {
         }
     }
 
-    /// Records the result for a group of claims, for repair hints. `has_finding` is whether the most recent finding
-    /// concerns this group.
+    /// Records the verdict for the claims on one array, so that a repair hint can be searched for later. `has_finding`
+    /// is whether the most recent finding concerns these claims.
     fn note_judged(&mut self, claims: &[Claim<'s>], has_finding: bool) {
         let Some(first) = claims.first() else { return };
         let array = first.computation.arrays.iter().position(|array| match array {
@@ -246,7 +248,8 @@ impl<'s> Checking<'s, '_> {
         self.found.push(AttributedFinding { finding, anchor: Some(claim.attached.statement), array, edits });
     }
 
-    /// Checks all claims on one array above one statement, and returns whether they hold.
+    /// Checks all claims that the comments above one statement make about one array, and returns whether the claims
+    /// hold.
     fn check_claims(&mut self, claims: Vec<Claim<'s>>) -> bool {
         let Some(first) = claims.first().copied() else { return true };
         let access = match claims.iter().map(Claim::access).find(Result::is_err).unwrap_or(first.access()) {
@@ -285,8 +288,8 @@ impl<'s> Checking<'s, '_> {
         }
     }
 
-    /// Reports the claims that cannot be interpreted. A claim with an invalid dimension is replaced by the inferred
-    /// one, or removed if the other claims are sufficient.
+    /// Reports the claims whose region cannot be evaluated. For a claim with an invalid dimension, the fix substitutes
+    /// the inferred specification, or removes the claim if another exact claim already holds.
     fn report_meaningless(&mut self, group: &mut ClaimGroup<'s>, access: &ArrayAccess, others_hold: bool) {
         let is_exact =
             |denoted: &DenotedClaim<'_>| denoted.claim.attached.specification.approximation == Approximation::Exact;
@@ -306,7 +309,8 @@ impl<'s> Checking<'s, '_> {
         }
     }
 
-    /// Interprets the claims of a group, and reports each one that clashes with an earlier one.
+    /// Evaluates the regions of the claims on one array, and reports each claim that repeats or contradicts an earlier
+    /// claim.
     fn group(&mut self, claims: Vec<Claim<'s>>, reading: ArrayReads<'_>) -> ClaimGroup<'s> {
         let mut group =
             ClaimGroup { standing: Vec::new(), clashing: Vec::new(), meaningless: Vec::new(), all_stand: true };
@@ -352,8 +356,8 @@ impl<'s> Checking<'s, '_> {
         }
     }
 
-    /// Returns the edits that replace the claims of a group with the inferred ones. If a clashing claim holds, it is
-    /// retained instead.
+    /// Returns the edits that replace the claims on one array with the inferred specifications. If a duplicate or
+    /// contradictory claim agrees with the code, that claim is retained instead.
     fn replacement(&mut self, group: &ClaimGroup<'s>, reading: ArrayReads<'_>, inferred: &[String]) -> CommentEdits {
         if inferred.is_empty() {
             return CommentEdits::new();
@@ -369,8 +373,8 @@ impl<'s> Checking<'s, '_> {
         edits
     }
 
-    /// Returns the language features to use when inferring a replacement for a group of claims. Fixed indices are
-    /// enabled if the claims use them.
+    /// Returns the features of the specification language that a replacement for these claims may use. `fixed` regions
+    /// are enabled if the claims use them.
     fn language(&self, group: &ClaimGroup<'_>) -> Language {
         let have_fixed = group.standing.iter().any(|denoted| {
             let components = denoted.meaning.union.schemes().iter().flat_map(|scheme| &scheme.components);
@@ -379,7 +383,8 @@ impl<'s> Checking<'s, '_> {
         Language { paper: self.input.paper, fixed: have_fixed }
     }
 
-    /// Reports bounds that hold but could be tighter (S026), once for each array of a group.
+    /// Reports an `atMost` or `atLeast` bound that holds but could be tighter (S026), at most once for the claims on
+    /// one array.
     fn tighten(&mut self, group: &ClaimGroup<'s>, access: &ArrayAccess) {
         let is_bound =
             |denoted: &&DenotedClaim<'s>| denoted.claim.attached.specification.approximation != Approximation::Exact;
@@ -402,7 +407,7 @@ impl<'s> Checking<'s, '_> {
         self.report(finding, &first.claim, edits);
     }
 
-    /// Returns whether an inferred bound is tighter than a claim.
+    /// Returns whether the inferred `regions` include a tighter bound than the bound that the claim states.
     fn is_loose(&mut self, denoted: &DenotedClaim<'s>, regions: &[(Approximation, Unf<Interval>)]) -> bool {
         let approximation = denoted.claim.attached.specification.approximation;
         let claimed = denoted.meaning.union.to_index();

@@ -11,13 +11,14 @@ use crate::syntax::Tree;
 /// The maximum number of products, such as `(-1..1, 0)`, that are printed for one set.
 const MAX_BOXES: usize = 4;
 
-/// The words that introduce an index that is not an offset.
+/// The words that a message puts before a subscript that is constant and not an offset from a loop variable.
 const FIXED_INDEX: &str = "fixed index";
 
 /// The words for a fixed index whose value is unknown.
 const SOME_FIXED_INDEX: &str = "some fixed index";
 
-/// Puts `noun` ("offset" or "offsets") before the text of an index or a set, unless the text has its own noun.
+/// Puts `noun` ("offset" or "offsets") before a formatted index or set, unless the text already has a noun such as
+/// "fixed index".
 pub fn with_noun(noun: &str, text: &str) -> String {
     if text.starts_with(SOME_FIXED_INDEX) {
         text.to_owned()
@@ -112,7 +113,7 @@ pub fn offsets(offsets: &[Option<i64>]) -> String {
     tuple(offsets.iter().map(|offset| offset.map_or_else(|| "any".to_owned(), index)))
 }
 
-/// Formats one vector of indices.
+/// Formats a vector of encoded indices as a tuple, such as `(-1, 0)`.
 pub fn vector(offsets: &[i64]) -> String {
     tuple(offsets.iter().copied().map(index))
 }
@@ -125,8 +126,8 @@ fn tuple(components: impl Iterator<Item = String>) -> String {
     }
 }
 
-/// Returns part of a statement without blanks and continuations, for quoting in a message. Returns `None` if its lines
-/// cannot be traced, as in a macro.
+/// Returns the source text of a span without blanks and continuations, for quoting in a message. Returns `None` if the
+/// text cannot be traced to source lines, as in a macro expansion.
 pub fn compact(tree: &Tree, span: Span) -> Option<String> {
     let bytes = tree.source.texts.bytes(span);
     let is_one_line = memchr::memchr2(b'\n', b'\r', bytes).is_none();
@@ -136,9 +137,9 @@ pub fn compact(tree: &Tree, span: Span) -> Option<String> {
     Some(source.chars().filter(|character| !character.is_whitespace() && !character.is_control()).collect())
 }
 
-/// Builds the text of a reference, such as `a(i+1,j)`, that reads an array at the given indices. An existing read
-/// serves as the model. A dimension that is absolute in every read keeps the model's subscript. Returns `None` for
-/// sections and for reads inside functions.
+/// Builds the text of a reference, such as `a(i+1,j)`, that reads an array at the given indices. The text is adapted
+/// from an existing read, whose subscript is retained in each dimension where all reads have a fixed index. Returns
+/// `None` for sections and for reads inside functions.
 pub fn reference_at(input: CheckInput<'_>, left: &LeftSide, access: &ArrayAccess, at: &[i64]) -> Option<String> {
     let reads = &access.classified;
     let has_section = |read: &ClassifiedRead| {
@@ -201,8 +202,8 @@ pub fn over_axis(input: CheckInput<'_>, axis: Axis, spelt_in: Option<Span>, cons
     }
 }
 
-/// Returns a reference with different subscripts and without blanks, or `None` if it comes from a macro or an included
-/// file.
+/// Returns the text of an array reference with its subscripts replaced and its blanks removed. Returns `None` if the
+/// reference comes from a macro or an included file.
 pub fn reference_with(
     tree: &Tree,
     reference: Span,

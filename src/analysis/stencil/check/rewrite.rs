@@ -1,4 +1,5 @@
-//! Rebuilds the comments of a group after edits, in the form that `infer` writes, if they had that form before.
+//! Regenerates the specification comments above a statement after edits. If the comments were in the form that `infer`
+//! writes, they stay in that form.
 //!
 //! Arrays with the same specification share a line, and lines are sorted by their first variable. Comments that the
 //! user wrote in another form are left unchanged.
@@ -12,10 +13,10 @@ use crate::analysis::stencil::spec::{OldSpelling, Specification, SpecificationTe
 use crate::diagnostics::edit::LineChange;
 use crate::syntax::{StatementId, Tree};
 
-/// The changes to the comments of a group.
+/// The line changes for the specification comments above one statement.
 #[derive(Default)]
 pub struct RewrittenGroup {
-    /// The change to each affected comment, by its index.
+    /// The change to each affected comment, keyed by the comment's index among the attached specifications.
     pub changes: BTreeMap<usize, LineChange>,
     /// Whether the changes must be applied together, because text may move between comments.
     pub is_joined: bool,
@@ -24,7 +25,7 @@ pub struct RewrittenGroup {
 /// The rewritten groups of comments, keyed by the statement below each group.
 pub type RewrittenGroups = BTreeMap<StatementId, RewrittenGroup>;
 
-/// Converts the edits to changes of source lines, for each group of comments.
+/// Converts comment edits to changes of source lines, grouped by the statement below the comments.
 pub fn rewritten(input: CheckInput<'_>, edits: &CommentEdits) -> RewrittenGroups {
     let tree = input.scopes.tree;
     let mut groups: BTreeMap<StatementId, Vec<usize>> = BTreeMap::new();
@@ -46,9 +47,9 @@ pub fn rewritten(input: CheckInput<'_>, edits: &CommentEdits) -> RewrittenGroups
     rewritten.collect()
 }
 
-/// Returns the index of the last comment above a statement, if new specifications can safely be sorted into its group.
-/// The comments must be adjacent and in the form that `infer` writes. No comment of the group may be in `in_question`,
-/// because the edits to that comment would be applied too.
+/// Returns the index of the last specification comment above a statement, if new specifications can safely be merged
+/// into those comments. The comments must be adjacent and in the form that `infer` writes. None of them may be in
+/// `in_question`, because that comment's own edits would be applied too.
 pub fn last_of_inferred_group(
     input: CheckInput<'_>,
     statement: StatementId,
@@ -116,7 +117,8 @@ fn lines_between_inferred<'t>(tree: &'t Tree, comments: &[GroupComment<'_>]) -> 
     all.iter().all(|lines| lines.is_like(&all[0])).then(|| between.collect())
 }
 
-/// Rebuilds the comments of a group, or returns `None` if each comment should be edited separately.
+/// Regenerates the specification comments above one statement as a whole. Returns `None` if each comment should be
+/// edited separately instead.
 fn joined(tree: &Tree, comments: &[GroupComment<'_>]) -> Option<BTreeMap<usize, LineChange>> {
     // Nothing may move into a branch of the preprocessor, or out of one.
     let is_directive = |line: &&[u8]| line.trim_ascii_start().starts_with(b"#");
@@ -136,7 +138,8 @@ fn joined(tree: &Tree, comments: &[GroupComment<'_>]) -> Option<BTreeMap<usize, 
     Some(changes)
 }
 
-/// Merges the arrays with equal specifications into one line each, sorted by their first variable.
+/// Merges specifications that differ only in their arrays into one line each. The lines are sorted by their first
+/// array.
 fn put_together<'t>(texts: impl Iterator<Item = &'t str>) -> Vec<String> {
     let mut by_region: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for text in texts {

@@ -11,16 +11,16 @@ use crate::region::{
 use crate::solve::{Answer, Native, Solver};
 use crate::source::Span;
 
-/// The set that the code reads from an array, and the specified set.
+/// The two sets of indices that are compared for one array: the set that the code reads, and the specified set.
 #[derive(Clone, Debug)]
 pub struct ComparedSets {
-    /// The set that is read.
+    /// The indices that the code reads.
     pub code: Unf<IntegerSet>,
-    /// The set that is specified.
+    /// The indices that the specification describes.
     pub specified: Unf<IntegerSet>,
     /// The individual reads that make up `code`.
     pub spoken: Vec<Offsets>,
-    /// The dimensions in which all fixed indices are treated as equal.
+    /// For each dimension, whether the comparison treats all fixed indices in that dimension as equal.
     alike: Vec<bool>,
 }
 
@@ -55,7 +55,7 @@ impl ComparedSets {
         }
     }
 
-    /// Returns the indices of the reads that are outside the specified set.
+    /// Returns the positions, in the list of reads, of the reads that are outside the specified set.
     pub fn outside(&self) -> Vec<usize> {
         let mut native = Native::default();
         let is_outside = |at: &usize| {
@@ -82,8 +82,8 @@ impl ComparedSets {
         schemes.flat_map(|scheme| &scheme.components).any(has_fixed)
     }
 
-    /// Returns the first dimension, from 0, in which the code and the specification both follow loop variables, but
-    /// different ones.
+    /// Returns the first dimension, counted from 0, in which the code uses a different loop variable from the specified
+    /// one.
     pub fn other_direction(&self, approximation: Approximation) -> Option<usize> {
         let differ = |dimension: &usize| {
             let (code, specified) = (directions(&self.code, *dimension), directions(&self.specified, *dimension));
@@ -112,7 +112,7 @@ pub fn directions(union: &Unf<IntegerSet>, dimension: usize) -> BTreeSet<Directi
     found
 }
 
-/// Returns the set of all index vectors that the given reads access.
+/// Returns the set of all index vectors that the given array reads access.
 pub fn union_of<'r>(reads: impl Iterator<Item = &'r Offsets>, rank: usize) -> Unf<IntegerSet> {
     Unf::new(rank, reads.map(scheme)).to_index()
 }

@@ -21,7 +21,8 @@ impl Solver for Stubborn {
     }
 }
 
-/// Checks a loop that has the given specifications above `b(i) = a(i) + a(i-1)`.
+/// Checks a loop that has the given specifications above `b(i) = a(i) + a(i-1)`, with a solver that always returns
+/// `answer`.
 fn checked(comments: &str, answer: Answer) -> Checked {
     let text = format!(
         "subroutine s(a, b, n)\ninteger :: n, i\nreal :: a(n), b(n)\ndo i = 2, n\n{comments}b(i) = a(i) + a(i-1)\nend do\nend\n"

@@ -8,10 +8,10 @@ use super::reader::Reader;
 use crate::intrinsics::{Intrinsic, ResultShape};
 use crate::syntax::{ArgumentList, BinaryOperator, Expression, ExpressionKind, UnaryOperator};
 
-/// The alignment of a dimension of an expression.
+/// How one dimension of an array expression corresponds to the array sections on the left side of the assignment.
 #[derive(Clone, Debug)]
 pub(super) enum Alignment {
-    /// The dimension is aligned with an axis of the left side, with this shift.
+    /// The dimension corresponds to section number `axis` of the left side, displaced by `shift` elements as by CSHIFT.
     Aligned { axis: usize, shift: Result<i64, Reason> },
     /// The whole dimension is read for each element of the result.
     Reduced,
@@ -19,17 +19,17 @@ pub(super) enum Alignment {
     Unclear(Reason),
 }
 
-/// The alignments of the dimensions of an expression.
+/// How each dimension of an array expression corresponds to the array sections on the left side of the assignment.
 #[derive(Clone, Debug)]
 pub(super) enum Alignments {
-    /// One alignment per dimension. An array expression of another rank does not conform.
+    /// One alignment per dimension. The expression must have exactly this rank to conform with the left side.
     Each(Vec<Alignment>),
     /// The same alignment for any number of dimensions.
     All(Alignment),
 }
 
 impl Alignments {
-    /// Returns the alignments of a scalar.
+    /// Returns the alignments of a scalar expression, which has no dimensions.
     pub fn scalar() -> Self {
         Alignments::Each(Vec::new())
     }
@@ -39,7 +39,8 @@ impl Alignments {
         Alignments::Each((0..rank).map(|axis| Alignment::Aligned { axis, shift: Ok(0) }).collect())
     }
 
-    /// Returns the alignments of an array whose elements move in an unknown way.
+    /// Returns the alignments of an array expression whose correspondence to the left side is unknown in every
+    /// dimension.
     pub fn unclear() -> Self {
         Alignments::All(Alignment::Unclear(Reason::NonNeighbourIndex))
     }
@@ -153,7 +154,8 @@ impl Reader<'_, '_> {
     }
 }
 
-/// Returns the alignments of an operator's operands. They are unknown for a defined operator.
+/// Returns the alignments of an operator's operands, given the alignments of its result. The operands of a user-defined
+/// operator have unknown alignments, unless the result is a scalar.
 pub(super) fn through_operator(alignments: &Alignments, is_defined: bool) -> Alignments {
     match alignments {
         _ if !is_defined || alignments.are_scalar() => alignments.clone(),

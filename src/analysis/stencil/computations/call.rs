@@ -116,14 +116,14 @@ impl Reader<'_, '_> {
         true
     }
 
-    /// Attributes the reads inside a function to the reference that calls it.
+    /// Adds the reads `found` inside a function, and attributes them to the function reference at `span`.
     fn take(&mut self, found: Vec<ArrayReference>, span: Span) {
         let before = self.found.len();
         self.found.extend(found);
         self.rename(before, span);
     }
 
-    /// Collects the reads of a function that has a summary.
+    /// Collects the reads of a function reference from the function's summary, translated to the actual arguments.
     pub(super) fn function(&mut self, summary: &FunctionReads, name: &str, list: &ArgumentList, span: Span) {
         let context = self.evaluator.context;
         let mut actuals: Vec<Option<&Expression>> = vec![None; summary.dummies.len()];
@@ -158,8 +158,8 @@ impl Reader<'_, '_> {
         self.take(found, span);
     }
 
-    /// Returns whether a function's reads can be expressed in this unit. The function's non-local names must mean the
-    /// same here, and this unit must not change a non-local scalar that the function uses.
+    /// Returns whether a function's reads can be expressed in the calling unit. The function's non-local names must
+    /// mean the same in the caller, and the caller must not change a non-local scalar that the function uses.
     pub(super) fn is_closed(&self, summary: &FunctionReads) -> bool {
         let context = self.evaluator.context;
         let symbol_of = |name: &String| context.resolved.symbol_at(context.statement, context.tree.names.get(name)?);
@@ -171,8 +171,8 @@ impl Reader<'_, '_> {
             && !summary.scalars.iter().filter_map(symbol_of).any(|symbol| self.values().changes_in_unit(symbol))
     }
 
-    /// Returns this unit's symbol for a non-local variable of a function in this file, if both see the variable under
-    /// the same name.
+    /// Returns the caller's symbol for a non-local variable that a function in this file uses. Returns `None` unless
+    /// the caller and the function see the variable under the same name.
     fn seen_as(&self, symbol: SymbolId) -> Option<SymbolId> {
         let context = self.evaluator.context;
         let of = context.resolved.symbol(symbol);
@@ -299,7 +299,8 @@ impl Reader<'_, '_> {
         kinds.map(|kind| Subscript::new(kind, span)).collect()
     }
 
-    /// Returns whether an actual argument has the layout that the dummy argument declares.
+    /// Returns whether an actual argument has the leading extents that the dummy array declares, so that their
+    /// subscripts correspond.
     fn is_laid_out(&self, reference: &Reference, dummy: &FunctionDummy) -> bool {
         let Some(wanted) = &dummy.leading_extents else { return true };
         let context = self.evaluator.context;

@@ -21,7 +21,7 @@ use crate::syntax::visit::{walk_references, walk_subexpressions};
 use crate::syntax::{Argument, ArgumentList, Expression, ExpressionKind, Intent, Reference, StatementKind};
 use crate::values::{ExpressionContext, ValueContext};
 
-/// The reads of a call that flow into one variable.
+/// The array reads of a CALL that flow into one variable that the CALL assigns.
 #[derive(Default)]
 pub(super) struct CallReads {
     pub reads: Vec<ArrayReference>,
@@ -66,8 +66,8 @@ fn function_references<'t>(unit: &UnitContext<'t>, position: FlowPosition) -> Ve
     found
 }
 
-/// Returns everything that the callees of a statement may read. The callees are the subroutine of a CALL, or else the
-/// statement's functions.
+/// Returns the array reads that the procedures called by a statement may make through their arguments. The procedures
+/// are the subroutine of a CALL, or the functions that any other statement references.
 pub(super) fn handed_reads(
     unit: &UnitContext<'_>,
     position: FlowPosition,
@@ -106,8 +106,8 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         Self::statement_at(unit, position).is_some()
     }
 
-    /// Returns the CALL at a position, if there is one, with the information needed for one variable that it may
-    /// define.
+    /// Returns the CALL statement at a position, or `None` for any other statement. `variable` is the variable whose
+    /// new value is being traced through the call.
     pub(super) fn at_position(unit: &'a UnitContext<'t>, position: FlowPosition, variable: VariableId) -> Option<Self> {
         let (procedure, span) = Self::statement_at(unit, position)?;
         Some(SubroutineCall::new(unit, position, procedure, span, variable))
@@ -193,13 +193,13 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         is_argument.then_some(known)
     }
 
-    /// Returns the dummy argument for the actual argument at a position.
+    /// Returns the index of the dummy argument that corresponds to the actual argument `item` at `position`.
     fn dummy(&self, summary: &SubroutineReads, position: usize, item: &Argument) -> Option<usize> {
         let names = summary.dummies.iter().map(|dummy| dummy.name.as_str());
         item.dummy(position, names, &self.unit.values.tree.names)
     }
 
-    /// Returns the variable if the expression is a plain scalar variable.
+    /// Returns the scalar variable that an expression consists of, or `None` for any other expression.
     fn variable(&self, expression: &Expression) -> Option<VariableId> {
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
         let values = &self.unit.values;
@@ -231,7 +231,8 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         Some(reader.found)
     }
 
-    /// Returns the scalars in the arguments on which a result depends.
+    /// Returns the caller's scalar variables that occur in the actual arguments on which one result of the callee
+    /// depends.
     fn taken(&self, summary: &SubroutineReads, result: &FunctionReads) -> Vec<VariableId> {
         let mut found = Vec::new();
         for (position, item) in self.list.items.iter().enumerate() {
@@ -245,7 +246,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         found
     }
 
-    /// Records everything that the call may read from its arguments.
+    /// Records in `reader` every array element that the callee may read through its arguments.
     fn read_arguments(&self, reader: &mut Reader<'_, '_>) {
         for (position, item) in self.list.items.iter().enumerate() {
             if self.intent(position, item) != Some(Intent::Out) {

@@ -21,7 +21,7 @@ pub type ConstantNames = BTreeMap<(usize, i64), Box<str>>;
 /// One read of an array, relative to the element that the computation assigns.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct RelativeRead {
-    /// The offsets.
+    /// The index in each dimension, relative to the assigned element.
     pub offsets: Offsets,
     /// The span of the array reference.
     pub span: Span,
@@ -29,7 +29,7 @@ pub struct RelativeRead {
     pub statement: StatementId,
 }
 
-/// The reads of one array that flow to one root assignment.
+/// The reads of one array whose values flow into one assignment, the root of the computation.
 #[derive(Clone, Debug)]
 pub struct ArrayAccess {
     /// The array.
@@ -38,11 +38,12 @@ pub struct ArrayAccess {
     pub spelling: String,
     /// Whether the array's specification is a `stencil` or an `access`.
     pub kind: ComputationKind,
-    /// The reads.
+    /// The reads of the array, relative to the assigned element.
     pub reads: Vec<RelativeRead>,
     /// Whether no two reads have the same subscripts.
     pub read_once: bool,
-    /// For each array dimension, the dimension of the left side (from 1) whose loop variable is expected there.
+    /// For each array dimension, the dimension of the assignment's left side (from 1) whose loop variable it uses by
+    /// default.
     pub usual: Vec<Option<usize>>,
     /// Whether the index of one dimension is unknown, so that only an upper bound can be inferred.
     pub is_partial: bool,
@@ -50,12 +51,12 @@ pub struct ArrayAccess {
     pub constant_names: ConstantNames,
     /// The span of a subscript, such as `min(i+1, n)`, whose special value at the array boundary is ignored.
     pub border: Option<Span>,
-    /// The reads before they are made relative to the left side. The list is empty unless the caller asked for specific
-    /// statements, as `check` does.
+    /// The reads before they are made relative to the left side. The list is filled only if the caller requested
+    /// specific statements, as `check` does.
     pub classified: Vec<ClassifiedRead>,
 }
 
-/// An array whose reads cannot be described, with the reason and its location.
+/// An array whose reads no stencil specification can describe, with the reason and the location of the cause.
 #[derive(Clone, Debug)]
 pub struct Undescribed {
     /// The array.
@@ -66,14 +67,15 @@ pub struct Undescribed {
     pub reason: Reason,
     /// The span of the subscript or reference that prevents a description.
     pub span: Span,
-    /// The classified reads. The list is empty unless the caller asked for specific statements and every subscript
-    /// could be classified.
+    /// The reads with each subscript classified as an offset or a fixed index. The list is filled only if every
+    /// subscript could be classified and the caller requested specific statements, as `check` does.
     pub classified: Vec<ClassifiedRead>,
-    /// The classified reads, with the offending subscripts left unconstrained. The list is filled only if those
-    /// subscripts are all in one dimension, the other subscripts yield no upper bound, and the caller asked for
-    /// specific statements.
+    /// The reads, with each subscript that cannot be classified left unconstrained. The list is filled only if three
+    /// conditions hold: those subscripts are all in one dimension, the other subscripts yield no upper bound, and the
+    /// caller requested specific statements.
     pub partly_classified: Box<[ClassifiedRead]>,
-    /// The description with one dimension left unconstrained, if the reason lies only in that dimension.
+    /// A description of the reads with one dimension left unconstrained. It is present if only that dimension prevents
+    /// a full description.
     pub partial: Option<Box<ArrayAccess>>,
 }
 
@@ -83,13 +85,14 @@ impl Undescribed {
         self.partial.as_deref()
     }
 
-    /// Returns the reads with the offending subscripts unconstrained, if these are in one dimension.
+    /// Returns the reads with the subscripts that cannot be classified left unconstrained. Those subscripts must all be
+    /// in one dimension, or else the list is empty.
     pub fn open_reads(&self) -> &[ClassifiedRead] {
         self.at_most().map_or(&self.partly_classified, |access| &access.classified)
     }
 }
 
-/// One computation root with the arrays that flow to it, in the order of their first reads.
+/// An array computation: an assignment (the *root*), with the arrays whose elements flow into its value.
 #[derive(Clone, Debug)]
 pub struct Computation {
     /// The assignment that is the root of the computation.
@@ -98,8 +101,8 @@ pub struct Computation {
     pub unit: UnitId,
     /// The left side of the assignment, which determines whether the computation is a `stencil` or an `access`.
     pub left: LeftSide,
-    /// Whether the assignment is a computation root. Other assignments are described only because the caller asked for
-    /// them.
+    /// Whether the assignment is a computation root, that is, it depends on an array read that varies with a loop or
+    /// section. Any other assignment is described only at the caller's request.
     pub is_root: bool,
     /// The enclosing induction variables, innermost first, each with the statements of its loop. The list is empty
     /// unless the caller asked for specific statements, as `check` does.

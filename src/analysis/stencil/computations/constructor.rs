@@ -16,7 +16,8 @@ use crate::names::SymbolId;
 use crate::syntax::{Argument, Expression, ExpressionKind, ImpliedDo, Section};
 use crate::values::{Bindings, Evaluator, Index, OpaqueDependencies};
 
-/// The axis of the left side that an array constructor is aligned with, and the constructor's shift along that axis.
+/// The section of the assignment's left side that an array constructor corresponds to, and the constructor's shift
+/// along that section.
 #[derive(Clone, Copy)]
 struct Along {
     axis: usize,
@@ -69,7 +70,8 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Collects the reads of an implied DO that is aligned with the left side.
+    /// Collects the reads of an implied DO in an array constructor whose elements correspond to a section on the left
+    /// side.
     fn implied_along(&mut self, implied: &ImpliedDo, along: Along, position: Option<&Index>) {
         let context = self.context();
         let Some(symbol) = context.resolved.symbol_at(context.statement, implied.variable.name) else { return };
@@ -100,8 +102,8 @@ impl Reader<'_, '_> {
         self.found.extend(found);
     }
 
-    /// Expresses the variable of an implied DO in terms of the index on the left, given the position of its first
-    /// element.
+    /// Expresses the variable of an implied DO in terms of the index of the assigned element. `position` is the
+    /// position of the implied DO's first element in the array constructor.
     fn counted_along(&self, implied: &ImpliedDo, along: Along, position: &Index, symbol: SymbolId) -> Option<Index> {
         let left = self.axes.get(along.axis)?;
         let step = self.step_along(implied, left)?;
@@ -202,7 +204,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Returns the number of indices from `lower` to `upper`.
+    /// Returns `upper - lower + 1`, the number of indices from `lower` to `upper`.
     fn length(&self, lower: &Expression, upper: &Expression) -> Option<Index> {
         let (lower, upper) = (single(&self.evaluator.evaluate(lower))?, single(&self.evaluator.evaluate(upper))?);
         upper.plus(&lower, -1)?.plus(&Index::constant(1), 1)
@@ -236,7 +238,8 @@ impl Reader<'_, '_> {
     }
 }
 
-/// Returns the index on the left along an axis, represented by the variable of an implied DO.
+/// Returns a symbolic index that stands for the index of the assigned element in section number `axis` of the left
+/// side. The index is recorded as depending on the implied DO variable `symbol`.
 fn axis_index(axis: usize, symbol: SymbolId) -> Index {
     Index::opaque(
         format!("[{axis}]"),

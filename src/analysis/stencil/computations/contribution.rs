@@ -8,7 +8,7 @@ use crate::flow::{FlowPosition, LoopId, VariableId};
 /// An iteration distance, shared by all reads at that distance.
 pub type SharedDistance = Rc<[(LoopId, Option<i64>)]>;
 
-/// A read that flows to a root.
+/// An array read whose value flows into the root assignment of a computation.
 #[derive(Clone, Debug)]
 pub struct Contribution {
     pub read: Rc<ArrayReference>,
@@ -20,28 +20,29 @@ pub struct Contribution {
     pub is_handed_over: bool,
 }
 
-/// A computation root with everything that flows to it.
+/// The root assignment of a computation, with all array reads whose values flow into it.
 #[derive(Clone, Debug)]
 pub struct Root {
     /// Position of the assignment.
     pub position: FlowPosition,
-    /// Whether the assignment is a computation root. Other assignments are described only because the caller asked for
-    /// them.
+    /// Whether the assignment is a computation root, that is, it depends on an array read that varies with a loop or
+    /// section. Any other assignment is described only at the caller's request.
     pub is_root: bool,
-    /// The left side, if it is an array. In paper mode there is one entry for each subscripted part, so two for
-    /// `a(i)%b(j)`.
+    /// The array reference on the left side of the assignment; the list is empty for a scalar. In paper mode there is
+    /// one entry for each subscripted part, so two for `a(i)%b(j)`.
     pub written: Vec<Rc<ArrayReference>>,
-    /// The reads in source order.
+    /// The array reads that flow into the assignment, in source order.
     pub contributions: Vec<Contribution>,
     /// The positions of unparsed statements that may define a scalar that flows to the root.
     pub unparsed: Vec<FlowPosition>,
-    /// Whether reads are missing, because a statement flows in from too many iterations or the unit's budget ran out.
+    /// Whether reads may be missing because the search was cut short: a statement flows in from too many iterations, or
+    /// the work limit for the unit was reached.
     pub is_incomplete: bool,
     /// Number of other assignments whose values flow to this assignment.
     pub flowing: usize,
     /// Whether a call with unknown reads flows to the root.
     pub has_unknown_call: bool,
-    /// The variables whose values on entry to the procedure may flow to the root. It is used for procedure summaries.
+    /// The variables whose values on entry to the procedure may flow to the root. Procedure summaries use this list.
     pub entered: Vec<VariableId>,
 }
 

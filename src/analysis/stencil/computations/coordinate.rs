@@ -36,7 +36,7 @@ pub enum Axis {
     Section(u32),
 }
 
-/// One dimension of a read, once it is classified.
+/// A classified subscript of a read: an offset from a loop variable or section, or an absolute index.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Coordinate {
     /// A neighbourhood index such as `i+1`: the axis and the offset.
@@ -46,7 +46,7 @@ pub enum Coordinate {
 }
 
 impl Coordinate {
-    /// Returns the axis, or `None` for an absolute index.
+    /// Returns the loop variable or section that the subscript varies with, or `None` for an absolute index.
     pub fn axis(&self) -> Option<Axis> {
         match self {
             Coordinate::Relative(axis, _) => Some(*axis),
@@ -55,12 +55,12 @@ impl Coordinate {
     }
 }
 
-/// An index without an induction variable of the loops around its computation.
+/// A subscript that uses no induction variable of the loops around its computation, such as `1` or `n`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct AbsoluteIndex {
     /// The index expression in normal form.
     pub form: IndexSum,
-    /// The encoded index, or `None` if it covers several indices, as a section does.
+    /// The index encoded as an integer, or `None` if the subscript covers several indices, as a section does.
     pub place: Option<i64>,
 }
 
@@ -72,14 +72,15 @@ impl AbsoluteIndex {
     }
 }
 
-/// The left side of a computation.
+/// The left side of a computation's root assignment.
 #[derive(Clone, Debug)]
 pub struct LeftSide {
     /// `Stencil` if the left side has an index relative to a loop variable or section, and `Access` otherwise.
     pub kind: ComputationKind,
-    /// Each axis on the left with its offset.
+    /// Each loop variable or section on the left side, with its offset: `i` with 1 for `b(i+1)`.
     pub axes: BTreeMap<Axis, i64>,
-    /// The axis of each subscript, or `None` for a subscript that is not a neighbourhood index.
+    /// The loop variable or section of each subscript, or `None` for a subscript that is not of a form such as `i+1` or
+    /// `:`.
     pub subscripts: Vec<Option<Axis>>,
     /// The array that is assigned, or `None` if the left side is a scalar.
     pub array: Option<ArrayKey>,
@@ -92,16 +93,18 @@ pub struct LeftSide {
 }
 
 impl LeftSide {
-    /// Returns the left side's own offset along an axis.
+    /// Returns the offset of `axis` on the left side, such as 1 for `i` in `b(i+1)`. Returns 0 if the left side does
+    /// not use `axis`.
     pub fn origin(&self, axis: Axis) -> i64 {
         self.axes.get(&axis).copied().unwrap_or(0)
     }
 }
 
-/// A read whose every subscript is a neighbourhood index or absolute.
+/// An array read in which every subscript is an offset from a loop variable or section (`i+1`), or an absolute index
+/// (`n`).
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ClassifiedRead {
-    /// The coordinates, one per dimension.
+    /// The classified subscripts, one per dimension.
     pub coordinates: Vec<Coordinate>,
     /// The subscripts as written.
     pub subscripts: Vec<WrittenSubscript>,
@@ -119,7 +122,7 @@ pub struct ClassifiedRead {
     pub border: Option<Span>,
 }
 
-/// A reference as written.
+/// The source location and subscripts of an array reference.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct WrittenReference {
     /// The span of the array reference.
@@ -128,7 +131,7 @@ pub struct WrittenReference {
     pub subscripts: Vec<WrittenSubscript>,
 }
 
-/// A subscript as written.
+/// The source location and syntactic form of one subscript.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct WrittenSubscript {
     /// The span of the subscript.
@@ -146,9 +149,9 @@ pub struct WrittenSubscript {
 pub enum WrittenForm {
     /// An index that is written directly: `i+1`.
     Direct,
-    /// An index that another statement computes, or that an array holds: `ip`, `next(i)`.
+    /// An index that is computed by another statement, such as `ip`, or is read from an array, such as `next(i)`.
     Computed,
-    /// Several indices: a section, a vector, a dimension of a whole array.
+    /// Several indices: an array section, a vector subscript, or a dimension of a whole array.
     Several,
 }
 
@@ -169,7 +172,7 @@ impl WrittenSubscript {
     }
 }
 
-/// The maximum number of reads for one reference.
+/// The maximum number of reads that one array reference may expand into when its subscripts have several values.
 const READS: usize = 4096;
 
 /// One possible value of a subscript: its coordinate (`None` for a boundary value), and the basic block that assigns
@@ -193,7 +196,8 @@ pub(super) fn classify(
     Ok(found)
 }
 
-/// Like [`classify`], but leaves invalid subscripts unconstrained if they are all in one dimension.
+/// Like [`classify`], but leaves the subscripts that cannot be classified unconstrained, if they are all in one
+/// dimension.
 pub(super) fn classify_partly(
     values: &ValueContext<'_>,
     root: FlowPosition,
@@ -217,7 +221,8 @@ pub(super) fn classify_one(
     classify_leaving_open(values, root, contribution, found, None)
 }
 
-/// Like [`classify_one`], but may leave invalid subscripts unconstrained, and records their dimensions.
+/// Like [`classify_one`], but may leave a subscript that cannot be classified unconstrained, and records the dimension
+/// of that subscript.
 fn classify_leaving_open(
     values: &ValueContext<'_>,
     root: FlowPosition,
@@ -272,7 +277,7 @@ fn classify_leaving_open(
     Ok(())
 }
 
-/// Returns an unconstrained index, identified by its text.
+/// Returns the unconstrained index that stands in for a subscript that cannot be classified.
 fn any_index(subscript: &Subscript) -> AbsoluteIndex {
     let form = match &subscript.kind {
         SubscriptKind::Index(values) => values.first().map(|value| value.form.clone()),
@@ -316,7 +321,7 @@ fn together(ways: &mut Combinations, before: &[Subscripted], possible: &Subscrip
     (!limits::exceeds!(ways.len(), READS) && !ways.is_empty()).then_some(())
 }
 
-/// Classifies the left side of a root.
+/// Classifies the subscripts on the left side of a root assignment.
 pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
     let Root { position, written: ref references, .. } = *root;
     let mut left = LeftSide {
@@ -398,21 +403,21 @@ fn moves_with_loop(values: &ValueContext<'_>, position: FlowPosition, subscript:
 /// The possible values of a subscript.
 pub(super) struct Subscripted {
     all: SmallVec<[Possible; 1]>,
-    /// Whether all the values are read, as opposed to just one of them.
+    /// Whether all the values are read, as in a short section, as opposed to just one of them.
     are_all_read: bool,
-    /// Whether the value is written directly.
+    /// Whether the subscript is written directly, as in `i+1`, and not computed by another statement.
     is_plain: bool,
     /// Whether the subscript has a special value at the array boundary, which is ignored.
     leaves_out: bool,
 }
 
 impl Subscripted {
-    /// Returns the number of values, not counting boundary values.
+    /// Returns the number of possible values, not counting the special values at the array boundary.
     fn kept(&self) -> usize {
         self.all.iter().filter(|(coordinate, _)| coordinate.is_some()).count()
     }
 
-    /// Returns the first value that is not a boundary value.
+    /// Returns the first possible value that is not a special value at the array boundary.
     pub(super) fn first(&self) -> Option<&Coordinate> {
         self.all.iter().find_map(|(coordinate, _)| coordinate.as_ref())
     }
@@ -427,7 +432,8 @@ impl Subscripted {
     }
 }
 
-/// Classifies one subscript of a read (or of the left side, when both positions are the root's).
+/// Classifies one subscript of a read as an offset or an absolute index. For a subscript on the left side, pass the
+/// root's position as the position of the read.
 pub(super) fn coordinates(
     values: &ValueContext<'_>,
     root: FlowPosition,
@@ -451,7 +457,7 @@ pub(super) fn coordinates(
     }
 }
 
-/// Classifies an index that has one of several values.
+/// Classifies a subscript that has several possible values, using `of_value` to classify each value.
 fn one_of(values: &[Index], of_value: impl Fn(&Index) -> Result<Coordinate, Reason>) -> Result<Subscripted, Reason> {
     let is_plain = matches!(values, [one] if !one.derivation.is_computed);
     if let [one] = values {
@@ -484,7 +490,7 @@ fn one_of(values: &[Index], of_value: impl Fn(&Index) -> Result<Coordinate, Reas
     Ok(Subscripted { all, are_all_read: false, is_plain, leaves_out })
 }
 
-/// Classifies one value of an index.
+/// Classifies one possible value of a subscript as an offset or an absolute index.
 fn coordinate(
     values: &ValueContext<'_>,
     root: FlowPosition,
@@ -553,7 +559,8 @@ fn absolute(
     coordinate
 }
 
-/// Encodes a fixed index by its value, by the name of a constant with an unknown value, or as the unknown fixed index.
+/// Encodes a fixed index as an integer. The encoding uses the index's value if that is known, or else the name of the
+/// constant. Any other index is encoded as the unknown fixed index.
 fn fixed_place(form: &IndexSum, constant_name: Option<&str>) -> i64 {
     let known = match (form.as_constant(), constant_name) {
         (Some(value), _) => DecodedIndex::Fixed(value),

@@ -4,7 +4,7 @@ use crate::source::Span;
 use crate::syntax::{ArgumentValue, Expression, Section};
 use crate::values::Index;
 
-/// The start of a section.
+/// The first index and the stride of an array section.
 #[derive(Clone, Debug)]
 pub(super) struct Start {
     /// The first index, or `None` if it is unknown. It may be a symbol for the lower bound of the dimension.
@@ -21,7 +21,7 @@ pub(super) struct Start {
 #[derive(Debug)]
 pub(super) struct ReferenceDimension<'e> {
     pub kind: DimensionKind<'e>,
-    /// The subscript, or the name of a whole array.
+    /// The span of the subscript, or of the array's name if the whole array is referenced.
     pub span: Span,
 }
 

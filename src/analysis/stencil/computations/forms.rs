@@ -15,20 +15,20 @@ use crate::flow::FlowPosition;
 use crate::source::Span;
 use crate::values::{Distance, IndexAtom, IndexSum, ValueContext};
 
-/// The form of one index.
+/// The class of one subscript by its form, such as `i + c` or `f * i + c`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum IndexForm {
     /// `i + c`, or a section that is aligned with the left side: the axis and the offset.
     Neighbour(Axis, i64),
     /// `f * i + c` with a constant factor other than 0 and 1: the axis, the factor and the offset.
     Affine(Axis, i64, i64),
-    /// An index that is invariant in the loops, with its normal form.
+    /// An index that is invariant in the loops, such as `n`. The field is the index expression in normal form.
     Absolute(IndexSum),
-    /// Anything else.
+    /// Any other index, with the reason why it cannot be described.
     Other(Reason),
 }
 
-/// A read with the forms of its indices.
+/// An array read, with the form (such as `i + c`) of each subscript.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct FormedRead {
     /// One form per dimension. If some index is neither a neighbourhood index nor absolute, each index with several
@@ -40,11 +40,11 @@ pub struct FormedRead {
     pub ordinal: u32,
 }
 
-/// A computation with the forms of all its indices.
+/// An array computation, with the form (such as `i + c`) of every subscript on both sides.
 #[derive(Clone, Debug)]
 pub struct FormedComputation {
-    /// The description of the computation. The assignment is a root, or an assignment in a loop or to a whole array
-    /// that reads only at absolute indices.
+    /// The description of the computation. Its assignment is either a computation root, or reads arrays only at
+    /// absolute indices and is in a loop or assigns a whole array.
     pub computation: Computation,
     /// The forms of the indices on the left side, or `None` if the left side is a scalar.
     pub left: Option<Vec<IndexForm>>,
@@ -54,7 +54,7 @@ pub struct FormedComputation {
     pub flowing: usize,
 }
 
-/// Describes a root and determines the forms of its indices.
+/// Describes the computation of a root assignment, and determines the form of each of its subscripts.
 pub(super) fn describe(unit: &UnitContext<'_>, root: &Root) -> FormedComputation {
     let by_array = relative::by_array(root);
     let reads = by_array.iter().map(|(_, contributions)| {
@@ -96,7 +96,7 @@ fn formed_reads(values: &ValueContext<'_>, root: FlowPosition, contribution: &Co
     vec![formed(indices)]
 }
 
-/// Returns the indices of the left side of a root, or `None` if it is a scalar.
+/// Returns the form of each subscript on the left side of a root assignment, or `None` if the left side is a scalar.
 fn left_forms(unit: &UnitContext<'_>, root: &Root) -> Option<Vec<IndexForm>> {
     let Root { position, written: ref references, .. } = *root;
     let path = FlowPath { root: position, read: position, distance: Distance::new() };
@@ -111,7 +111,7 @@ fn left_forms(unit: &UnitContext<'_>, root: &Root) -> Option<Vec<IndexForm>> {
     (!references.is_empty()).then(|| forms.collect())
 }
 
-/// The path from a read to its root.
+/// The data-flow path from an array read to the root assignment that uses its value.
 struct FlowPath {
     root: FlowPosition,
     read: FlowPosition,

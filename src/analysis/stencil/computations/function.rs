@@ -48,7 +48,7 @@ impl FunctionReads {
     }
 }
 
-/// The reads of a subroutine for each scalar that it assigns.
+/// The summary of a subroutine: for each scalar argument that it assigns, the array reads on which the value depends.
 #[derive(Clone, Debug)]
 pub struct SubroutineReads {
     /// The procedure's dummy arguments, in order.
@@ -62,7 +62,7 @@ pub struct SubroutineReads {
 pub enum OutputArgument {
     /// The argument is a scalar that is not changed.
     Nothing,
-    /// A scalar value that depends on these reads.
+    /// A scalar value that depends on the array reads in the field.
     Value(FunctionReads),
     /// An unknown value.
     Unknown,
@@ -100,7 +100,8 @@ pub struct FunctionRead {
 pub enum FunctionArray {
     /// A dummy argument, by its position.
     Dummy(usize),
-    /// A host or module variable that the function and its caller in the same file see under the same name.
+    /// A host or module variable. The function and its caller must be in the same file and see the variable under the
+    /// same name.
     Variable(SymbolId),
 }
 
@@ -114,7 +115,8 @@ pub enum FunctionSubscript {
         /// Whether the function reads all the values, and not just one.
         are_all_read: bool,
     },
-    /// An index that does not depend on the arguments, or a whole dimension. The string is its normal form.
+    /// An index that does not depend on the arguments, or a whole dimension. The string is the subscript in normal
+    /// form.
     Fixed(String),
     /// The subscript cannot be described.
     Unclear(Reason),
@@ -147,7 +149,7 @@ pub trait Library {
     fn functions_of(&self, file: &Path) -> Option<Arc<FileFunctions>>;
 }
 
-/// A library without procedures.
+/// A `Library` that provides no summaries, for analysing a file on its own.
 pub struct NoLibrary;
 
 impl Library for NoLibrary {
@@ -170,7 +172,7 @@ pub struct Functions<'t> {
 }
 
 impl<'t> Functions<'t> {
-    /// Creates the summaries of a file, which may depend on those of the library.
+    /// Creates the lookup of read summaries for a file. `library` supplies the summaries of procedures in other files.
     pub fn new(procedures: &'t FileProcedures<'t>, library: &'t dyn Library) -> Self {
         let bounds = LowerBounds::new(procedures.tree, procedures.resolved);
         let (summaries, of_subroutines) = (Summaries::default(), Summaries::default());
@@ -182,7 +184,7 @@ impl<'t> Functions<'t> {
         self.reads_at(self.procedures.location(symbol)?)
     }
 
-    /// Returns the reads of the function at a location.
+    /// Returns the read summary of the function that is defined at `location`.
     pub fn reads_at(&self, location: ProcedureLocation<'_>) -> Option<Arc<FunctionReads>> {
         match location {
             ProcedureLocation::Here(unit) => self.summary(unit),
@@ -197,7 +199,7 @@ impl<'t> Functions<'t> {
         self.subroutine_at(self.procedures.location(symbol)?)
     }
 
-    /// Returns the reads of the subroutine at a location.
+    /// Returns the read summary of the subroutine that is defined at `location`.
     pub fn subroutine_at(&self, location: ProcedureLocation<'_>) -> Option<Arc<SubroutineReads>> {
         match location {
             ProcedureLocation::Here(unit) => self.subroutine_summary(unit),
@@ -230,7 +232,7 @@ pub(super) fn with_object(
     Some(with)
 }
 
-/// Converts the object of a type-bound call to an argument.
+/// Converts the object of a type-bound call, such as `x` in `x%f(a)`, to an actual argument.
 pub(super) fn object_argument(object: &Reference, span: Span) -> Argument {
     let kind = ExpressionKind::Reference(object.clone());
     Argument { keyword: None, value: ArgumentValue::Expression(Expression { kind, span }), span }

@@ -43,7 +43,8 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Records the non-local arrays that the given procedures of this file read, as reads at `span`.
+    /// Records the non-local arrays that the given procedures read. The procedures must be in this file, and the reads
+    /// are attributed to `span`.
     pub(super) fn nonlocal_arrays(&mut self, procedures: Vec<UnitId>, span: Span) {
         let context = self.context();
         let arrays = self.unit.functions.procedures.nonlocal_arrays(context.statement, procedures);
@@ -63,16 +64,15 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Marks the read of an actual argument as passed to a procedure with unknown reads. Only the collected reads from
-    /// index `from` onward are searched.
+    /// Marks the read of an actual argument as passed to a procedure with unknown reads. Only `self.found[from..]` is
+    /// searched for the read.
     pub(super) fn hand_over(&mut self, from: usize, argument: &Expression) {
         let Some(handed) = self.array_handed(argument) else { return };
         let of_argument = self.found[from..].iter_mut().filter(|read| read.span == handed.span);
         of_argument.for_each(|read| read.is_handed_over = true);
     }
 
-    /// Returns whether an expression in the parentheses after a name may be an integer, so that the name may be an
-    /// array.
+    /// Returns whether `x` in `name(x)` may be an integer, in which case `name` may be an array.
     pub(super) fn may_be_index(&self, argument: &Expression) -> bool {
         let context = self.context();
         let ExpressionKind::Reference(reference) = &argument.kind else { return true };
@@ -122,7 +122,8 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Returns the array, element or section that an argument denotes, unless it is a computed value.
+    /// Returns the array, array element or section that an actual argument denotes, or `None` if the argument is a
+    /// computed value.
     fn array_handed<'e>(&self, expression: &'e Expression) -> Option<&'e Expression> {
         let context = self.context();
         match &expression.kind {

@@ -131,7 +131,7 @@ pub fn formed_computations(
     found
 }
 
-/// Analyses each program unit whose statements satisfy `is_needed`.
+/// Analyses each program unit whose list of statements `is_needed` accepts.
 fn each_unit(
     tree: &Tree,
     resolved: &Resolved,
@@ -164,8 +164,8 @@ fn each_unit(
     }
 }
 
-/// Whether a statement opens a loop, or is an assignment to an array as a whole or in sections. A unit without such a
-/// statement has no roots.
+/// Returns whether a statement opens a loop, or assigns a whole array or a section. A unit without such a statement has
+/// no computation roots.
 fn may_be_in_root(tree: &Tree, resolved: &Resolved, paper: bool, id: StatementId) -> bool {
     let kind = &tree.statements[id].kind;
     let context = ExpressionContext { tree, resolved, statement: id, paper };
@@ -173,7 +173,8 @@ fn may_be_in_root(tree: &Tree, resolved: &Resolved, paper: bool, id: StatementId
         || !paper && assignment_of(kind).is_some_and(|(target, _, _)| is_array_valued(context, target))
 }
 
-/// Describes a root. The reads are retained as written only if a specification will be checked against them.
+/// Builds the `Computation` for a root assignment. `keep_classified` also retains the reads as written, which are
+/// needed to check a specification.
 fn described(unit: &UnitContext<'_>, root: &Root, keep_classified: bool) -> Computation {
     let mut computation = relative::relativise(unit, root, &relative::by_array(root));
     if keep_classified {

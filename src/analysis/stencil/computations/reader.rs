@@ -21,7 +21,7 @@ pub struct Reader<'a, 't> {
 }
 
 impl<'a, 't> Reader<'a, 't> {
-    /// Creates a reader for the statement at a position, with no axes yet.
+    /// Creates a reader for the statement at a position, with no sections of the left side recorded yet.
     pub(super) fn new(unit: &'a UnitContext<'t>, position: FlowPosition) -> Self {
         Reader {
             unit,

@@ -49,7 +49,7 @@ pub fn references(
     (written, reader.found)
 }
 
-/// Numbers the reads that come from one macro use, which all have the same span, by their order in the expansion.
+/// Numbers the reads from one macro expansion in order, so that they can be distinguished although they share a span.
 fn number_expanded(found: &mut [ArrayReference]) {
     let mut places: FxHashMap<(Span, StatementId), u32> = FxHashMap::default();
     for read in &*found {
@@ -63,7 +63,8 @@ fn number_expanded(found: &mut [ArrayReference]) {
 }
 
 impl Reader<'_, '_> {
-    /// Collects the reads of an expression whose dimensions have these alignments.
+    /// Collects the array reads of an expression. `alignments` relates the expression's dimensions to the sections of
+    /// the left side.
     pub(super) fn expression(&mut self, expression: &Expression, alignments: &Alignments) {
         match &expression.kind {
             ExpressionKind::Reference(reference) => self.reference(reference, expression.span, alignments),
@@ -221,8 +222,8 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Collects the reads of an associated expression as reads of the name that refers to it. Returns `false` if it
-    /// cannot be inlined.
+    /// Runs `read` to collect the reads of the selector in `statement`, and attributes them to the associate name at
+    /// `span`. Returns `false` if the selector cannot be inlined.
     fn inline(&mut self, statement: StatementId, span: Span, read: impl FnOnce(&mut Self)) -> bool {
         let values = self.values();
         let Some(position) = values.flow.position(statement) else { return false };
@@ -238,8 +239,8 @@ impl Reader<'_, '_> {
         true
     }
 
-    /// Records the array that a reference denotes, and the reads of its subscripts. Returns `false` for a scalar or a
-    /// function.
+    /// If a reference denotes an array, records the read of that array and the reads in its subscripts. Returns `false`
+    /// for a scalar or a function.
     fn array(&mut self, reference: &Reference, span: Span, alignments: &Alignments) -> bool {
         let context = self.context();
         let Some(first) = reference.parts.first() else { return false };
@@ -293,7 +294,7 @@ impl Reader<'_, '_> {
         true
     }
 
-    /// Records the array whose element, or part of an element, an associate name denotes.
+    /// Records an array read through an associate name whose selector is an array element or part of an element.
     fn element(&mut self, reference: &Reference, symbol: SymbolId, span: Span, alignments: &Alignments) -> bool {
         let context = self.context();
         let Some((statement, selector)) = associated_element(context.tree, context.resolved, symbol) else {
@@ -318,8 +319,9 @@ impl Reader<'_, '_> {
         true
     }
 
-    /// Re-expresses the collected reads from index `from` onward at another flow position. A subscript whose value may
-    /// differ there becomes an unknown fixed index, or a loop-varying index if a loop encloses both positions.
+    /// Moves the reads in `self.found[from..]` from the statement that evaluates their subscripts to the statement that
+    /// uses them. A subscript whose value may differ between the two becomes an unknown fixed index, or a loop-varying
+    /// index if a loop encloses both statements.
     fn settle(&mut self, from: usize, used: FlowPosition, position: FlowPosition) {
         let values = self.values();
         let no_loop = values.common_loop(used, position).is_none();
@@ -337,7 +339,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Attributes the collected reads from index `from` onward to the reference at `span`.
+    /// Attributes the reads in `self.found[from..]` to the reference at `span`, and numbers them in order.
     pub(super) fn rename(&mut self, from: usize, span: Span) {
         let statement = self.context().statement;
         for (read, ordinal) in self.found[from..].iter_mut().zip(1..) {

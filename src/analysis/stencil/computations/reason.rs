@@ -3,7 +3,7 @@
 /// Why an array gets no specification (docs/semantics.md, section 5).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Reason {
-    /// Some read has only absolute indices, so the whole set is unconstrained.
+    /// One of the reads has only absolute indices, such as `a(1,n)`, so the set of offsets is unconstrained.
     AbsoluteOnly,
     /// An index such as `2*i`, `i*j`, `i + j`, `n - i`.
     NonNeighbourIndex,
@@ -34,14 +34,15 @@ pub enum Reason {
     /// The statement is in an included file that cannot be annotated: the file is not an input, or the files that
     /// include it infer different specifications.
     InsideInclude,
-    /// The configurations of the preprocessor that compile the statement give it different specifications.
+    /// Different preprocessor configurations give the statement different specifications.
     ConfigurationsDiffer,
-    /// The search was cut short, because a statement flows in from too many iterations or the unit's budget ran out.
+    /// The search for reads was cut short, because a statement flows in from too many iterations or the work limit for
+    /// the unit was reached.
     SearchLimit,
 }
 
 impl Reason {
-    /// Every reason.
+    /// All variants of `Reason`.
     pub const ALL: [Reason; 17] = [
         Reason::AbsoluteOnly,
         Reason::NonNeighbourIndex,

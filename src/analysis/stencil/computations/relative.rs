@@ -19,7 +19,7 @@ use crate::source::Span;
 use crate::syntax::Tree;
 use crate::values::{ArrayKey, ValueContext};
 
-/// Groups the reads by array, in the order of their first reads.
+/// Groups the reads that flow to a root assignment by array. The arrays are in the order of their first reads.
 pub fn by_array(root: &Root) -> Vec<(ArrayKey, Vec<&Contribution>)> {
     let mut found: Vec<(ArrayKey, Vec<&Contribution>)> = Vec::new();
     let mut places: FxHashMap<&ArrayKey, usize> = FxHashMap::default();
@@ -34,7 +34,7 @@ pub fn by_array(root: &Root) -> Vec<(ArrayKey, Vec<&Contribution>)> {
     found
 }
 
-/// Describes the reads of a root, array by array.
+/// Describes the reads of each array relative to the left side of the root assignment.
 pub fn relativise(unit: &UnitContext<'_>, root: &Root, by_array: &[(ArrayKey, Vec<&Contribution>)]) -> Computation {
     let left = left_side(unit, root);
     let arrays = by_array.iter().map(|(array, contributions)| match mention(unit, root, array.symbol) {
@@ -61,7 +61,8 @@ pub fn names_in_unparsed(tree: &Tree, resolved: &Resolved, flow: &UnitFlow) -> B
     found
 }
 
-/// Returns the first unparsed statement that mentions this symbol and may define a scalar that flows to the root.
+/// Returns the span of the first unparsed statement that mentions `symbol` and may define a scalar that flows to the
+/// root.
 fn mention(unit: &UnitContext<'_>, root: &Root, symbol: SymbolId) -> Option<Span> {
     let mentions =
         |position: &FlowPosition| unit.names_in_unparsed.get(position).is_some_and(|all| all.contains(&symbol));
@@ -113,7 +114,8 @@ fn describe(
     }
 }
 
-/// Describes an array from its classified reads.
+/// Makes the classified reads of one array relative to the left side, or returns the reason why they cannot be
+/// described.
 fn related(
     left: &LeftSide,
     contributions: &[&Contribution],
@@ -138,24 +140,27 @@ fn related(
     }
 }
 
-/// The reads of one array in relation to a left side.
+/// The reads of one array, expressed relative to the left side of the assignment.
 #[derive(Clone, Debug)]
 pub struct RelativeReads {
     /// Whether the array's specification is a `stencil` or an `access`.
     pub kind: ComputationKind,
-    /// The reads, relative to the left side if the array is consistent with it.
+    /// The reads. They are relative to the left side if the array's loop variables are consistent with those of the
+    /// left side.
     pub reads: Vec<RelativeRead>,
     /// Whether no two reads have the same subscripts.
     pub read_once: bool,
-    /// For each array dimension, the dimension of the left side (from 1) whose loop variable is expected there.
+    /// For each array dimension, the dimension of the assignment's left side (from 1) whose loop variable it uses by
+    /// default.
     pub usual: Vec<Option<usize>>,
 }
 
-/// Relates the classified reads of one array, of which there must be at least one, to the left side of their root.
+/// Expresses the classified reads of one array relative to the left side of their root assignment. There must be at
+/// least one read.
 ///
 /// # Errors
 ///
-/// The reason why they cannot be described, and its location.
+/// The reason why the reads cannot be described, and its location.
 pub fn relate(left: &LeftSide, classified: &[ClassifiedRead], paper: bool) -> Result<RelativeReads, (Reason, Span)> {
     let first = classified.first().map_or(Span::new(0, 0), |read| read.span);
     let is_absolute = |read: &ClassifiedRead| read.coordinates.iter().all(|one| matches!(one, Coordinate::Absolute(_)));
@@ -188,14 +193,15 @@ pub fn relate(left: &LeftSide, classified: &[ClassifiedRead], paper: bool) -> Re
 /// the left side.
 struct ReferenceFrame<'l> {
     left: &'l LeftSide,
-    /// For each array dimension, the dimension of the left side (from 1) whose loop variable is expected there.
+    /// For each array dimension, the dimension of the assignment's left side (from 1) whose loop variable it uses by
+    /// default.
     usual: Vec<Option<usize>>,
     paper: bool,
 }
 
 impl<'l> ReferenceFrame<'l> {
-    /// Builds the frame for these reads. By default, the array dimensions with a neighbourhood index are matched, in
-    /// order, with such dimensions of the left side.
+    /// Builds the frame for these reads. By default, the array dimensions with an index such as `i+1` are matched, in
+    /// order, with the dimensions of the left side that have such an index.
     ///
     /// # Errors
     ///
@@ -238,7 +244,8 @@ impl<'l> ReferenceFrame<'l> {
         }
     }
 
-    /// Encodes a coordinate. Returns `Some(None)` if it is unconstrained, and `None` if it cannot be encoded.
+    /// Encodes a classified subscript as an integer, relative to the left side. Returns `Some(None)` if the subscript
+    /// is unconstrained, and `None` if it cannot be encoded.
     fn place(&self, dimension: usize, coordinate: &Coordinate) -> Option<Option<i64>> {
         match coordinate {
             Coordinate::Absolute(_) if self.paper => Some(None),
@@ -250,7 +257,8 @@ impl<'l> ReferenceFrame<'l> {
         }
     }
 
-    /// Returns the direction with which an offset along `axis` is encoded in a dimension of the array.
+    /// Returns how the loop variable `axis` relates to an array dimension: it is the default there, or belongs to
+    /// another dimension of the left side, or is not on the left side.
     fn direction(&self, dimension: usize, axis: Axis) -> Direction {
         if self.paper || self.left.kind == ComputationKind::Access {
             return Direction::Usual;
@@ -264,16 +272,16 @@ impl<'l> ReferenceFrame<'l> {
     }
 }
 
-/// For each dimension of a factor of a matrix product, returns the dimension of the left side (from 1) with the same
-/// axis. These serve as the default directions.
+/// For each dimension of a matrix product's factor, returns the dimension of the left side (from 1) that has the same
+/// axis. The result determines the default loop variable of each dimension.
 fn of_factor(left: &LeftSide, classified: &[ClassifiedRead], rank: usize) -> Vec<Option<usize>> {
     let axis_in = |dimension: usize| classified.iter().find_map(|read| read.coordinates[dimension].axis());
     let followed = |axis: Axis| left.subscripts.iter().position(|one| *one == Some(axis)).map(|at| at + 1);
     (0..rank).map(|dimension| axis_in(dimension).and_then(followed)).collect()
 }
 
-/// Returns the axis of each dimension, considering only the axes that `counts` accepts. Fails with the first read that
-/// disagrees on an axis or on the rank.
+/// Returns the loop variable or section that the reads use in each dimension, considering only those that `counts`
+/// accepts. The error is the first read that disagrees with the others on an axis or on the rank.
 fn axes_of(classified: &[ClassifiedRead], counts: impl Fn(Axis) -> bool) -> Result<Vec<Option<Axis>>, Span> {
     let rank = classified.first().map_or(0, |read| read.coordinates.len());
     let mut axes: Vec<Option<Axis>> = vec![None; rank];
@@ -311,7 +319,8 @@ pub fn spoken(reads: &[RelativeRead], keeps: impl Fn(usize) -> bool) -> Vec<Offs
     reads.iter().map(spoken).collect()
 }
 
-/// Converts a read to the paper's model, which ignores directions and treats fixed indices as unconstrained.
+/// Converts a read to the paper's model, which ignores which loop variable an offset is relative to, and treats fixed
+/// indices as unconstrained.
 pub fn on_paper(offsets: &Offsets) -> Offsets {
     let plain = |code: &Option<i64>| match DecodedIndex::decode((*code)?) {
         DecodedIndex::Offset(_, offset) => Some(offset),
@@ -320,8 +329,8 @@ pub fn on_paper(offsets: &Offsets) -> Offsets {
     offsets.iter().map(plain).collect()
 }
 
-/// Returns the names of the constants that form whole subscripts, keyed by dimension (from 0) and encoded index. The
-/// first read wins.
+/// Returns the names of the constants that form whole subscripts, keyed by dimension (from 0) and encoded index. If
+/// several names have the same key, the name in the first read is used.
 fn constant_names(classified: &[ClassifiedRead]) -> ConstantNames {
     let mut names = ConstantNames::new();
     for read in classified {

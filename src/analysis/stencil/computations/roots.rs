@@ -24,8 +24,8 @@ pub enum Further<'a> {
 }
 
 impl UnitContext<'_> {
-    /// Applies `describe` to all roots and the assignments that `further` selects, in source order. Roots are not
-    /// retained, because they can be large.
+    /// Calls `describe` on each computation root and on each assignment that `further` selects, in source order, and
+    /// returns the results. The `Root` values are not retained, because they can be large.
     pub fn roots<T>(&self, further: Further<'_>, mut describe: impl FnMut(&Root) -> T) -> Vec<T> {
         let flow = self.values.flow;
         let may_be_root = |&position: &FlowPosition| {

@@ -16,7 +16,7 @@ use crate::values::{
     Bindings, Bounded, BoundedKey, Evaluator, ExpressionContext, Index, IndexAtom, LowerBound, OpaqueDependencies,
 };
 
-/// The maximum width of a section that is expanded into its elements.
+/// The maximum length of an array section that is expanded into individual reads.
 const WINDOW: i64 = 64;
 
 impl Reader<'_, '_> {
@@ -70,7 +70,8 @@ impl Reader<'_, '_> {
         found
     }
 
-    /// Returns the start of each section in a reference, in order. The list is empty if the reference is not an array.
+    /// Returns the first index and stride of each array section in a reference, in order. The list is empty if the
+    /// reference is not an array.
     pub(super) fn sections(&self, reference: &Reference) -> Vec<Start> {
         let context = self.context();
         let classes = context.resolved.classify(context.tree, context.statement, reference);
@@ -186,7 +187,8 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Returns the offset of a section, shifted by `shift` positions, from a section on the left.
+    /// Returns the constant offset between the section `read` and the section `left` on the left side, such as 1 for
+    /// `b(1:n) = a(2:n+1)`. `read` is first shifted by `shift` elements.
     fn offset(&self, left: &Start, read: &Start, shift: i64) -> Result<i64, Reason> {
         let single = |values: &Vec<Index>| match values.as_slice() {
             [one] => Ok(one.clone()),
@@ -256,7 +258,7 @@ pub(super) fn is_one(values: &[Index]) -> bool {
     matches!(values, [one] if one.form.as_constant() == Some(1))
 }
 
-/// Returns every index from `lower` to `upper`, if the two differ by a constant.
+/// Returns every index from `lower` to `upper`, or `None` unless the two bounds differ by a constant.
 fn elements(lower: &Index, upper: &Index) -> Option<Vec<Index>> {
     let last = upper.plus(lower, -1)?.form.as_constant()?;
     if !(0..WINDOW).contains(&last) {

@@ -34,14 +34,15 @@ pub enum SubscriptKind {
     Window(Vec<Index>),
     /// A section on the left side, or a section that corresponds to one.
     Aligned {
-        /// The number of the axis.
+        /// The position of the corresponding section among the sections of the left side.
         axis: u32,
         /// The offset from the left side, or the reason why it is unknown.
         offset: Result<i64, Reason>,
     },
     /// A subscript that cannot be described.
     Other(Reason),
-    /// A section in an array assignment, or a function's read, that varies in an unknown way.
+    /// A subscript whose correspondence to the left side is unknown. It is a section in an array assignment, or part of
+    /// a read inside a function.
     Unaligned(Reason),
 }
 
@@ -52,7 +53,7 @@ pub struct ArrayReference {
     pub array: ArrayKey,
     /// The array's name as spelt in this reference.
     pub spelling: String,
-    /// The whole reference.
+    /// The span of the whole reference.
     pub span: Span,
     /// A number that distinguishes the reads made by one function reference, or 0 for a direct read.
     pub ordinal: u32,
@@ -69,7 +70,7 @@ pub struct ArrayReference {
     pub is_factor: bool,
 }
 
-/// Returns the names of the parts as the source spells them.
+/// Returns the names in a reference as the source spells them, such as `Grid%T`.
 pub(super) fn spelling(context: ExpressionContext<'_>, parts: &[Part]) -> String {
     let mut spelt = String::new();
     for part in parts {
@@ -83,7 +84,8 @@ pub(super) fn spelling(context: ExpressionContext<'_>, parts: &[Part]) -> String
     spelt
 }
 
-/// Returns a name as its declaration in this file spells it. The text that a macro produces has no letter case.
+/// Returns a name as its declaration in this file spells it. This is needed because the text of a macro expansion does
+/// not preserve letter case.
 fn declared_spelling<'t>(context: ExpressionContext<'t>, name: Name) -> Option<Cow<'t, str>> {
     let symbol = context.resolved.symbol(context.resolved.symbol_at(context.statement, name)?);
     let written = context.tree.source.texts.bytes(symbol.declared?);

@@ -69,13 +69,15 @@ impl<'t> Functions<'t> {
         Some(dummies.collect())
     }
 
-    /// Returns the effects of a procedure that is summarised.
+    /// Returns the variable definitions and uses in a procedure that is being summarised. Functions that are pure or
+    /// have a summary are assumed to have no side effects.
     fn effects_of(&self, unit: UnitId) -> Effects {
         // A function with a summary has no side effects.
         self.effects_knowing(unit, &|symbol| self.procedures.is_pure(symbol) || self.reads_of(symbol).is_some())
     }
 
-    /// Returns the effects of a unit's own statements.
+    /// Returns the variable definitions and uses in a unit's statements. Only pure functions are assumed to have no
+    /// side effects.
     pub(super) fn effects(&self, unit: UnitId) -> Effects {
         self.effects_knowing(unit, &|symbol| self.procedures.is_pure(symbol))
     }
@@ -85,8 +87,8 @@ impl<'t> Functions<'t> {
         self.procedures.with_nonlocal_effects(unit, self.procedures.effects_knowing(unit, &known))
     }
 
-    /// Returns the effects of a subroutine of this file on its arguments, unless its declarations already specify the
-    /// effect on every scalar argument.
+    /// Returns how a subroutine of this file affects its arguments. Returns `None` if its declarations already specify
+    /// the effect on every scalar argument.
     fn argument_effects(&self, symbol: SymbolId) -> Option<ArgumentEffects> {
         let ProcedureLocation::Here(unit) = self.procedures.location(symbol)? else { return None };
         let is_open = |&(_, symbol): &(Name, Option<SymbolId>)| {
@@ -110,7 +112,8 @@ impl<'t> Functions<'t> {
         Some(described.collect())
     }
 
-    /// Calls `look` with the context of a procedure that has these effects.
+    /// Builds the analysis context of a procedure from its variable definitions and uses (`effects`), and calls `look`
+    /// with that context.
     fn inside<T>(&self, unit: UnitId, effects: Effects, look: impl FnOnce(&UnitContext<'_>) -> T) -> T {
         let FileProcedures { tree, resolved, .. } = *self.procedures;
         let flow = unit_flow(tree, resolved, unit, self.procedures.statements(unit).to_vec(), effects);
@@ -158,8 +161,8 @@ impl<'t> Functions<'t> {
         (of.intent == Some(Intent::In)).then_some(OutputArgument::Nothing)
     }
 
-    /// Returns the value that a subroutine leaves in each dummy argument. Only the values that the declarations leave
-    /// open are computed.
+    /// Returns the value that a subroutine leaves in each dummy argument. The body is searched only for the values that
+    /// the declarations do not determine.
     fn given(
         &self,
         unit: UnitId,
@@ -217,8 +220,8 @@ impl<'t> Functions<'t> {
         summary.map(|reads| FunctionReads { depends_on: (0..dummies.len()).collect(), ..reads })
     }
 
-    /// Returns the reads on which one result of a procedure depends. The result has one root for each point at which
-    /// the procedure returns.
+    /// Returns the array reads on which one result of a procedure depends. The reads are collected from every point at
+    /// which the procedure returns.
     fn reads_for(
         &self,
         unit: UnitId,
@@ -285,7 +288,8 @@ impl<'t> Functions<'t> {
         self.procedures.is_local(unit, of) && !of.is_dummy
     }
 
-    /// Returns the host and module scalars among the variables whose values on entry are used.
+    /// Returns the names of the host and module scalars in `entered`, the set of variables whose values on entry a
+    /// procedure uses.
     fn foreign_scalars(&self, unit: UnitId, variables: &Variables, entered: &BTreeSet<VariableId>) -> Vec<String> {
         let used = entered.iter().map(|&variable| self.procedures.resolved.symbol(variables.symbol(variable)));
         let foreign = used.filter(|of| !self.procedures.is_local(unit, of));

@@ -16,17 +16,18 @@ use crate::values::ValueContext;
 /// The maximum number of function references and associate names that are inlined in one unit.
 const INLINED: usize = 1 << 14;
 
-/// The context of the search for roots in one unit.
+/// The context for finding the array computations of one program unit.
 pub struct UnitContext<'t> {
     /// The program unit, with the values of its scalar variables.
     pub values: ValueContext<'t>,
     /// The symbols of the names in each unparsed statement, by its position.
     pub names_in_unparsed: &'t BTreeMap<FlowPosition, Vec<SymbolId>>,
-    /// The functions that can be referenced.
+    /// The read summaries of the procedures that the unit can reference.
     pub functions: &'t Functions<'t>,
-    /// The number of references that were inlined.
+    /// The number of function references and associate names that have been inlined so far.
     inlined: Cell<usize>,
-    /// The variables that get a value other than by being passed to a function. The set is computed on first use.
+    /// The variables that are assigned or initialised, as opposed to only being passed to a function. The set is
+    /// computed on first use.
     with_source: OnceCell<FxHashSet<SymbolId>>,
 }
 
@@ -52,7 +53,8 @@ impl<'t> UnitContext<'t> {
             && !self.with_source.get_or_init(|| self.variables_with_source()).contains(&symbol)
     }
 
-    /// Returns the variables that a statement defines or initialises.
+    /// Returns the variables that the unit defines, or initialises in a DATA statement. Passing a variable to a
+    /// function does not count.
     fn variables_with_source(&self) -> FxHashSet<SymbolId> {
         let ValueContext { tree, resolved, flow, .. } = self.values;
         let definitions = flow.effects.definitions.iter().filter(|one| one.kind != DefinitionKind::Passed);

@@ -108,8 +108,8 @@ impl Infer {
         (file.inference, checked)
     }
 
-    /// Returns the lines that a file infers for itself and for its included files, in all preprocessor configurations.
-    /// Returns `None` if errors in the file prevent insertions.
+    /// Returns the inferred comment lines for a file and for the files that it includes, in all preprocessor
+    /// configurations. Returns `None` if errors in the file prevent insertions.
     fn inclusions_of(&self, view: &FileView<'_>, context: &Context<'_, FileFunctions>) -> Option<Vec<Inclusion>> {
         let mut all = Vec::new();
         for view in view.configurations() {
@@ -124,8 +124,8 @@ impl Infer {
         checked.broken.is_empty().then(|| inclusions(view.tree(), inference, &checked.covered, self.marker))
     }
 
-    /// Removes the specifications in included files on which the including files disagree. Returns the insertions for
-    /// those files.
+    /// Removes each inferred specification in an included file unless all including files infer the same one. Returns
+    /// the comment lines to insert into the included files.
     fn agreed(
         &self,
         view: &FileView<'_>,
@@ -167,7 +167,8 @@ fn leave_checking_out(checked: &mut Checked) {
     checked.broken.retain(|rule| rule.is_reported_by(Infer::NAME));
 }
 
-/// Raises F005 to a warning, because the comment character of an inserted line depends on the guessed source form.
+/// Raises F005 (the source form was guessed) to a warning, because the comment character of an inserted line depends on
+/// that guess.
 fn warn_of_form(tree: &Tree, findings: &mut [Finding]) {
     let is_guessed = tree.source.notes.iter().any(|(_, note)| matches!(note, SourceNote::FormGuessed { .. }));
     let of_form = findings.iter_mut().filter(|finding| finding.rule == &diagnostics::rules::SOURCE_FORM_GUESSED);

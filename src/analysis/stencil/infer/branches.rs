@@ -46,8 +46,8 @@ pub(super) fn merge(view: &FileView<'_>, mut merged: InferOutcome, further: Vec<
     merged
 }
 
-/// Returns the agreed insertions and the numbers of the disputed lines. An insertion is agreed if every configuration
-/// that compiles its line proposes it.
+/// Returns the insertions on which the preprocessor configurations agree, and the numbers of the lines on which they
+/// disagree. An insertion is agreed if every configuration that compiles its line proposes it.
 fn agreed_insertions(views: &[FileView<'_>], outcomes: &[&InferOutcome]) -> (Vec<LineInsertion>, FxHashSet<u32>) {
     fn by_line(outcome: &InferOutcome) -> FxHashMap<u32, &[LineInsertion]> {
         let groups = outcome.insertions.chunk_by(|one, next| one.before_line == next.before_line);

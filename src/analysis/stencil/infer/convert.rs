@@ -19,7 +19,7 @@ use crate::syntax::Tree;
 /// The options of inference.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct InferenceOptions {
-    /// The permitted parts of the specification language.
+    /// The features of the specification language that inferred specifications may use.
     pub language: Language,
     /// Whether to omit specifications that consist only of `pointed`.
     pub nontrivial: bool,
@@ -29,7 +29,7 @@ pub struct InferenceOptions {
     pub lists_reads: bool,
 }
 
-/// The permitted parts of the specification language.
+/// The features of the specification language that inferred specifications may use.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Language {
     /// Whether to use only the paper's language, without `along`, `free`, `fixed` and `shifted`.
@@ -92,7 +92,8 @@ impl ReadPattern {
         said(infer_regions(&self.reads, language), self.is_partial)
     }
 
-    /// Returns the line for each region, or `None` for a region that cannot be written.
+    /// Returns the specification line, without array names, for each inferred region. An entry is `None` if the
+    /// specification language cannot express the region.
     fn drafts(&self) -> Vec<Option<SpecificationDraft>> {
         let ReadPattern { kind, read_once, ref constant_names, .. } = *self;
         let name = |dimension: usize, code| constant_names.get(&(dimension - 1, code)).map(ToString::to_string);
@@ -105,8 +106,8 @@ impl ReadPattern {
     }
 }
 
-/// A cache of the lines for each pattern of reads, shared by all threads. The same patterns recur throughout a code
-/// base.
+/// A cache of the inferred specification lines for each pattern of reads, shared by all threads. The same patterns
+/// recur throughout a code base.
 #[derive(Debug, Default)]
 pub struct DraftCache(Mutex<FxHashMap<ReadPattern, Arc<[Option<SpecificationDraft>]>>>);
 
@@ -190,7 +191,7 @@ fn infer_one(
     inferred
 }
 
-/// Returns the subscript scheme of a read.
+/// Converts the offsets of a read to a `SubscriptScheme`, the form that region inference takes.
 pub fn scheme(offsets: &Offsets) -> SubscriptScheme {
     Scheme::new(offsets.iter().map(|offset| offset.map_or(Component::Every, Component::Within)).collect())
 }
@@ -223,7 +224,8 @@ pub fn specifications_of(access: &ArrayAccess, language: Language) -> Vec<String
     drafts.into_iter().flatten().map(|line| line.head + &access.spelling).collect()
 }
 
-/// Returns the read with only absolute indices that prevents a specification.
+/// Returns the span of the read to report when an array gets no specification: the first read with only absolute
+/// indices, or else the first read.
 fn blamed(access: &ArrayAccess) -> Option<Span> {
     let absolute = |read: &&RelativeRead| read.offsets.iter().all(Option::is_none);
     access.reads.iter().find(absolute).or(access.reads.first()).map(|read| read.span)

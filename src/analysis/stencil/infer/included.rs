@@ -12,7 +12,8 @@ use crate::source::Span;
 use crate::syntax::Tree;
 use crate::workspace::Project;
 
-/// One inclusion of a file, with the lines to insert above each line on which a statement begins.
+/// One inclusion of a file, with the specification comments to insert above each of the file's statements, by line
+/// number.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Inclusion {
     /// The path of the included file, as recorded when it was read.
@@ -22,7 +23,7 @@ pub struct Inclusion {
     lines: BTreeMap<u32, Vec<LineInsertion>>,
 }
 
-/// The inclusions in a file, or `None` if errors prevent all insertions.
+/// The inferred comments for a file and for each file that it includes, or `None` if errors prevent all insertions.
 pub type Inclusions = Option<Arc<Vec<Inclusion>>>;
 
 /// Returns the inferred comment lines for a file and for each file that it includes. Arrays that already have a
@@ -64,12 +65,13 @@ pub struct IncludedInsertions {
 pub struct Agreement<'a> {
     /// The project, which records which files include which.
     pub project: &'a Project,
-    /// Returns the inclusions in one file.
+    /// Returns the comment lines that a given file infers for itself and for the files that it includes.
     pub inclusions: &'a dyn Fn(&Path) -> Inclusions,
 }
 
 impl Agreement<'_> {
-    /// Returns the computations whose insertions depend on other files.
+    /// Returns the computations with inferred specifications that lie in an included file. All including files must
+    /// agree on these specifications before they are inserted.
     pub fn concerned<'i>(&self, tree: &Tree, inference: &'i mut Inference) -> Vec<&'i mut InferredComputation> {
         let texts = &tree.source.texts;
         let is_included = !inference.computations.is_empty() && !self.project.includers(&texts.root().path).is_empty();
@@ -100,8 +102,8 @@ impl Agreement<'_> {
         all.first().is_some_and(|first| all.iter().all(|lines| lines == first))
     }
 
-    /// Returns the insertions into included files that are not inputs. Only the first file that includes such a file
-    /// returns its insertions.
+    /// Returns the comment lines to insert into the included files that are not themselves input files. If several
+    /// files include the same file, the lines are returned only for the first of them.
     pub fn insertions(&self, tree: &Tree, including: &Path, own: &[Inclusion]) -> Vec<IncludedInsertions> {
         let mut found: Vec<IncludedInsertions> = Vec::new();
         for Inclusion { path, .. } in own {

@@ -40,7 +40,7 @@ pub(super) fn lines_above<'c>(
     lines.into_iter().map(|(_, line)| line).collect()
 }
 
-/// The position and prefix of a computation's comments.
+/// The line at which a computation's specification comments are inserted, and the prefix of each inserted line.
 pub struct InsertionPoint {
     /// The number of the line above which the comments are inserted.
     pub line: u32,

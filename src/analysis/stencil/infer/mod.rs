@@ -31,7 +31,7 @@ use crate::region::{Component, Interval, IntervalKind, Unf};
 use crate::source::Span;
 use crate::syntax::StatementId;
 
-/// The inference for one file, in source order.
+/// The array computations of one file with their inferred specifications, in source order.
 #[derive(Clone, Debug, Default)]
 pub struct Inference {
     /// Every computation root of the file.
@@ -50,8 +50,8 @@ pub struct InferredComputation {
     pub span: Span,
     /// The enclosing unit, as `module::procedure`.
     pub unit: String,
-    /// The kind of computation according to its left side. An individual specification may differ: it is an `access` if
-    /// the array's induction variables are inconsistent with the left side.
+    /// Whether the computation is a `stencil` or an `access`, according to its left side. An individual specification
+    /// may differ: it is an `access` if the array's induction variables are inconsistent with the left side.
     pub kind: ComputationKind,
     /// The specifications, one per line to be inserted, in the order of insertion.
     pub specifications: Vec<InferredSpecification>,
@@ -59,7 +59,8 @@ pub struct InferredComputation {
     pub unspecified: Vec<Unspecified>,
     /// The arrays with a subscript whose special value at the array boundary is ignored.
     pub borders: Vec<Border>,
-    /// The reads of the describable arrays, if they were requested.
+    /// The reads of the arrays that a specification can describe. The list is empty unless `lists_reads` is set in the
+    /// options.
     pub reads: Vec<ListedRead>,
 }
 
@@ -83,7 +84,7 @@ pub struct ListedRead {
     pub indices: Vec<IndexRecord>,
 }
 
-/// An array with an index that has a different value at the boundary: `mod(i, n) + 1`, `min(i + 1, n)`.
+/// An array whose subscript has a special value at the array boundary, such as `mod(i, n) + 1` or `min(i + 1, n)`.
 #[derive(Clone, Debug)]
 pub struct Border {
     /// The array as spelt in the source.
@@ -105,8 +106,8 @@ pub struct InferredSpecification {
     pub read_once: bool,
     /// Whether the specification is exact, an upper bound or a lower bound.
     pub approximation: Approximation,
-    /// The region that the text denotes, in union normal form. If the arrays differ in rank, the region has the highest
-    /// of their ranks.
+    /// The region that the text denotes, in union normal form. If the specified arrays differ in rank, the region has
+    /// the highest of those ranks.
     pub region: Unf<Interval>,
     /// The names of the constants that the region uses as fixed indices.
     pub constant_names: ConstantNames,

@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 use super::{Inference, InferredComputation, InferredSpecification, remaining};
 use crate::source::SourceTexts;
 
-/// A restriction of the inference. By default, everything is included.
+/// A filter that restricts inference to one procedure, range of lines or array. The default filter excludes nothing.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct InferenceFilter {
     /// A procedure, by its name or as `module::procedure`, in any letter case.
@@ -18,7 +18,7 @@ pub struct InferenceFilter {
 }
 
 impl InferenceFilter {
-    /// Removes everything that the filter excludes.
+    /// Removes the computations and specifications that the filter excludes from `inference`.
     pub fn apply(&self, texts: &SourceTexts, inference: &mut Inference) {
         if *self == InferenceFilter::default() {
             return;

@@ -14,7 +14,8 @@ pub struct InferOutcome {
     /// The comment lines to insert, excluding specifications that have an equivalent in the file. The list is empty if
     /// an existing specification has an error.
     pub insertions: Vec<LineInsertion>,
-    /// The insertions into included files. Each is listed only for the first file that includes it.
+    /// The comment lines to insert into included files. If several files include the same file, the lines are listed
+    /// only for the first of them.
     pub included: Vec<IncludedInsertions>,
     /// The arrays that already have a specification in the file.
     pub covered: Covered,

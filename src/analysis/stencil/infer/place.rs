@@ -1,7 +1,7 @@
 //! Chooses the position of a computation's comments: above the statement, or above the line that contains it.
 //!
 //! If the first statement of that line opens a loop, FORALL or WHERE around the computation, the comments go above that
-//! construct. There they apply to the only computation inside it that reads the array.
+//! construct. A specification there applies to the only computation in the construct that reads the specified array.
 
 use rustc_hash::FxHashMap;
 
@@ -10,17 +10,18 @@ use crate::analysis::stencil::computations::Computation;
 use crate::source::{LogicalStatement, SourceNote};
 use crate::syntax::{ConstructKind, StatementId, Tree};
 
-/// Finds the positions for the comments of a file.
+/// Finds the statements above which the inferred specification comments of a file are inserted.
 pub struct InsertionPoints<'t> {
     tree: &'t Tree,
     /// The sorted offsets of the macros that could not be expanded.
     unexpanded: Vec<u32>,
-    /// The computation roots that read each array, in order. The keys are the lower-case array names and their parts.
+    /// The root assignments that read each array, in source order. An array is listed under its lower-case name, such
+    /// as `grid%t`, and under the parts of that name.
     readers: FxHashMap<String, Vec<StatementId>>,
 }
 
 impl<'t> InsertionPoints<'t> {
-    /// Prepares for the computations of a file, which must be in order.
+    /// Creates the lookup for the computations of a file, which must be in source order.
     pub fn new<'c>(tree: &'t Tree, computations: impl Iterator<Item = &'c Computation>) -> Self {
         let mut readers: FxHashMap<String, Vec<StatementId>> = FxHashMap::default();
         for computation in computations.filter(|computation| computation.is_root) {
@@ -54,7 +55,8 @@ impl<'t> InsertionPoints<'t> {
         if is_around && !self.is_hidden(first) { Ok(first) } else { Err(Reason::SeveralStatementsOnLine) }
     }
 
-    /// Returns the reason why no comment can describe an array that a computation reads.
+    /// Returns the reason why a specification for the array `spelling` cannot be inserted above a computation, or
+    /// `None` if it can.
     pub fn obstacle(&self, computation: &Computation, spelling: &str) -> Option<Reason> {
         let neither_kind = computation.left.is_doubtful.then_some(Reason::UndeclaredArray);
         self.obstacle_of_place(computation.statement, spelling).or(neither_kind)
@@ -73,7 +75,8 @@ impl<'t> InsertionPoints<'t> {
         }
     }
 
-    /// Returns the last statement of the construct that a statement opens, if comments above it apply to its body.
+    /// Returns the last statement of the construct that `opening` begins, or `None` unless a specification above that
+    /// construct applies to its body.
     fn last_inside(&self, opening: StatementId) -> Option<StatementId> {
         let construct = &self.tree.constructs[self.tree.construct_of.get(opening).copied().flatten()?];
         let is_meant = matches!(construct.kind, ConstructKind::Do | ConstructKind::Forall | ConstructKind::Where);
@@ -109,8 +112,8 @@ pub fn is_included_or_expanded(tree: &Tree, statement: StatementId) -> bool {
     begins_in_macro(tree, logical) || !tree.source.texts.in_root(logical.span)
 }
 
-/// Returns whether the first bytes of a statement come from a macro, in which case they share one origin. Macros later
-/// in the statement do not count.
+/// Returns whether the first bytes of a statement come from a macro expansion, which is recognised by their common
+/// source position. Macros later in the statement do not count.
 fn begins_in_macro(tree: &Tree, logical: &LogicalStatement) -> bool {
     let first = logical.start as usize;
     let origins = tree.source.origins.get(first..(first + 2).min(logical.end as usize));

@@ -11,7 +11,7 @@ use crate::diagnostics::render::quotation::{place, quoted};
 use crate::diagnostics::{Entry, Location, Palette};
 use crate::source::{SourceTexts, Span};
 
-/// The parts of the computations that human-readable formats show.
+/// Which details of each computation the human-readable formats show.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct ReportSelection {
     /// Whether to show the specifications.
@@ -20,15 +20,15 @@ pub struct ReportSelection {
     pub reasons: bool,
 }
 
-/// A computation as it is listed.
+/// An array computation in the output of `infer`, with the details to show.
 #[derive(Clone, Copy, Debug)]
 pub struct ListedComputation<'i> {
     /// The computation.
     pub computation: &'i InferredComputation,
-    /// The parts to show.
+    /// The details of the computation to show.
     pub selection: ReportSelection,
-    /// The lower-case names of the arrays that already have a specification. They are hidden, so that only insertions
-    /// are shown.
+    /// The lower-case names of the arrays that already have a specification. These arrays are omitted, so that only new
+    /// specifications are shown.
     pub covered: Option<&'i BTreeSet<String>>,
 }
 
@@ -89,7 +89,7 @@ impl Entry for ListedComputation<'_> {
     }
 }
 
-/// Describes the boundary value that is ignored for an array.
+/// Returns the note that a subscript's special value at the array boundary is ignored.
 fn border_text(texts: &SourceTexts, border: &Border) -> String {
     let index = quoted(texts.bytes(border.span)).unwrap_or_else(|| "its index".to_owned());
     let array = &border.variable;

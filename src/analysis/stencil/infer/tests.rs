@@ -124,7 +124,7 @@ fn index(variable: &str, offset: Option<i64>) -> String {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 96, ..ProptestConfig::default() })]
 
-    /// Each inferred line agrees with the reads, point by point.
+    /// Tests, point by point, that each inferred specification agrees with the array reads.
     #[test]
     fn lines_say_what_is_read(
         reads in prop::collection::vec((prop::option::weighted(0.9, -2..=2_i64), prop::option::weighted(0.9, -2..=2_i64)), 1..7)

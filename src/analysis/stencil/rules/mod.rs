@@ -1,4 +1,4 @@
-//! The S rules and their explanations.
+//! The stencil rules (codes that start with S) and their explanations.
 
 mod conformity;
 mod direction;
@@ -10,7 +10,7 @@ pub use specification::*;
 
 use crate::diagnostics::Rule;
 
-/// All S rules, ordered by code.
+/// All stencil rules, ordered by code.
 pub const ALL: &[&Rule] = &[
     &MALFORMED_SPECIFICATION,
     &UNKNOWN_REGION_VARIABLE,
@@ -38,7 +38,7 @@ pub const ALL: &[&Rule] = &[
     &BOUND_NOT_TIGHT,
 ];
 
-/// A loop with a valid specification, which is the corrected example of several rules.
+/// A Fortran loop with a valid specification. Several rules use it as their example of correct code.
 const SPECIFIED_LOOP: &str = "\
 subroutine step(a, b, n)
   integer :: n, i

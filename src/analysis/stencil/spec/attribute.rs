@@ -1,11 +1,11 @@
-//! The region constants of the language and their attributes.
+//! The region constants of the specification language, such as `forward`, and their attributes, such as `depth`.
 
 use self::RegionAttribute::{Along, At, By, Depth, Dim, Free, Nonpointed};
 use super::tree::{RegionConstant, SpelledName};
 use crate::region::{DecodedIndex, Direction, Interval};
 use std::collections::BTreeSet;
 
-/// A region constant of the language.
+/// The keyword, attributes and meaning of one region constant, such as `forward`.
 pub(super) struct ConstantForm {
     /// The keyword of the constant, such as `forward`.
     pub word: &'static str,
@@ -14,26 +14,26 @@ pub(super) struct ConstantForm {
     pub required: &'static [RegionAttribute],
     pub optional: &'static [RegionAttribute],
     /// Returns the interval that the constant denotes for the given attributes, relative to the default loop variable.
-    /// Named constants are handled separately.
+    /// A fixed index that is a named Fortran constant is handled separately.
     pub interval: fn(&Attributes) -> Option<Interval>,
 }
 
 /// An attribute of a region constant. The variants are in printing order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum RegionAttribute {
-    /// The dimension of the left side that the array's dimension follows.
+    /// `along`: the dimension of the assignment's left side whose loop variable the array dimension uses.
     Along,
-    /// The fixed index.
+    /// `at`: the value of a fixed index.
     At,
-    /// The first offset of a shifted interval.
+    /// `by`: the first offset of a shifted interval.
     By,
-    /// The length of the interval.
+    /// `depth`: the length of the interval.
     Depth,
-    /// The dimension of the array.
+    /// `dim`: the array dimension that the region constant constrains.
     Dim,
-    /// The loop variable of the dimension does not appear on the left side.
+    /// `free`: the loop variable of the array dimension does not appear on the assignment's left side.
     Free,
-    /// Offset 0 is excluded.
+    /// `nonpointed`: offset 0 is excluded.
     Nonpointed,
 }
 
@@ -95,7 +95,7 @@ pub(super) const CONSTANTS: [ConstantForm; 7] = [
 pub(super) struct Attributes {
     /// The attributes that are present.
     pub given: BTreeSet<RegionAttribute>,
-    /// The dimension, and the offset of its number in the text.
+    /// The value of `dim`, and the offset of that number in the specification's text.
     pub dimension: Option<(usize, usize)>,
     /// The loop variable that the offsets are relative to, as set by `along` or `free`.
     pub direction: Direction,
@@ -112,7 +112,7 @@ pub(super) struct Attributes {
 }
 
 impl RegionAttribute {
-    /// Returns the attribute with this keyword.
+    /// Returns the attribute whose keyword is `word`, or `None` if there is no such attribute.
     pub fn from_word(word: &[u8]) -> Option<Self> {
         Some(match word.to_ascii_lowercase().as_slice() {
             b"along" => Along,
@@ -140,7 +140,8 @@ impl RegionAttribute {
         text.to_owned()
     }
 
-    /// Returns whether the attribute refers to the left side, so that only a stencil can have it.
+    /// Returns whether the attribute refers to the assignment's left side, so that only a `stencil` specification can
+    /// have it.
     pub fn is_of_stencils(self) -> bool {
         matches!(self, Along | Free)
     }

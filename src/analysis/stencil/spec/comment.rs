@@ -10,19 +10,19 @@ use crate::source::indentation;
 /// The words that a specification begins with.
 const KEYWORDS: [&str; 3] = ["stencil", "access", "region"];
 
-/// The maximum edit distance of a misspelt keyword.
+/// The maximum edit distance at which a word counts as a misspelling of a keyword.
 const MISSPELT_BY: usize = 2;
 
-/// The character that makes a comment a specification.
+/// The character after the comment sign that marks a comment as a specification, such as the `=` in `!= stencil`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Marker {
-    /// `=`: always meant as a specification.
+    /// `=`, which always introduces a specification.
     Equals,
-    /// `!`, a documentation marker.
+    /// `!`, as in `!!`, which documentation comments use too.
     Exclamation,
-    /// `<`, a documentation marker.
+    /// `<`, as in `!<`, which documentation comments use too.
     Less,
-    /// `>`, a documentation marker.
+    /// `>`, as in `!>`, which documentation comments use too.
     Greater,
 }
 
@@ -77,7 +77,7 @@ impl SpecificationText {
 }
 
 /// Returns all specifications among the given comments, in source order. A comment that ends in `&` continues in the
-/// next one, if that has the same marker followed by `&`.
+/// next one, if the next comment starts with the same marker followed by `&`.
 pub fn specification_texts(comments: &[CommentText<'_>]) -> Vec<SpecificationText> {
     let mut found = Vec::new();
     let mut next = 0;
@@ -94,8 +94,8 @@ pub fn specification_texts(comments: &[CommentText<'_>]) -> Vec<SpecificationTex
     found
 }
 
-/// Returns whether a comment that starts like a specification is intended as one. After a documentation marker, the
-/// comment must contain `::`.
+/// Returns whether a comment that starts like a specification is intended as a specification. If its marker is `!`, `<`
+/// or `>`, which documentation comments use too, the comment must contain `::`.
 pub fn is_meant(marker: Marker, text: &[u8]) -> bool {
     marker == Marker::Equals || text.windows(2).any(|pair| pair == b"::")
 }
@@ -105,8 +105,8 @@ pub fn is_declaration(text: &[u8]) -> bool {
     text.get(..6).is_some_and(|word| word.eq_ignore_ascii_case(b"region"))
 }
 
-/// Returns the marker and the offset of the keyword, if the text after a comment sign starts a specification. After a
-/// documentation marker, the whole specification must also contain `::`.
+/// Returns the marker and the offset of the keyword, if the text after a comment sign starts a specification. This does
+/// not test for `::`, which the whole specification must contain unless the marker is `=`.
 pub fn recognise(comment: &[u8]) -> Option<(Marker, usize)> {
     let (marker, start) = behind_marker(comment)?;
     let rest = &comment[start..];
@@ -165,7 +165,7 @@ fn joined(comments: &[CommentText<'_>], first: usize, marker: Marker, start: usi
     SpecificationText { text, marker, own_line: head.own_line, comments: first..end, parts }
 }
 
-/// Strips a trailing comment from a line of a specification. The language itself never uses `!`.
+/// Strips a trailing comment from a line of a specification. The specification language itself never uses `!`.
 fn without_note(text: &[u8]) -> &[u8] {
     match memchr::memchr(b'!', text) {
         Some(note) => text[..note].trim_ascii_end(),

@@ -11,7 +11,7 @@ pub const HIGHEST_RANK: usize = 60;
 /// The maximum number of products in an expanded region expression. A readable specification has far fewer.
 const MAX_PRODUCTS: usize = 2048;
 
-/// The meaning of a region expression.
+/// The set of offsets that a region expression denotes for an array of a given rank.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Denotation {
     /// The set of index vectors that the expression denotes.
@@ -30,7 +30,8 @@ impl Denotation {
     }
 }
 
-/// The meanings of the names in a region expression.
+/// The information that is needed to evaluate a region expression: the values of its names, and the default loop
+/// variables.
 #[derive(Clone, Copy)]
 pub struct Meanings<'m> {
     /// Returns the region of a region variable, given its lower-case name. The region was evaluated at the declaration,
@@ -38,8 +39,8 @@ pub struct Meanings<'m> {
     pub regions: &'m dyn Fn(&str) -> Option<Denotation>,
     /// The value of a named constant, by its name in lower case; `None` if it is not known.
     pub constants: &'m dyn Fn(&str) -> Option<i64>,
-    /// For each dimension of the array, the dimension of the left side (from 1) whose loop variable applies when there
-    /// is no `along`. Dimensions beyond the end of the slice have no default.
+    /// For each dimension of the array, the dimension of the left side (from 1) whose loop variable is the default,
+    /// used when a region constant has no `along` attribute. Dimensions beyond the end of the slice have no default.
     pub usual: &'m [Option<usize>],
 }
 
@@ -75,7 +76,7 @@ pub enum DenoteError {
     TooLarge,
 }
 
-/// Returns the meaning of an expression for an array of this rank.
+/// Evaluates a region expression to a set of offsets, for an array of the given rank.
 ///
 /// # Errors
 ///
@@ -113,8 +114,8 @@ pub fn denote(region: &Region, rank: usize, meanings: &Meanings<'_>) -> Result<D
     }
 }
 
-/// Returns the shortest equivalent of an overlong expression. Returns `None` if the expanded expression is already
-/// minimal, or if its set is empty.
+/// Returns the shortest region expression that denotes the same set as `meaning`. Returns `None` if the original
+/// expression, once expanded to a sum of products, is already minimal, or if the set is empty.
 pub fn shorter(meaning: &Denotation) -> Option<Region> {
     let best = shortest(&meaning.union)?;
     let is_shorter = (best.schemes().len() as u64) < meaning.products;
@@ -142,7 +143,7 @@ fn denote_constant(constant: &RegionConstant, rank: usize, meanings: &Meanings<'
     Ok(Denotation { union: Unf::new(rank, [scheme]), products: 1, names })
 }
 
-/// Adapts the region of a region variable to the rank and default directions of one array. Fails if the region
+/// Adapts the region of a region variable to the rank and default loop variables of one array. Fails if the region
 /// constrains a dimension beyond that rank.
 fn restrict(
     meaning: Denotation,
@@ -174,7 +175,8 @@ fn intersect(left: &Unf<Interval>, right: &Unf<Interval>) -> Result<Vec<Interval
     Ok(common)
 }
 
-/// Removes repeated and subsumed schemes if there are too many, and fails if there are still too many.
+/// If a region has more than `MAX_PRODUCTS` products, removes each product that another one contains. Fails if too many
+/// products remain.
 fn within_bounds(rank: usize, schemes: Vec<IntervalScheme>) -> Result<Vec<IntervalScheme>, DenoteError> {
     if schemes.len() <= MAX_PRODUCTS {
         return Ok(schemes);

@@ -2,7 +2,8 @@
 
 use crate::region::{Component, Direction, Interval, IntervalScheme, Unf};
 
-/// Converts a region to the paper's model, which ignores directions and treats fixed indices as unconstrained.
+/// Converts a region to the paper's model, which ignores which loop variable an offset is relative to, and treats fixed
+/// indices as unconstrained.
 pub fn on_paper(union: &Unf<Interval>) -> Unf<Interval> {
     let plain = |component: &Component<Interval>| match component {
         Component::Within(interval) => match interval.direction() {

@@ -28,7 +28,7 @@ pub const MAX_NESTING: usize = 64;
 pub struct SyntaxError {
     /// The offset of the unexpected text.
     pub offset: usize,
-    /// The length of the unexpected text, which is 0 at the end.
+    /// The length of the unexpected text, which is 0 if the specification ends too early.
     pub length: usize,
     /// A description of the expected text.
     pub expected: String,
@@ -137,7 +137,7 @@ fn word(input: Remaining<'_>) -> Parse<'_, Remaining<'_>> {
 /// The modifiers that precede a region. A region variable cannot have one of these names.
 const MODIFIERS: [&str; 3] = ["readonce", "atmost", "atleast"];
 
-/// The context of a region within a specification.
+/// The parser's context for a region expression: the nesting depth, and the kind of specification.
 #[derive(Clone, Copy)]
 struct RegionPlace {
     /// The number of open parentheses.
@@ -388,7 +388,8 @@ fn list(items: impl Iterator<Item = String>, last: &str) -> String {
     }
 }
 
-/// Runs a parser that has no alternative. Its error is placed after any blanks, and names the expected text.
+/// Runs a parser that must succeed. If it fails, the error points to the first non-blank character and uses `expected`
+/// to describe the missing text.
 fn expect<'a, T>(
     mut parser: impl Parser<Remaining<'a>, Output = T, Error = ParseFailure>,
     expected: &str,
@@ -406,7 +407,8 @@ fn is_reserved(word: &[u8]) -> bool {
     reserved.into_iter().any(|reserved| word.eq_ignore_ascii_case(reserved.as_bytes()))
 }
 
-/// modifier = "readOnce" | "atMost" | "atLeast", each at most once, the last two not together
+/// Parses the modifiers `readOnce`, `atMost` and `atLeast`. Each may occur once, and `atMost` and `atLeast` exclude
+/// each other.
 fn modifiers(mut input: Remaining<'_>) -> Parse<'_, (bool, Approximation)> {
     let (mut read_once, mut approximation) = (false, Approximation::Exact);
     loop {
@@ -425,7 +427,7 @@ fn modifiers(mut input: Remaining<'_>) -> Parse<'_, (bool, Approximation)> {
     }
 }
 
-/// Parses a positive integer of at most `most`.
+/// Parses an integer from 1 to `most`.
 fn number(start: Remaining<'_>, most: i64) -> Parse<'_, i64> {
     let (rest, digits) = take_while(|byte: u8| byte.is_ascii_digit()).parse(start)?;
     match value_of(digits) {

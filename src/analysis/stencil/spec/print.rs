@@ -83,7 +83,8 @@ impl Display for Region {
     }
 }
 
-/// Prints operands with an operator between them, in parentheses where the tree would otherwise parse differently.
+/// Prints operands with an operator between them. An operand is parenthesised if the text would otherwise parse to a
+/// different tree.
 fn operation(f: &mut Formatter<'_>, operands: &[Region], operator: &str, in_brackets: fn(&Region) -> bool) -> Result {
     for (at, operand) in operands.iter().enumerate() {
         if at > 0 {

@@ -17,9 +17,9 @@ pub enum ComputationKind {
 pub enum Approximation {
     /// The specified region is exactly the set that the code reads.
     Exact,
-    /// The specification is a lower bound.
+    /// `atLeast`: the code reads the specified region and possibly more.
     AtLeast,
-    /// The specification is an upper bound.
+    /// `atMost`: the code reads only elements within the specified region.
     AtMost,
 }
 
@@ -29,12 +29,12 @@ pub enum Approximation {
 pub struct SpelledName {
     /// The name as spelt; parts of a data reference are separated by `%`, without blanks.
     pub text: String,
-    /// Offset of its first byte in the specification's text.
+    /// The offset of the name's first byte in the specification's text.
     pub offset: usize,
 }
 
 impl SpelledName {
-    /// Creates a name that has no position yet.
+    /// Creates a name that does not come from a comment, and so has no meaningful offset.
     pub fn new(text: impl Into<String>) -> Self {
         SpelledName { text: text.into(), offset: 0 }
     }
@@ -85,8 +85,8 @@ impl RegionConstant {
         Some(RegionConstant { interval: self.interval.along(direction)?, ..self.clone() })
     }
 
-    /// Returns the interval that the region constant denotes in its dimension. A named constant is treated as having an
-    /// unknown value.
+    /// Returns the interval that the region constant denotes in its dimension. If the fixed index is a named Fortran
+    /// constant, its value is treated as unknown.
     pub fn interval(&self) -> Interval {
         self.interval
     }
@@ -110,9 +110,9 @@ pub enum Region {
     Constant(RegionConstant),
     /// A region variable.
     Variable(SpelledName),
-    /// Union.
+    /// The union of regions, written with `+`.
     Sum(Vec<Region>),
-    /// Intersection.
+    /// The intersection of regions, written with `*`.
     Product(Vec<Region>),
 }
 
@@ -130,15 +130,15 @@ impl Region {
 /// A specification of arrays: `stencil` or `access`, then modifiers, a region, and the names of the arrays.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Specification {
-    /// Stencil or access.
+    /// Whether the specification starts with `stencil` or `access`.
     pub kind: ComputationKind,
     /// Whether `readOnce` is given.
     pub read_once: bool,
     /// Whether the specification is exact, an upper bound or a lower bound.
     pub approximation: Approximation,
-    /// The region.
+    /// The region expression, which describes the offsets at which the arrays are read.
     pub region: Region,
-    /// The arrays, at least one.
+    /// The names of the specified arrays. There is at least one.
     pub variables: Vec<SpelledName>,
 }
 
@@ -156,7 +156,7 @@ pub struct RegionDeclaration {
 pub enum SpecificationLine {
     /// Declares a region variable.
     Declaration(RegionDeclaration),
-    /// Specifies arrays of the statement that follows.
+    /// Describes the array reads of the statement below the comment.
     Specification(Specification),
 }
 
@@ -189,13 +189,13 @@ fn convert_interval(interval: &Interval, dimension: usize, names: IndexNames<'_>
     }
 }
 
-/// Returns the name of an interval's fixed index.
+/// Returns the name of the Fortran constant that is an interval's fixed index, if there is one.
 fn index_name(interval: &Interval, dimension: usize, names: IndexNames<'_>) -> Option<String> {
     interval.fixed().and_then(DecodedIndex::code).and_then(|code| names(dimension, code))
 }
 
-/// Compares terms in printing order. This is the order of their intervals, except that named constants are sorted by
-/// name after the other fixed indices.
+/// Compares two products of a region in printing order. Products are ordered by their intervals, except that named
+/// constants are sorted by name, after the other fixed indices.
 fn order(left: &IntervalScheme, right: &IntervalScheme, names: IndexNames<'_>) -> Ordering {
     let name = |component: &Component<Interval>, at: usize| match component {
         Component::Within(interval) => index_name(interval, at + 1, names).map(|name| name.to_ascii_lowercase()),

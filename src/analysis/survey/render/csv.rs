@@ -1,4 +1,4 @@
-//! Prints survey results as CSV. Each number has its own line, so one filter can select any of them.
+//! Prints survey results as CSV. Each number has its own line, so any number can be selected by filtering lines.
 
 use super::full::percent;
 use super::outline::parts;

@@ -7,7 +7,7 @@ use super::tables::{SHAPES, StudyTables, Table, percentage};
 use crate::analysis::survey::Study;
 use crate::diagnostics::counts::grouped;
 
-/// The number of stencil shapes that a summary lists.
+/// The number of most frequent stencils that a summary lists.
 const SHAPES_IN_SUMMARY: usize = 5;
 
 /// Renders survey results as text, either in full or as a summary.
@@ -55,7 +55,7 @@ fn summary(name: &str, tables: &StudyTables) -> String {
     text
 }
 
-/// Formats the table of sizes (the paper's Table 1).
+/// Formats the table of file, line and statement counts (the paper's Table 1).
 fn sizes(parts: &[(&str, StudyTables)]) -> String {
     let mut grid =
         TextGrid::new(&["Package", "files", "understood", "physical lines", "understood", "raw lines", "understood"]);

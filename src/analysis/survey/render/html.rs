@@ -2,7 +2,7 @@
 //! code.
 //!
 //! This module supplies the data and number formats for the template `page.html`. Table rows are numbered, and each
-//! sample location lists its rows. A location belongs to a row if the computation at that location is counted in the
+//! sample location lists its rows. A location lists a row if the array computation at that location is counted in that
 //! row.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,7 +20,7 @@ use crate::analysis::survey::places::FirstOccurrences;
 use crate::diagnostics::counts::grouped;
 use crate::diagnostics::picture::Picture;
 
-/// The template.
+/// The HTML template of the report.
 const PAGE: &str = include_str!("page.html");
 /// The maximum number of package names in the title.
 const NAMES_IN_TITLE: usize = 3;
@@ -61,7 +61,7 @@ pub fn render(study: &Study, heading: &Heading, places: Option<&FirstOccurrences
     rendered.expect("the template uses what it is given") + "\n"
 }
 
-/// Returns the package names, abbreviated for a title.
+/// Returns the package names for the page title, or a phrase such as `5 packages` if there are too many.
 fn names(study: &Study) -> String {
     let names: Vec<&str> = study.packages.keys().map(String::as_str).collect();
     match names.len() {
@@ -82,21 +82,22 @@ fn package(name: &str, tables: &StudyTables) -> Value {
     }
 }
 
-/// The data that the parts of a page share.
+/// The state that is shared while the sections of the HTML report are built: the numbering of table rows and stencil
+/// pictures.
 #[derive(Default)]
 struct Page {
-    /// The number of each table row, by its table and keys.
+    /// The number of each table row, keyed by the table's id and the row's key cells.
     rows: BTreeMap<(&'static str, Vec<String>), usize>,
     /// The names of the table rows, indexed by row number.
     names: Vec<String>,
-    /// The number of the picture of each shape that was drawn.
+    /// The number of each stencil picture drawn so far, keyed by the stencil's list of offsets.
     drawn: BTreeMap<String, usize>,
     pictures: Vec<Value>,
 }
 
 impl Page {
-    /// Returns the template data for one package, the total or the mean. `is_counted` is false for the mean, whose
-    /// values are shares and not numbers of computations.
+    /// Returns the template data for one section of the report: a package, the total of all packages, or their mean.
+    /// `is_counted` is false for the mean, whose values are fractions and not numbers of computations.
     fn part(&mut self, name: &str, tables: &StudyTables, is_counted: bool) -> Value {
         let shapes = tables.tables.iter().filter(|table| table.id == SHAPES);
         let shapes: Vec<Value> = shapes.flat_map(|table| self.gallery(table)).collect();
@@ -114,7 +115,7 @@ impl Page {
         }
     }
 
-    /// Returns the data for a table: its non-empty rows, and the labels of the empty ones.
+    /// Returns the template data for a table: its rows with a non-zero count, and the labels of the other rows.
     fn table(&mut self, part: &str, table: &Table) -> Value {
         let (empty, full): (Vec<&TableRow>, Vec<&TableRow>) = table.rows.iter().partition(|row| row.count == 0);
         let row = |row: &TableRow| {
@@ -130,7 +131,8 @@ impl Page {
         }
     }
 
-    /// Returns the shapes that can be drawn.
+    /// Draws the stencils in the table of stencil shapes, and returns the template data for each stencil that can be
+    /// drawn.
     fn gallery(&mut self, table: &Table) -> Vec<Value> {
         let mut shapes = Vec::new();
         for row in table.rows.iter().filter(|row| row.count > 0) {
@@ -149,8 +151,8 @@ impl Page {
         shapes
     }
 
-    /// Returns the number that identifies a table row. The row that collects the rare shapes gets a separate number for
-    /// each package and for the total.
+    /// Returns the number that identifies a table row on the page. The row that combines the rare stencils gets a
+    /// separate number for each package and for the total.
     fn number(&mut self, table: &'static str, part: &str, row: &TableRow) -> usize {
         match row.is_rest {
             true => self.row(table, vec![format!("{REST_OF_SHAPES} ({part})")]),
@@ -217,7 +219,7 @@ fn frequent_shapes(tables: &StudyTables) -> BTreeSet<&String> {
     rows.filter(|row| !row.is_rest).map(|row| &row.keys[0]).collect()
 }
 
-/// Returns the label of a row, made from its non-empty keys.
+/// Returns the label of a table row, made by joining its key cells. Cells that are `-` are omitted.
 fn label(keys: &[String]) -> String {
     let telling: Vec<&str> = keys.iter().map(String::as_str).filter(|key| *key != "-").collect();
     telling.join(" · ")

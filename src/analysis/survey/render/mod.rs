@@ -34,14 +34,15 @@ pub enum SurveyFormat {
 }
 
 impl SurveyFormat {
-    /// Returns whether the format has one row per computation instead of tables. Partial results do not store rows.
+    /// Returns whether the format has one row per computation instead of tables. Partial result files do not store
+    /// these rows.
     pub fn is_rows(self) -> bool {
         !matches!(self, SurveyFormat::Full | SurveyFormat::Json | SurveyFormat::Csv | SurveyFormat::Html)
     }
 }
 
-/// Renders survey results. The HTML page lists the sample locations, if there are any. The row formats render nothing
-/// here.
+/// Renders survey results. The HTML page lists the sample locations, if there are any. For a format with one row per
+/// computation, this function renders nothing.
 pub fn render(
     study: &Study,
     format: SurveyFormat,

@@ -5,7 +5,7 @@ use serde::Serialize;
 use super::tables::StudyTables;
 use crate::analysis::survey::Study;
 
-/// The name of the sum over all packages.
+/// The label for the sum of all packages.
 pub const TOTAL: &str = "all packages";
 
 /// The amount of detail in human-readable output.
@@ -28,7 +28,8 @@ pub struct Heading {
     pub command: String,
 }
 
-/// Returns the tables of each package by name, and of their sum if there are several.
+/// Returns the name and tables of each package. Unless there is exactly one package, the tables for all packages
+/// together are appended.
 pub fn parts(study: &Study) -> Vec<(&str, StudyTables)> {
     let mut parts: Vec<(&str, StudyTables)> =
         study.packages.iter().map(|(name, counts)| (name.as_str(), StudyTables::new(counts))).collect();

@@ -1,4 +1,5 @@
-//! Writes rows as an Apache Parquet file, with the columns of [`super::rows`]. Values that do not apply are null.
+//! Writes one row per array computation as an Apache Parquet file, with the columns of [`super::rows`]. Values that do
+//! not apply are null.
 
 use std::io::{self, Write};
 use std::sync::Arc;
@@ -23,12 +24,12 @@ pub struct ParquetRows<W: Write + Send> {
     writer: Option<SerializedFileWriter<W>>,
     /// The surveyed source files whose rows are still to be written.
     pending: Vec<(FileName, FileSurvey)>,
-    /// The number of pending rows.
+    /// The number of rows that are still to be written.
     count: usize,
 }
 
 impl<W: Write + Send> ParquetRows<W> {
-    /// Starts a file.
+    /// Starts writing a Parquet file to `output`.
     ///
     /// # Errors
     ///

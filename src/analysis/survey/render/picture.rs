@@ -3,7 +3,8 @@
 use crate::analysis::survey::points;
 use crate::diagnostics::picture::{Picture, StencilGrid};
 
-/// Draws a shape from its canonical text. Returns `None` if it has too many dimensions or points.
+/// Draws a stencil from its list of offsets, such as `(-1,0) (0,0) (1,0)`. Returns `None` if the stencil has too many
+/// dimensions or points.
 pub fn picture(shape: &str) -> Option<Picture> {
     let points = points(shape)?;
     let rank = points.first()?.len();
@@ -26,7 +27,7 @@ pub fn picture(shape: &str) -> Option<Picture> {
     Some(StencilGrid { points: projected, axes: shown.into_iter().map(axis_name).collect(), marked: None }.picture())
 }
 
-/// Returns the usual name of the variable that runs over a dimension, counted from 0.
+/// Returns the label of a picture's axis: `i` for dimension 0, `j` for dimension 1, and so on.
 fn axis_name(dimension: usize) -> String {
     "ijklmn".chars().nth(dimension).map_or_else(|| format!("{}.", dimension + 1), String::from)
 }

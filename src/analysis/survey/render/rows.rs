@@ -1,5 +1,5 @@
-//! One row per array computation: the columns, and their CSV form. Rows are written as soon as a file is done, and are
-//! not retained.
+//! The survey output with one row per array computation: its columns, and its CSV form. The rows of a source file are
+//! written as soon as the file is surveyed, and are not retained.
 
 use std::borrow::Cow;
 use std::io::{self, Write};
@@ -13,7 +13,7 @@ use crate::analysis::survey::{
 /// An array computation with its location.
 #[derive(Clone, Copy, Debug)]
 pub struct ComputationRow<'a> {
-    /// The file.
+    /// The package and path of the source file.
     pub file: &'a FileName,
     /// The assignment.
     pub assignment: &'a Assignment,
@@ -21,10 +21,11 @@ pub struct ComputationRow<'a> {
     pub array: &'a ArrayRow,
 }
 
-/// A column: its name and its value in a row.
+/// An output column: its name, and the function that extracts its value from a row.
 pub type Column = (&'static str, ColumnValue);
 
-/// The accessor of a column, by value type. It returns `None` for an unknown value.
+/// The function that extracts a column's value from a row, with one variant per value type. The function returns `None`
+/// for an unknown value.
 #[derive(Clone, Copy)]
 pub enum ColumnValue {
     /// A string.
@@ -36,13 +37,13 @@ pub enum ColumnValue {
 }
 
 impl ComputationRow<'_> {
-    /// Returns the first specification, which is the lower bound if there are two bounds.
+    /// Returns the class of the array's first specification, which is the lower bound if there are two bounds.
     fn specification(self) -> Option<SpecificationClass> {
         self.array.specifications.first().copied()
     }
 }
 
-/// The columns.
+/// The columns of the output that has one row per array computation.
 pub const COLUMNS: [Column; 27] = [
     ("package", ColumnValue::Text(|row| Some(&row.file.package))),
     ("path", ColumnValue::Text(|row| Some(&row.file.path))),
@@ -80,7 +81,7 @@ pub fn computations<'a>(file: &'a FileName, survey: &'a FileSurvey) -> impl Iter
     })
 }
 
-/// A destination for rows.
+/// An output that receives one row per array computation, such as a CSV or Parquet file.
 pub trait Rows {
     /// Writes the rows of one file.
     ///
@@ -97,7 +98,7 @@ pub trait Rows {
     fn finish(&mut self) -> io::Result<()>;
 }
 
-/// Rows as comma-separated values, with a heading.
+/// Writes one row per array computation as comma-separated values, after a heading line.
 pub struct CsvRows<W> {
     output: W,
 }

@@ -12,16 +12,17 @@ use crate::analysis::survey::{
     SpecificationOutcome,
 };
 
-/// The id of the table of specification outcomes, and the first key of its rows that have a specification.
+/// The id of the table that counts computations by the kind of specification inferred.
 const OUTCOMES: &str = "outcomes";
 const SPECIFIED: &str = "specified";
 /// The id of the table of stencil shapes.
 pub const SHAPES: &str = "shapes";
-/// The label of the row that combines the rare shapes. The label is printed after the number of such shapes.
+/// The label of the table row that combines the rare stencils. The label is printed after the number of such stencils.
 pub const REST_OF_SHAPES: &str = "other shapes";
-/// The number of frequent shapes that have their own row.
+/// The number of most frequent stencils that get their own table row.
 pub const FREQUENT_SHAPES: usize = 20;
-/// The last row of the table of references per array counts this number and all larger ones.
+/// The number of references in the last row of the table of references per array. That row also counts all larger
+/// numbers.
 const MAX_SUBSCRIPTS: u32 = 20;
 const MAX_ARRAYS: u32 = 10;
 const MAX_FLOW_LENGTH: u32 = 15;
@@ -58,7 +59,7 @@ pub struct Hypothesis {
     percent: f64,
 }
 
-/// The statement of a hypothesis, and the test for whether a computation agrees with it.
+/// The wording of one of the paper's hypotheses, and the test for whether a computation agrees with it.
 type Conjecture = (&'static str, fn(&Category) -> bool);
 
 const HYPOTHESES: [Conjecture; 5] = [
@@ -141,7 +142,7 @@ impl TableRow {
     }
 }
 
-/// Returns `count` as a percentage of `whole`. `whole` may be 0.
+/// Returns `count` as a percentage of `whole`. The function is safe to call with a `whole` of 0.
 pub fn percentage(count: u64, whole: u64) -> f64 {
     if whole == 0 { 0.0 } else { 100.0 * count as f64 / whole as f64 }
 }
@@ -192,7 +193,8 @@ fn table(
     Table { id, title, whole, columns: columns.to_vec(), total, rows }
 }
 
-/// Regroups a histogram by another key.
+/// Returns a histogram whose keys are the results of `key`, adding up the counts of the entries that map to the same
+/// key.
 fn grouped<T, K: Ord>(histogram: &Histogram<T>, key: impl Fn(&T) -> K) -> BTreeMap<K, u64> {
     let mut groups = BTreeMap::new();
     for (thing, count) in histogram {
@@ -201,8 +203,8 @@ fn grouped<T, K: Ord>(histogram: &Histogram<T>, key: impl Fn(&T) -> K) -> BTreeM
     groups
 }
 
-/// Builds one row for each entry of `keyed`, which holds the row's keys and explanation. A row counts the histogram
-/// items for which `keys` returns its keys.
+/// Builds one table row for each entry of `keyed`, which holds the row's key cells and explanation. A row counts the
+/// histogram items that `keys` maps to the row's key cells.
 fn rows<T, const N: usize>(
     histogram: &Histogram<T>,
     keyed: impl IntoIterator<Item = ([&'static str; N], &'static str)>,
@@ -214,14 +216,15 @@ fn rows<T, const N: usize>(
     keyed.into_iter().map(row).collect()
 }
 
-/// Builds one row per number, with a single row for all numbers from `most` on.
+/// Builds one table row for each value that `number` returns for the histogram's items. All values from `most` upward
+/// share one row.
 fn numbers<T>(histogram: &Histogram<T>, most: u32, number: impl Fn(&T) -> u32) -> Vec<TableRow> {
     let counts = grouped(histogram, |thing| number(thing).min(most));
     let label = |number: u32| if number == most { format!("{number} or more") } else { number.to_string() };
     counts.into_iter().map(|(number, count)| TableRow::new(&[&label(number)], "", count)).collect()
 }
 
-/// Returns the rows, most frequent first; equal ones stay in order.
+/// Sorts table rows by descending count. Rows with equal counts stay in order.
 fn by_count(mut rows: Vec<TableRow>) -> Vec<TableRow> {
     rows.sort_by_key(|row| std::cmp::Reverse(row.count));
     rows
@@ -247,7 +250,8 @@ fn left_group(category: &Category) -> &'static str {
     }
 }
 
-/// Returns the label that states whether both sides of the assignment use the same induction variables.
+/// Returns `consistent`, `inconsistent` or `not compared`, according to whether the induction variables of the
+/// assignment's two sides agree.
 fn agreement(category: &Category) -> &'static str {
     match category.relation {
         None => "not compared",
@@ -256,7 +260,7 @@ fn agreement(category: &Category) -> &'static str {
     }
 }
 
-/// Returns the tables of the classes of computations.
+/// Returns the tables that count array computations by their classes, such as the contiguity of their reads.
 fn of_categories(categories: &Histogram<Category>) -> Vec<Table> {
     let computations = |id, title, columns, rows| table(id, title, TableTotal::Computations, columns, rows);
     let left = LeftClass::ALL.iter().map(|class| ([class.name()], class.phrase()));
@@ -387,7 +391,7 @@ fn outcomes(counts: &Counts) -> Table {
     table(OUTCOMES, title, TableTotal::Computations, &["specification", "which"], rows)
 }
 
-/// Returns the tables of the classes of specifications.
+/// Returns the tables that count inferred specifications by their classes, such as the region constants that they use.
 fn of_specifications(counts: &Counts) -> [Table; 5] {
     let classes = &counts.specifications;
     let specifications = |id, title, columns, rows| table(id, title, TableTotal::Specifications, columns, rows);

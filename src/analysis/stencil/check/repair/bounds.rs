@@ -1,4 +1,4 @@
-//! Shifts the text of bounds and sections by a constant.
+//! Adds a constant to the source text of a bound or an array section, as when `n-1` becomes `n`.
 
 /// Splits an integer expression into its leading part and the sum of its trailing constants: `n` and -1 for `n+1-2`.
 pub fn split_number(text: &str) -> (&str, i64) {
@@ -18,7 +18,7 @@ pub fn split_number(text: &str) -> (&str, i64) {
     }
 }
 
-/// Adds a constant to an integer expression, merging it with a trailing constant.
+/// Adds `by` to the text of an integer expression, merging it with a trailing constant: `n+1` plus 1 gives `n+2`.
 pub fn moved_bound(text: &str, by: i64) -> String {
     let (head, number) = split_number(text);
     match number.checked_add(by) {
@@ -65,8 +65,9 @@ impl<'t> SectionText<'t> {
         excess.filter(|_| self.stride.eq_ignore_ascii_case(other.stride))
     }
 
-    /// Returns the candidate texts for this section with its lower bound increased by `by`, such that it may conform
-    /// with the sections `others`. The upper bound moves too, unless moving only the lower bound corrects the length.
+    /// Returns the possible texts of this section after its lower bound is increased by `by`. The upper bound is
+    /// increased too, unless changing only the lower bound gives the section the same length as the sections in
+    /// `others`.
     pub fn moved(&self, by: i64, others: &[String]) -> Vec<String> {
         let excesses: Vec<i64> = others.iter().filter_map(|other| self.excess(&SectionText::parse(other)?)).collect();
         let SectionText { lower, upper, stride } = *self;

@@ -30,7 +30,7 @@ pub enum Slip {
     Variable,
     /// A wrong fixed index.
     FixedIndex,
-    /// The constant is off by more than one.
+    /// An offset that is off by more than one.
     Constant,
     /// A wrong array name.
     Name,
@@ -39,7 +39,8 @@ pub enum Slip {
 /// The part of the code that a change edits.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum ChangeSite {
-    /// A reference to this array, on the right side or in a statement whose value flows there.
+    /// A reference to this array, on the right side of the assignment or in a statement whose value flows to the
+    /// assignment.
     Reference(ArrayId),
     /// The assignment to a scalar that is used as a subscript.
     Definition,
@@ -47,18 +48,19 @@ pub enum ChangeSite {
     LeftSide,
 }
 
-/// One change of the source, with its effect on the computation.
+/// One candidate repair: an edit of the source text, with its effect on the array computation.
 #[derive(Clone, Debug)]
 pub struct Change {
     /// The kind of mistake that the change undoes.
     pub slip: Slip,
     /// The part of the computation that the change edits.
     pub site: ChangeSite,
-    /// The source that is replaced.
+    /// The span of the source text that is replaced.
     pub span: Span,
     /// The new text.
     pub replacement: String,
-    /// The written subscripts of the reference before and after the change. They are empty if unchanged.
+    /// The texts of the reference's subscripts before and after the change. Both lists are empty if the subscripts do
+    /// not change.
     pub subscripts: [Vec<String>; 2],
     /// The computation after the change.
     pub changed: ChangedComputation,
@@ -72,7 +74,7 @@ impl Change {
     }
 }
 
-/// A new subscript: its text and its coordinate.
+/// A replacement subscript: its source text, and its classification as an offset or a fixed index.
 struct NewSubscript {
     slip: Slip,
     edit: CoordinateEdit,
@@ -80,7 +82,7 @@ struct NewSubscript {
     texts: Vec<String>,
 }
 
-/// The change to the coordinates of each read of a reference.
+/// The effect of a repair on the classified subscripts (coordinates) of each read that a reference makes.
 enum CoordinateEdit {
     /// Assigns a new coordinate to each listed dimension.
     Set(Vec<(usize, Coordinate)>),
@@ -201,7 +203,7 @@ pub fn of_left_side(input: CheckInput<'_>, judged: &JudgedStatement<'_>) -> Vec<
     found
 }
 
-/// Returns the coordinates of a left side, if all are known.
+/// Returns the classified subscripts of an assignment's left side, or `None` if a subscript cannot be classified.
 fn coordinates_of(left: &LeftSide) -> Option<Vec<Coordinate>> {
     let some_range = AbsoluteIndex { place: None, ..AbsoluteIndex::constant(0) };
     let coordinate = |axis: &Option<Axis>| match axis {
@@ -215,7 +217,8 @@ fn texts_of(input: CheckInput<'_>, written: &[WrittenSubscript]) -> Option<Vec<S
     written.iter().map(|one| notation::compact(input.scopes.tree, one.span)).collect()
 }
 
-/// Returns the texts of the array sections in an assignment that run along `axis`, except those in `reference`.
+/// Returns the texts of the array sections in an assignment that correspond to the section `axis` of the left side. The
+/// sections in the reference at the span `reference` are omitted.
 fn sections(input: CheckInput<'_>, judged: &JudgedStatement<'_>, axis: Axis, reference: Span) -> Vec<String> {
     // A section in an array constructor is only part of the conforming operand.
     let mut has_constructor = false;
@@ -235,8 +238,8 @@ fn sections(input: CheckInput<'_>, judged: &JudgedStatement<'_>, axis: Axis, ref
     others.filter_map(|(one, _)| notation::compact(input.scopes.tree, one.span)).collect()
 }
 
-/// Generates every change of one subscript and every swap of two. `sections` returns the sections that a changed
-/// section must conform with.
+/// Generates every candidate repair that changes one subscript of a reference or swaps two subscripts. `sections`
+/// returns the array sections that a changed section must conform with.
 fn subscripts(
     input: CheckInput<'_>,
     written: &[WrittenSubscript],
@@ -307,7 +310,7 @@ pub fn slip_of(by: i64) -> Slip {
     if by.abs() == 1 { Slip::OffByOne } else { Slip::Constant }
 }
 
-/// Generates the swaps of two subscripts, or of their constants.
+/// Generates the candidate repairs that swap two subscripts of a reference, or swap only their constant terms.
 fn swaps(
     input: CheckInput<'_>,
     written: &[WrittenSubscript],
@@ -345,8 +348,8 @@ fn swaps(
     found
 }
 
-/// Returns the change of coordinates that results from swapping two subscripts. Sections correspond to those of the
-/// left side by order, so the result is `None` if the swap reorders two sections with different text.
+/// Returns how a read's coordinates change when two subscripts are swapped. Returns `None` if the swap reorders two
+/// different array sections, because sections are matched with the sections of the left side by their order.
 fn exchange(written: &[WrittenSubscript], texts: &[String], first: usize, last: usize) -> Option<CoordinateEdit> {
     let is_section = |at: usize| written[at].form == WrittenForm::Several;
     let mut from: Vec<usize> = (0..written.len()).collect();
@@ -362,7 +365,8 @@ fn exchange(written: &[WrittenSubscript], texts: &[String], first: usize, last: 
     Some(CoordinateEdit::Permute(from))
 }
 
-/// Returns whether a section without a lower bound moves to a dimension with a different declared lower bound.
+/// Returns whether a repair moves a section without a lower bound, such as `:`, to an array dimension that has a
+/// different declared lower bound.
 fn moves_lower_bound(input: CheckInput<'_>, array: Option<&ArrayKey>, before: &[String], after: &[String]) -> bool {
     let shape = array.and_then(|array| input.scopes.resolved.symbol(array.symbol).shape.as_ref());
     let omitted = |texts: &[String]| -> Vec<Option<i64>> {
@@ -372,8 +376,8 @@ fn moves_lower_bound(input: CheckInput<'_>, array: Option<&ArrayKey>, before: &[
     omitted(before) != omitted(after)
 }
 
-/// Returns the change that replaces the array name in a reference, as `a(i)` with `c(i)`, if the reads of both arrays
-/// allow it.
+/// Returns the repair that renames the array in one reference, such as `a(i)` to `c(i)`. Returns `None` if the read
+/// cannot be transferred to the other array, as with a read inside a function.
 pub fn renamed(
     input: CheckInput<'_>,
     judged: &JudgedStatement<'_>,
@@ -400,7 +404,8 @@ pub fn renamed(
     })
 }
 
-/// Returns a reference with another array name. Names with intermediate components are not supported.
+/// Returns the text of the reference at `span` with the array name `from` replaced by `to`. Names with intermediate
+/// components are not supported.
 fn with_name(input: CheckInput<'_>, span: Span, from: &str, to: &str) -> Option<String> {
     let source = notation::compact(input.scopes.tree, span)?;
     let head = source.get(..from.len())?;

@@ -1,5 +1,6 @@
-//! The reads that a valid specification confirms. A read may flow to several statements. If one of them conforms,
-//! changing the read would only move the error.
+//! The array reads that a valid specification confirms, and that a repair therefore must not change. A read may flow to
+//! several statements. If one of those statements satisfies its specification, changing the read would only move the
+//! error.
 
 use std::collections::BTreeSet;
 
@@ -15,12 +16,12 @@ use crate::syntax::UnitId;
 pub struct Confirmed {
     /// The spans of the confirmed references.
     pub references: BTreeSet<Span>,
-    /// The lower-case names of the scalars that these references use as subscripts, each with its unit.
+    /// The lower-case names of the scalars that the confirmed references use as subscripts, each with its program unit.
     pub indices: BTreeSet<(UnitId, String)>,
 }
 
 impl Confirmed {
-    /// Collects the confirmed reads of the given statements without findings.
+    /// Collects the confirmed reads of the statements in `conforming`, which must have no findings.
     pub fn new<'j, 's: 'j>(input: CheckInput<'_>, conforming: impl Iterator<Item = &'j JudgedStatement<'s>>) -> Self {
         let mut confirmed = Confirmed::default();
         for judged in conforming {

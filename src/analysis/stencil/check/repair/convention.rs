@@ -16,7 +16,7 @@ use crate::values::ArrayKey;
 pub struct Conventions<'s>(HashMap<(&'s ArrayKey, usize, Vec<u8>), BTreeSet<Span>>);
 
 impl<'s> Conventions<'s> {
-    /// Collects the conventions of a file.
+    /// Records which names the computations of a file use in each dimension of each array.
     pub fn new(input: CheckInput<'s>) -> Self {
         let mut conventions = Conventions(HashMap::new());
         for computation in input.computations {
@@ -35,7 +35,8 @@ impl<'s> Conventions<'s> {
         conventions
     }
 
-    /// Returns the change in the number of unconventional subscripts that a repair causes.
+    /// Returns by how much a repair increases the number of unconventional subscripts. A subscript is unconventional if
+    /// no other reference to the array uses its variable in that dimension, or if its reference repeats the variable.
     pub fn deviation(&self, judged: &JudgedStatement<'s>, change: &Change) -> isize {
         let array = match change.site {
             ChangeSite::Reference(array) => judged.key(array),
@@ -47,8 +48,8 @@ impl<'s> Conventions<'s> {
         after.cast_signed() - before.cast_signed()
     }
 
-    /// Counts the subscripts whose name no other reference uses in that dimension, and the subscripts that repeat a
-    /// name.
+    /// Counts the unconventional subscripts of a reference. A subscript counts if no other reference to the array uses
+    /// its first name in that dimension, and counts again if an earlier subscript has the same first name.
     fn deviant(&self, array: &'s ArrayKey, reference: Span, subscripts: &[String]) -> usize {
         let names: Vec<Vec<u8>> = subscripts.iter().map(|text| first_name(text.as_bytes())).collect();
         let of_subscript = |(dimension, name): (usize, &Vec<u8>)| {

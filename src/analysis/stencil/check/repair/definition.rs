@@ -1,4 +1,4 @@
-//! Repairs an index at its definition, if a separate statement computes it: `ip = i - 1`.
+//! Repairs a subscript that a separate statement computes, such as `ip = i - 1`, by changing that statement.
 
 use std::collections::BTreeSet;
 
@@ -31,7 +31,8 @@ pub fn scalars(input: CheckInput<'_>, read: &ClassifiedRead) -> impl Iterator<It
     (0..read.subscripts.len()).filter(|_| !read.is_plain).filter_map(move |dimension| scalar(input, read, dimension))
 }
 
-/// Returns the lower-case name of a scalar that forms a whole subscript and varies with a loop.
+/// Returns the lower-case name of a read's subscript in one dimension, if the subscript is just a scalar variable that
+/// varies with a loop, such as `ip` in `a(ip)`.
 fn scalar(input: CheckInput<'_>, read: &ClassifiedRead, dimension: usize) -> Option<String> {
     let is_relative = matches!(read.coordinates[dimension], Coordinate::Relative(..));
     let text = notation::compact(input.scopes.tree, read.subscripts[dimension].span).filter(|_| is_relative)?;

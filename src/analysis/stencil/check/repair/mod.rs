@@ -34,9 +34,10 @@ pub use confirmed::Confirmed;
 pub use convention::Conventions;
 pub use world::{JudgedGroup, JudgedStatement};
 
-/// The maximum number of equally likely changes that are reported.
+/// The maximum number of equally likely repairs that are reported as hints.
 const MAX_HINTS: usize = 3;
-/// The maximum number of reads for which changes are tried. The time is quadratic in their number.
+/// The maximum number of array reads in a statement for which repairs are searched. The search time is quadratic in the
+/// number of reads.
 const MAX_READS: usize = 200;
 
 /// The candidate changes that make one statement satisfy its specifications.
@@ -45,7 +46,7 @@ pub struct Repairs<'j, 's> {
     candidates: Vec<(Likelihood, Change)>,
 }
 
-/// The number of statements that conform after each change, keyed by its span and text.
+/// For each candidate change, the number of statements that it repairs. The key is the replaced span and the new text.
 pub type ClearedStatements = HashMap<(Span, String), usize>;
 
 /// Counts the statements that each change repairs.
@@ -108,8 +109,8 @@ impl<'j, 's> Repairs<'j, 's> {
     }
 
     /// Returns whether a change is the only repair that the specifications allow. The ranking of hints is a guess,
-    /// which is good enough for advice but not for an edit: after the wrong edit the code conforms, and the bug can no
-    /// longer be found.
+    /// which is good enough for advice but not for an automatic edit. After a wrong edit the code would satisfy the
+    /// specification, and the bug could no longer be found.
     ///
     /// A shift of the left side does not count as an alternative, because it is possible wherever all reads are off by
     /// the same amount.
@@ -122,8 +123,8 @@ impl<'j, 's> Repairs<'j, 's> {
     }
 }
 
-/// Returns whether a change makes a reference identical to one of several different reads of the array. Copying any of
-/// the other reads would be equally plausible.
+/// Returns whether a change turns a reference into a copy of another read of the array, although the array has several
+/// different reads. Copying any of the other reads would then be equally plausible.
 fn repeats_one_of_several(change: &Change) -> bool {
     change.changed.reads.values().any(|reads| {
         let (changed, others): (Vec<_>, Vec<_>) = reads.iter().partition(|read| read.span == change.span);
@@ -142,7 +143,7 @@ fn most_likely<'c>(all: impl Iterator<Item = &'c (Likelihood, Change)> + Clone) 
     all.filter(|(one, _)| is_as_likely(one)).collect()
 }
 
-/// Attaches changes as hints to the finding that they would remove.
+/// Attaches the candidate repairs in `hints` to the finding that they would remove.
 pub fn add(input: CheckInput<'_>, hints: &[&Change], finding: &mut Finding) {
     let mut ways: Vec<String> = Vec::new();
     for change in hints {
@@ -162,7 +163,7 @@ pub fn add(input: CheckInput<'_>, hints: &[&Change], finding: &mut Finding) {
     }
 }
 
-/// The sort key of changes, most likely first.
+/// The sort key of candidate repairs. The most likely repair sorts first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Likelihood {
     /// The change in the number of unconventional subscripts; see [`Conventions::deviation`].

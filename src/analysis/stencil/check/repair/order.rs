@@ -5,9 +5,9 @@ use super::world::{ArrayId, JudgedStatement};
 use crate::analysis::stencil::computations::{Axis, ClassifiedRead, Coordinate};
 use crate::source::Span;
 
-/// A measure of how unusual the order of reads is. The number counts pairs of reads that are written against the
-/// array's prevailing order (ascending or descending offsets), or subscripts with an unusual loop variable. The flag is
-/// whether that order is opposite to the order of the other arrays.
+/// A measure of how unusual the order of an array's reads is in the source. The number counts the pairs of reads that
+/// are written against the array's prevailing order (ascending or descending offsets), or the subscripts with an
+/// unusual loop variable. The flag is set if the prevailing order is the opposite of the order of the other arrays.
 pub type Disorder = (usize, bool);
 
 /// Measures how much the order of the reads after a change differs from the rest of the computation. If two references
@@ -38,13 +38,13 @@ pub fn disorder(judged: &JudgedStatement<'_>, change: &Change) -> Disorder {
     (upwards.min(downwards), is_downwards != (down_in_others > up_in_others))
 }
 
-/// Returns the other arrays of a computation.
+/// Returns the arrays of a computation other than `array`.
 fn others<'j>(judged: &'j JudgedStatement<'_>, array: ArrayId) -> impl Iterator<Item = ArrayId> + 'j {
     (0..judged.computation.arrays.len()).map(ArrayId::Read).filter(move |other| *other != array)
 }
 
-/// Counts how often a subscript of a reference has a different axis from the same subscript on the left side and in
-/// other references.
+/// Counts how often a subscript of the reference at `span` uses a different loop variable from the corresponding
+/// subscript of the left side or of another reference.
 fn unusual_axes(judged: &JudgedStatement<'_>, array: ArrayId, span: Span, after: &[ClassifiedRead]) -> usize {
     let Some(changed) = after.iter().find(|read| read.span == span) else { return 0 };
     let own = axes_of(changed);

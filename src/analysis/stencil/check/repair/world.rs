@@ -17,8 +17,8 @@ use crate::source::Span;
 use crate::syntax::StatementId;
 use crate::values::ArrayKey;
 
-/// The maximum number of reads that are all tried as repair sites when their loop variables differ. If there are more,
-/// only the reads that the specification disallows are tried.
+/// The maximum number of reads for which a repair is tried at every read, when the reads disagree on their loop
+/// variables. Above this number, only the reads that the specification disallows are tried.
 const MAX_SUSPECTS: usize = 32;
 
 /// An array of a computation.
@@ -26,7 +26,7 @@ const MAX_SUSPECTS: usize = 32;
 pub enum ArrayId {
     /// An array that is read, by its index in the computation.
     Read(usize),
-    /// An array that is specified but not read, by the index of its group.
+    /// An array that is specified but not read. The value is the array's index in `JudgedStatement::groups`.
     Missing(usize),
 }
 
@@ -39,11 +39,11 @@ pub struct JudgedGroup<'s> {
     pub name: &'s str,
     /// The specifications that make the claims.
     pub claims: Vec<&'s Attached>,
-    /// The index of the finding that a change of the code could remove, or `None` if the claims hold.
+    /// The index of the finding for these claims, which a repair should remove, or `None` if the claims hold.
     pub finding: Option<usize>,
 }
 
-/// All claims on a computation.
+/// An array computation with all the claims that its specifications make.
 #[derive(Clone, Debug)]
 pub struct JudgedStatement<'s> {
     /// The computation.
@@ -75,21 +75,22 @@ impl<'s> JudgedStatement<'s> {
         (0..self.computation.arrays.len()).flat_map(|at| self.reads(ArrayId::Read(at)))
     }
 
-    /// Returns whether the reads of an array are used with their undescribable subscripts left unconstrained.
+    /// Returns whether only a partial description of an array's reads is available, in which the subscripts that cannot
+    /// be classified are left unconstrained.
     pub fn is_open(&self, array: ArrayId) -> bool {
         let ArrayId::Read(at) = array else { return false };
         self.computation.arrays[at].as_ref().is_err_and(|undescribed| undescribed.classified.is_empty())
     }
 
-    /// Returns the key of an array that is read.
+    /// Returns the key that identifies an array, or `None` if the computation does not read the array.
     pub fn key(&self, array: ArrayId) -> Option<&'s ArrayKey> {
         let ArrayId::Read(at) = array else { return None };
         Some(self.computation.arrays[at].as_ref().map_or_else(|undescribed| &undescribed.array, |access| &access.array))
     }
 
-    /// Returns the loop variables that a repaired subscript may use in a statement of the computation. These belong to
-    /// the loops around both the statement and the root, and to the statement's implied loops. The list is empty for a
-    /// statement after the root, because its value reaches the root only in a later iteration.
+    /// Returns the loop variables that a repaired subscript in `statement` may use. They are the variables of the loops
+    /// around both `statement` and the computation's root assignment, and of the implied loops in `statement`. The list
+    /// is empty if `statement` comes after the root, because its value then reaches the root only in a later iteration.
     pub fn variables_at(&self, statement: StatementId) -> Vec<Axis> {
         if statement > self.computation.statement {
             return Vec::new();
@@ -112,19 +113,19 @@ impl<'s> JudgedStatement<'s> {
         }
     }
 
-    /// Returns the arrays with a finding.
+    /// Returns the arrays whose specifications have a finding.
     pub fn failing(&self) -> Vec<ArrayId> {
         let groups = (0..self.groups.len()).filter(|&group| self.groups[group].finding.is_some());
         groups.map(|group| self.array_of(group)).collect()
     }
 }
 
-/// A computation after a change.
+/// The parts of an array computation that a candidate repair changes.
 #[derive(Clone, Debug, Default)]
 pub struct ChangedComputation {
-    /// The left side, if it changes.
+    /// The new left side of the assignment, or `None` if the left side is unchanged.
     pub left: Option<LeftSide>,
-    /// The reads of the arrays that change.
+    /// The new reads of each array whose reads change.
     pub reads: BTreeMap<ArrayId, Vec<ClassifiedRead>>,
 }
 
@@ -148,8 +149,9 @@ fn has_any_index(read: &ClassifiedRead) -> bool {
     read.coordinates.iter().any(|one| matches!(one, Coordinate::Absolute(AbsoluteIndex { place: None, .. })))
 }
 
-/// Returns the references to an array that a single repair could change. These are the disallowed read, or two reads
-/// that must differ, or all reads if the only fault is a missing read. The set is empty if one change cannot be enough.
+/// Returns the spans of the references to an array at which a single repair is worth trying. The candidates are a read
+/// that the specification disallows, or two identical reads that must differ, or all reads if the only fault is a
+/// missing read. The set is empty if one change cannot be enough.
 pub fn suspects(input: CheckInput<'_>, judged: &JudgedStatement<'_>, array: ArrayId) -> BTreeSet<Span> {
     let reads = judged.reads(array);
     if judged.is_open(array) {

@@ -8,10 +8,11 @@ use crate::analysis::stencil::computations::contribution::SharedDistance;
 use crate::flow::LoopId;
 use crate::values::Distance;
 
-/// The index of a distance in [`Distances`]. 0 is the zero distance.
+/// The index of an iteration distance in [`Distances`]. Index 0 means the same iteration.
 pub(super) type DistanceId = u32;
 
-/// The interned distances.
+/// The interned iteration distances. A distance is the number of iterations of each loop between a definition and its
+/// use.
 pub(super) struct Distances {
     all: Vec<SharedDistance>,
     ids: FxHashMap<SharedDistance, DistanceId>,
@@ -40,7 +41,7 @@ impl Distances {
         Rc::clone(&self.all[id as usize])
     }
 
-    /// Returns the sum of two distances.
+    /// Returns the sum of two iteration distances, loop by loop.
     pub(super) fn sum(&mut self, left: DistanceId, right: DistanceId) -> DistanceId {
         if right == 0 {
             return left;
@@ -55,7 +56,7 @@ impl Distances {
     }
 }
 
-/// Returns the sum of two distances.
+/// Returns the sum of two iteration distances, loop by loop.
 pub(super) fn add(left: &[(LoopId, Option<i64>)], right: &[(LoopId, Option<i64>)]) -> Distance {
     let mut sum = Distance::from_slice(left);
     for &(id, iterations) in right {

@@ -1,5 +1,5 @@
-//! The reads that the search cannot describe: those that flow into unknown calls, and those that remain when the budget
-//! runs out.
+//! The array reads that the search cannot describe: reads that flow into calls with unknown behaviour, and reads that
+//! were not reached before the work limit.
 
 use std::rc::Rc;
 
@@ -16,7 +16,8 @@ use crate::limits;
 const MISSED: usize = 64;
 
 impl FlowSearch<'_, '_> {
-    /// Records everything that flows into the calls with unknown reads that the search has reached.
+    /// Marks as undescribable every array read that flows into a visited call whose own reads are unknown, and adds
+    /// those reads to `root`.
     pub(super) fn hand_over(&mut self, root: &mut Root) {
         let mut calls = std::mem::take(&mut self.state.unknown_calls);
         root.has_unknown_call = !calls.is_empty();
@@ -56,8 +57,8 @@ impl FlowSearch<'_, '_> {
         }
     }
 
-    /// Returns the reads that may be missing from a root whose search was abandoned, so that they can be reported.
-    /// There is one read for each array that any assignment to a scalar reads.
+    /// Returns the reads that may be missing from a root whose search was abandoned, so that they can be reported. The
+    /// list has one read of each array that occurs in any assignment to a scalar.
     pub(super) fn perhaps_missed(&mut self) -> &[Contribution] {
         if self.missed.is_none() {
             let definitions = self.unit.values.flow.effects.definitions.iter();

@@ -1,25 +1,26 @@
-//! Records why the search below a node is incomplete.
+//! Records why the depth-first search for reads skipped some definitions below a node.
 
 use std::rc::Rc;
 
 use fixedbitset::FixedBitSet;
 
-/// A set of depths (levels) on the current search path, where level 0 is the root. `None` is the empty set. A statement
-/// shares the set with its ancestors on the path.
+/// A set of depths (levels) on the current path of the depth-first search, where the root assignment is at level 0.
+/// `None` is the empty set. The set is reference-counted, so that a statement can share it with its ancestors.
 pub(super) type PathLevels = Option<Rc<FixedBitSet>>;
 
 /// The reasons why the search below a statement is incomplete. Each reason is an ancestor on the search path,
 /// identified by its level.
 #[derive(Clone, Default)]
 pub(super) struct LeftOut {
-    /// The ancestors for which the search skipped an earlier value of the variable that they define.
+    /// The path levels of the ancestors whose variable had an earlier value that the search skipped.
     pub(super) history: PathLevels,
-    /// The ancestors to which a cycle leads back.
+    /// The path levels of the ancestors to which a data-flow cycle leads back.
     pub(super) rings: PathLevels,
 }
 
 impl LeftOut {
-    /// Returns the deepest of these levels.
+    /// Returns the depth on the search path of the deepest ancestor that made the search incomplete, or `None` if the
+    /// search is complete.
     pub(super) fn deepest(&self) -> Option<usize> {
         let deepest = |levels: &PathLevels| levels.as_ref().and_then(|levels| levels.maximum());
         deepest(&self.history).max(deepest(&self.rings))
@@ -38,7 +39,7 @@ pub(super) fn insert(levels: &mut PathLevels, level: usize) {
     levels.insert(level);
 }
 
-/// Removes a level, and returns whether it was present.
+/// Removes one search-path depth from the set `levels`, and returns whether the set contained it.
 pub(super) fn remove(levels: &mut PathLevels, level: usize) -> bool {
     let is_there = levels.as_ref().is_some_and(|levels| levels.contains(level));
     if is_there && let Some(levels) = levels {

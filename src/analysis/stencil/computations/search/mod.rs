@@ -53,7 +53,8 @@ use crate::limits;
 use crate::source::Span;
 use crate::values::ArrayKey;
 
-/// The maximum number of statement visits per unit. Roots that need more are abandoned.
+/// The maximum number of statements that the search visits in one program unit. Once it is reached, the search for a
+/// root is abandoned.
 const VISITS: usize = 2_000_000;
 /// The maximum number of definitions examined per unit.
 const HOPS: usize = 16 * VISITS;
@@ -62,7 +63,8 @@ const FOUND: usize = 1 << 21;
 /// The maximum number of cached reaching definitions. Further ones are recomputed each time.
 const REMEMBERED: usize = 1 << 18;
 
-/// The search, with its cached results for each visited assignment.
+/// The search for the array reads that flow to each assignment of a unit, with cached results for the visited
+/// statements.
 pub struct FlowSearch<'a, 't> {
     unit: &'a UnitContext<'t>,
     nodes: Nodes,
@@ -72,12 +74,13 @@ pub struct FlowSearch<'a, 't> {
     unknown_calls: FxHashMap<FlowPosition, Rc<Own>>,
     /// The definitions that reach each node.
     reaching: IndexVec<FlowNodeId, Option<Rc<Inflow>>>,
-    /// The reads that are passed to each set of unknown calls, by the loop of the root. Most roots of a loop reach the
-    /// same calls.
+    /// A cache of the reads that flow into a set of unknown calls, keyed by the root's loop and the calls. Most roots
+    /// in a loop reach the same calls.
     handed_over: FxHashMap<(Option<LoopId>, Vec<FlowNodeId>), Vec<Contribution>>,
-    /// The number of definitions, calls and reads in the two caches above.
+    /// The total number of definitions, calls and reads in the caches `reaching` and `handed_over`.
     remembered: usize,
-    /// The reads that an abandoned root may lack, computed when the first root is abandoned.
+    /// The reads that may be missing from a root whose search was abandoned. They are computed when the first search is
+    /// abandoned.
     missed: Option<Vec<Contribution>>,
     /// For each node, the cached result of `is_plain`.
     plain: IndexVec<FlowNodeId, Option<bool>>,
@@ -97,13 +100,13 @@ struct Own {
     reads: Vec<Rc<ArrayReference>>,
     /// For a call, the scalars that flow into its result, if they are known.
     taken: Option<BTreeSet<VariableId>>,
-    /// For a call with unknown reads, the first visited node among its results. All results of such a call have the
-    /// same reads.
+    /// For a call with unknown reads, the first of the call's result nodes that the search visited. All results of such
+    /// a call have the same reads.
     unknown_call: Option<FlowNodeId>,
 }
 
 impl<'a, 't> FlowSearch<'a, 't> {
-    /// Returns a search in one unit.
+    /// Creates the search for one program unit.
     pub fn new(unit: &'a UnitContext<'t>) -> Self {
         let flow = unit.values.flow;
         let nodes = Nodes::new(unit);
@@ -126,8 +129,9 @@ impl<'a, 't> FlowSearch<'a, 't> {
         }
     }
 
-    /// Searches from the assignment at a position. Returns the root, and the positions of the other assignments that it
-    /// fully absorbs: their reads, and all reads that flow to them, belong to this root.
+    /// Finds the reads that flow to the assignment at a position. Returns them as a `Root`, together with the positions
+    /// of the other assignments that the root absorbs. An assignment is absorbed if its reads, and all reads that flow
+    /// to it, belong to the root.
     pub fn contributions(&mut self, position: FlowPosition) -> (Root, Vec<FlowPosition>) {
         let (node, target) = (self.nodes.statement(position), self.target(position));
         let found = self.search(node, target);
@@ -150,7 +154,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
     }
 
     /// Sorts assignments, given in source order, so that each assignment precedes the assignments whose values it uses.
-    /// In a cycle, the last one comes first.
+    /// Within a cycle, the assignment that is last in the source comes first.
     pub fn consumers_first(&mut self, assignments: &[FlowPosition]) -> Vec<FlowPosition> {
         // The searches will repeat this work and be charged for it.
         let found_before = self.found;
@@ -217,8 +221,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
         (root, through.into_iter().filter_map(|node| self.nodes.position_of_statement(node)).collect())
     }
 
-    /// Filters the nodes that flow to a root, preserving their order. A node is retained if its reads, and all reads
-    /// that flow to it, belong to the root.
+    /// Returns the nodes in `through` that the root absorbs, in their original order. A node is absorbed if its reads,
+    /// and all reads that flow to it, belong to the root.
     fn wholly_part(&mut self, root: &Root, mut through: Vec<FlowNodeId>) -> Vec<FlowNodeId> {
         // Values that flow into an unknown call are not part of the root.
         through.retain(|&node| self.own[node].as_ref().is_none_or(|own| own.unknown_call.is_none()));
@@ -335,7 +339,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         }
     }
 
-    /// Pushes an assignment on the path, records its reads, and finds the definitions that reach it.
+    /// Pushes an assignment on the search path, records its reads, and finds the definitions that reach it.
     fn enter(&mut self, root: &mut Root, node: FlowNodeId, variable: Option<VariableId>, distance: DistanceId) {
         let reaching = self.note(root, node, distance);
         let pending = reaching.hops.len();
@@ -343,7 +347,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         self.state.enter(PathStep { node, variable, distance, defined_before, reaching, pending, left_out, waiting });
     }
 
-    /// Records the certain and possible reads of a node, and returns the definitions that reach it.
+    /// Adds the certain and possible array reads of a node to `root`, and returns the definitions that reach the node.
     fn note(&mut self, root: &mut Root, node: FlowNodeId, distance: DistanceId) -> Rc<Inflow> {
         let own = self.own(node);
         if own.unknown_call.is_some() {
@@ -396,7 +400,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         Rc::clone(self.own[node].insert(Rc::new(own)))
     }
 
-    /// Returns the possible reads of a node that is a call with unknown reads.
+    /// Returns the array reads that a call may make, for a call whose exact reads are unknown.
     fn unknown_call(
         &mut self,
         node: FlowNodeId,
@@ -410,8 +414,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
         Rc::clone(self.own[node].insert(Rc::clone(own)))
     }
 
-    /// Returns the definitions to follow from a node, or `None` if the limit was reached. A call with unknown reads has
-    /// no such definitions, because its inputs count as passed to an unknown procedure.
+    /// Returns the definitions that the search follows from a node, or `None` if the work limit was reached. There are
+    /// none for a call with unknown reads, because its inputs are recorded as undescribable instead.
     fn followed(&mut self, node: FlowNodeId) -> Option<Rc<Inflow>> {
         if self.is_unknown_call(node) { Some(Rc::default()) } else { self.reaching(node) }
     }
@@ -421,7 +425,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         self.nodes.position_of_statement(node).is_none() && self.own(node).unknown_call.is_some()
     }
 
-    /// Returns the definitions that reach a node, or `None` if the limit was reached.
+    /// Returns the definitions that reach a node, or `None` if the work limit was reached.
     fn reaching(&mut self, node: FlowNodeId) -> Option<Rc<Inflow>> {
         if let Some(known) = &self.reaching[node] {
             return Some(Rc::clone(known));
@@ -446,13 +450,13 @@ fn shared(references: Vec<ArrayReference>) -> Vec<Rc<ArrayReference>> {
     references.into_iter().map(Rc::new).collect()
 }
 
-/// Returns the key for sorting and deduplicating contributions.
+/// Returns the key for sorting and deduplicating the reads that flow to a root.
 fn key(of: &Contribution) -> (FlowPosition, Span, u32, &ArrayKey, bool, &SharedDistance) {
     (of.position, of.read.span, of.read.ordinal, &of.read.array, of.is_handed_over, &of.distance)
 }
 
-/// Returns whether a read that flows to a root belongs to it. The read must be in the root's loop, or vary with a loop
-/// around both the read and the root.
+/// Returns whether a read that flows to a root counts as part of the root's computation. The read must be in the root's
+/// loop, or vary with a loop around both the read and the root.
 fn belongs(unit: &UnitContext<'_>, root: FlowPosition, position: FlowPosition, read: &ArrayReference) -> bool {
     let loops = &unit.values.flow.loops;
     let is_near = unit.values.summarises || loops.innermost(root) == loops.innermost(position);

@@ -9,11 +9,11 @@ use crate::analysis::stencil::computations::unit::UnitContext;
 use crate::flow::{Definition, DefinitionKind, FlowPosition, VariableId};
 
 define_index_type! {
-    /// The index of a node. For an assignment, the index equals the statement's flow position.
+    /// The index of a data-flow node. For an assignment, the index equals the statement's flow position.
     pub struct FlowNodeId = u32;
 }
 
-/// A node through which values flow.
+/// A node of the data-flow graph that the search for array reads traverses.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum FlowNode {
     /// An assignment, or the statement at which a function returns.
@@ -33,10 +33,11 @@ impl FlowNode {
     }
 }
 
-/// The nodes of a unit: first its statements, then the other nodes.
+/// The data-flow nodes of a program unit. The nodes for statements are numbered first, then the nodes for call results
+/// and returned values.
 pub(super) struct Nodes {
     statements: usize,
-    /// The variables that calls may define, by position.
+    /// The variables that calls may define, each with the position of the call, sorted by position.
     called: Vec<(FlowPosition, VariableId)>,
     /// The variables whose values are needed on return from the unit, each with the position of the return.
     returned: Vec<(FlowPosition, VariableId)>,
@@ -86,12 +87,12 @@ impl Nodes {
         FlowNodeId::from_raw(position.raw())
     }
 
-    /// Returns the position of a node that is a statement.
+    /// Returns the flow position of a statement's node, or `None` for any other kind of node.
     pub(super) fn position_of_statement(&self, id: FlowNodeId) -> Option<FlowPosition> {
         (id.index() < self.statements).then(|| position_of(id))
     }
 
-    /// Returns the node of a definition by a CALL.
+    /// Returns the node for the value that a call assigns in `definition`, or `None` if there is no such node.
     pub(super) fn called(&self, definition: Definition) -> Option<FlowNodeId> {
         let at = self.called.binary_search(&(definition.position, definition.variable)).ok()?;
         Some(FlowNodeId::new(self.statements + at))

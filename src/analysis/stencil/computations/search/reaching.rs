@@ -34,7 +34,8 @@ pub(super) struct Hop {
     pub(super) is_earlier: bool,
 }
 
-/// Returns the definitions that reach a node. For a call, `taken` restricts the inputs if they are known.
+/// Returns the definitions that reach a node. For a call, `taken` is the set of scalars on which the result depends, if
+/// known; only their definitions are returned.
 pub(super) fn reaching(
     unit: &UnitContext<'_>,
     nodes: &Nodes,
@@ -75,9 +76,9 @@ pub(super) fn reaching(
     found
 }
 
-/// Adds the nodes that reach a node through unvisited values, and returns the number of values visited. In a loop with
-/// n calls, every call reaches every other, because each may define its arguments. Calling [`reaching`] for each call
-/// would take n² steps.
+/// Adds the nodes that flow into a node through values that have not been visited yet, and returns the number of values
+/// visited. This avoids calling [`reaching`] for each call, which would take n² steps in a loop with n calls: every
+/// call reaches every other, because each may define its arguments.
 pub(super) fn reaching_unvisited(
     unit: &UnitContext<'_>,
     nodes: &Nodes,
@@ -101,7 +102,8 @@ pub(super) fn reaching_unvisited(
     count
 }
 
-/// Returns the uses whose values flow into a node. For a call, `taken` restricts the inputs if they are known.
+/// Returns the variable uses whose values flow into a node. For a call, `taken` is the set of scalars on which the
+/// result depends, if known; only their uses are returned.
 fn uses(unit: &UnitContext<'_>, node: FlowNode, taken: Option<&BTreeSet<VariableId>>) -> impl Iterator<Item = usize> {
     let flow = unit.values.flow;
     let around = flow.loops.innermost(node.position());
@@ -140,8 +142,8 @@ fn node_of(unit: &UnitContext<'_>, nodes: &Nodes, definition: Definition) -> Opt
     }
 }
 
-/// Returns whether a definition may belong to a root in the loop around its use. The definition must be in that loop or
-/// an enclosing one, unless the use is in no loop.
+/// Returns whether a definition can contribute reads to a root in the loop `used`, which encloses the use of the value.
+/// The definition must be in that loop or an enclosing loop, unless the use is in no loop.
 fn may_belong(unit: &UnitContext<'_>, used: Option<LoopId>, defined: FlowPosition) -> bool {
     let loops = &unit.values.flow.loops;
     let defined = loops.innermost(defined);

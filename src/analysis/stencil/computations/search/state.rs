@@ -1,4 +1,4 @@
-//! The state of the search for one root.
+//! The state of the depth-first search for the reads that flow to one root assignment.
 
 use std::rc::Rc;
 
@@ -12,11 +12,11 @@ use super::reaching::{Hop, Inflow};
 use crate::flow::VariableId;
 use crate::limits;
 
-/// The maximum number of different distances at which one statement may flow to a root. Beyond it, the root is
-/// abandoned.
+/// The maximum number of different iteration distances at which one statement may flow to a root. Beyond this number,
+/// the search for the root is abandoned.
 pub(super) const DISTANCES: usize = 16;
 
-/// An assignment on the path, with the definitions that reach it and are still to be followed.
+/// An assignment on the path of the depth-first search, with the reaching definitions that are still to be followed.
 pub(super) struct PathStep {
     pub(super) node: FlowNodeId,
     pub(super) variable: Option<VariableId>,
@@ -32,14 +32,14 @@ pub(super) struct PathStep {
     pub(super) waiting: Vec<(FlowNodeId, DistanceId)>,
 }
 
-/// The state of the search for one root.
+/// The state of the depth-first search for the reads that flow to one root assignment.
 pub(super) struct SearchState {
     pub(super) path: Vec<PathStep>,
     /// For each node, its depth on the search path, or `None` if it is not on the path.
     level: IndexVec<FlowNodeId, Option<usize>>,
-    /// For each variable the last level of the path at which it is defined.
+    /// For each variable, the depth of the last statement on the search path that defines it, if any.
     defined_at: IndexVec<VariableId, Option<usize>>,
-    /// The distances at which each node was visited.
+    /// The iteration distances at which each node was visited.
     pub(super) met: IndexVec<FlowNodeId, SmallVec<[Met; 1]>>,
     /// The nodes that were visited.
     met_at: Vec<FlowNodeId>,
@@ -47,7 +47,7 @@ pub(super) struct SearchState {
     pub(super) unknown_calls: Vec<FlowNodeId>,
 }
 
-/// A visit to a statement at one distance.
+/// A visit of the search to a statement at one iteration distance.
 pub(super) struct Met {
     pub(super) distance: DistanceId,
     /// `Some` if the statement need not be searched again. The value records why parts of the search below it were
@@ -74,8 +74,8 @@ impl SearchState {
         self.met.push(SmallVec::new());
     }
 
-    /// Records a visit to a statement at a distance, unless the statement already has too many visits. Returns all
-    /// visits to the statement.
+    /// Records a visit to a statement at an iteration distance, unless the statement already has too many visits.
+    /// Returns all visits to the statement.
     pub(super) fn meet(&mut self, node: FlowNodeId, distance: DistanceId) -> &[Met] {
         let met = &mut self.met[node];
         if met.is_empty() {
@@ -87,12 +87,12 @@ impl SearchState {
         met
     }
 
-    /// Forgets all visits.
+    /// Clears the record of which nodes the search has visited.
     pub(super) fn forget(&mut self) {
         self.met_at.drain(..).for_each(|node| self.met[node].clear());
     }
 
-    /// Puts a statement on the path.
+    /// Pushes a statement on the search path.
     pub(super) fn enter(&mut self, mut step: PathStep) {
         let level = self.path.len();
         self.level[step.node] = Some(level);
@@ -103,15 +103,17 @@ impl SearchState {
         self.path.push(step);
     }
 
-    /// Records whether a statement need not be searched again at a distance, and which parts were pruned below it.
+    /// Records the result of searching a statement at an iteration distance. `searched` is `None` if the statement must
+    /// be searched again, and otherwise records why parts below it were pruned.
     pub(super) fn note_searched(&mut self, node: FlowNodeId, distance: DistanceId, searched: Option<LeftOut>) {
         if let Some(met) = self.met[node].iter_mut().find(|met| met.distance == distance) {
             met.searched = searched;
         }
     }
 
-    /// Returns whether a statement at a distance can be skipped, because it is on the path or was already searched. Its
-    /// pruned parts then count as pruned here too.
+    /// Returns whether the search can skip a statement at an iteration distance, because the statement is on the search
+    /// path or was already searched. Anything that was pruned below that statement then counts as pruned below the
+    /// current statement too.
     pub(super) fn is_known(&mut self, node: FlowNodeId, distance: DistanceId) -> bool {
         let on_path = self.level[node].filter(|&level| self.path[level].distance == distance);
         if let Some(level) = on_path {
@@ -126,21 +128,22 @@ impl SearchState {
         searched.is_some()
     }
 
-    /// Returns the deepest level of the path that makes the search skip a definition, if any. That level holds either
-    /// the defining node itself or, for a value from an earlier iteration, a definition of the same variable.
+    /// Returns the depth of the deepest statement on the search path that makes the search skip a definition, if any.
+    /// That statement is the defining node itself or, for a value from an earlier iteration, another definition of the
+    /// same variable.
     pub(super) fn history(&self, hop: Hop) -> Option<usize> {
         let same_variable = if hop.is_earlier { self.defined_at[hop.variable] } else { None };
         self.level[hop.node].max(same_variable)
     }
 
-    /// Records that something was pruned below the last statement of the path.
+    /// Calls `note` to record why the search skipped a definition below the last statement on the search path.
     pub(super) fn leave_out(&mut self, note: impl FnOnce(&mut LeftOut)) {
         if let Some(step) = self.path.last_mut() {
             note(&mut step.left_out);
         }
     }
 
-    /// Takes the last statement off the path.
+    /// Pops the last statement from the search path.
     pub(super) fn leave(&mut self) {
         let Some(mut step) = self.path.pop() else { return };
         let height = self.path.len();
@@ -172,8 +175,8 @@ impl SearchState {
         self.wait(node, distance, below);
     }
 
-    /// Records that a statement was searched at a distance except for the pruned parts. The record is revisited when
-    /// the deepest ancestor that caused the pruning leaves the path.
+    /// Records that the search below a statement, at an iteration distance, was incomplete for the reasons in
+    /// `left_out`. The record is updated when the deepest ancestor among those reasons leaves the search path.
     fn wait(&mut self, node: FlowNodeId, distance: DistanceId, left_out: LeftOut) {
         if let Some(deepest) = left_out.deepest() {
             self.path[deepest].waiting.push((node, distance));

@@ -31,11 +31,11 @@ struct Program {
     before: Vec<Assigned>,
     body: Body,
     behind: Vec<Assigned>,
-    /// The scalar that the loop assigns to an array element at its end.
+    /// The number of the scalar that is assigned to an array element at the end of the loop body.
     result: usize,
 }
 
-/// The body of a loop: items, and jumps from after one item to before another. Indices wrap around.
+/// The body of a generated loop: its items, and jumps from after one item to before another. Item numbers wrap around.
 #[derive(Clone, Debug)]
 struct Body {
     items: Vec<Item>,
@@ -57,7 +57,7 @@ struct Assigned {
     target: usize,
     operands: Vec<usize>,
     is_accumulation: bool,
-    /// Whether it reads a fixed element, not one that moves with the outer loop.
+    /// Whether the assignment reads a fixed array element, and not an element that moves with the outer loop.
     is_fixed: bool,
     form: Form,
 }
@@ -116,7 +116,7 @@ fn program() -> impl Strategy<Value = Program> {
         .prop_map(|(scalars, before, body, behind, result)| Program { scalars, before, body, behind, result })
 }
 
-/// Writes a program. Each assignment reads a different element of `a`.
+/// Writes the Fortran source of a generated program. Each assignment reads a different element of the array `a`.
 struct Writer {
     text: String,
     scalars: usize,
@@ -219,7 +219,7 @@ impl Program {
 /// The nodes that flow to a root, with their distances.
 type Flowing = BTreeSet<(FlowNodeId, Distance)>;
 
-/// All admissible paths from one root.
+/// The oracle, which follows every data-flow path from one root that the rules of the search allow.
 struct AllPaths<'a, 't> {
     unit: &'a UnitContext<'t>,
     distances: Distances,
@@ -248,7 +248,7 @@ impl<'a, 't> AllPaths<'a, 't> {
         }
     }
 
-    /// Returns the nodes that flow to the root at a position, unless there are too many paths.
+    /// Returns the nodes that flow to the root at a position, or `None` if there are too many paths.
     fn flowing(&mut self, root: FlowPosition, variable: Option<VariableId>) -> Option<Flowing> {
         (self.path, self.flowing, self.handed_over, self.steps) = (Vec::new(), BTreeSet::new(), BTreeSet::new(), 0);
         self.follow(self.nodes.statement(root), variable, &Distance::new())?;
@@ -300,8 +300,8 @@ impl<'a, 't> AllPaths<'a, 't> {
         }
     }
 
-    /// Whether a node has a read that belongs to a root, and whether all of its reads do. Each node has at most one
-    /// read.
+    /// Returns two flags: whether some read of a node belongs to a root, and whether all its reads do. Each node has at
+    /// most one read.
     fn belonging(&self, root: FlowPosition, node: FlowNodeId) -> (bool, bool) {
         let position = self.nodes.get(node).position();
         let belonging =
@@ -344,7 +344,8 @@ impl<'a, 't> AllPaths<'a, 't> {
     }
 }
 
-/// How many roots were compared, and how many had too many paths or distances.
+/// The numbers of roots that were compared with the oracle, and that were skipped because they had too many paths or
+/// iteration distances.
 #[derive(Default)]
 struct Tally {
     compared: Cell<usize>,

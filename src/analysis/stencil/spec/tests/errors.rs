@@ -15,7 +15,7 @@ fn text_of(source: &str) -> SpecificationText {
     specification_texts(&comments).pop().expect("a specification")
 }
 
-/// Line, column (from 1) and message of the error in a source.
+/// Returns the line, the column (from 1) and the message of the syntax error in `source`.
 fn error(source: &str) -> (usize, usize, String) {
     let text = text_of(source);
     let error = parse(&text.text).expect_err(source);

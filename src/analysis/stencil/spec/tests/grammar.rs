@@ -91,7 +91,7 @@ fn sequence(tokens: &mut Vec<String>) -> Expression {
     Expression::Sequence(items)
 }
 
-/// Derives random sentences. Names come out short, so none is a keyword by chance.
+/// Derives random sentences from the grammar. Generated names are short, so that none is a keyword by chance.
 struct Generator<'a> {
     rules: &'a BTreeMap<String, Expression>,
     rng: TestRng,

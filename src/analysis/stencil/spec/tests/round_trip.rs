@@ -7,7 +7,7 @@ use crate::analysis::stencil::spec::{
 use crate::region::{DecodedIndex, Direction, HIGHEST_DIMENSION, Interval};
 use proptest::prelude::*;
 
-/// Returns the same tree without its offsets.
+/// Returns a specification's syntax tree with the text offsets removed, so that trees can be compared.
 fn without_places(line: SpecificationLine) -> SpecificationLine {
     let name = |name: SpelledName| SpelledName::new(name.text);
     match line {
@@ -56,7 +56,7 @@ fn name() -> impl Strategy<Value = SpelledName> {
     })
 }
 
-/// Generates a region constant. It has a direction only if `is_directed` is set.
+/// Generates a region constant. The constant can have the attribute `along` or `free` only if `is_directed` is set.
 fn constant(is_directed: bool) -> impl Strategy<Value = Region> {
     let bounds =
         (1i64..100).prop_flat_map(|depth| prop_oneof![Just((0, depth)), Just((-depth, 0)), Just((-depth, depth))]);
