@@ -7,8 +7,8 @@ use smallvec::{SmallVec, smallvec};
 /// A sum of atoms of type `A`, each with its coefficient, and a constant.
 ///
 /// The form is canonical: atoms are in ascending order, each occurs once, and no coefficient is 0. So two sums are
-/// equal as functions of their atoms exactly if they are identical. `N` terms are stored in place: most subscripts have
-/// one (`i + 1`).
+/// equal as functions of their atoms exactly if they are identical. Up to `N` terms are stored without a heap
+/// allocation. Most subscripts, such as `i + 1`, have one term.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Affine<A, const N: usize = 1> {
     terms: SmallVec<[(A, i64); N]>,
@@ -62,7 +62,7 @@ impl<A, const N: usize> Affine<A, N> {
         }
     }
 
-    /// Returns the same terms with another constant.
+    /// Returns the sum with its constant replaced by `constant`.
     #[must_use]
     pub fn with_constant(self, constant: i64) -> Self {
         Affine { constant, ..self }

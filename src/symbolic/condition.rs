@@ -11,8 +11,8 @@ use super::term::{SymbolicVariable, Term, any_place, difference, substitute, val
 /// A condition in negation normal form.
 ///
 /// The constructors simplify it. A constant condition becomes [`Condition::True`] or [`Condition::False`], parts are
-/// sorted and deduplicated, and a part together with its negation decides the whole. So conditions that are written
-/// alike are identical. Deciding equivalence needs a solver.
+/// sorted and deduplicated, and a conjunction or disjunction that contains both `c` and `not c` becomes a constant. So
+/// conditions that are written alike are identical. Deciding equivalence needs a solver.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Condition {
     /// Always true.
@@ -249,7 +249,7 @@ impl Condition {
     }
 
     /// Returns whether this condition syntactically implies `other`: each conjunct of `other` is a conjunct of this
-    /// one, or a looser bound.
+    /// condition, or a weaker bound than such a conjunct.
     pub fn evidently_implies(&self, other: &Condition) -> bool {
         let implies = |known: &Condition, wanted: &Condition| match (known, wanted) {
             (Condition::Compare(Relation::NotNegative, known), Condition::Compare(Relation::NotNegative, wanted)) => {
@@ -283,8 +283,8 @@ impl Condition {
     }
 }
 
-/// Flattens and sorts the parts of a conjunction (`is_all`) or disjunction. Breaks with the result if one part decides
-/// the whole.
+/// Flattens and sorts the parts of a conjunction (`is_all`) or disjunction. Returns `Break` with the constant result if
+/// one part determines it.
 fn flattened(is_all: bool, parts: impl IntoIterator<Item = Condition>) -> ControlFlow<Condition, Vec<Condition>> {
     let (neutral, decisive) =
         if is_all { (Condition::True, Condition::False) } else { (Condition::False, Condition::True) };
@@ -328,7 +328,7 @@ fn truth(term: &Term, value: bool) -> Option<Condition> {
     }
 }
 
-/// Whether a term is `-other - 1`.
+/// Returns whether `term` equals `-other - 1`, so that `term >= 0` is the negation of `other >= 0`.
 fn is_complement(term: &Term, other: &Term) -> bool {
     let opposite =
         |((left, factor), (right, other)): ((_, i64), (_, i64))| left == right && factor.checked_neg() == Some(other);
@@ -341,14 +341,15 @@ fn is_simple(condition: &Condition) -> bool {
     matches!(condition, Condition::Compare(..) | Condition::Logical(..))
 }
 
-/// Returns whether some sorted parts include a comparison or Boolean variable together with its negation.
+/// Returns whether the sorted `parts` contain both a comparison or Boolean variable and its negation.
 fn has_complements(parts: &[Condition]) -> bool {
     let bits: SmallVec<[u64; 16]> =
         parts.iter().take_while(|part| is_simple(part)).map(Condition::place_bits).collect();
     (0..bits.len()).any(|at| (0..at).any(|other| bits[at] == bits[other] && parts[at].is_negated_by(&parts[other])))
 }
 
-/// Divides a comparison by the common divisor of its coefficients. An equality gets a positive first coefficient.
+/// Divides a comparison by the common divisor of its coefficients. An equality is negated if necessary to make its
+/// first coefficient positive.
 fn normalised(relation: Relation, mut term: Term) -> Condition {
     let is_order = relation == Relation::NotNegative;
     if let Some(divisor @ 2..) = term.divisor() {
@@ -385,8 +386,8 @@ fn bit(place: SymbolicVariable) -> u64 {
     1 << (place.0 % 64)
 }
 
-/// Finds two disjuncts that can be merged, and returns their indices and the merged condition. They differ in one
-/// complementary conjunct, or one subsumes the other.
+/// Finds two disjuncts that can be merged, and returns their indices and the merged condition. Two disjuncts can be
+/// merged if one subsumes the other, or if they have the forms `a and c` and `a and not c`.
 fn mergeable(parts: &[Condition]) -> Option<(usize, usize, Condition)> {
     // Control-flow joins have few predecessors, so longer lists are not worth simplifying.
     if parts.len() > 12 {
@@ -415,7 +416,8 @@ fn mergeable(parts: &[Condition]) -> Option<(usize, usize, Condition)> {
 /// The conjuncts that only one of two conditions has.
 type Parts<'c> = SmallVec<[&'c Condition; 4]>;
 
-/// Returns the conjuncts that are unique to each condition, in order, or `None` if both have several.
+/// Returns the conjuncts that are unique to each condition, in order, or `None` if each condition has more than one
+/// unique conjunct.
 fn differing<'c>(left: &'c Condition, right: &'c Condition) -> Option<(Parts<'c>, Parts<'c>)> {
     let (mut left, mut right) = (left.conjuncts(), right.conjuncts());
     let (mut only_left, mut only_right) = (Parts::new(), Parts::new());
@@ -443,7 +445,7 @@ fn differing<'c>(left: &'c Condition, right: &'c Condition) -> Option<(Parts<'c>
     (only_left.len() <= 1 || only_right.len() <= 1).then_some((only_left, only_right))
 }
 
-/// Merges two disjuncts if one subsumes the other, or if they differ in one complementary conjunct.
+/// Merges two disjuncts if one subsumes the other, or if they have the forms `a and c` and `a and not c`.
 fn complementary(left: &Condition, right: &Condition) -> Option<Condition> {
     let (only_left, only_right) = differing(left, right)?;
     if only_left.is_empty() {

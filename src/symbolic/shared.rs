@@ -34,7 +34,7 @@ impl<T: Hash, N: Clone> Shared<T, N> {
         self.0.size as usize
     }
 
-    /// Returns a mask with the bit of each variable that occurs.
+    /// Returns a 64-bit mask in which the bit of each symbolic variable of the condition is set.
     pub(super) fn place_bits(&self) -> u64 {
         self.0.places
     }

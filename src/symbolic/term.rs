@@ -187,7 +187,7 @@ fn extreme(operation: Operation, operands: Vec<Term>) -> Option<Term> {
     if kept.len() > 1 { Some(applied(operation, kept)) } else { kept.pop() }
 }
 
-/// Returns the operands of a term if it applies the given operation.
+/// Returns the operands of a term if the term is an application of `operation`, and otherwise the term itself.
 fn operands_within(operation: Operation, term: &Term) -> &[Term] {
     if let Some((Atom::Applied(of), 1)) = term.single_term()
         && of.operation == operation

@@ -15,9 +15,11 @@ use crate::diagnostics::Finding;
 use crate::diagnostics::counts::counted;
 use crate::syntax::ConstructId;
 
-/// If this many calls in a file pass an unexpected axis to the same dummy argument, the deviation counts as intended.
+/// If at least this many calls in a file pass a value of an unexpected axis to the same dummy argument, the deviation
+/// counts as intended.
 const MIN_CONVENTION: usize = 3;
-/// The number of agreeing axis bindings in a call that are enough evidence against one disagreeing binding.
+/// The number of arguments or dimensions in a call that must agree on an axis to outweigh a single argument that
+/// disagrees.
 const MIN_MAJORITY: usize = 3;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
@@ -27,7 +29,7 @@ enum CalleeAxis {
     Size(usize),
 }
 
-/// An axis of the callee, and the axis that one argument supplies for it.
+/// A binding in a call: an axis of the callee, and the caller's axis that one actual argument supplies for it.
 struct AxisBinding<'c> {
     argument: &'c ArgumentSite,
     dummy: &'c DummyEvidence,
@@ -39,14 +41,14 @@ struct AxisBinding<'c> {
     actual_variables: &'c [usize],
 }
 
-/// A binding that contradicts the rest of its call.
+/// An argument whose axis contradicts the other arguments of the same call, or the axis that the callee requires.
 struct BindingConflict<'b, 'c> {
     binding: &'b AxisBinding<'c>,
     /// Another argument that binds the same axis of the callee to the expected axis. `None` if the callee itself fixes
     /// the axis.
     witness: Option<&'b AxisBinding<'c>>,
     expected: &'c [usize],
-    /// The number of bindings with the expected axis.
+    /// The number of the call's arguments and dimensions that supply the expected axis.
     agreeing: usize,
     contrast: Contrast,
 }

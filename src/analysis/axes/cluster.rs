@@ -1,17 +1,21 @@
 //! Groups the nodes of a graph into axes. Each edge carries evidence for and against its two nodes sharing an axis.
 //!
-//! Unification would put everything on one axis at the first bug or shared helper. Here the heaviest links are followed
-//! first, and two groups are merged only if all the evidence between them is in favour.
+//! Unification would put everything on one axis at the first bug or shared helper. Here the edges with the most
+//! evidence for a shared axis (the heaviest *links*) are followed first, and two groups are merged only if all the
+//! evidence between them is in favour.
 
 use std::cmp::Reverse;
 
 use rustc_hash::FxHashMap;
 
-/// Two groups are merged if their links weigh more than this multiple of their opposition.
+/// Two groups are merged if the evidence that they share an axis weighs more than this multiple of the evidence against
+/// it.
 const LINKS_PER_OPPOSITION: u32 = 2;
-/// Two groups stay separate if the links inside each weigh more than this multiple of the links between them.
+/// Two groups stay separate if the links inside each group weigh more than this multiple of the links between the
+/// groups. A link is evidence for a shared axis.
 const MAX_MASS_PER_LINK: u32 = 20;
-/// The number of passes over the links. A link that was too weak may suffice after its ends have joined other nodes.
+/// The number of passes that try to merge groups. Evidence that was too weak in one pass may suffice in the next, after
+/// its two nodes have joined larger groups.
 const PASSES: usize = 3;
 
 /// The total weights of the evidence for and against two nodes or groups sharing an axis.
@@ -39,7 +43,7 @@ pub struct NodeGroups {
     parents: Vec<usize>,
     /// For each group, the evidence between it and each other group.
     neighbours: Vec<FxHashMap<usize, Balance>>,
-    /// For each group, the weight of the links inside it.
+    /// For each group, the total weight of the evidence that its nodes share an axis.
     masses: Vec<u32>,
     /// For each group, the axis that the configuration states for it.
     stated: Vec<Option<usize>>,
@@ -94,7 +98,7 @@ impl NodeGroups {
         balance.opposition > balance.links
     }
 
-    /// Returns the weight of the links inside a group.
+    /// Returns the total weight of the evidence that the nodes of a group share an axis.
     pub fn mass(&self, group: usize) -> u32 {
         self.masses[group]
     }

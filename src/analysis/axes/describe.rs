@@ -15,7 +15,7 @@ use crate::workspace::FileView;
 /// An array in a reference or a declaration, with the axes of its dimensions.
 #[derive(Clone, Debug)]
 pub struct ArrayAxes {
-    /// The reference, or the bounds in a declaration.
+    /// The location of the array reference, or of the bounds in the declaration.
     pub location: Location,
     /// The name of the array in lower case.
     pub array: String,
@@ -76,7 +76,7 @@ pub fn dump(view: &FileView<'_>, model: &ProgramAxes) -> String {
     text
 }
 
-/// Lists the spellings on an axis with the weights of their links, the heaviest first.
+/// Lists the variable names on an axis, each with the weight of its evidence, the heaviest first.
 fn members(model: &ProgramAxes, axis: usize) -> String {
     let mut weights: FxHashMap<String, u32> = FxHashMap::default();
     for (variable, member) in model.variables.iter().zip(&model.members) {

@@ -2,7 +2,7 @@
 
 use super::evidence::{DimensionEvidence, DimensionUse};
 
-/// The number of agreeing subscripts that determine an axis without a declaration.
+/// The number of subscripts that must agree to determine the axis of a dimension whose bounds have no axis.
 const MIN_VOTES: u32 = 3;
 /// The number of agreeing subscripts that override the axis of the declared bounds, if no subscript agrees with the
 /// bounds.
@@ -24,15 +24,16 @@ pub enum AxisBasis {
 pub struct DimensionAxis {
     pub axis: usize,
     pub basis: AxisBasis,
-    /// The variables of the bounds or of the most frequent subscript.
+    /// The variables that indicate the axis: the variables in the bounds, or in the most frequent subscript.
     pub witnesses: Vec<usize>,
-    /// The number of loops and statements that use variables to index the dimension, whether or not these have an axis.
+    /// The number of loops and statements that use variables to index the dimension, whether or not the variables have
+    /// an axis.
     pub subscripts: u32,
     /// The number of loops and statements whose subscripts are on the axis.
     pub agreeing: u32,
     /// The number of loops and statements whose subscripts are on another axis.
     pub deviating: u32,
-    /// The number of procedures that contain the deviating loops and statements.
+    /// The number of procedures in which a subscript of this dimension is on another axis.
     pub deviating_procedures: usize,
 }
 
@@ -71,7 +72,7 @@ pub fn dimension_axes(
 }
 
 /// Returns the axis of a dimension, if the evidence is consistent enough. A single subscript overrides the bounds if
-/// they are suspect, that is, if they mix axes or repeat the axis of another dimension.
+/// the bounds are suspect, that is, if they mix axes or repeat the axis of another dimension.
 fn dimension_axis(
     evidence: &DimensionEvidence,
     declared: Option<(usize, &DimensionUse)>,

@@ -8,21 +8,25 @@ use super::sites::{AxisVariable, DummySite, FileSites, IndexOrigin, IndexSite, N
 use crate::syntax::{Tree, UnitId};
 use crate::workspace::FileView;
 
-/// The weight of an assignment as a link. A range, a subscript and an argument have the weight 1.
+/// The weight of an assignment as evidence that two variables share an axis. A range, a subscript and an argument each
+/// have the weight 1.
 const ASSIGNMENT_WEIGHT: u32 = 2;
-/// The weight of a [`TieKind::Mapped`].
+/// The weight of a table lookup or a flattened index ([`TieKind::Mapped`]) as evidence for different axes.
 const LOOKUP_WEIGHT: u32 = 3;
-/// The largest weight of a link in one procedure, so that one slip with many consequences remains weak evidence.
+/// The largest weight that one procedure can contribute to the evidence that two variables share an axis. One mistake
+/// with many consequences thus remains weak evidence.
 const MAX_LINK_WEIGHT: u32 = 3;
-/// The largest weight of an opposition in one procedure.
+/// The largest weight that one procedure can contribute to the evidence that two variables are on different axes.
 const MAX_OPPOSITION_WEIGHT: u32 = 6;
 
 /// The ways in which two variables are related.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub enum TieKind {
-    /// Both variables are bounds of the same range, or one indexes a dimension that the other bounds.
+    /// Both variables are bounds of the same range, or one variable is a subscript of a dimension and the other is a
+    /// bound of that dimension.
     Shared,
-    /// One indexes a dimension that the other bounds, in an array that several files can refer to.
+    /// One variable is a subscript of a dimension and the other is a bound of that dimension, in an array that several
+    /// files can refer to.
     SharedArray,
     /// The left variable is assigned a value that contains the right one.
     Assigned,
@@ -30,12 +34,13 @@ pub enum TieKind {
     Passed,
     /// The variables occur in different dimensions of one array.
     Opposed,
-    /// The left variable is computed from the right one by a lookup table or by flattening.
+    /// The left variable is computed from the right variable by a table lookup, as in `p = owner(t)`, or by flattening,
+    /// as in `c = i + (j-1)*nx`.
     Mapped,
 }
 
 impl TieKind {
-    /// Tests whether a tie of this kind suggests different axes.
+    /// Tests whether this kind of relation suggests that the two variables are on different axes.
     pub fn is_opposition(self) -> bool {
         matches!(self, TieKind::Opposed | TieKind::Mapped)
     }
@@ -50,7 +55,7 @@ pub struct Tie {
     pub right: usize,
 }
 
-/// Ties with their weights, in the order of their first occurrence.
+/// The relations (ties) between variables with their weights as evidence, in the order of their first occurrence.
 #[derive(Debug, Default)]
 pub struct TieWeights {
     pub all: Vec<(Tie, u32)>,
@@ -77,7 +82,7 @@ impl TieWeights {
         *total = limit.min(*total + weight);
     }
 
-    /// Links each variable of one set with each variable of another.
+    /// Records a tie of the given kind between each variable in `left` and each variable in `right`.
     fn link(&mut self, kind: TieKind, procedure: usize, left: &[usize], right: &[usize], weight: u32) {
         for &one in left {
             // Two variables that are in both sets are linked once.
@@ -86,7 +91,8 @@ impl TieWeights {
         }
     }
 
-    /// Links the subscripts in each dimension of an array with its bounds, or else with its most frequent subscript.
+    /// Records ties between the subscripts in each dimension of an array and the bounds of that dimension. If the
+    /// bounds have no variables, the most frequent subscript takes their place.
     pub fn link_dimensions(&mut self, kind: TieKind, dimensions: &[DimensionEvidence]) {
         for dimension in dimensions {
             let declared = dimension.declared.iter().find(|bounds| !bounds.variables.is_empty());
@@ -116,7 +122,8 @@ pub struct DimensionUse {
 /// The evidence about one dimension of an array.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct DimensionEvidence {
-    /// The bounds in declarations and allocations. Literal or opaque bounds have no variables.
+    /// The bounds in declarations and allocations. Bounds that are literals or too complex to analyse have no
+    /// variables.
     pub declared: Vec<DimensionUse>,
     /// The subscripts and sections that have variables.
     pub used: Vec<DimensionUse>,
@@ -127,7 +134,8 @@ pub struct DimensionEvidence {
 pub struct DummyEvidence {
     pub name: String,
     pub is_array: bool,
-    /// For an integer, the variable itself. For an explicit-shape array, the variables in the bounds of each dimension.
+    /// For an integer dummy argument, the variable itself. For an explicit-shape array, the variables in the bounds of
+    /// each dimension.
     pub variables: Vec<Vec<usize>>,
 }
 
@@ -147,7 +155,8 @@ pub struct CallEvidence {
     pub arguments: Vec<(usize, Option<String>, Vec<usize>)>,
 }
 
-/// The evidence of one file. Variables and procedures are indices into its own tables.
+/// The evidence about axes that one file provides. Variables and procedures are represented by indices into the file's
+/// tables.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct FileAxes {
     pub(super) variables: Vec<AxisVariable>,
@@ -155,10 +164,11 @@ pub struct FileAxes {
     pub(super) ties: Vec<(Tie, u32)>,
     /// The assigned variables. For an assignment `n = m + constant`, the second field is `m`.
     pub(super) definitions: Vec<(usize, Option<usize>)>,
-    /// The arrays that other files can refer to, by key.
+    /// The arrays that other files can refer to, each with its program-wide key and the evidence about its dimensions.
     pub(super) arrays: Vec<(String, Vec<DimensionEvidence>)>,
     pub(super) calls: Vec<CallEvidence>,
-    /// The pairs of a procedure and a variable that bounds or indexes two dimensions of one array in that procedure.
+    /// Each pair holds a procedure and a variable that the procedure uses as a bound or subscript in two dimensions of
+    /// one array, as in `a(n,n)`.
     pub(super) squares: Vec<(usize, usize)>,
 }
 
@@ -203,7 +213,7 @@ fn squares(sites: &FileSites) -> Vec<(usize, usize)> {
     squares
 }
 
-/// Returns the evidence about the dimensions of each array of a file. A loop counts once in a dimension.
+/// Returns the evidence about the dimensions of each array of a file. Each loop is counted at most once per dimension.
 pub fn dimension_evidence(sites: &FileSites) -> Vec<Vec<DimensionEvidence>> {
     let mut arrays: Vec<_> = sites.arrays.iter().map(|array| vec![DimensionEvidence::default(); array.rank]).collect();
     let (mut counted, mut positions) = (FxHashSet::default(), FxHashMap::default());
@@ -234,7 +244,7 @@ pub fn dimension_evidence(sites: &FileSites) -> Vec<Vec<DimensionEvidence>> {
     arrays
 }
 
-/// Returns all ties except those between the subscripts and the bounds of arrays.
+/// Returns all relations between variables, except the relations between an array's subscripts and its bounds.
 fn direct_ties(tree: &Tree, sites: &FileSites, arrays: &[Vec<DimensionEvidence>]) -> TieWeights {
     // There are far fewer pairs of sets than references, so the sets are counted first.
     let mut of_sets = TieWeights::default();

@@ -1,4 +1,4 @@
-//! The sites of one file together with their axes.
+//! The ranges, subscripts and calls of one file, together with their inferred axes.
 
 use rustc_hash::FxHashMap;
 
@@ -18,13 +18,13 @@ pub struct AxisFile<'a> {
     pub tree: &'a Tree,
     pub model: &'a ProgramAxes,
     pub sites: FileSites,
-    /// For each variable of the file, its index in the model.
+    /// For each variable of the file, its index in the whole-program `ProgramAxes`.
     pub variables: Vec<Option<usize>>,
-    /// The variable sets of the file, with each variable replaced by its index in the model.
+    /// The variable sets of the file, with each variable replaced by its index in the whole-program `ProgramAxes`.
     pub sets: Vec<Vec<usize>>,
     /// For each array, the axes of its dimensions.
     dimensions: Vec<Vec<Option<DimensionAxis>>>,
-    /// For each array, the first tuple that declares or allocates it.
+    /// For each array, the index of the first `TupleSite` that declares or allocates it.
     declarations: FxHashMap<usize, usize>,
     /// For each unit and axis, the other axes whose sizes the unit compares with the size of that axis, as in
     /// `nx == ny`.
@@ -32,7 +32,7 @@ pub struct AxisFile<'a> {
 }
 
 impl<'a> AxisFile<'a> {
-    /// Reads a file and looks up its variables and arrays in the model.
+    /// Reads a file and looks up its variables and arrays in `model`, the axes of the whole program.
     pub fn new(view: &'a FileView<'_>, model: &'a ProgramAxes) -> Self {
         let sites = read_sites(view);
         let variables: Vec<_> = sites.variables.iter().map(|variable| model.variable(&variable.key)).collect();
@@ -94,12 +94,13 @@ impl<'a> AxisFile<'a> {
         Some(self.sites.tuples[*self.declarations.get(&array)?].indices[dimension])
     }
 
-    /// Returns the name of the array of a tuple.
+    /// Returns the name of the array in a reference or declaration.
     pub fn array_name(&self, tuple: &TupleSite) -> String {
         written(&self.sites.arrays[tuple.array].key)
     }
 
-    /// Returns a phrase such as `the axis of 'nx'`. It names one of the variables if the axis has no stated name.
+    /// Returns a phrase such as `the axis of 'nx'`. The phrase names one of `variables` unless the configuration gives
+    /// the axis a name.
     pub fn axis_phrase(&self, variables: &[usize]) -> String {
         let members = variables.iter().filter_map(|&variable| Some((variable, self.model.members[variable]?)));
         match members.max_by_key(|(_, member)| member.weight) {
@@ -131,7 +132,7 @@ impl<'a> AxisFile<'a> {
         finding
     }
 
-    /// Adds the evidence that two sets of variables are on different axes.
+    /// Adds a remark to a finding that explains why two sets of variables are taken to be on different axes.
     pub fn explain_contrast(&self, finding: &mut Finding, one: &[usize], other: &[usize]) {
         let Some((one, other)) = self.model.axis_of(one).zip(self.model.axis_of(other)) else { return };
         if self.model.axes[one].is_stated && self.model.axes[other].is_stated {

@@ -22,7 +22,7 @@ pub struct DataIdentity {
 }
 
 impl DataIdentity {
-    /// Returns the key of the entity.
+    /// Returns the string that identifies the entity in every file of the project.
     pub fn key(&self) -> String {
         format!("{}::{}", self.owner, self.name)
     }
@@ -49,7 +49,8 @@ impl<'t> Identities<'t> {
         Identities { tree, resolved, all: Vec::new(), of_symbols, of_components }
     }
 
-    /// Returns the entity of each part of a designator, or nothing if its first name has no symbol.
+    /// Returns the entity index of each part of a designator, such as `a` and `b` in `a%b`. The list is empty if the
+    /// first name has no symbol.
     pub fn of_parts(&mut self, statement: StatementId, parts: &[Part]) -> SmallVec<[usize; 4]> {
         let mut entities = SmallVec::new();
         let symbol = parts.first().and_then(|first| self.resolved.symbol_at(statement, first.name.name));
@@ -64,7 +65,8 @@ impl<'t> Identities<'t> {
         entities
     }
 
-    /// Returns the entity of a symbol. An associate name of a whole variable or component is that entity.
+    /// Returns the entity index of a symbol. An associate name for a whole variable or component gets the index of that
+    /// variable or component.
     pub fn of_symbol(&mut self, symbol: SymbolId) -> usize {
         let symbol = canonical(self.resolved, symbol);
         if let Some(&known) = self.of_symbols.get(&symbol) {
@@ -86,7 +88,7 @@ impl<'t> Identities<'t> {
         self.of_parts(statement, &reference.parts).last().copied()
     }
 
-    /// Returns the entity of a component of a type, which may be unknown.
+    /// Returns the entity index of the component `name` of a derived type. `type_` is `None` if the type is unknown.
     pub fn of_component(&mut self, type_: Option<TypeId>, name: Name) -> usize {
         *self.of_components.entry((type_, name)).or_insert_with(|| {
             let name = self.tree.names.text(name);

@@ -19,13 +19,14 @@ use crate::syntax::{
     StatementId, Tree, UnaryOperator, UnitId,
 };
 
-/// The largest constant offset of an index. A larger one selects another part of a packed array, as in `record(9+k)`.
+/// The largest constant offset of an index. A larger offset selects another part of a packed array, as in
+/// `record(9+k)`.
 const MAX_OFFSET: u64 = 6;
-/// The maximum number of variables in an index or a range. Every pair of variables gets a tie, so an expression with
-/// more variables is treated as opaque.
+/// The maximum number of variables in an index or a range. A relation is recorded for every pair of variables, so an
+/// expression with more variables is ignored.
 const MAX_VARIABLES: usize = 16;
 
-/// The terms of an expression.
+/// The variables and constants that are added or subtracted in a subscript or bound.
 #[derive(Default)]
 struct IndexTerms {
     variables: SmallVec<[BoundTerm; 2]>,
@@ -72,7 +73,7 @@ impl<'t> IndexReader<'t> {
         }
     }
 
-    /// Returns the array of an entity.
+    /// Returns the index of an entity in the file's table of arrays, adding it if necessary.
     pub fn array(&mut self, entity: usize, rank: usize) -> usize {
         *self.arrays.entry(entity).or_insert_with(|| {
             let identity = &self.identities.all[entity];
@@ -90,7 +91,8 @@ impl<'t> IndexReader<'t> {
         Some(self.array(entity, rank as usize)).filter(|&array| self.sites.arrays[array].rank == rank as usize)
     }
 
-    /// Returns the variable of an integer entity. The suffix selects elements of an array or an inquiry about it.
+    /// Returns the index of an integer entity in the file's table of variables, adding it if necessary. `suffix`
+    /// distinguishes an array's elements, such as `(1)`, and inquiries about the array.
     pub fn variable(&mut self, entity: usize, suffix: String) -> usize {
         *self.variables.entry((entity, suffix)).or_insert_with_key(|(_, suffix)| {
             let identity = &self.identities.all[entity];
@@ -215,7 +217,7 @@ impl<'t> IndexReader<'t> {
         IndexSite { span, set, origin: IndexOrigin::Range(self.sites.ranges.len() - 1) }
     }
 
-    /// Records an array with its indices.
+    /// Records an occurrence of an array with its subscripts or bounds.
     pub fn add_tuple(&mut self, array: usize, role: TupleRole, span: Span, indices: SmallVec<[IndexSite; 3]>) {
         for index in indices.iter().filter(|_| role == TupleRole::Declaration) {
             self.sites.sets[index.set].iter().for_each(|&variable| self.sites.variables[variable].is_extent = true);
@@ -238,7 +240,8 @@ impl<'t> IndexReader<'t> {
         Some(terms)
     }
 
-    /// Adds the terms of an expression. Returns `None` if the expression is opaque.
+    /// Adds the summands of an expression to `terms`. Returns `None` if the expression is too complex, such as a
+    /// product or a function reference.
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other expression is not a sum")]
     fn add_terms(&mut self, expression: &Expression, is_negated: bool, terms: &mut IndexTerms) -> Option<()> {
         match &expression.kind {
@@ -332,7 +335,7 @@ impl<'t> IndexReader<'t> {
     }
 }
 
-/// Returns an index without variables.
+/// Returns an index without variables, for an expression that is too complex to analyse.
 pub fn opaque(span: Span) -> IndexSite {
     IndexSite { span, set: NO_VARIABLES, origin: IndexOrigin::Other }
 }

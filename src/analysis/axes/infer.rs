@@ -1,8 +1,8 @@
 //! Assigns the variables of a program to axes.
 //!
-//! Programs name their bounds consistently, so the first round treats all variables of one spelling as one node. A
-//! spelling that turns out to serve several axes, such as `n`, is split into its variables for the second round. That
-//! round also ignores the arguments of *polymorphic* dummies, which receive values of several axes.
+//! Programs name their bounds consistently, so the first round treats all variables with the same name (*spelling*) as
+//! one node. A spelling that turns out to serve several axes, such as `n`, is split into its variables for the second
+//! round. That round also ignores the arguments of *polymorphic* dummies, which receive values of several axes.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -12,17 +12,18 @@ use super::merge::ProgramEvidence;
 use super::sites::spelling;
 use crate::source::is_name_byte;
 
-/// The variables of one spelling become separate nodes if more than this percentage of their evidence contradicts their
-/// common axis.
+/// Variables with the same name are assigned to axes separately if more than this percentage of their evidence
+/// contradicts a common axis.
 const MAX_DISSENT_OF_SPELLING: u64 = 15;
-/// A node has no axis if more than this percentage of its evidence contradicts its group.
+/// A node (a variable, or all variables of one name) gets no axis if more than this percentage of its evidence
+/// contradicts the group that it was put in.
 const MAX_DISSENT: u64 = 33;
 
 /// The axes that the configuration states: the name of each, and its variables as they are written in the source.
 pub type StatedAxes = Vec<(String, Vec<String>)>;
 
-/// Returns the spelling that a name in the configuration stands for: `isc` for `G%isc`, and `n(1)` for `n( 1 )`.
-/// Returns `None` unless the last part is a name, perhaps with literal subscripts.
+/// Normalises a variable name from the configuration: `isc` for `G%isc`, and `n(1)` for `n( 1 )`. Returns `None` unless
+/// the last part is a name, perhaps with literal subscripts.
 pub fn stated_spelling(written: &str) -> Option<String> {
     let last = written.rsplit('%').next()?.trim().to_ascii_lowercase();
     let (name, list) = last.split_once('(').map_or((&last[..], None), |(name, list)| (name.trim_end(), Some(list)));
@@ -33,14 +34,14 @@ pub fn stated_spelling(written: &str) -> Option<String> {
 
 /// The grouping of the variables after one round of inference.
 pub struct AxisPartition {
-    /// The node of each variable.
+    /// For each variable, its node in the clustering graph. Variables with the same name may share a node.
     pub nodes: Vec<usize>,
-    /// The stated axis of each node.
+    /// For each node, the axis that the configuration states for it.
     pub stated: Vec<Option<usize>>,
     pub groups: NodeGroups,
-    /// The ties that were used, with their evidence.
+    /// The relations between variables that this round used, each with its evidence for and against a shared axis.
     pub ties: Vec<(Tie, Balance)>,
-    /// For each node, the weight of its links inside its group.
+    /// For each node, the weight of the evidence that it shares an axis with the nodes of its group.
     pub weights: Vec<u32>,
     /// For each node, the percentage of its evidence that contradicts its group.
     dissent: Vec<u64>,
@@ -104,7 +105,8 @@ impl AxisPartition {
         partition
     }
 
-    /// Compares the evidence for and against the group of each node.
+    /// Computes, for each node, the weight of the evidence for its group and the percentage of evidence against that
+    /// group.
     fn weigh(&mut self, edges: &[BalancedEdge], is_width: &[bool]) {
         let mut towards: FxHashMap<(usize, usize), Balance> = FxHashMap::default();
         for &(left, right, balance) in edges {
@@ -132,7 +134,8 @@ impl AxisPartition {
         self.dissent = votes.into_iter().zip(is_width).map(share).collect();
     }
 
-    /// Returns the variables that receive values from groups on different axes, through ties of the given kind.
+    /// Returns the variables that receive values of several different axes through relations of the given kind, such as
+    /// argument passing.
     fn with_several_axes(&self, kind: TieKind) -> FxHashSet<usize> {
         let (mut sources, mut several) = (FxHashMap::<usize, Vec<usize>>::default(), FxHashSet::default());
         for (tie, _) in self.ties.iter().filter(|(tie, _)| tie.kind == kind) {
@@ -150,7 +153,8 @@ impl AxisPartition {
     }
 }
 
-/// Returns the evidence of a tie. Sizes that are equal by definition are on one axis, even in different dimensions.
+/// Returns the weight that a relation between two variables adds for or against a shared axis. Sizes that are equal by
+/// definition share an axis, even if they occur in different dimensions.
 fn evidence_of(program: &ProgramEvidence, tie: Tie, weight: u32) -> Balance {
     let is_equal = tie.left != tie.right && program.origins[tie.left] == program.origins[tie.right];
     if tie.kind.is_opposition() && !is_equal {
@@ -160,7 +164,8 @@ fn evidence_of(program: &ProgramEvidence, tie: Tie, weight: u32) -> Balance {
     }
 }
 
-/// Sums the ties for each pair of nodes, in the order of their first tie.
+/// Builds the edges of the graph by summing the evidence for each pair of nodes. The edges are in order of first
+/// occurrence.
 fn edges_between(nodes: &[usize], ties: &[(Tie, Balance)]) -> Vec<BalancedEdge> {
     let (mut edges, mut positions) = (Vec::new(), FxHashMap::default());
     for &(tie, balance) in ties {

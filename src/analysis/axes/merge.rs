@@ -7,7 +7,7 @@ use rustc_hash::FxHashMap;
 use super::evidence::{DimensionEvidence, DimensionUse, DummyEvidence, FileAxes, Tie, TieKind, TieWeights};
 use super::sites::AxisVariable;
 
-/// The longest chain of definitions such as `n2 = n1 + 1` that is followed.
+/// The maximum length of a chain of definitions, such as `n2 = n1 + 1`, that is traced back to its first variable.
 const MAX_COPIES: usize = 8;
 
 /// The evidence of the whole program.
@@ -21,9 +21,10 @@ pub struct ProgramEvidence {
     pub arrays: Vec<(String, Vec<DimensionEvidence>)>,
     /// The dummy arguments of each procedure; `None` if procedures with the same key have different dummy arguments.
     pub signatures: FxHashMap<String, Option<Vec<DummyEvidence>>>,
-    /// For each variable, the variable from which it is defined by adding a constant, or else the variable itself.
+    /// For each variable `n`, the variable `m` if `n` is defined as `m + constant`, or else `n` itself.
     pub origins: Vec<usize>,
-    /// The pairs of a procedure and a variable that bounds or indexes two dimensions of one array in that procedure.
+    /// Each pair holds a procedure and a variable that the procedure uses as a bound or subscript in two dimensions of
+    /// one array, as in `a(n,n)`.
     pub squares: Vec<(usize, usize)>,
 }
 
@@ -38,8 +39,8 @@ impl FileNumbering {
         variables.iter().map(|&variable| self.variables[variable]).collect()
     }
 
-    /// Adds the dimension uses of one file. A use that another preprocessor configuration of the file has already added
-    /// is not counted again.
+    /// Adds one file's bounds or subscripts for an array dimension to `known`. A use is not counted again if another
+    /// preprocessor configuration of the file has already added it.
     fn add_uses(&self, known: &mut Vec<DimensionUse>, uses: &[DimensionUse], is_repeated: bool) {
         for one in uses {
             let (procedure, variables) = (self.procedures[one.procedure], self.all(&one.variables));

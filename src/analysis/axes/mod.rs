@@ -46,7 +46,8 @@ use file::AxisFile;
 use ranges::RangeChecker;
 use uses::IndexUses;
 
-/// Returns the findings of rules X001 to X003 in a file. Levels and `allow` comments are applied afterwards.
+/// Returns the findings of rules X001 to X003 in a file. The configured severity levels and `allow` comments are
+/// applied later.
 pub fn findings(view: &FileView<'_>, model: &ProgramAxes) -> Vec<Finding> {
     let file = AxisFile::new(view, model);
     let uses = IndexUses::new(&file);

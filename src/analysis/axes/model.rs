@@ -16,15 +16,17 @@ const MIN_OPPOSITION: u32 = 3;
 /// The weight of opposing evidence that justifies a finding on its own. Below this weight, the surrounding code must
 /// confirm the finding.
 const AMPLE_OPPOSITION: u32 = 18;
-/// The weight of opposing evidence that a warning needs for the first, second, third and each later procedure that
-/// mixes two axes. A few such procedures indicate bugs; many indicate that the axes overlap.
+/// The weight of evidence for two axes being different that a warning needs, for the first, second, third and each
+/// later procedure that uses one axis in place of the other. A few such procedures indicate bugs; many indicate that
+/// the axes overlap.
 const OPPOSITION_PER_MIXTURE: [u32; 4] = [0, 15, 15, 60];
-/// The weight of opposing evidence that a note needs for each procedure, after the first, that mixes two axes.
+/// The weight of evidence for two axes being different that a note needs, for each procedure after the first that uses
+/// one axis in place of the other.
 const OPPOSITION_PER_MIXTURE_FOR_NOTE: u32 = 12;
 /// Using an axis in two dimensions of an array counts as unusual if at most one in this many procedures does so.
 const PROCEDURES_PER_SQUARE: usize = 30;
-/// A named constant up to this value is taken to count vector components or corners. Such constants are interchangeable
-/// if their values are equal.
+/// A named constant up to this value is assumed to be a count of vector components or cell corners. Such constants are
+/// interchangeable if their values are equal.
 const MAX_SMALL_CONSTANT: i64 = 12;
 
 /// How certain it is that two indices are on different axes.
@@ -38,10 +40,10 @@ pub enum Contrast {
     Clear,
 }
 
-/// The evidence between two axes.
+/// The evidence for and against two axes being different.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct AxisPair {
-    /// The weight of the evidence that the axes differ: the sum of the heaviest opposition in each procedure.
+    /// The weight of the evidence that the axes differ: each procedure contributes its strongest piece of evidence.
     pub opposition: u32,
     /// The number of procedures that use the two axes in different dimensions of an array.
     pub separating: usize,
@@ -54,13 +56,13 @@ type Mixtures = FxHashSet<((usize, usize), usize)>;
 
 #[derive(Debug, Default)]
 pub struct InferredAxis {
-    /// The name from the configuration, or else the variable name with the most evidence.
+    /// The axis's name from the configuration, or else the name of its variable with the most evidence.
     pub name: String,
     pub is_stated: bool,
     /// Whether some array is declared or allocated along the axis. Otherwise the axis is only a group of related
     /// indices.
     has_extent: bool,
-    /// The total link weight of the most strongly linked node of the axis.
+    /// The weight of the evidence for the axis's best-supported node (a variable, or all variables of one name).
     top_weight: u32,
     /// The largest number of procedures that use this axis and one particular other axis in different dimensions of an
     /// array.
@@ -73,7 +75,7 @@ pub struct InferredAxis {
 #[derive(Clone, Copy, Debug)]
 pub struct AxisMember {
     pub axis: usize,
-    /// The total weight of the links between the variable's node and the nodes of its axis.
+    /// The total weight of the evidence that the variable's node belongs to its axis.
     pub weight: u32,
     /// Whether the variable is non-local, or is linked directly to a non-local variable. Its axis then holds for every
     /// caller.
@@ -93,19 +95,21 @@ pub struct ProgramAxes {
     indices: FxHashMap<String, usize>,
     /// For each variable, the variable that it copies. A variable that is not a copy maps to itself.
     origins: Vec<usize>,
-    /// The evidence between a variable and an axis, without the variable's links to itself.
+    /// For each variable and axis, the evidence for and against the variable being on that axis. Links from the
+    /// variable to itself are excluded.
     of_variables: FxHashMap<(usize, usize), Balance>,
     /// The pairs of a variable and an axis that occur in different dimensions of one array.
     neighbours: FxHashSet<(usize, usize)>,
     /// The pairs of a variable and the axis of a value that is assigned to the variable.
     sources: FxHashSet<(usize, usize)>,
-    /// The evidence between a node and an axis.
+    /// For each node and axis, the evidence for and against the node being on that axis.
     of_nodes: FxHashMap<(usize, usize), Balance>,
     arrays: FxHashMap<(String, usize), Vec<Option<DimensionAxis>>>,
     signatures: FxHashMap<String, Option<Vec<DummyEvidence>>>,
 }
 
-/// Infers the axes of a program from the evidence of its files. A path may occur once for each configuration.
+/// Infers the axes of a program from the evidence of its files. A file's path may occur once for each preprocessor
+/// configuration.
 pub fn solve(files: &[(&Path, &FileAxes)], stated: &StatedAxes) -> ProgramAxes {
     let _phase = tracing::info_span!("axes", files = files.len()).entered();
     let program = ProgramEvidence::new(files);
@@ -156,7 +160,8 @@ impl ProgramAxes {
         }
     }
 
-    /// Adds up the ties for each axis. Returns the pairs of axes that procedures mix, ignoring arrays that files share.
+    /// Adds up the evidence for each axis. Returns the pairs of axes that some procedure uses in place of each other,
+    /// ignoring arrays that several files can refer to.
     fn add_ties(&mut self, partition: &AxisPartition) -> Mixtures {
         let (mut heaviest, mut mixtures) = (FxHashMap::default(), FxHashSet::default());
         for &(tie, balance) in partition.ties.iter().filter(|(tie, _)| tie.left != tie.right) {
@@ -225,7 +230,8 @@ impl ProgramAxes {
         variables.iter().any(|&variable| self.neighbours.contains(&(variable, axis)))
     }
 
-    /// Tests whether one of the given variables bounds an array, or belongs to a stated axis.
+    /// Tests whether one of the given variables is a bound of an array, or belongs to an axis that the configuration
+    /// states.
     pub(super) fn has_extent(&self, variables: &[usize]) -> bool {
         variables.iter().any(|&it| self.members[it].is_some_and(|own| own.is_stated || self.variables[it].is_extent))
     }
@@ -266,7 +272,8 @@ impl ProgramAxes {
         }
     }
 
-    /// Returns how certain it is that two sets of variables are on different axes, or `None` if they may not be.
+    /// Returns how certain it is that two sets of variables are on different axes, or `None` if they may be on the same
+    /// axis.
     pub(super) fn contrast(&self, one: &[usize], other: &[usize]) -> Option<Contrast> {
         let (own_axis, other_axis) = (self.axis_of(one)?, self.axis_of(other)?);
         let of_axes = self.contrast_of_axes(own_axis, other_axis)?;
@@ -284,7 +291,7 @@ impl ProgramAxes {
     }
 
     /// Returns how certain it is that a variable is not on an axis. A variable can join a large axis through one weak
-    /// link or through its spelling alone, so it needs evidence of its own.
+    /// piece of evidence or through its name alone, so it needs evidence of its own.
     fn distance(&self, variable: usize, axis: usize) -> Option<Contrast> {
         let member = self.members[variable]?;
         if member.is_stated {
@@ -310,7 +317,7 @@ impl ProgramAxes {
     }
 }
 
-/// Returns the spelling of a variable for a message.
+/// Returns the name that messages use for the variable with this key.
 pub fn written(key: &str) -> String {
     match spelling(key).strip_suffix(']').and_then(|name| name.split_once('[')) {
         Some((array, dimension)) => format!("size({array},{dimension})"),

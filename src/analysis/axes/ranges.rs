@@ -25,8 +25,8 @@ type RangePattern = (Option<UnitId>, usize, Vec<(usize, Option<usize>)>);
 pub struct RangeChecker<'c, 'f> {
     file: &'f AxisFile<'f>,
     uses: &'c IndexUses<'f>,
-    /// For each range pattern and axis, the only variable of that axis that fills the blank, and a statement where it
-    /// does.
+    /// For each range pattern (a range with one variable left blank) and each axis, the variable of that axis that
+    /// fills the blank, with an example statement. The value is `None` if several variables do.
     fillers: OnceCell<FxHashMap<RangePattern, Option<(BoundTerm, StatementId)>>>,
 }
 
@@ -47,7 +47,7 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
     }
 
     /// Returns the axis of the start and of the end of a range. An entry is `None` unless the variables of that bound
-    /// agree.
+    /// are all on one axis.
     fn end_axes(&self, range: &RangeSite) -> [Option<usize>; 2] {
         let axis_of = |term: &BoundTerm| self.file.axis_of_variable(term.variable);
         range.ends.each_ref().map(|end| common_axis(end.iter().filter_map(axis_of)))
@@ -101,7 +101,7 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
     }
 
     /// Tests whether a range starts at a local variable that is only assigned values without an axis, such as 1 or 2.
-    /// Such a start serves every axis.
+    /// Such a lower bound is valid for every axis.
     fn is_plain_start(&self, range: &RangeSite, term: BoundTerm) -> bool {
         let sites = &self.file.sites;
         let mut assignments = sites.assignments.iter().filter(|site| site.variable == term.variable).peekable();
@@ -195,7 +195,8 @@ fn terms(range: &RangeSite) -> impl Iterator<Item = (usize, BoundTerm)> {
     range.ends.iter().enumerate().flat_map(|(end, terms)| terms.iter().map(move |&term| (end, term)))
 }
 
-/// Marks a subscript that uses the variable of a loop.
+/// Adds a label to a finding at a subscript that uses the loop variable. The label names the axis of the subscript's
+/// dimension.
 fn cite_use(file: &AxisFile<'_>, finding: &mut Finding, one: &IndexUse<'_>) {
     if let IndexOrigin::Counter(_, name) = one.index().origin {
         let phrase = file.axis_phrase(&one.expected.witnesses);

@@ -126,7 +126,7 @@ impl<'t> SiteReader<'t> {
         self.0.sites.assignments.push(AssignmentSite { unit: self.0.unit, variable, value });
     }
 
-    /// Records that a variable numbers the iterations of several loops, as in `column = i + (j-1)*nx`.
+    /// Records that a variable is a flattened index over several loops, as in `column = i + (j-1)*nx`.
     #[expect(clippy::wildcard_enum_match_arm, reason = "a flattened index is plain arithmetic")]
     fn flattening(&mut self, variable: usize, value: &Expression) {
         let (mut pending, mut counters) = (vec![value], Vec::new());

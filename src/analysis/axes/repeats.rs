@@ -13,7 +13,7 @@ use super::sites::{IndexOrigin, IndexSite, TupleRole, TupleSite};
 use crate::diagnostics::Finding;
 use crate::source::Span;
 
-/// The maximum number of references of one statement that are compared.
+/// The maximum number of array references in one statement that are compared with each other.
 const MAX_NEIGHBOURS: usize = 32;
 /// The number of similar arrays that are needed as evidence for the intended shape of an array.
 const MIN_SIBLINGS: usize = 3;
@@ -121,7 +121,7 @@ pub fn repeated_subscripts(file: &AxisFile<'_>) -> Vec<Finding> {
     findings
 }
 
-/// Returns the pairs of dimensions of a tuple, each in ascending order.
+/// Returns all pairs of dimension numbers of an array reference or declaration, the smaller number first.
 fn pairs(tuple: &TupleSite) -> impl Iterator<Item = (usize, usize)> {
     (0..tuple.indices.len()).flat_map(|second| (0..second).map(move |first| (first, second)))
 }

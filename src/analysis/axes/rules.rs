@@ -14,7 +14,7 @@ pub const RETIRED: &[RetiredRule] = &[
 
 const AXIS_RULE: Rule = Rule { level: Level::Warning, commands: &["lint"], ..Rule::DEFAULT };
 
-/// Builds the examples of X001 and X002, which differ in the last loop only.
+/// Builds the examples of X001 and X002, which differ only in their last loop.
 macro_rules! relaxation {
     ($last_bound:literal, $subscripts:literal) => {
         Example::File(concat!(

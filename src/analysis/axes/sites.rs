@@ -43,7 +43,7 @@ pub const NO_VARIABLES: usize = 0;
 #[derive(Debug, Default)]
 pub struct FileSites {
     pub variables: Vec<AxisVariable>,
-    /// Distinct sorted sets of variables.
+    /// The distinct sets of variables that occur in indices and bounds. Each set is sorted.
     pub sets: Vec<Vec<usize>>,
     pub arrays: Vec<ArraySite>,
     pub ranges: Vec<RangeSite>,
@@ -62,7 +62,7 @@ pub struct FileSites {
 /// An array variable or an array component of a type.
 #[derive(Debug)]
 pub struct ArraySite {
-    /// A key like that of an [`AxisVariable`].
+    /// The program-wide identifier of the array, in the same form as the key of an [`AxisVariable`].
     pub key: String,
     pub rank: usize,
     /// Whether other files can refer to the array.
@@ -86,7 +86,8 @@ pub struct RangeSite {
     pub span: Span,
     /// The variables of the first and of the second bound. Loop variables are not listed.
     pub ends: [SmallVec<[BoundTerm; 2]>; 2],
-    /// The set of all variables in the bounds. A loop variable contributes the variables in the bounds of its own loop.
+    /// All variables in the bounds, as a position in `FileSites::sets`. A loop variable contributes the variables in
+    /// the bounds of its own loop.
     pub set: usize,
     /// Whether the bounds may combine axes on purpose: a bound depends on the variable of another loop, MIN or MAX
     /// widens the range, or both bounds start from the same variable, as in `n+1:n+m`.
@@ -118,7 +119,8 @@ pub enum IndexOrigin {
 #[derive(Clone, Copy, Debug)]
 pub struct IndexSite {
     pub span: Span,
-    /// The set of variables in the index. A loop variable stands for the variables in the bounds of its loop.
+    /// The variables in the index, as a position in `FileSites::sets`. A loop variable stands for the variables in the
+    /// bounds of its loop.
     pub set: usize,
     pub origin: IndexOrigin,
 }
@@ -160,12 +162,12 @@ pub struct AssignmentSite {
 pub struct CallWithAxes {
     pub statement: StatementId,
     pub unit: UnitId,
-    /// The key of the procedure.
+    /// The program-wide key that identifies the called procedure.
     pub callee: String,
     pub arguments: Vec<ArgumentSite>,
 }
 
-/// An actual argument that may carry an axis.
+/// An actual argument that may be associated with an axis: an integer or an array.
 #[derive(Debug)]
 pub struct ArgumentSite {
     pub position: usize,

@@ -63,7 +63,7 @@ fn finding(file: &AxisFile<'_>, wrong: &IndexUse<'_>, is_strong: bool) -> Findin
     finding
 }
 
-/// Adds the evidence for the axis of a dimension.
+/// Adds to a finding the evidence for the axis of the wrongly indexed dimension.
 pub fn cite_dimension(file: &AxisFile<'_>, finding: &mut Finding, wrong: &IndexUse<'_>) {
     let (expected, number) = (wrong.expected, wrong.dimension + 1);
     let phrase = file.axis_phrase(&expected.witnesses);
@@ -103,7 +103,8 @@ pub fn exchanged_with(file: &AxisFile<'_>, wrong: &IndexUse<'_>) -> Option<usize
     })
 }
 
-/// Returns the only enclosing loop that is on the axis of a dimension and whose variable the reference does not use.
+/// Returns the enclosing loop whose variable was probably meant as the subscript. It must be the only loop that is on
+/// the dimension's axis and whose variable is missing from the reference.
 pub fn unused_counter<'f>(file: &'f AxisFile<'_>, wrong: &IndexUse<'_>) -> Option<&'f RangeSite> {
     let ranges = &file.sites.ranges;
     let is_used = |range: usize| {

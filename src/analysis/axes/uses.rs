@@ -8,19 +8,21 @@ use super::model::Contrast;
 use super::sites::{IndexOrigin, IndexSite, NO_VARIABLES, TupleRole, TupleSite};
 use crate::syntax::UnitId;
 
-/// The number of procedures that must index a dimension on another axis for that to count as a convention.
+/// If this many procedures index a dimension with variables of another axis, the deviation counts as a convention.
 const MIN_DEVIATING_PROCEDURES: usize = 3;
-/// A dimension does not count as serving several axes if it has more than this many agreeing subscripts per deviating
-/// subscript.
+/// A dimension is taken to have a single axis if more than this many subscripts agree with that axis for each subscript
+/// that deviates.
 const MAX_AGREEING_PER_DEVIATION: u32 = 20;
 /// If this many loops or variables in a unit use one axis in place of another, the unit is taken to do so on purpose.
 const MIN_DEVIATING_SOURCES: usize = 4;
 /// If one loop or variable is on the wrong axis in this many subscripts, that is taken to be intended, as in a
 /// transposed layout.
 const MIN_HABIT: usize = 12;
-/// The number of agreeing subscripts that make up for thin evidence about the axes.
+/// The number of subscripts that must agree with a dimension's axis if there is little evidence that the two axes
+/// differ.
 const MIN_AGREEING: u32 = 3;
-/// If an index has this many uses on its own axis per deviating use, that counts as one more agreeing subscript.
+/// If an index is used on its own axis this many times for each use on another axis, that counts as one more subscript
+/// in support of a finding.
 const AMPLE_CONFIRMATION: usize = 4;
 
 /// An index in a dimension whose axis is known.
@@ -56,7 +58,7 @@ pub enum IndexSource {
 #[derive(Default)]
 struct SourceUses<'f> {
     all: Vec<IndexUse<'f>>,
-    /// The number of uses in dimensions that are declared on the axis of the source.
+    /// The number of uses of the loop or variable in dimensions that are declared on its own axis.
     confirming: usize,
     /// The number of uses in dimensions of other axes.
     deviating: usize,
@@ -68,10 +70,11 @@ pub struct IndexUses<'f> {
     /// The uses in source order.
     pub all: Vec<IndexUse<'f>>,
     by_source: FxHashMap<IndexSource, SourceUses<'f>>,
-    /// For each unit and pair of axes, the sources that are on one of the axes but index a dimension of the other.
+    /// For each unit and pair of axes, the loops, sections and variables that are on one of the axes but index a
+    /// dimension of the other.
     deviations: FxHashMap<(UnitId, usize, usize), FxHashSet<IndexSource>>,
-    /// The arrays that a unit accesses with rotated subscripts, such as `q(1-j,i)` and `q(ny-j,i)`, each with that
-    /// unit.
+    /// Each pair holds a unit and an array that the unit accesses with rotated subscripts, such as `q(1-j,i)` or
+    /// `q(ny-j,i)`.
     rotations: FxHashSet<(UnitId, usize)>,
     /// The variables that are assigned several times, not always with a value of their own axis.
     reused: FxHashSet<usize>,
@@ -132,7 +135,7 @@ impl<'f> IndexUses<'f> {
         uses.filter_map(|one| Some((self.suspicion(one)?, one))).min_by_key(|(is_strong, _)| !is_strong)
     }
 
-    /// Returns whether the evidence against an index is strong, or `None` if the index is not suspect.
+    /// Returns `None` if an index is not suspect. Otherwise returns whether the evidence against the index is strong.
     fn suspicion(&self, one: &IndexUse<'_>) -> Option<bool> {
         let (model, expected, index) = (self.file.model, one.expected, one.index());
         let found = &self.file.sets[index.set];
@@ -187,8 +190,8 @@ fn deviation_key(one: &IndexUse<'_>, found: usize) -> (UnitId, usize, usize) {
     (one.tuple.unit, found.min(one.expected.axis), found.max(one.expected.axis))
 }
 
-/// Tests whether a subscript is computed from an index of another axis, as in `q(ny-j,i)`. That is never a typing
-/// error.
+/// Tests whether a subscript is computed from an index of another axis, as in `q(ny-j,i)`. Such a subscript is never a
+/// typo.
 fn is_rotated(file: &AxisFile<'_>, tuple: &TupleSite, dimension: usize) -> bool {
     let index = tuple.indices[dimension];
     let mut axes = file.sets[index.set].iter().filter_map(|&variable| file.model.axis_of(&[variable]));

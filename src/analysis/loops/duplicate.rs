@@ -16,7 +16,8 @@ use crate::syntax::{
 };
 use crate::values::ExpressionContext;
 
-/// The distance, in statements, within which several doubled terms count as a deliberate pattern.
+/// The distance, in statements, within which several sums with a repeated term, such as `a(i) + a(i)`, count as a
+/// deliberate pattern.
 const PATTERN_DISTANCE: usize = 12;
 
 /// Two equal operands.
@@ -80,7 +81,7 @@ fn finding(file: &LoopFile<'_>, duplicate: &Duplicate<'_>) -> Finding {
     finding
 }
 
-/// The search in one statement.
+/// The search for duplicate operands in one statement.
 struct DuplicateSearch<'f, 't> {
     unit: &'f LoopUnit<'f, 't>,
     file: &'f LoopFile<'t>,
@@ -139,8 +140,8 @@ impl<'t> DuplicateSearch<'_, 't> {
         })
     }
 
-    /// Tests whether two expressions of the same form are not constant, have no side effects, and are equal before
-    /// macros are expanded.
+    /// Tests whether two identical expressions count as a duplicate: they are not constant, have no side effects, and
+    /// are also equal before macros are expanded.
     fn is_written_twice(&self, first: &Expression, second: &Expression) -> bool {
         let (file, context) = (self.file, self.context());
         let (mut has_variable, mut is_pure) = (false, true);
@@ -211,8 +212,8 @@ impl<'t> DuplicateSearch<'_, 't> {
         is_slip.then(|| self.duplicate(pair, DuplicateKind::Sum, !self.is_at_boundary(second)))
     }
 
-    /// Tests whether the two statements before this one and the two after it subtract the same element. A table of the
-    /// differences between a cell and all its neighbours often lists the cell itself too.
+    /// Tests whether the two statements before this one and the two after it also subtract the element `centre`. A
+    /// table of the differences between a cell and all its neighbours often lists the cell itself too.
     fn is_centre_of_table(&self, centre: &Expression) -> bool {
         let subtracts_centre = |index: Option<usize>| {
             let statement = index.and_then(|index| self.file.tree.statements.raw.get(index));
@@ -269,7 +270,7 @@ impl<'t> DuplicateSearch<'_, 't> {
         is_found
     }
 
-    /// Tests whether a sum is a factor of a product that also has the factor one half.
+    /// Tests whether a sum is multiplied by one half, as in `0.5*(a + b)`.
     fn is_halved(&self, sum: &Expression) -> bool {
         let (tree, mut is_halved) = (self.file.tree, false);
         let is_half = |operator: BinaryOperator, factor: &Expression| {
@@ -344,7 +345,8 @@ fn is_diagonal(element: &Expression) -> bool {
     subscripts_of(element).windows(2).any(|pair| pair[0].is_some() && pair[0] == pair[1])
 }
 
-/// Tests whether a sum of elements of one array repeats exactly one point, and is not a filter with weights 1, 2, 1.
+/// Tests whether a sum of elements of one array repeats exactly one element. A filter with weights 1, 2, 1 does not
+/// count.
 fn is_broken_stencil(terms: &[(bool, &Expression)]) -> bool {
     let distinct: FxHashSet<_> = terms.iter().map(|&(_, term)| form(term)).collect();
     let points: Vec<_> = terms.iter().map(|&(_, term)| subscripts_of(term)).collect();

@@ -1,4 +1,5 @@
-//! The facts about a file that all of its units share: declared bounds, and the text that the analysis cannot see.
+//! The facts about a file that all of its units share: declared bounds, and source text that the analysis cannot see,
+//! such as inactive preprocessor branches.
 
 use std::collections::BTreeSet;
 
@@ -26,7 +27,8 @@ pub struct LoopFile<'t> {
     pub procedures: FileProcedures<'t>,
     /// The variables that an internal procedure may change.
     pub changed_by_internal: BTreeSet<SymbolId>,
-    /// The bounds of each dimension of the arrays that the file declares or allocates; `None` if they are not unique.
+    /// The bounds of each dimension of the arrays that the file declares or allocates; `None` for a dimension that is
+    /// given different bounds in different places.
     bounds: FxHashMap<ArrayKey, Vec<Option<WrittenRange>>>,
     pub hidden: HiddenText<'t>,
 }
@@ -80,7 +82,7 @@ impl<'t> LoopFile<'t> {
         finding
     }
 
-    /// Adds a label on a piece of evidence.
+    /// Adds a label to a finding at source code that supports the finding.
     pub fn add_evidence(&self, finding: &mut Finding, span: Span, label: impl Into<String>) {
         finding.cite(self.location(span), label);
     }
@@ -93,7 +95,7 @@ impl<'t> LoopFile<'t> {
     }
 }
 
-/// The suspect token of a finding.
+/// The location of the token that a finding reports as probably wrong.
 pub struct SlipSite<'l> {
     pub statement: StatementId,
     pub span: Span,

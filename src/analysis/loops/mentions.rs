@@ -28,7 +28,7 @@ pub struct Mention<'t> {
 /// The role of a reference in the expression around it.
 #[derive(Clone, Copy, Debug)]
 pub enum MentionContext<'t> {
-    /// An operand, or a whole item of the statement.
+    /// An operand, or an expression that is not part of a larger expression.
     Value,
     /// A part of a subscript.
     Subscript(SubscriptSite<'t>),
@@ -148,7 +148,7 @@ struct MentionCollector<'t> {
     position: FlowPosition,
     context: MentionContext<'t>,
     found: Vec<Mention<'t>>,
-    /// The variables that the statement itself iterates over.
+    /// The variables of the statement's implied DO loops and FORALL header.
     indices: Vec<Name>,
 }
 

@@ -28,10 +28,10 @@ struct LoopStore<'u, 't> {
     id: StatementId,
     target: &'t Reference,
     value: &'t Expression,
-    /// The index of the last part of the target that is an array.
+    /// The index of the last array part of the target: the index of `b` in `a(i)%b(j)%c`.
     part: usize,
     array: ArrayKey,
-    /// The subscripts of that part; empty for a whole array.
+    /// The subscripts of the target's last array part; empty for a whole array.
     subscripts: &'t [Argument],
     rank: usize,
 }
@@ -127,7 +127,7 @@ impl<'u, 't> LoopStore<'u, 't> {
         unit.mentions.has_parent_within(&self.array, body.clone()) || unit.has_calls(body) && is_visible
     }
 
-    /// Returns the positions of the conditions between a loop header and the assignment.
+    /// Returns the positions of the statements inside a loop whose conditions guard the assignment.
     fn guards(&self, counted: &CountedLoop<'_>) -> Vec<FlowPosition> {
         let tree = self.unit.file.tree;
         let around = std::iter::successors(tree.construct_of[self.id], |&id| tree.constructs[id].parent);
@@ -181,7 +181,8 @@ impl<'u, 't> LoopStore<'u, 't> {
         }
     }
 
-    /// Returns whether the evidence for L003 is strong; `None` if the assignment may have a purpose.
+    /// Returns `None` if assigning the whole array in each iteration may be intended. Otherwise returns whether the
+    /// evidence for L003 is strong.
     fn whole_array_evidence(&self, counted: &CountedLoop<'_>, dimension: usize, has_same_rank: bool) -> Option<bool> {
         let others = self.other_references(counted)?;
         let is_element = |one: &&Mention<'_>| self.is_at_counter(one, counted, dimension);
@@ -208,7 +209,8 @@ impl<'u, 't> LoopStore<'u, 't> {
         (guards.is_empty() && is_only_written && others.iter().any(is_element)).then_some(false)
     }
 
-    /// L003: one value is assigned to a whole array or section in the loops over its dimensions.
+    /// Returns an L003 finding if a scalar is assigned to a whole array or section inside the loops over its
+    /// dimensions.
     fn whole_array(&self) -> Option<Finding> {
         let (unit, file) = (self.unit, self.unit.file);
         let is_open = |&index: &usize| {
@@ -268,7 +270,7 @@ impl<'u, 't> LoopStore<'u, 't> {
         Some(format!("{}({})", file.text(self.id, name), subscripts.join(",")))
     }
 
-    /// L002: every iteration of a loop assigns the same element.
+    /// Returns an L002 finding if every iteration of a loop assigns the same element.
     fn repeated_element(&self) -> Option<Finding> {
         let (unit, file) = (self.unit, self.unit.file);
         let (counted, subscript, is_strong) = self.overwriting_loops().find_map(|counted| {
@@ -313,7 +315,8 @@ impl<'u, 't> LoopStore<'u, 't> {
         fitting.next().filter(|_| fitting.next().is_none())
     }
 
-    /// Returns whether the evidence for L002 is strong; `None` if the repetition may have a purpose.
+    /// Returns `None` if assigning the same element in each iteration may be intended. Otherwise returns whether the
+    /// evidence for L002 is strong.
     fn repetition_evidence(&self, counted: &CountedLoop<'_>, dimension: usize) -> Option<bool> {
         let unit = self.unit;
         let others = self.other_references(counted)?;

@@ -1,4 +1,4 @@
-//! The L rules: slips in loops and in single statements, found one file at a time.
+//! The L rules: mistakes in loops and in single statements, found one file at a time.
 //!
 //! - *counted loop*: a DO loop with a variable and bounds; its variable is also called its *counter*;
 //! - *mention*: one reference in an executable statement, with its role there;

@@ -101,7 +101,7 @@ fn finding(unit: &LoopUnit<'_, '_>, first: &Mention<'_>, second: &Mention<'_>, i
     Some(finding)
 }
 
-/// The numbers of operands in which two expressions of the same structure differ.
+/// The counts of differing operands between two expressions of the same structure.
 #[derive(Default)]
 struct OperandDifferences {
     /// The number of operands that are different names or literals.
@@ -141,7 +141,7 @@ fn differences(old: &Expression, new: &Expression) -> Option<OperandDifferences>
     Some(found)
 }
 
-/// Tests whether a value is a constant, which a program may assign as a precaution.
+/// Tests whether an assigned value is a constant. Programs often assign such a default value and then overwrite it.
 fn is_default(unit: &LoopUnit<'_, '_>, target: &Mention<'_>, value: &Expression) -> bool {
     let is_constant = |mention: &Mention<'_>| {
         !matches!(
@@ -154,7 +154,7 @@ fn is_default(unit: &LoopUnit<'_, '_>, target: &Mention<'_>, value: &Expression)
     matches!(terms(value)[..], [(_, Expression { kind: ExpressionKind::Literal(_), .. })]) || in_value.all(is_constant)
 }
 
-/// Tests whether a target has a constant subscript.
+/// Tests whether the target of an assignment has a constant subscript.
 fn has_fixed_slot(unit: &LoopUnit<'_, '_>, target: &Mention<'_>) -> bool {
     let (file, id) = (unit.file, unit.flow.statements[target.position]);
     let items = last_subscripts(target.reference).map_or(&[][..], |(_, items)| items);

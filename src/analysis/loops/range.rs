@@ -14,7 +14,7 @@ use crate::syntax::visit::Access;
 use crate::syntax::{DoControl, StatementKind};
 use crate::values::ArrayKey;
 
-/// The largest literal that counts as the low end of a range.
+/// The largest literal that is taken to be a lower bound, as `1` is in `do k = n, 1`.
 const MAX_LOW_END: i64 = 2;
 /// The maximum number of references that are examined for a loop with one iteration.
 const MAX_REFERENCES: usize = 64;
@@ -66,7 +66,7 @@ fn range_span(counted: &CountedLoop<'_>) -> Span {
     Span::new(counted.start.span.start, counted.step.unwrap_or(counted.limit).span.end)
 }
 
-/// Finds `do k = n, -1, 1`.
+/// Finds a loop whose limit and step are swapped, as in `do k = n, -1, 1`.
 fn misplaced_step(unit: &LoopUnit<'_, '_>, counted: &CountedLoop<'_>) -> Option<Finding> {
     let (file, id, step) = (unit.file, counted.header, counted.step?);
     let start = Shifted::new(counted.start);
@@ -81,7 +81,7 @@ fn misplaced_step(unit: &LoopUnit<'_, '_>, counted: &CountedLoop<'_>) -> Option<
     Some(finding)
 }
 
-/// Finds `do k = n, 1` and `do k = 1, n, -1`.
+/// Finds a loop whose bounds are in the wrong order for its step, as in `do k = n, 1` and `do k = 1, n, -1`.
 fn reversed(unit: &LoopUnit<'_, '_>, counted: &CountedLoop<'_>, counts: &RangeCounts) -> Option<Finding> {
     let (file, id) = (unit.file, counted.header);
     let step = counted.step.map_or(Shifted::literal(1), Shifted::new);

@@ -25,7 +25,8 @@ use crate::values::ArrayKey;
 const MAX_DEFINITIONS: usize = 64;
 /// The maximum number of further statements that a finding points at.
 const MAX_LISTED: usize = 8;
-/// The maximum distance, in statements, between a loop and a statement that completes its work.
+/// The maximum distance, in statements, between a loop and a later statement that deliberately uses the final value of
+/// the loop variable.
 const MAX_EPILOGUE: usize = 20;
 
 /// The origin of a value that the program probably did not mean to read.
@@ -33,7 +34,7 @@ const MAX_EPILOGUE: usize = 20;
 enum StaleSource {
     /// No definition reaches the read.
     Unset,
-    /// The position of the DO statement of the last finished loop.
+    /// The value is left over from a finished loop. Holds the position of that loop's DO statement.
     Loop(FlowPosition),
 }
 
@@ -238,7 +239,8 @@ fn has_subscript(site: &SubscriptSite<'_>, name: Name) -> bool {
     items.filter_map(|item| item.expression()).any(|subscript| Shifted::new(subscript).name == Some(name))
 }
 
-/// Returns how far a subscript with the final value of a loop variable lies beyond the declared bound of its array.
+/// Returns the distance by which a subscript exceeds its array's declared bound when it uses the variable of a finished
+/// loop.
 fn excess(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, read: &Mention<'_>) -> Option<i64> {
     let (site, offset, limit) = (subscript_site(read)?, subscript_offset(read)?, Shifted::new(finished.limit));
     let (lower, upper) = unit.file.bounds(&site.key(), site.dimension)?;
@@ -252,7 +254,7 @@ fn excess(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, read: &Mention<'_
 
 /// Tests whether the statements after a loop may use the final value of its variable on purpose: the loop stops before
 /// the end of the array, a statement assigns the next or the last element, or the program uses the final value as a
-/// number or a size.
+/// count or a size.
 fn is_epilogue(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[Mention<'_>]) -> bool {
     let (limit, end) = (Shifted::new(finished.limit), unit.flow.loops.loops[finished.id].end);
     let stops_short = match finished.increment {
@@ -296,14 +298,16 @@ fn is_output(unit: &LoopUnit<'_, '_>, read: &Mention<'_>) -> bool {
     matches!(&unit.statement(read.position).kind, StatementKind::InputOutput(io) if !io.operation.is_input())
 }
 
-/// Tests whether a read is the limit of a new loop over the same variable, as in `do i = is, i`.
+/// Tests whether a read of a finished loop's variable is the limit of a new loop over the same variable, as in
+/// `do i = is, i`.
 fn is_own_limit(unit: &LoopUnit<'_, '_>, read: &Mention<'_>) -> bool {
     let is_own = |counted: &CountedLoop<'_>| as_name(counted.limit) == Some(counted.variable.name);
     unit.loop_at(read.position).is_some_and(|counted| counted.symbol == read.symbol && is_own(counted))
 }
 
-/// Tests whether a read seems to take the place of the innermost loop variable, as in `y(j) = real(i)*dy`: that loop
-/// starts after the finished one, and its variable occurs in the target of the assignment but not in the value.
+/// Tests whether a read of a finished loop's variable was probably meant to be the innermost loop's variable, as `i` in
+/// `y(j) = real(i)*dy`. The innermost loop must start after the finished loop, and its variable must occur only on the
+/// left side of the assignment.
 fn replaces_counter(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, read: &Mention<'_>) -> bool {
     let StatementKind::Assignment { value, .. } = &unit.statement(read.position).kind else { return false };
     let Some(counted) = unit.loops_around(read.position).next() else { return false };

@@ -16,7 +16,8 @@ use crate::syntax::{
     Argument, BinaryOperator, Expression, ExpressionKind, Intent, StatementId, StatementKind, declarative,
 };
 
-/// Sets of words that mark roles which a caller may exchange on purpose: axes, directions and buffers.
+/// Sets of words in argument names, such as words for axes, directions and buffers. A caller may deliberately swap
+/// arguments whose names differ in these words.
 const EXCHANGEABLE: &[&[&str]] = &[
     &["x", "y", "z"],
     &["i", "j", "k"],
@@ -120,7 +121,8 @@ fn are_exchangeable(left: &str, right: &str) -> bool {
         || EXCHANGEABLE.iter().any(|words| words.iter().any(|from| words.iter().any(|to| renames(from, to))))
 }
 
-/// Tests whether a dummy argument has an INTENT other than IN, or has none and is assigned in this file.
+/// Tests whether a dummy argument is an output: it has INTENT(OUT) or INTENT(INOUT), or it has no INTENT and is
+/// assigned in this file.
 fn is_result(file: &LoopFile<'_>, call: &NamedCall<'_>, index: usize) -> bool {
     let interface = file.resolved.symbol(call.callee).kind.interface();
     if let Some(intent) = interface.and_then(|interface| interface.dummies.get(index)?.properties.intent) {

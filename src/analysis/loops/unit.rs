@@ -1,4 +1,4 @@
-//! A program unit with its flow, its references and its counted loops.
+//! A program unit with its data flow, its references and its counted loops.
 
 use std::cell::OnceCell;
 use std::ops::RangeInclusive;
@@ -41,7 +41,7 @@ pub struct CountedLoop<'t> {
 /// A unit under analysis.
 pub struct LoopUnit<'f, 't> {
     pub file: &'f LoopFile<'t>,
-    /// The data flow of the unit. It records only reads of integer variables as uses.
+    /// The data flow of the unit. Only reads of integer variables are recorded as uses.
     pub flow: UnitFlow,
     pub mentions: Mentions<'t>,
     counted: IndexVec<LoopId, Option<CountedLoop<'t>>>,
@@ -165,7 +165,8 @@ pub fn is_read(mention: &Mention<'_>) -> bool {
     matches!(mention.access, Access::Read | Access::Output | Access::Argument | Access::Selector)
 }
 
-/// Returns the effects of a unit with a use for every read of an integer variable, in statements of any kind.
+/// Returns the definitions and uses of a unit's variables. Every read of an integer variable counts as a use, in
+/// statements of any kind.
 fn integer_effects(file: &LoopFile<'_>, unit: UnitId, mentions: &Mentions<'_>) -> Effects {
     let statements = file.procedures.statements(unit);
     let mut effects = file.procedures.effects(unit);

@@ -1,4 +1,5 @@
-//! The procedure references of a statement, and the writes that a procedure of the same file performs for its caller.
+//! The procedure references of a statement, and the writes that a callee in the same file makes to its arguments and to
+//! static variables.
 
 use super::file::ParallelFile;
 use crate::intrinsics::{self, IntrinsicClass};
@@ -20,7 +21,7 @@ pub struct RegionCall<'t> {
     pub reference: &'t Reference,
     /// The name of the procedure in lower case.
     pub name: &'t str,
-    /// The procedure, unless it is bound to a type.
+    /// The symbol of the procedure, or `None` for a type-bound procedure.
     pub symbol: Option<SymbolId>,
     /// The unit that defines the procedure, if it is in this file.
     pub unit: Option<UnitId>,
@@ -84,9 +85,9 @@ pub struct CalleeWrite<'f> {
     pub is_unconditional: bool,
     /// Whether the procedure also reads the variable.
     pub is_read: bool,
-    /// Whether the statement itself reads the variable.
+    /// Whether the writing statement also reads the variable, as `n = n + 1` does.
     pub is_update: bool,
-    /// Whether the statement only combines constants and other saved, common or module variables.
+    /// Whether the written value is computed only from constants and other saved, common or module variables.
     pub is_from_static_data: bool,
 }
 
@@ -127,8 +128,8 @@ fn callee_write<'f>(
     }
 }
 
-/// Returns one write for each saved, common or module variable that a procedure or its callees in the file write at
-/// the same elements in every call.
+/// Returns one write for each saved, common or module variable that a procedure writes in every call, always at the
+/// same elements. Writes by its callees in this file are included.
 pub fn static_writes<'f>(file: &'f ParallelFile<'_>, first: UnitId) -> Vec<CalleeWrite<'f>> {
     let mut writes: Vec<CalleeWrite<'f>> = Vec::new();
     let mut units = vec![(first, true)];

@@ -7,7 +7,7 @@ use crate::names::SymbolId;
 use crate::source::Span;
 use crate::syntax::directives::Clause;
 
-/// The number of columns of a line in free form.
+/// The maximum length of a line in free source form.
 const FREE_COLUMNS: usize = 132;
 
 /// Adds advice to list a variable in a different clause. Also suggests the corrected directive if only one of its lines
@@ -43,7 +43,7 @@ pub fn suggest_clause(
     }
 }
 
-/// Returns the text of a clause without one item, followed by a blank. The text is empty if no item is left.
+/// Returns the text of a clause with one list item removed and a blank appended. The text is empty if no item is left.
 fn without_item(file: &ParallelFile<'_>, clause: &Clause, item: Span) -> Option<String> {
     let (text, first) = (file.text(clause.span), clause.items.first()?);
     if !clause.blocks.is_empty() || text.contains(['\n', '\r']) {
@@ -55,7 +55,8 @@ fn without_item(file: &ParallelFile<'_>, clause: &Clause, item: Span) -> Option<
     Some(if others.is_empty() { String::new() } else { format!("{opening}{}) ", others.join(", ")) })
 }
 
-/// Tests whether a line stays within the limit of free form. The fixer itself checks the columns of fixed form.
+/// Tests whether a line stays within the free-form length limit after a replacement. The code that applies fixes checks
+/// the fixed-form limit.
 fn fits_line(file: &ParallelFile<'_>, span: Span, replacement: &str) -> bool {
     let text = file.tree.source.texts.text_at(span.start);
     let line = text.line(text.line_at(span.start - text.base));

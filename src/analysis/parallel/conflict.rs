@@ -2,8 +2,8 @@
 //!
 //! It is not enough that the subscripts can be equal: `a(i+m) = a(i)` is correct if `m` is large. So each counter is
 //! written as its first value plus a number of steps. If all other values then cancel from the difference of the two
-//! subscripts, a solution in the numbers of steps is a conflict for all sufficiently large loop bounds. A parallel loop
-//! is also counted from its end, which decides `a(n)` and `a(n+1-i)`.
+//! subscripts, any step counts that make the difference 0 give a conflict for all sufficiently large loop bounds. A
+//! parallel loop is also counted from its end, which handles subscripts such as `a(n)` and `a(n+1-i)`.
 
 use rustc_hash::FxHashMap;
 
@@ -19,14 +19,14 @@ use crate::values::accesses::{AccessLoopId, AccessSubscript, DataAccess, LoopCou
 /// The maximum number of pairs of accesses that are examined in one construct.
 const MAX_PAIRS: usize = 20_000;
 
-/// The number of steps that a parallel loop of unknown length is assumed to have at least.
+/// The minimum number of iterations that a parallel loop of unknown length is assumed to have.
 const LONG_LOOP: i64 = 4096;
 
-/// The number of steps within which a conflict must occur in a loop of unknown length. It is much less than
-/// `LONG_LOOP`, so a conflict that needs one particular length is not found.
+/// In a loop of unknown length, a conflict must occur within this many iterations to be reported. The value is much
+/// less than `LONG_LOOP`, so a conflict that needs one particular loop length is not found.
 const NEAR_START: i64 = 32;
 
-/// An access with the loops whose iterations run in parallel.
+/// An access to a variable, together with the enclosing loops whose iterations run in parallel.
 #[derive(Clone, Copy)]
 pub struct ParallelAccess<'a> {
     pub access: &'a DataAccess,
@@ -44,13 +44,13 @@ pub enum Concurrency {
     Later(Option<i64>),
 }
 
-/// Two executions that access one element.
+/// A conflict: two executions that may run at the same time and access the same element.
 pub struct ElementConflict {
     /// The iteration of each access, such as `j = js+1`. It is empty outside of a parallel loop.
     pub iterations: [String; 2],
-    /// Whether a guard depends on data that differ between threads or iterations.
+    /// Whether a condition that guards either access depends on data that differ between threads or iterations.
     pub is_data_dependent: bool,
-    /// Whether a guard is a test for equality that may hold in one iteration only.
+    /// Whether a condition that guards either access is a test for equality that may hold in one iteration only.
     pub is_selective: bool,
 }
 
@@ -106,7 +106,8 @@ impl<'n, 'f, 't> ConflictFinder<'n, 'f, 't> {
     }
 }
 
-/// Tests for the usual case, in which each parallel counter is the subscript of one dimension in both accesses.
+/// Tests for the usual conflict-free case: both accesses use each parallel loop's variable in the same subscript, as in
+/// `a(i) = a(i) + 1`.
 fn is_owned_by_iteration(unit: &UnitAccesses, [first, second]: [ParallelAccess<'_>; 2]) -> bool {
     let owns = |&id: &AccessLoopId| {
         let counter = unit.loops[id].counter.as_ref().map(|counter| place_term(counter.variable));
@@ -118,16 +119,18 @@ fn is_owned_by_iteration(unit: &UnitAccesses, [first, second]: [ParallelAccess<'
     first.loops == second.loops && first.loops.iter().all(owns)
 }
 
-/// One execution of an access, in terms of the numbers of steps that its loops have taken.
+/// One execution of an access. Its subscripts are expressed in the number of iterations that each enclosing loop has
+/// completed.
 struct AccessInstance<'a, 'f, 't> {
     invariance: &'a Invariance<'a, 'f, 't>,
     unit: &'a UnitAccesses,
     of: ParallelAccess<'a>,
     /// Whether this is the second of two executions, which uses a separate copy of each varying symbolic variable.
     is_twin: bool,
-    /// The value of each counter. The symbolic variable of the counter stands for its number of steps.
+    /// The value of each loop counter. In these terms, the counter's own symbolic variable stands for the number of
+    /// completed iterations.
     counters: FxHashMap<SymbolicVariable, Term>,
-    /// The step counts that can become arbitrarily large if the loop bounds are large enough.
+    /// The variables for iteration counts that can become arbitrarily large if the loop bounds are large enough.
     steps: Vec<SymbolicVariable>,
     ranges: Vec<Condition>,
 }
@@ -188,8 +191,8 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
         Some(())
     }
 
-    /// Tests whether a range may be assumed to be long. A block such as `jb : jb+len-1` may not, because its length is
-    /// probably related to the step of `jb`.
+    /// Tests whether a loop's range may be assumed to be arbitrarily long. That is not so for a block such as
+    /// `jb : jb+len-1`, because its length is probably related to the step of `jb`.
     fn is_extensible(&self, first: &Term, limit: &Term) -> bool {
         let has_step = |term: &Term| any_place(term, &mut |variable| self.steps.contains(&variable));
         let has_other = |term: &Term| any_place(term, &mut |variable| !self.steps.contains(&variable));
@@ -250,7 +253,7 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
         self.invariance.inner_tests(&self.of.access.guard).flat_map(Condition::disjuncts).any(is_equality)
     }
 
-    /// Returns the values of the parallel counters.
+    /// Returns the counter of each parallel loop, with its value in this execution.
     fn counter_values(&self) -> impl Iterator<Item = (&LoopCounter, &Term)> {
         let counters = self.of.loops.iter().filter_map(|&id| self.unit.loops[id].counter.as_ref());
         counters.filter_map(|counter| Some((counter, self.counters.get(&counter.variable)?)))
@@ -273,7 +276,7 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
         values.collect::<Vec<_>>().join(", ")
     }
 
-    /// Returns the least and the greatest index of a subscript. Both are missing for a whole dimension.
+    /// Returns the least and the greatest index of a subscript. Both are `None` for `:`.
     fn bounds(&self, subscript: &AccessSubscript) -> Option<[Option<Term>; 2]> {
         let bound = |bound: &Option<Term>| bound.as_ref().map_or(Some(None), |term| self.term(term).map(Some));
         match subscript {
@@ -289,7 +292,7 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
 }
 
 /// Returns the condition that two executions access the same element, or `None` if it depends on anything other than
-/// step counts.
+/// the iteration counts of the loops.
 fn same_element(first: &AccessInstance<'_, '_, '_>, second: &AccessInstance<'_, '_, '_>) -> Option<Condition> {
     let is_decided = |one: &Option<Term>, other: &Option<Term>| match (one, other) {
         (Some(one), Some(other)) => difference(one, other).is_some_and(|distance| {

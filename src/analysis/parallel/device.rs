@@ -11,11 +11,11 @@ use crate::syntax::directives::{Clause, DirectiveApi};
 use crate::syntax::{ArgumentValue, Expression, StatementId};
 use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess, SymbolicRange, UnitAccesses, ValueOrigin};
 
-/// One written bound of a section in a data clause.
+/// An explicit lower or upper bound of an array section in a data clause.
 struct SectionBound<'f> {
     construct: usize,
     clause: &'f Clause,
-    /// The whole section.
+    /// The span of the whole array section.
     item: Span,
     symbol: SymbolId,
     dimension: usize,
@@ -23,7 +23,7 @@ struct SectionBound<'f> {
     expression: &'f Expression,
 }
 
-/// Returns the findings on the data clauses of a nest, at most one for each section.
+/// Returns the findings on the data clauses of a unit's constructs, at most one for each section.
 pub fn findings(nest: &ConstructNest<'_, '_>) -> Vec<Finding> {
     let bounds = section_bounds(nest);
     if bounds.is_empty() {

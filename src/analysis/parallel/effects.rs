@@ -1,4 +1,5 @@
-//! The reads and writes in the constructs of a unit that are certain enough to be part of a reported conflict.
+//! The reads and writes that certainly occur in the parallel constructs of a unit. Only these accesses can be part of a
+//! reported conflict.
 
 use std::ops::Range;
 
@@ -18,11 +19,11 @@ use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess, SymbolicR
 /// The maximum number of accesses to one variable in a construct that are compared with each other.
 pub const MAX_ACCESSES: usize = 200;
 
-/// A certain read or write.
+/// A read or write that is known to occur, as opposed to an access that a statement or callee only may perform.
 pub struct CertainAccess<'f> {
     /// The access. Its kind is `Read` or `Write`; pointer assignment and allocation count as writes.
     pub data: DataAccess,
-    /// The write in a procedure of this file, if a call performs the access.
+    /// If the access is made by a callee in this file, the write inside that callee.
     pub callee: Option<CalleeWrite<'f>>,
     /// Whether a callee accesses the variable without receiving it as an argument. The span of `data` is then the name
     /// of the procedure.
@@ -36,7 +37,7 @@ impl CertainAccess<'_> {
     }
 }
 
-/// The certain accesses and the calls in the constructs of a nest.
+/// The calls in a unit's parallel constructs, and the reads and writes that are known to occur there.
 pub struct NestEffects<'n, 'f, 't> {
     pub nest: &'n ConstructNest<'f, 't>,
     /// The accesses, in execution order.
@@ -102,7 +103,8 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
         }
     }
 
-    /// Decides whether a call certainly accesses an actual argument.
+    /// Returns the read or write that a call certainly performs on an actual argument, or `None` if the access is
+    /// uncertain.
     fn by_callee(&self, access: &DataAccess, calls: &[RegionCall<'t>]) -> Option<CertainAccess<'f>> {
         let file = self.nest.file;
         let (call, position) = calls.iter().find_map(|call| {
@@ -179,7 +181,7 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
         &self.calls[before(statements.start)..before(statements.end.max(statements.start))]
     }
 
-    /// Returns the accesses that satisfy `is_wanted`, grouped by variable, for each variable that the given statements
+    /// Groups the accesses that satisfy `is_wanted` by variable, keeping only the variables that the given statements
     /// write. The groups are ordered by first access.
     pub fn written_variables(
         &self,
@@ -214,7 +216,8 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
     }
 }
 
-/// Decides whether a statement itself certainly performs an access.
+/// Returns the read or write that a statement itself certainly performs for `access`, or `None` if the access is
+/// uncertain.
 fn direct<'f>(access: &DataAccess, statement: &StatementKind) -> Option<CertainAccess<'f>> {
     let mut data = access.clone();
     let is_io = matches!(statement, StatementKind::InputOutput(_));

@@ -39,7 +39,7 @@ impl<'t> ParallelFile<'t> {
         Some(ParallelFile { tree, resolved, directives, accesses, threadprivate, answers: Arc::default() })
     }
 
-    /// Returns a solver with a budget of its own.
+    /// Returns a solver with its own work limit.
     pub fn solver(&self) -> ConditionSolver {
         ConditionSolver::new(DecisionProcedure::default(), Arc::clone(&self.answers))
     }

@@ -1,6 +1,6 @@
 //! Decides which symbolic values are the same for all threads and iterations of a construct.
 //!
-//! The access layer assumes that a call may change its arguments and all module variables. In a parallel region that
+//! `values::accesses` assumes that a call may change its arguments and all module variables. In a parallel region that
 //! would itself be a race, so here a shared variable is invariant unless it is certainly written.
 
 use std::cell::RefCell;
@@ -17,11 +17,11 @@ use crate::syntax::directives::DirectiveLeaf::{Parallel, Teams};
 use crate::values::ArrayKey;
 use crate::values::accesses::{ValueInfo, ValueOrigin};
 
-/// The invariant values of one construct.
+/// Decides which values are the same for all threads and iterations of one construct.
 pub struct Invariance<'n, 'f, 't> {
     pub nest: &'n ConstructNest<'f, 't>,
     construct: &'n ParallelConstruct<'f>,
-    /// The guard of the construct itself.
+    /// The condition under which the construct itself is reached.
     entry: Condition,
     /// For each variable that changes in the construct, the components that change.
     changed: FxHashMap<SymbolId, Vec<Vec<Name>>>,
@@ -87,12 +87,13 @@ impl<'n, 'f, 't> Invariance<'n, 'f, 't> {
         })
     }
 
-    /// Returns the parts of a guard that are tested inside the construct.
+    /// Returns the conjuncts of an access's guard that come from tests inside the construct.
     pub fn inner_tests<'c>(&'c self, guard: &'c Condition) -> impl Iterator<Item = &'c Condition> {
         guard.conjuncts().iter().filter(|test| **test != Condition::True && !self.entry.conjuncts().contains(test))
     }
 
-    /// Returns the parts of a guard that are the same for all iterations, in terms of representatives.
+    /// Returns the conjuncts of a guard that are the same for all iterations. Each variable is replaced by its
+    /// canonical variable from `representative`.
     pub fn invariant_part(&self, guard: &Condition) -> Condition {
         let is_invariant = |variable: SymbolicVariable| {
             let value = self.nest.unit.value(variable);

@@ -22,7 +22,8 @@ const MAX_FORGETFUL_LOOPS: usize = 5;
 
 /// The findings on scalar temporaries that are shared in TARGET regions, for each loop of a file.
 ///
-/// The standard makes them races, but several GPU compilers make such scalars private, and some programs rely on that.
+/// By the standard, such sharing is a race, but several GPU compilers make such scalars private, and some programs rely
+/// on that.
 #[derive(Default)]
 pub struct DeviceTemporaries(Vec<Vec<Finding>>);
 
@@ -39,7 +40,7 @@ impl DeviceTemporaries {
     }
 }
 
-/// Returns the conflicts in the parallel loops of a nest, at most one for each variable in an outermost loop. The
+/// Returns the conflicts in the parallel loops of a unit, at most one for each variable in an outermost loop. The
 /// conflicts on scalar temporaries of device loops are added to `temporaries` instead.
 pub fn findings(effects: &NestEffects<'_, '_, '_>, temporaries: &mut DeviceTemporaries) -> Vec<Finding> {
     let nest = effects.nest;
@@ -80,7 +81,7 @@ pub fn findings(effects: &NestEffects<'_, '_, '_>, temporaries: &mut DeviceTempo
 enum ImplicitSharing {
     /// The variable is shared.
     Shared,
-    /// Compilers give each iteration a copy of a scalar: OpenACC and SIMD.
+    /// Compilers give each iteration its own copy of a scalar, as in OpenACC and SIMD loops.
     PrivateScalars,
     /// Each iteration has a copy: DO CONCURRENT.
     Private,
@@ -91,7 +92,8 @@ enum ImplicitSharing {
 /// The way in which a loop runs in parallel.
 #[derive(Clone, Copy)]
 struct LoopKind {
-    /// The outermost construct whose private variables the iterations do not share.
+    /// The index of the outermost construct that gives each iteration its own copy of the construct's private
+    /// variables.
     binding: usize,
     sharing: ImplicitSharing,
     concurrency: Concurrency,
@@ -99,7 +101,8 @@ struct LoopKind {
 }
 
 impl LoopKind {
-    /// Returns `None` if the iterations of a loop construct run in order, or if the compiler decides.
+    /// Describes how the iterations of a loop construct run in parallel. Returns `None` if they run in order, or if the
+    /// compiler decides.
     fn new(nest: &ConstructNest<'_, '_>, index: usize) -> Option<LoopKind> {
         let construct = &nest.constructs[index];
         let own = LoopKind {
@@ -183,7 +186,8 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
         worst
     }
 
-    /// Tests whether a variable is private as long as each iteration sets it before using it.
+    /// Tests whether each iteration implicitly gets its own copy of a variable, provided that the iteration sets the
+    /// variable before using it.
     fn is_implicitly_private(&self, access: &DataAccess) -> bool {
         let (nest, symbol) = (self.effects.nest, access.variable.symbol);
         let is_listed = || {

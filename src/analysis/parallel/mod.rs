@@ -40,8 +40,8 @@ use file::ParallelFile;
 use iterations::DeviceTemporaries;
 use nest::ConstructNest;
 
-/// Returns the findings of rules P001 to P007 in a file, in source order. Conditional lines are analysed only if the
-/// view comes from [`FileView::with_openmp`].
+/// Returns the findings of rules P001 to P007 in a file, in source order. Conditional compilation lines (`!$ ...`) are
+/// analysed only if the view comes from [`FileView::with_openmp`].
 pub fn findings(view: &FileView<'_>) -> Vec<Finding> {
     let Some(file) = ParallelFile::new(view) else { return Vec::new() };
     let mut findings = malformed::findings(&file);

@@ -13,10 +13,11 @@ use crate::syntax::directives::{Clause, DirectiveApi, DirectiveId, DirectiveRegi
 use crate::syntax::{ConcurrentHeader, Identifier, StatementId, UnitId};
 use crate::values::accesses::{AccessLoopId, DataAccess, UnitAccesses};
 
-/// The maximum depth of the constructs in a nest that is analysed.
+/// The maximum nesting depth of parallel constructs that is analysed.
 const MAX_DEPTH: usize = 32;
 
-/// A data-sharing attribute. If clauses give a variable several, the greatest one applies.
+/// A data-sharing attribute. If clauses give a variable several attributes, the one that is listed last in this enum
+/// applies.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Sharing {
     /// SHARED, or a data clause of OpenACC.
@@ -47,7 +48,7 @@ impl Sharing {
 #[derive(Clone, Copy, Debug)]
 pub struct SharingClause<'f> {
     pub sharing: Sharing,
-    /// The name in the list, or the whole DEFAULT clause.
+    /// The span of the variable's name in the clause, or of the whole DEFAULT clause.
     pub span: Span,
     /// The directive clause that lists the variable, if there is one.
     pub list: Option<&'f Clause>,
@@ -58,9 +59,9 @@ pub struct ParallelConstruct<'f> {
     /// The directive, or `None` for DO CONCURRENT.
     pub directive: Option<&'f ParsedDirective>,
     pub end: Option<&'f ParsedDirective>,
-    /// The directives from the opening one to the END directive.
+    /// The range of directives from the construct's opening directive to its END directive.
     pub directives: Range<DirectiveId>,
-    /// The directive or the DO statement.
+    /// The span of the directive or of the DO statement.
     pub span: Span,
     pub statements: Range<StatementId>,
     /// The index of the enclosing construct.
@@ -76,7 +77,8 @@ pub struct ParallelConstruct<'f> {
 }
 
 impl<'f> ParallelConstruct<'f> {
-    /// Tests whether the directive's name contains one of the given leaves, as PARALLEL DO contains PARALLEL and DO.
+    /// Tests whether the directive is or includes one of the given leaf constructs. For example, PARALLEL DO includes
+    /// PARALLEL and DO.
     pub fn has(&self, leaves: &[DirectiveLeaf]) -> bool {
         self.directive.is_some_and(|directive| leaves.iter().any(|&leaf| directive.has(leaf)))
     }
@@ -91,12 +93,12 @@ impl<'f> ParallelConstruct<'f> {
         self.counters.contains(&symbol)
     }
 
-    /// Returns the attribute that a clause gives to a variable by name.
+    /// Returns the data-sharing attribute of a variable if a clause lists the variable.
     pub fn listed(&self, symbol: SymbolId) -> Option<SharingClause<'f>> {
         self.listed.get(&symbol).copied()
     }
 
-    /// Returns the attribute that a clause gives to a variable by name or by default.
+    /// Returns the data-sharing attribute that a variable gets from a clause that lists it, or from a DEFAULT clause.
     pub fn attribute(&self, symbol: SymbolId) -> Option<SharingClause<'f>> {
         self.listed(symbol).or(self.default.filter(|_| !self.is_counter(symbol)))
     }
@@ -121,7 +123,7 @@ pub struct ConstructNest<'f, 't> {
 }
 
 impl<'f, 't> ConstructNest<'f, 't> {
-    /// Returns the nests of a unit that are not empty.
+    /// Returns the constructs of a unit, in one `ConstructNest` for each standard that the unit uses.
     pub fn all(file: &'f ParallelFile<'t>, id: UnitId) -> Vec<Self> {
         let (tree, directives) = (file.tree, &file.directives);
         let before = |end: StatementId| directives.regions.partition_point(|region| region.statements.start < end);
@@ -268,7 +270,8 @@ impl<'f, 't> ConstructNest<'f, 't> {
         std::iter::successors(innermost, |&index| self.constructs[index].parent)
     }
 
-    /// Returns the innermost construct that has one of the given leaves, searching outwards from `innermost` inclusive.
+    /// Returns the innermost construct that includes one of the given leaf constructs, such as PARALLEL, searching
+    /// outwards from `innermost` inclusive.
     pub fn enclosing(&self, innermost: Option<usize>, leaves: &[DirectiveLeaf]) -> Option<usize> {
         self.chain(innermost).find(|&index| self.constructs[index].has(leaves))
     }

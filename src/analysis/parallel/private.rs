@@ -17,7 +17,7 @@ use crate::syntax::directives::DirectiveApi;
 use crate::syntax::directives::DirectiveLeaf::{Parallel, Teams};
 use crate::values::accesses::{AccessKind, DataAccess};
 
-/// Returns the findings on the private variables of the constructs of a nest.
+/// Returns the findings on the private variables of a unit's constructs.
 pub fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
     let (nest, file) = (effects.nest, effects.nest.file);
     let mut findings = Vec::new();
@@ -59,7 +59,8 @@ pub fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
     findings
 }
 
-/// Tests whether the accesses in a construct are to a copy that does not start with the outer value.
+/// Tests whether a construct has a private copy of a variable that is not initialised from the variable's value
+/// outside.
 fn has_own_copy(nest: &ConstructNest<'_, '_>, index: usize, symbol: SymbolId) -> bool {
     nest.constructs[index].attribute(symbol).is_some_and(|clause| clause.sharing == Sharing::Private)
 }
@@ -108,7 +109,7 @@ struct PrivateVariable<'a, 'n, 'f, 't> {
     index: usize,
     symbol: SymbolId,
     clause: SharingClause<'f>,
-    /// The accesses to the copy, in the order of execution.
+    /// The accesses to the private copy, in the order of execution.
     accesses: Vec<&'f DataAccess>,
 }
 
@@ -117,7 +118,7 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
         &self.nest.constructs[self.index].statements
     }
 
-    /// Tests whether the list of accesses is complete, and the copy really starts undefined.
+    /// Tests whether all accesses to the private copy are known, and the copy really starts undefined.
     fn is_visible(&self) -> bool {
         let (file, statements) = (self.nest.file, self.statements());
         let variable = file.resolved.symbol(self.symbol);
@@ -145,7 +146,8 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
             && !file.accesses.hidden.may_hide(variable.name, statements.start, statements.end - 1)
     }
 
-    /// Returns the assignment before the construct, if nothing uses its value before the construct starts.
+    /// Returns the assignment to the variable before the construct, if nothing reads the assigned value before the
+    /// construct starts.
     fn unused_definition(&self) -> Option<&'f DataAccess> {
         let before = self.nest.accesses_in(&(self.nest.file.tree.units[self.nest.id].first..self.statements().start));
         let last = before

@@ -151,7 +151,7 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         finding
     }
 
-    /// Returns the start of the clause that would remove the race.
+    /// Returns the opening text of the clause that would remove the race, such as `reduction(+:`.
     fn missing_clause(&self) -> Option<String> {
         let (nest, write) = (self.effects.nest, &self.write.data);
         if !write.variable.components.is_empty() {

@@ -22,7 +22,7 @@ use crate::syntax::{StatementId, UnitKind};
 /// The maximum number of tasks in a unit that are examined.
 const MAX_TASKS: usize = 100;
 
-/// Returns the conflicts of the tasks of a nest, at most one for each task.
+/// Returns the conflicts of the tasks of a unit, at most one for each task.
 pub fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
     let nest = effects.nest;
     let mut findings = Vec::new();
@@ -48,11 +48,11 @@ struct DeferredTask<'a, 'n, 'f, 't> {
     effects: &'a NestEffects<'n, 'f, 't>,
     nest: &'n ConstructNest<'f, 't>,
     index: usize,
-    /// The statements from the end of the task to the first point that may wait for it.
+    /// The statements from the end of the task construct to the first point that may wait for the task.
     concurrent: Range<StatementId>,
     /// The directives of the later tasks that depend on this task, directly or indirectly.
     successors: Vec<DirectiveId>,
-    /// The first statement of the construct in which one thread creates the task.
+    /// The first statement of the enclosing construct in which a single thread creates the task.
     start: StatementId,
 }
 

@@ -1,7 +1,7 @@
 //! P001 and P005: conflicts between the threads of a team, other than those within one parallel loop.
 //!
 //! Two accesses may overlap in time if there is no barrier between them in the source. A call by all threads counts as
-//! a barrier because the callee may have one, and FLUSH counts because it shows synchronisation by hand.
+//! a barrier because the callee may have one, and FLUSH counts because it shows manual synchronisation.
 
 use std::ops::Range;
 
@@ -22,7 +22,7 @@ use crate::syntax::directives::DirectiveLeaf::{
 use crate::syntax::print::{Style, expression_text};
 use crate::values::accesses::{AccessLoopId, DataAccess};
 
-/// Returns the conflicts in the teams of a nest, at most one for each variable in a team.
+/// Returns the conflicts between the threads of each team in a unit, at most one for each variable in a team.
 pub fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
     let nest = effects.nest;
     let mut findings = Vec::new();
@@ -224,8 +224,8 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
         (!conflict.is_data_dependent || !executors.contains(&Executor::All)).then_some(conflict)
     }
 
-    /// Tests whether two loops may give iterations with equal numbers to the same thread. Compilers choose the static
-    /// schedule by default.
+    /// Tests whether two loops may give corresponding iterations, such as the fifth of each loop, to the same thread.
+    /// Compilers choose the static schedule by default.
     fn may_have_same_schedule(&self, one: &ParallelConstruct<'_>, other: &ParallelConstruct<'_>) -> bool {
         let schedule = |construct: &ParallelConstruct<'_>| {
             let items = construct.clause("schedule").map(|clause| clause.items.iter());

@@ -22,7 +22,7 @@ pub struct Threadprivate<'t> {
 }
 
 impl<'t> Threadprivate<'t> {
-    /// Collects the directives of a file.
+    /// Collects the THREADPRIVATE directives of a file.
     pub fn new(view: &'t FileView<'t>, directives: &Directives) -> Self {
         Threadprivate { view, own: declared_names(view.tree(), directives), other_files: RefCell::default() }
     }

@@ -14,18 +14,18 @@ use crate::values::accesses::{AccessKind, AccessLoopId, AccessSubscript, DataAcc
 /// The maximum number of variables through which one value is traced.
 const MAX_TRACED: usize = 64;
 
-/// The search for the origins of the values of one variable.
+/// Traces the values that are stored in a variable, to decide whether all threads store the same value.
 pub struct UniformValues<'a, 'n, 'f, 't> {
     effects: &'a NestEffects<'n, 'f, 't>,
     invariance: &'a Invariance<'n, 'f, 't>,
     construct: usize,
-    /// The variables traced so far, and whether each is uniform. A variable counts as non-uniform while it is being
-    /// traced.
+    /// The variables traced so far, and whether each is *uniform*: all threads store the same value in it. A variable
+    /// counts as non-uniform while it is being traced.
     traced: Vec<(ArrayKey, bool)>,
 }
 
 impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
-    /// Starts a search in the construct with the index `construct`.
+    /// Creates a tracer for the construct with the index `construct`.
     pub fn new(effects: &'a NestEffects<'n, 'f, 't>, invariance: &'a Invariance<'n, 'f, 't>, construct: usize) -> Self {
         UniformValues { effects, invariance, construct, traced: Vec::new() }
     }
@@ -34,7 +34,8 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
         &self.effects.nest.constructs[self.construct].statements
     }
 
-    /// Tests whether all writes of an element of a variable store one value that is computed from invariants.
+    /// Tests whether all writes to the same element of a variable store the same value, computed only from values that
+    /// are equal in all threads.
     pub fn is_uniform(&mut self, variable: &ArrayKey) -> bool {
         if let Some(&(_, is_uniform)) = self.traced.iter().find(|(known, _)| known == variable) {
             return is_uniform;
@@ -59,8 +60,8 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
         self.agree(&rivals) && (self.is_repeated_fill(&write.data) || self.has_uniform_operands(write))
     }
 
-    /// Tests whether a write fills an array in a loop that every thread runs with the same inputs. A race on an input
-    /// has a finding of its own.
+    /// Tests whether a write fills an array in a loop that every thread runs with the same inputs. A race on one of
+    /// those inputs is reported separately.
     fn is_repeated_fill(&self, write: &DataAccess) -> bool {
         let (nest, id) = (self.effects.nest, write.statement);
         let is_inner = |counted: AccessLoopId| self.statements().contains(&nest.unit.loops[counted].header);
@@ -81,7 +82,8 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
         all.filter(|one| one.is_write() && one.data.variable == *variable).take(MAX_ACCESSES).collect()
     }
 
-    /// Tests whether any two writes to the same reference have the same source text, or exclude each other.
+    /// Tests whether any two writes to the same target either assign the same expression or have mutually exclusive
+    /// guards.
     fn agree(&self, writes: &[&CertainAccess<'_>]) -> bool {
         let file = self.effects.nest.file;
         let describe = |write: &&CertainAccess<'_>| {

@@ -1,4 +1,5 @@
-//! Matches the sites of two fragments. Operands that have no counterpart are skipped.
+//! Matches the editable tokens (sites) of two similar statements or terms (fragments). Operands that have no
+//! counterpart are skipped.
 
 use super::exchange::{AxisExchange, Mirroring};
 use super::fragment::{FileFragments, FragmentId, SkeletonId, SkeletonNode};
@@ -6,22 +7,23 @@ use super::parts::likeness;
 use super::site::{SiteId, SiteKind};
 use crate::syntax::NameTable;
 
-/// A site of the left fragment and its counterpart in the right one.
+/// A token of one statement or term, and the corresponding token of its twin.
 pub type SitePair = [SiteId; 2];
 
-/// An aligner of fragments, with one choice of axis exchange and operand order.
+/// Matches the tokens of two similar statements or terms, for one choice of swapped loop variables and operand order.
 #[derive(Clone, Copy)]
 pub struct SiteMatcher<'m, 't> {
     pub file: &'m FileFragments<'t>,
     pub names: &'m NameTable,
-    /// The exchange of axes under which subscripts count as similar.
+    /// The two loop variables that are treated as swapped when subscripts are compared, if any.
     pub exchange: Option<AxisExchange>,
-    /// Whether commutative operands of equal skeleton are matched by similarity instead of by their written order.
+    /// Whether commutative operands with the same structure are matched by similarity instead of by their written
+    /// order.
     pub reorders: bool,
 }
 
 impl SiteMatcher<'_, '_> {
-    /// Returns the corresponding sites of two fragments.
+    /// Returns the pairs of corresponding tokens in two statements or terms.
     pub fn align(&self, [left, right]: [FragmentId; 2]) -> Vec<SitePair> {
         let (left, right) = (&self.file.fragments[left], &self.file.fragments[right]);
         let mut pairs = Vec::with_capacity(left.sites.len());
@@ -29,7 +31,7 @@ impl SiteMatcher<'_, '_> {
         pairs
     }
 
-    /// Appends the matching sites of two nodes to `pairs`.
+    /// Appends the corresponding tokens of two expression nodes to `pairs`.
     fn nodes(&self, left_id: SkeletonId, right_id: SkeletonId, pairs: &mut Vec<SitePair>) {
         let (left, right) = (&self.file.nodes[left_id], &self.file.nodes[right_id]);
         if left.label != right.label {
@@ -63,7 +65,8 @@ impl SiteMatcher<'_, '_> {
         self.file.nodes[left].skeleton == self.file.nodes[right].skeleton
     }
 
-    /// Appends the names, indices and literals of two nodes with the same label.
+    /// Appends to `pairs` the corresponding names, indices and literals of two nodes of the same kind, excluding their
+    /// operands.
     fn own_sites(&self, left: &SkeletonNode, right: &SkeletonNode, pairs: &mut Vec<SitePair>) {
         let sites = &self.file.sites;
         let is_comparable = |&[left, right]: &SitePair| {
@@ -106,7 +109,7 @@ impl SiteMatcher<'_, '_> {
         }
     }
 
-    /// Scores two sites: up to 3 for similar names, 2 for agreeing offsets and 1 for equal literals.
+    /// Scores the similarity of two tokens: up to 3 for similar names, 2 for agreeing offsets and 1 for equal literals.
     fn similarity(&self, [left, right]: SitePair) -> u32 {
         let (left, right) = (&self.file.sites[left], &self.file.sites[right]);
         match left.kind {

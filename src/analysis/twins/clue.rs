@@ -1,9 +1,11 @@
-//! The kinds of evidence for and against a suspicion.
+//! The kinds of evidence for and against the suspicion that a token was missed when code was copied and edited.
 
 use std::fmt;
 
-/// A piece of evidence, measured as a count, or as 1 if a condition holds. "Value" is the value that the suspect has,
-/// and "expected" is the value that it should have. corpus/fit_twins reads the names and their order from this list.
+/// A piece of evidence about a suspect token, measured as a count, or as 1 if a condition holds. The *copy* is the
+/// statement that contains the suspect, and the *model* is the similar statement that it is compared with. "Value" is
+/// the value that the suspect has, and "expected" is the value that it should have. corpus/fit_twins reads the names
+/// and their order from this list.
 #[derive(Clone, Copy, Debug)]
 pub enum Clue {
     // The support of the prediction: the first ten count the sources of the same names.
@@ -17,41 +19,43 @@ pub enum Clue {
     SitePrecedent,
     PartPrecedent,
     Progression,
-    /// The total support of all sources.
+    /// The total support for the expected value, summed over all kinds of `PredictionSource`.
     Support,
-    /// The pair itself predicts the expected value.
+    /// The two compared statements predict the expected value without help from other statements.
     IsDirect,
-    /// The number of comparisons that expect the same value.
+    /// The number of comparisons with similar statements that expect the same value for the suspect token.
     Proposers,
     /// The number of other values that are predicted for the suspect.
     Rivals,
-    /// The suspect is unchanged from the model wherever it differs from the expected value.
+    /// Wherever the suspect token differs from the expected value, it is unchanged from the original statement.
     Kept,
-    /// The number of other sites at which the pair keeps the model's value.
+    /// The number of other tokens at which the copied statement also keeps the original's value.
     KeptBeside,
     /// The number of other statements that make the same renaming but also have the suspect's value. The next clue
     /// counts the statements that change the same part of a name.
     SiteCounterexamples,
     PartCounterexamples,
-    /// The number of pairs in the block. The next clue counts the pairs among them that also have the suspect's value.
+    /// The number of neighbouring statement pairs that share a change with this pair. The next clue counts the pairs
+    /// among them that also have the suspect's value.
     BlockLength,
     BlockKept,
-    /// Another occurrence of the same array element in the pair changes as expected.
+    /// Another occurrence of the same array element in the two compared statements changes as expected.
     PeerIsSameElement,
 
     // The likeness of the twins.
-    /// The number of aligned sites. The next clue counts the sites without a counterpart.
+    /// The number of tokens that have a counterpart in the other statement. The next clue counts the tokens without a
+    /// counterpart.
     Sites,
     Unmatched,
-    /// The number of distinct changes. The next clue counts only the changes of indices.
+    /// The number of distinct changes between the two statements. The next clue counts only the changes of indices.
     Changes,
     IndexChanges,
-    /// The number of renamings that are related to other renamings. The next two clues count the unrelated renamings,
-    /// and those among them whose two names are dissimilar.
+    /// The number of renamings that are related to other renamings, as `ux` to `uy` is related to `vx` to `vy`. The
+    /// next two clues count the unrelated renamings, and those among them whose two names are dissimilar.
     Related,
     Unrelated,
     Dissimilar,
-    /// The number of transposed references.
+    /// The number of array references whose offsets move to the other axis, as from `a(i+1,j)` to `a(i,j+1)`.
     Mirrored,
     /// The number of other values that the copy does not change as predicted.
     OtherFaults,
@@ -69,17 +73,17 @@ pub enum Clue {
 
     // The suspect and its correction.
     IsTarget,
-    /// The suspect is a name with indices, or a list of indices.
+    /// The suspect token is either a name that has indices, or a list of indices.
     IsArray,
     /// The twins also differ in the suspect's companion: the indices of a suspect name, or the name before suspect
     /// indices.
     CompanionChanges,
-    /// The number of elements of the suspect's value that differ from the expected value.
+    /// The number of names, constants or indices in the suspect token that differ from the expected value.
     Corrections,
     /// The correction changes a bound. The next clue holds if it changes the offset from a variable.
     IsBound,
     IsOffset,
-    /// The correction changes only letters of axes.
+    /// The correction changes only letters that name axes, such as `x` to `y`.
     ChangesAxis,
     /// The length of the shorter of the wrong and the expected name.
     NameLength,
@@ -97,7 +101,7 @@ pub enum Clue {
     /// position in the same formula.
     Habit,
     PlaceHabit,
-    /// The number of nearby statements that also deviate from a twin.
+    /// The number of nearby statements that also keep a value where a similar statement predicts a change.
     Crowd,
 
     // The number of other occurrences of the value, and of the expected value, in each setting.
@@ -116,16 +120,19 @@ pub enum Clue {
     /// the references with the expected index.
     IndexSeen,
     ExpectedIndexSeen,
-    /// How many times more frequent the expected value is than the suspect's value, in the same setting.
+    /// How many times more often the whole array reference occurs in the file with the expected value than with the
+    /// suspect's value.
     ElementGain,
     SubjectGain,
 
     // The rest of the two statements.
-    /// The copy reads the suspect element more often than the model reads its own.
+    /// The copied statement reads the suspect array element more often than the original statement reads the
+    /// corresponding element.
     NewDuplicate,
-    /// The number of further reads of the model's element in its statement.
+    /// The number of other reads, in the original statement, of the element that corresponds to the suspect.
     ModelDuplicate,
-    /// The number of occurrences of the expected value in the copy. The next clue counts those in the model.
+    /// The number of occurrences of the expected value in the copied statement. The next clue counts the occurrences in
+    /// the original statement.
     ExpectedInCopy,
     ExpectedInModel,
     /// A wrong index with an offset occurs nowhere else in the copy. The next clue holds if all expected indices occur
@@ -134,21 +141,24 @@ pub enum Clue {
     ExpectedIndexInCopy,
 
     // The uses in the unit.
-    /// The correction makes the two names occur equally often. The next two clues test the same for their reads or
-    /// writes, and for the two array elements.
+    /// The correction makes the wrong name and the expected name occur equally often. The next two clues test the same
+    /// for their reads or writes, and for the two array elements.
     RestoresBalance,
     AccessesRestoreBalance,
     ElementsRestoreBalance,
-    /// The suspect target was just written and not read, or is written again before it is read.
+    /// The suspect is the target of an assignment that overwrites a value which was just written and never read.
     Overwrites,
+    /// The suspect is an assignment target that is written again before it is read.
     IsOverwritten,
     /// The expected name is declared in the unit and never used.
     ExpectedIsUnusedLocal,
-    /// The expected operand is never read, or has not been read since it was written.
+    /// The suspect is an operand, and the variable or element that is expected in its place is never read.
     ExpectedUnread,
+    /// The suspect is an operand, and the expected variable or element has not been read since it was written.
     ExpectedFresh,
-    /// The expected target is never written, or is read next.
+    /// The suspect is an assignment target, and the variable or element that is expected in its place is never written.
     ExpectedUnwritten,
+    /// The suspect is an assignment target, and the next access to the expected variable or element is a read.
     ExpectedReadNext,
 }
 
@@ -174,7 +184,7 @@ impl ClueCounts {
     }
 }
 
-/// Two hexadecimal digits for each clue.
+/// Formats the counts as two hexadecimal digits for each clue.
 impl fmt::Display for ClueCounts {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.0.iter().try_for_each(|count| write!(formatter, "{count:02x}"))

@@ -12,12 +12,12 @@ use super::suspicion::{FileSuspicions, TwinSuspicion};
 use super::usage::{SiteAccess, SiteSetting, replaced, scalar_key};
 use crate::syntax::{Name, StatementId, UnitId};
 
-/// The number of sites on each side of a site that are searched within its statement.
+/// The number of tokens on each side of a token that are searched within its statement.
 const SEARCH_RADIUS: usize = 100;
 /// The number of statements on each side of the suspect that count for [`Clue::Crowd`].
 const CROWD_RADIUS: usize = 8;
 
-/// Returns the clues for a suspicion.
+/// Measures the evidence for and against the suspicion that a token is wrong.
 pub fn measure(context: &TwinContext<'_, '_>, found: &FileSuspicions, suspicion: &TwinSuspicion) -> ClueCounts {
     let (suspect, model) = (context.site(suspicion.suspect), context.site(suspicion.model));
     let renaming = |(_, old, new): (usize, OffsetIndex, OffsetIndex)| {
@@ -55,7 +55,7 @@ struct ClueFinder<'c, 't> {
     suspect: &'c TwinSite<'t>,
     model: &'c TwinSite<'t>,
     unit: UnitId,
-    /// The key of the expected value.
+    /// The hash of the value that the suspect token should have.
     expected: Option<u64>,
     /// The first wrong name, and the name that is expected in its place.
     renaming: Option<(Name, Name)>,
@@ -66,7 +66,7 @@ impl<'c, 't> ClueFinder<'c, 't> {
         self.suspicion.corrections(self.context)
     }
 
-    /// Returns the other sites of a fragment that are near a site.
+    /// Returns the other tokens of a statement or term that lie within `SEARCH_RADIUS` of `site`.
     fn beside(&self, site: SiteId, fragment: FragmentId) -> impl Iterator<Item = &'c TwinSite<'t>> {
         let (file, at) = (self.context.file, site.index());
         let sites = &file.fragments[fragment].sites;
@@ -74,7 +74,7 @@ impl<'c, 't> ClueFinder<'c, 't> {
         file.sites.raw[start..at].iter().chain(&file.sites.raw[at + 1..end])
     }
 
-    /// Returns the new key of a reference after the suspect is corrected. `key` is the current key of the reference.
+    /// Returns the hash that a reference would have after the suspect token is corrected. `key` is its current hash.
     fn after_correction(&self, key: u64) -> Option<u64> {
         Some(replaced(key, self.suspect.reference.position, self.suspect.key, self.expected?))
     }

@@ -1,4 +1,4 @@
-//! The facts about a file that all comparisons share.
+//! The facts about a file that all comparisons between similar statements share.
 
 use super::fragment::FileFragments;
 use super::pairs::TwinComparison;
@@ -10,7 +10,7 @@ use crate::names::{BaseType, Resolved, Shape, SymbolKind, SymbolType};
 use crate::source::Span;
 use crate::syntax::{Name, Reference, StatementId, Tree, UnitId};
 
-/// A file with its fragments, comparisons and counts.
+/// A file under analysis: its statements reduced to fragments, the comparisons between them, and its usage counts.
 pub struct TwinContext<'c, 't> {
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
@@ -33,7 +33,7 @@ impl<'c, 't> TwinContext<'c, 't> {
         Location::from_span(&self.tree.source.texts, span)
     }
 
-    /// Returns the location of a site for the trace log, from which corpus/fit_twins learns the weights.
+    /// Returns the location of a token for the trace log, from which corpus/fit_twins learns the weights.
     pub fn describe(&self, site: SiteId) -> String {
         let Location { path, start, end } = self.location(self.site(site).span);
         format!("{}:{}:{}:{}:{}", path.display(), start.line, start.column, end.line, end.column)
@@ -49,8 +49,8 @@ impl<'c, 't> TwinContext<'c, 't> {
         (!text.contains(['\n', '\r'])).then(|| text.to_owned())
     }
 
-    /// Returns whether `value` is a valid replacement for a site: its names are in scope, and a variable keeps its type
-    /// and rank.
+    /// Returns whether `value` is a valid replacement for a token: the names in `value` are in scope, and a variable
+    /// keeps its type and rank.
     pub fn admits(&self, id: SiteId, value: &SiteValue) -> bool {
         let site = self.site(id);
         let mut changes = site.value.iter().zip(value).filter(|(old, new)| old.base != new.base);
@@ -71,7 +71,8 @@ impl<'c, 't> TwinContext<'c, 't> {
         })
     }
 
-    /// Returns the type and rank of a name in the scope of a site, if the name is a known variable or constant there.
+    /// Returns the type and rank of a name in the scope that contains `site`, if the name is a known variable or
+    /// constant there.
     fn declaration(&self, site: &TwinSite<'_>, name: Name) -> Option<(Option<BaseType>, Option<u8>)> {
         let describe = |type_: Option<SymbolType>, shape: &Option<Shape>| {
             (type_.map(|type_| type_.base), shape.as_ref().map(|shape| shape.rank))

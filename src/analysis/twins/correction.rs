@@ -1,11 +1,11 @@
-//! Writes the expected value of a suspect as source text, in the spelling that the file uses.
+//! Writes the expected value of a suspect token as source text, in the spelling that the file uses.
 
 use super::context::TwinContext;
 use super::site::{IndexBase, OffsetIndex, SiteKind, SiteValue, TwinSite, key_of};
 use super::suspicion::TwinSuspicion;
 use crate::source::Span;
 
-/// Returns the text that replaces the span of the suspect, if it can be written safely.
+/// Returns the source text that should replace the suspect token, if it can be written safely.
 pub fn corrected(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Option<String> {
     let (suspect, expected) = (context.site(suspicion.suspect), suspicion.expected.as_ref()?);
     if suspect.kind != SiteKind::Indices {
@@ -61,8 +61,8 @@ fn index_text(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, index: O
     Some(if index.offset == 0 { base } else { format!("{base}{:+}", index.offset) })
 }
 
-/// Returns the source text of an index base, copied from the nearest index with that base. That index is often in the
-/// suspect itself.
+/// Returns the source text of the base of an index, such as `i` in `i+1`. It is copied from the nearest index with that
+/// base, which is often in the suspect token itself.
 fn written_base(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, base: IndexBase) -> Option<String> {
     nearest_first(context, suspicion).find_map(|site| {
         let mut indices = site.value.iter().zip(&site.written).filter(|(_, written)| !written.is_indirect);
@@ -88,7 +88,7 @@ pub fn spelling(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, value:
     written.unwrap_or_else(|| text.to_owned())
 }
 
-/// Returns the suspect site, then the earlier sites in reverse order, and then the later sites.
+/// Returns the suspect token, then the earlier tokens in reverse order, and then the later tokens.
 fn nearest_first<'c, 't>(
     context: &TwinContext<'c, 't>,
     suspicion: &TwinSuspicion,

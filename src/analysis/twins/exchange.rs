@@ -1,18 +1,19 @@
-//! Handles twins for two directions, in which two loop variables swap roles: `a(i+1,j)` and `a(i,j+1)`.
+//! Handles similar statements for two grid directions, in which two loop variables swap roles: `a(i+1,j)` and
+//! `a(i,j+1)`.
 
 use smallvec::SmallVec;
 
 use super::site::{IndexBase, OffsetIndex, SiteKind, SiteValue, TwinSite};
 use crate::syntax::Name;
 
-/// The maximum number of variables of a fragment that are tried as axes.
+/// The maximum number of variables in a statement or term that are tried as loop variables that swap roles.
 const MAX_AXES: usize = 3;
 
-/// Two loop variables that exchange their roles between twins.
+/// Two loop variables that swap roles between similar statements, as `i` and `j` do in `a(i+1,j)` and `a(i,j+1)`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct AxisExchange(pub Name, pub Name);
 
-/// How two lists of subscripts relate to an exchange of axes.
+/// Whether swapping the roles of two loop variables explains the difference between two lists of subscripts.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Mirroring {
     /// The offsets differ, and the exchange explains the difference.
@@ -45,8 +46,9 @@ impl AxisExchange {
         [(self.0, self.1), (self.1, self.0)].into_iter().find(|pair| pair.0 == name).map(|pair| pair.1)
     }
 
-    /// Returns the subscripts of the copy with the offsets that the exchange predicts from the model. An array without
-    /// the other axis, such as a layer thickness, cannot be transposed and keeps its subscript.
+    /// Returns the subscripts of `copy` with the offsets of `model` moved to the other axis: `(i,j+1)` for a model
+    /// `(i+1,j)`. An array without the other axis, such as a layer thickness, cannot be transposed and keeps its
+    /// subscript.
     pub fn transposed(self, model: &TwinSite<'_>, copy: &TwinSite<'_>) -> SiteValue {
         let predict = |(&old, &new): (&OffsetIndex, &OffsetIndex)| match self.partner(old) {
             Some(partner) if new.base == IndexBase::Word(partner) => OffsetIndex { offset: old.offset, ..new },
@@ -56,7 +58,7 @@ impl AxisExchange {
         model.value.iter().zip(&copy.value).map(predict).collect()
     }
 
-    /// Compares the subscripts of a copy with the prediction of the exchange.
+    /// Compares the subscripts of `copy` with the subscripts that this exchange predicts from `model`.
     pub fn test(self, model: &TwinSite<'_>, copy: &TwinSite<'_>) -> Mirroring {
         let mut mirroring = Mirroring::Neutral;
         for ((old, new), predicted) in model.value.iter().zip(&copy.value).zip(self.transposed(model, copy)) {

@@ -1,8 +1,8 @@
 //! Reduces statements to the form in which they are compared.
 //!
-//! A [`Fragment`] is a tree whose leaves are the sites of a statement or of one term of a sum. Signs and redundant
-//! parentheses are dropped, and the operands of commutative operators are unordered. Each node has a *skeleton*: a hash
-//! of its structure without names, subscript values and numeric coefficients.
+//! A [`Fragment`] is a tree whose leaves are the editable tokens (*sites*) of a statement or of one term of a sum.
+//! Signs and redundant parentheses are dropped, and the operands of commutative operators are unordered. Each node has
+//! a *skeleton*: a hash of its structure without names, subscript values and numeric coefficients.
 
 use std::ops::Range;
 
@@ -33,11 +33,11 @@ define_index_type! {
 
 type NodeList = SmallVec<[SkeletonId; 4]>;
 
-/// The operations that skeletons distinguish.
+/// The kind of operation at a node of a fragment's tree.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum SkeletonLabel {
     Assignment,
-    /// A condition, and the action of a one-line IF or WHERE.
+    /// A one-line IF or WHERE, with its condition and its action.
     Guard,
     Loop,
     /// The declaration or allocation of one array.
@@ -64,30 +64,32 @@ impl SkeletonLabel {
     }
 }
 
-/// A node of a fragment.
+/// A node in the simplified expression tree of a statement or term.
 #[derive(Debug)]
 pub struct SkeletonNode {
     pub label: SkeletonLabel,
     pub skeleton: u64,
-    /// The site of the name of a variable or procedure. The site of its indices is the `companion` of that site.
+    /// The token that names the variable or procedure. The token for its indices is the `companion` of that token.
     pub name: Option<SiteId>,
     /// For a component, the node of the parent object: `a` in `a%b`.
     pub object: Option<SkeletonId>,
-    /// The operands. Commutative operands are sorted by skeleton and then by position in the source.
+    /// The operands. Commutative operands are sorted by the hash of their structure and then by position in the source.
     pub operands: NodeList,
     /// The literals that are added to the node or multiply it.
     pub literals: SmallVec<[SiteId; 2]>,
 }
 
-/// A statement, a term of a sum, or one array of a declaration or allocation.
+/// A piece of code that is compared with similar pieces: a statement, a term of a sum, or one array of a declaration or
+/// allocation.
 #[derive(Debug)]
 pub struct Fragment {
     pub root: SkeletonId,
-    /// The indices of the sites below the root.
+    /// The range of ids of the fragment's tokens (sites).
     pub sites: Range<usize>,
     pub statement: StatementId,
     pub unit: UnitId,
-    /// For a term, the start of its sum. A term is compared only with the other terms of that sum.
+    /// If the fragment is a term of a sum, the position at which that sum starts. A term is compared only with the
+    /// other terms of that sum.
     pub sum: Option<u32>,
     /// The number of minus signs and of `<` and `<=` operators. The number often differs between twins that handle
     /// opposite boundaries.
@@ -105,7 +107,7 @@ pub struct FileFragments<'t> {
 }
 
 impl<'t> FileFragments<'t> {
-    /// Reduces the statements of a file.
+    /// Builds the fragments for all statements of a file.
     pub fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
         let (neighbours, mut file) = (NeighbourNames::new(tree), FileFragments::default());
         for (statement, unit) in tree.unit_of.iter_enumerated() {
@@ -160,7 +162,7 @@ impl<'t> Reducer<'_, 't> {
         }
     }
 
-    /// Records a fragment that owns all sites that have no owner yet.
+    /// Records the tree at `root` as a fragment, which owns all tokens that do not belong to a fragment yet.
     fn finish(&mut self, root: SkeletonId) {
         let first = self.file.owners.len();
         if first < self.file.sites.len() {
@@ -325,7 +327,7 @@ impl<'t> Reducer<'_, 't> {
         object.unwrap_or_else(|| self.node(SkeletonLabel::Constant, NodeList::new()))
     }
 
-    /// Records that the given name sites and their indices form one reference, such as `a(i)%b(j)`.
+    /// Records that the given name tokens and their indices form one reference, such as `a(i)%b(j)`.
     fn join(&mut self, names: &[SiteId], is_target: bool) {
         let (sites, mut members) = (&mut self.file.sites, SmallVec::<[(usize, SiteId); 6]>::new());
         for (part, &name) in names.iter().enumerate() {

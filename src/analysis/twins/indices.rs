@@ -7,7 +7,7 @@ use super::site::{IndexBase, OffsetIndex, SiteValue, WrittenIndex};
 use crate::syntax::forms::{Shifted, as_reference, terms};
 use crate::syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Name, StatementKind, Tree, UnitId};
 
-/// The scalars that name a neighbour of a loop variable, such as `ip` after `ip = i + 1` or `ip = min(i + 1, n)`.
+/// The scalars that hold a loop variable plus a constant, such as `ip` after `ip = i + 1` or `ip = min(i + 1, n)`.
 #[derive(Default, Debug)]
 pub struct NeighbourNames(FxHashMap<(UnitId, Name), Option<OffsetIndex>>);
 
@@ -56,7 +56,8 @@ pub struct IndexList<'t> {
 }
 
 impl<'t> IndexList<'t> {
-    /// Returns the subscripts of a reference in `unit`. The name of a neighbour is replaced by its value.
+    /// Returns the subscripts of a reference in `unit`. A scalar such as `ip` is replaced by `i + 1` if the unit always
+    /// assigns it that value.
     pub fn of_subscripts(items: &'t [Argument], neighbours: &NeighbourNames, unit: UnitId) -> Self {
         let mut list = IndexList::default();
         for item in items {
@@ -113,7 +114,8 @@ impl<'t> IndexList<'t> {
     }
 }
 
-/// Returns the last name of a component without subscripts, to which constants may be added: `isc` for `g%isc - 1`.
+/// Returns the last component name in an expression that is an unsubscripted component plus optional constants: `isc`
+/// for `g%isc - 1`.
 fn scalar_component(expression: &Expression) -> Option<Name> {
     let mut variables = terms(expression);
     variables.retain(|(_, term)| !matches!(term.kind, ExpressionKind::Literal(_)));

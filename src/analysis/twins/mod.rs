@@ -46,7 +46,7 @@ use precedents::TwinPrecedents;
 use suspicion::FileSuspicions;
 use usage::SiteUsage;
 
-/// Returns the findings of the twin rules in a file, in source order. Those with weaker evidence are notes.
+/// Returns the findings of the twin rules in a file, in source order. Findings with weaker evidence are notes.
 pub fn findings(view: &FileView<'_>) -> Vec<Finding> {
     let (tree, resolved) = (view.tree(), view.names());
     let _phase = tracing::debug_span!("twins").entered();

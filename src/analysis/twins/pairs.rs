@@ -1,4 +1,4 @@
-//! Chooses the pairs of fragments to compare, and aligns them.
+//! Chooses the pairs of statements or terms (fragments) to compare, and matches their tokens.
 //!
 //! Each fragment is paired with a bounded number of earlier ones, so the work is linear in the size of the file.
 
@@ -17,24 +17,24 @@ use crate::syntax::{NameTable, StatementId};
 /// The maximum number of names, numbers and indices in a fragment that is compared. A comparison takes time quadratic
 /// in this number.
 const MAX_ELEMENTS: usize = 600;
-/// The number of statements on each side of a pair that form its block.
+/// The number of statements before and after a pair of similar statements that are searched for the same changes.
 const BLOCK_RADIUS: usize = 4;
-/// The maximum distance, in statements, between two consecutive *siblings*: nearby fragments with equal skeletons.
+/// The maximum distance, in statements, between two consecutive *siblings*: nearby fragments with the same structure.
 const SIBLING_DISTANCE: usize = 12;
 
-/// Two aligned fragments. In all arrays of two, the earlier fragment comes first.
+/// Two similar statements or terms whose tokens have been matched. In each two-element array, the earlier fragment
+/// comes first.
 #[derive(Debug)]
 struct TwinPair<'t> {
     fragments: [FragmentId; 2],
     sites: Vec<SitePair>,
-    /// The substitution with the earlier fragment as the model, and the substitution with the later fragment as the
-    /// model.
+    /// The changes from the earlier fragment to the later fragment, and the changes in the opposite direction.
     substitutions: [TwinSubstitution<'t>; 2],
     /// See [`TwinComparison::sibling_rank`].
     sibling_rank: Option<usize>,
 }
 
-/// A pair in which one fragment is taken to be right, and the other is examined.
+/// A pair of similar fragments in which one (the *model*) is taken to be right, and the other (the *copy*) is examined.
 #[derive(Debug)]
 pub struct TwinComparison<'p, 't> {
     pub model: FragmentId,
@@ -42,7 +42,7 @@ pub struct TwinComparison<'p, 't> {
     pub substitution: &'p TwinSubstitution<'t>,
     /// The number of statements between the fragments, plus one; 0 within one statement.
     pub distance: usize,
-    /// For nearby fragments with equal skeletons, the number of other such fragments between them: 0 or 1.
+    /// For nearby fragments with the same structure, the number of other such fragments between them: 0 or 1.
     pub sibling_rank: Option<usize>,
     /// The *block*: the indices of the nearby comparisons that share a change with this one. Their statements are at
     /// the same offset from the model and from the copy.
@@ -57,7 +57,7 @@ impl TwinComparison<'_, '_> {
     }
 }
 
-/// The pairs of a file.
+/// The pairs of similar statements and terms in a file.
 pub struct TwinPairs<'f, 't> {
     file: &'f FileFragments<'t>,
     names: &'t NameTable,
@@ -88,8 +88,9 @@ impl<'f, 't> TwinPairs<'f, 't> {
         pairs
     }
 
-    /// Returns the keys of the classes in which a fragment looks for twins, each with the number of recent members to
-    /// try. A class groups fragments by skeleton, by similar first names, by both, or only by the kind of statement.
+    /// Returns the keys of the hash buckets in which a fragment looks for similar fragments, each with the number of
+    /// recent members to try. A bucket groups fragments by structure, by similar first names, by both, or only by the
+    /// kind of statement.
     fn classes(&self, fragment: FragmentId) -> [(u64, usize); 5] {
         let (root, sites) = (self.file.root(fragment), self.file.sites_of(fragment));
         let stem = |site: &TwinSite<'_>| site.value[0].name().map(|name| stem(self.names.text(name)));
@@ -112,8 +113,8 @@ impl<'f, 't> TwinPairs<'f, 't> {
         self.file.fragments[later].statement.index() - self.file.fragments[earlier].statement.index()
     }
 
-    /// Returns the fragments of the statements that are `step` statements before or after those of a pair. The two
-    /// blocks must not overlap.
+    /// Returns the two fragments that lie `step` statements after the given two fragments, or before them if `step` is
+    /// negative. Returns `None` if `step` is as large as the distance between the given fragments.
     fn beside(&self, fragments: [FragmentId; 2], step: isize) -> Option<[FragmentId; 2]> {
         if step.unsigned_abs() >= self.distance(fragments) {
             return None;
@@ -125,7 +126,8 @@ impl<'f, 't> TwinPairs<'f, 't> {
         Some([earlier?, later?])
     }
 
-    /// Pairs the statements around a convincing pair. This finds the twins of short statements, such as DO.
+    /// Tries to pair the statements before and after a closely matching pair. This finds the twins of short statements,
+    /// such as DO.
     fn grow(&mut self, seed: usize) {
         let TwinPair { fragments, substitutions: [substitution, _], .. } = &self.pairs[seed];
         let is_convincing = substitution.mirrored > 0 || substitution.renamings > substitution.unrelated;
@@ -145,7 +147,8 @@ impl<'f, 't> TwinPairs<'f, 't> {
         }
     }
 
-    /// Aligns two fragments, and records them as a pair if they are siblings or look like copies.
+    /// Matches the tokens of two fragments. Records them as a pair if they are nearby and have the same structure, or
+    /// if they look like copies.
     fn try_pair(&mut self, fragments: [FragmentId; 2], rank: Option<usize>) {
         if self.tried.contains_key(&fragments) {
             return;
@@ -167,8 +170,8 @@ impl<'f, 't> TwinPairs<'f, 't> {
         self.tried.insert(fragments, index);
     }
 
-    /// Returns the alignment with the simplest substitution. Among equals, it prefers an exchange of axes and the
-    /// written order of operands.
+    /// Returns the matching of two fragments' tokens that needs the simplest changes. In a tie, it prefers swapped loop
+    /// variables and the written order of operands.
     fn best_alignment(&self, fragments: [FragmentId; 2]) -> (Vec<SitePair>, TwinSubstitution<'t>) {
         let matcher = SiteMatcher { file: self.file, names: self.names, exchange: None, reorders: false };
         let learn = |sites: &[SitePair], exchange| TwinSubstitution::new(self.file, self.names, sites, exchange);
@@ -209,7 +212,8 @@ impl<'f, 't> TwinPairs<'f, 't> {
         count
     }
 
-    /// Returns both comparisons of each pair. The comparisons `2n` and `2n + 1` belong to the same pair.
+    /// Returns two comparisons for each pair, one with each fragment as the original. The comparisons `2n` and `2n + 1`
+    /// belong to the same pair.
     pub fn comparisons(&self) -> Vec<TwinComparison<'_, 't>> {
         let mut comparisons = Vec::with_capacity(2 * self.pairs.len());
         for pair in &self.pairs {

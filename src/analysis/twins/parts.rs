@@ -9,7 +9,7 @@ pub const AXIS_VARIABLES: [&str; 3] = ["i", "j", "k"];
 /// The maximum number of axis letters in one name that are changed independently.
 const MAX_AXIS_LETTERS: usize = 4;
 
-/// An edit that applies to many names.
+/// An edit within a name, such as `x` to `y`, that can be applied to many names.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum NameChange<'t> {
     /// The second substring replaces the first. One of them may be empty.
@@ -50,7 +50,8 @@ impl<'t> NameChange<'t> {
         Some(NameChange::Part(digit(old)?, digit(new)?))
     }
 
-    /// Returns the change of axes, if this change replaces the letter of one axis by that of another.
+    /// Returns the corresponding `Axes` change if this change replaces the letter of one axis with the letter of
+    /// another, such as `x` with `y`.
     fn axes(self) -> Option<Self> {
         let NameChange::Part(from, to) = self else { return None };
         let (&[from], &[to]) = (from.as_bytes(), to.as_bytes()) else { return None };
@@ -94,8 +95,8 @@ impl<'t> NameChange<'t> {
     }
 }
 
-/// Calls `visit` with the names in which some letters of the first axis become those of the second. Letters of the
-/// second axis may change back at the same time, as from `dudy` to `dvdx`.
+/// Calls `visit` with each variant of `name` in which some letters of axis `from` become letters of axis `to`. Letters
+/// may change in the opposite direction at the same time, as from `dudy` to `dvdx`.
 fn exchange_letters(name: &str, from: usize, to: usize, visit: &mut dyn FnMut(&str)) {
     let replacement = |(at, letter): (usize, u8)| {
         let letters = AXIS_LETTERS.iter().find(|letters| letters[from] == letter || letters[to] == letter)?;
@@ -116,7 +117,7 @@ fn exchange_letters(name: &str, from: usize, to: usize, visit: &mut dyn FnMut(&s
     }
 }
 
-/// Returns two different ASCII names without their common prefix and suffix.
+/// Returns the parts of two different ASCII names that remain after their common prefix and suffix are removed.
 fn differing_parts<'t>(old: &'t str, new: &'t str) -> Option<(&'t str, &'t str)> {
     if old == new || !old.is_ascii() || !new.is_ascii() {
         return None;

@@ -1,4 +1,4 @@
-//! Records how the twins of a file usually treat each value.
+//! Records how each name, constant or list of indices usually changes between the similar statements of a file.
 //!
 //! One pair says little: correct code is full of twins that share a name or an offset on purpose. But if other pairs
 //! that turn `u` into `v` also turn `is-1:ie` into `is:ie`, or `lon` into `lat`, then this pair should too.
@@ -12,24 +12,27 @@ use super::site::{SiteId, SiteKind, key_of};
 use super::substitution::SubstitutionCause;
 use crate::syntax::StatementId;
 
-/// The maximum number of different replacements that are recorded for one value under one cause.
+/// The maximum number of different replacements that are recorded for one value among the statement pairs that share a
+/// change, such as `u` to `v`.
 const MAX_OUTCOMES: usize = 4;
 
-/// A value by which copies replace a given value of their models.
+/// A value that replaces a given original value in some copied statements.
 #[derive(Clone, Copy, Debug)]
 pub struct PrecedentOutcome {
-    /// The first site that has the value.
+    /// The first token that has the replacement value.
     pub example: SiteId,
-    /// The number of statements with this outcome.
+    /// The number of statements that make this replacement.
     pub count: u32,
     latest: StatementId,
 }
 
-/// For each value and each `SubstitutionCause`, the values that replace it in the copies of the file.
+/// For each original value and each `SubstitutionCause`, the values that replace the original value in the file's
+/// copied statements.
 #[derive(Default)]
 pub struct TwinPrecedents {
     outcomes: FxHashMap<u64, SmallVec<[PrecedentOutcome; 1]>>,
-    /// For each comparison, the causes that also occur in other statements.
+    /// For each comparison, its characteristic changes (causes), such as `u` to `v`, that also occur in other
+    /// statements.
     causes: Vec<SmallVec<[SubstitutionCause; 5]>>,
 }
 
@@ -59,9 +62,9 @@ impl TwinPrecedents {
         precedents
     }
 
-    /// Returns each cause of a comparison, with the values that replace the model's value under that cause anywhere in
-    /// the file, including in this copy. `keys` identify the values of one site in the model and in the copy. The
-    /// change of that site itself is not counted as a cause.
+    /// Returns each characteristic change (cause) of a comparison, such as `u` to `v`. Each comes with the values that
+    /// replace the original value in all statement pairs with that cause, including this pair. `keys` are the hashes of
+    /// one token in the original and in the copy. The change of that token itself does not count as a cause.
     pub fn outcomes(
         &self,
         comparison: usize,
@@ -73,8 +76,8 @@ impl TwinPrecedents {
     }
 }
 
-/// Returns the causes of each comparison, without those that occur in only one statement. A pair that renames nothing
-/// also gets the causes of the neighbouring pairs in its block.
+/// Returns the characteristic changes (causes) of each comparison, omitting changes that occur in only one statement. A
+/// pair that renames nothing also gets the causes of the neighbouring pairs in its block.
 fn shared_causes(
     file: &FileFragments<'_>,
     comparisons: &[TwinComparison<'_, '_>],

@@ -1,4 +1,5 @@
-//! Predicts the value of each site of a copy from its model and from the changes at all other sites.
+//! Predicts each token of a copied statement from the original statement (the model) and from the changes at all other
+//! tokens.
 
 use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
@@ -11,30 +12,33 @@ use super::site::{IndexBase, OffsetIndex, SiteKind, SiteValue, TwinSite};
 use super::substitution::{SubstitutionCause, TwinSubstitution};
 use crate::syntax::Name;
 
-/// A reason to expect a value.
+/// A reason to expect a particular value for a token in a copied statement.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum PredictionSource {
-    /// The value occurs elsewhere in the model, and those occurrences change in the predicted way.
+    /// The value occurs elsewhere in the original statement, and those occurrences change in the predicted way.
     Repetition,
-    /// The same substring changes in other names of the pair.
+    /// The same substring changes in other names of the two compared statements.
     Part,
-    /// Other names of the pair make the same change of axis, such as `x` to `y`.
+    /// Other names of the two compared statements make the same change of axis, such as `x` to `y`.
     Axis,
-    /// Other indices with the same base are shifted or reflected in this way.
+    /// Other indices with the same base, such as `i` in `i+1`, are shifted or reflected in the predicted way.
     Shift,
-    /// The references of the pair are transposed. The count is one more than the number of other transposed references.
+    /// The array references of the two statements are transposed, as from `a(i+1,j)` to `a(i,j+1)`. The count is one
+    /// more than the number of other transposed references.
     Transposition,
-    /// The statements around the pair change the value in this way.
+    /// The statements around the compared pair change the same value in the predicted way.
     BlockRepetition,
-    /// The statements around the pair change names or indices in the same manner.
+    /// The statements around the compared pair apply the same kind of edit to other names or indices.
     BlockPart,
-    /// Other pairs of the file make the predicted change, and also share the change of a whole site with this pair.
+    /// Other statement pairs in the file make the predicted change. They also change some whole token as this pair
+    /// does, such as `uwind` to `vwind`.
     SitePrecedent,
-    /// Other pairs of the file make the predicted change, and also share the change of a part of a name with this pair.
+    /// Other statement pairs in the file make the predicted change. They also change a part of a name as this pair
+    /// does, such as `u` to `v`.
     PartPrecedent,
-    /// No other indices of the pair change.
+    /// No other indices change between the two compared statements.
     Constancy,
-    /// A constant advances by the same step from sibling to sibling.
+    /// A constant advances by the same step in consecutive similar statements, as in `a(1)`, `a(2)`, `a(3)`.
     Progression,
 }
 
@@ -53,7 +57,8 @@ impl PredictionSupport {
         *known = u8::try_from(count).unwrap_or(u8::MAX).max(*known);
     }
 
-    /// Returns whether some of the support comes from the pair itself, and not only from other statements.
+    /// Returns whether some of the support comes from the two compared statements themselves, and not only from other
+    /// statements.
     pub fn is_direct(&self) -> bool {
         self.0[..=PredictionSource::Transposition as usize].iter().any(|&count| count > 0)
     }
@@ -64,12 +69,12 @@ impl PredictionSupport {
     }
 }
 
-/// The result of comparing one site with its predictions.
+/// The result of comparing one token of a copied statement with the values that are predicted for it.
 #[derive(Default)]
 pub struct SitePrediction {
-    /// Whether the site differs from the model in the predicted way.
+    /// Whether the token differs from the original statement in the predicted way.
     pub is_explained: bool,
-    /// The predicted values that the site does not have.
+    /// The predicted values that the token does not have.
     pub alternatives: SmallVec<[(SiteValue, PredictionSupport); 2]>,
 }
 
@@ -84,11 +89,11 @@ impl SitePrediction {
     }
 }
 
-/// Predicts the sites of one comparison after another.
+/// Predicts the tokens of copied statements. It handles one comparison at a time.
 pub struct SitePredictor<'c, 't> {
     context: &'c TwinContext<'c, 't>,
     comparison: usize,
-    /// The changes in the block of the comparison.
+    /// The changes that the neighbouring statement pairs of the current comparison make.
     block: TwinSubstitution<'t>,
     exchange: Option<AxisExchange>,
     /// For each change and name, the resulting names that occur in the file.
@@ -114,7 +119,8 @@ impl<'c, 't> SitePredictor<'c, 't> {
         self.exchange = expected_exchange(self.context, comparison);
     }
 
-    /// Compares a site of the copy with the values that are predicted from its counterpart in the model.
+    /// Compares a token of the copied statement with the values that are predicted from its counterpart in the
+    /// original.
     pub fn predict(&mut self, pair: SitePair) -> SitePrediction {
         let [model, copy] = pair.map(|site| self.context.site(site));
         let mut prediction = SitePrediction::default();
@@ -144,7 +150,7 @@ impl<'c, 't> SitePredictor<'c, 't> {
         prediction
     }
 
-    /// Adds the predictions for a site as a whole.
+    /// Adds the predictions that treat a token as a whole, rather than index by index.
     fn predict_whole(&self, model: &TwinSite<'_>, copy: &TwinSite<'_>, prediction: &mut SitePrediction) {
         let (context, own) = (self.context, self.context.comparisons[self.comparison].substitution);
         for (cause, outcomes) in context.precedents.outcomes(self.comparison, [model.key, copy.key]) {
@@ -255,8 +261,8 @@ impl<'c, 't> SitePredictor<'c, 't> {
     }
 }
 
-/// Returns the exchange of axes in a comparison. If the comparison itself transposes no reference, the exchange is
-/// derived from its block, or from a renaming such as `u` to `v`.
+/// Returns the two loop variables that swap roles in a comparison. If the comparison itself transposes no reference,
+/// the exchange is derived from the neighbouring statement pairs, or from a renaming such as `u` to `v`.
 pub fn expected_exchange(context: &TwinContext<'_, '_>, comparison: usize) -> Option<AxisExchange> {
     let comparison = &context.comparisons[comparison];
     let own = comparison.substitution;

@@ -13,16 +13,16 @@ use crate::diagnostics::{Finding, Rule};
 /// The maximum number of changes that a remark lists.
 const MAX_LISTED_CHANGES: usize = 3;
 
-/// The rule and the message for one kind of slip.
+/// The rule and the message for one kind of copy-and-paste mistake.
 struct SlipWording {
     rule: &'static Rule,
-    /// The message, after the quoted suspect.
+    /// The part of the message that follows the quoted suspect token.
     fault: &'static str,
     suspect_label: &'static str,
     model_label: &'static str,
 }
 
-/// Returns the finding for a site that deviates from the value that its twin predicts.
+/// Returns the finding for a token that differs from the value that a similar statement predicts.
 pub fn finding(context: &TwinContext<'_, '_>, found: &FileSuspicions, accusation: &Accusation<'_>) -> Finding {
     let suspicion = accusation.suspicion;
     let (suspect, wording) = (context.site(suspicion.suspect), wording(context, found, suspicion));
@@ -77,8 +77,8 @@ fn wording(context: &TwinContext<'_, '_>, found: &FileSuspicions, suspicion: &Tw
     }
 }
 
-/// Returns the suspect site. If the suspect is a variable that the copy never renames, also returns its other
-/// occurrences in the copy.
+/// Returns the suspect token. If it is a variable that the copied statement never renames, also returns its other
+/// occurrences in that statement.
 fn wrong_sites(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Vec<SiteId> {
     let suspect = context.site(suspicion.suspect);
     let mut sites = vec![suspicion.suspect];
@@ -124,7 +124,8 @@ fn reasons(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Vec<Stri
     reasons
 }
 
-/// Returns a site as it is written. Indices that cannot be quoted are represented by their array or loop variable.
+/// Returns the source text of a token for a message. Indices that cannot be quoted are represented by their array or
+/// loop variable.
 fn quoted(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, id: SiteId) -> String {
     let site = context.site(id);
     context.verbatim(site.statement, site.span).unwrap_or_else(|| {

@@ -1,4 +1,4 @@
-//! The tokens that twins are compared by: names, numbers and lists of indices.
+//! The tokens (*sites*) by which similar statements are compared: names, numeric literals and lists of indices.
 
 use std::hash::{BuildHasher, Hash};
 
@@ -15,7 +15,7 @@ define_index_type! {
     pub struct SiteId = u32;
 }
 
-/// The part of a value that is not an integer constant.
+/// The base of an index or other value: the part to which an integer constant is added, such as `i` in `i+1`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum IndexBase {
     /// The value is an integer constant.
@@ -49,7 +49,8 @@ impl OffsetIndex {
     }
 }
 
-/// The content of a site. A name, a number and a subscript each contribute one element, and a range contributes two.
+/// The content of a token. A name, a numeric literal and a subscript each contribute one element, and a range
+/// contributes two.
 pub type SiteValue = SmallVec<[OffsetIndex; 3]>;
 
 /// Returns a hash that stands for a value, or for a combination of such hashes.
@@ -57,8 +58,8 @@ pub fn key_of(value: impl Hash) -> u64 {
     FxBuildHasher.hash_one(value)
 }
 
-/// Returns the contribution of a site at some position to the key of a reference or statement. These keys are sums, so
-/// that the key after a correction follows from the key before it.
+/// Returns the amount that a token at `position` adds to the hash of its reference or statement. These hashes are sums,
+/// so the hash after a correction can be computed from the hash before it.
 pub fn summand(position: usize, key: u64) -> u64 {
     key_of((position, key, key >> 32))
 }
@@ -84,14 +85,14 @@ pub struct WrittenIndex {
     pub is_indirect: bool,
 }
 
-/// The reference that a site belongs to.
+/// The variable reference, such as `a(i)%b`, that a token belongs to.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct SiteReference {
     /// The hash of the names in the reference.
     pub variable: u64,
     /// The hash of the names and subscripts in the reference.
     pub element: u64,
-    /// The position of the site among the parts that these hashes cover.
+    /// The position of the token among the reference's names and subscript lists.
     pub position: usize,
     /// Whether the statement defines the reference.
     pub is_target: bool,
@@ -107,11 +108,11 @@ pub struct TwinSite<'t> {
     pub statement: StatementId,
     /// The location of the token. For subscripts, it includes the name of the array.
     pub span: Span,
-    /// For indices, one entry for each element of `value`.
+    /// For a list of indices, how each element of `value` is written.
     pub written: SmallVec<[WrittenIndex; 3]>,
-    /// For a name, the site of its indices. For a list of indices, the site of its name.
+    /// For a name, the token of its indices. For a list of indices, the token of its name.
     pub companion: Option<SiteId>,
-    /// For the name of a component, the parts before it.
+    /// If the token is the name of a component, the parts of the reference before it: `a(i)` in `a(i)%b`.
     pub object: &'t [Part],
     pub reference: SiteReference,
 }

@@ -9,7 +9,7 @@ use super::parts::{NameChange, likeness};
 use super::site::{IndexBase, OffsetIndex, SiteKind, key_of};
 use crate::syntax::NameTable;
 
-/// The maximum numbers of changed sites and of changed parts that identify a substitution.
+/// The maximum numbers of whole-token changes and of partial name changes that are used to identify a substitution.
 const MAX_CAUSES: [usize; 2] = [3, 2];
 
 /// Distinct items in the order of their first occurrence, each with its number of occurrences.
@@ -22,8 +22,8 @@ fn count<T: PartialEq>(items: &mut ChangeCounts<T>, item: T) {
     }
 }
 
-/// A site of the model and its counterpart with another value. Two changes are equal if their old and new values are
-/// equal.
+/// A token of the original statement and its counterpart in the copy, which has a different value. Two changes are
+/// equal if their old and new values are equal.
 #[derive(Clone, Copy, Debug)]
 pub struct SiteChange {
     pub keys: [u64; 2],
@@ -36,16 +36,18 @@ impl PartialEq for SiteChange {
     }
 }
 
-/// One change that identifies a substitution. Pairs that share a cause are expected to make the same other changes.
+/// A characteristic change between two statements, such as `u` to `v`. Statement pairs that share a cause are expected
+/// to make the same other changes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum SubstitutionCause {
-    /// A site changes from one value to another, as `uwind` to `vwind`.
+    /// A whole token changes from one value to another, such as `uwind` to `vwind`.
     Site(u64),
     /// A part of a name changes, as `u` to `v`.
     Part(u64),
 }
 
-/// The changes from a model to its copy, at three levels of detail.
+/// The changes from an original statement to its copy: changes of whole tokens, of single names or indices, and of
+/// parts of names.
 #[derive(Clone, Default, Debug)]
 pub struct TwinSubstitution<'t> {
     pub sites: ChangeCounts<SiteChange>,
@@ -54,8 +56,9 @@ pub struct TwinSubstitution<'t> {
     /// The changes within names, counted once for each renaming.
     pub parts: ChangeCounts<NameChange<'t>>,
     pub exchange: Option<AxisExchange>,
-    /// The numbers of references that confirm and contradict the exchange.
+    /// The number of array references that confirm the swap of loop variables in `exchange`.
     pub mirrored: usize,
+    /// The number of array references that contradict the swap of loop variables in `exchange`.
     pub contradicted: usize,
     /// The number of distinct renamings.
     pub renamings: usize,
@@ -66,7 +69,7 @@ pub struct TwinSubstitution<'t> {
 }
 
 impl<'t> TwinSubstitution<'t> {
-    /// Learns the substitution from the left sites to the right ones.
+    /// Derives the changes that turn the left token of each pair into the right token.
     pub fn new(
         file: &FileFragments<'_>,
         names: &'t NameTable,
@@ -139,7 +142,7 @@ impl<'t> TwinSubstitution<'t> {
         }
     }
 
-    /// Returns the substitution from the copy to the model.
+    /// Returns the inverse substitution, from the copy to the original.
     pub fn reversed(&self) -> Self {
         let mut reversed = self.clone();
         for (change, _) in &mut reversed.sites {
@@ -151,7 +154,7 @@ impl<'t> TwinSubstitution<'t> {
         reversed
     }
 
-    /// Adds the changes of another pair. Each counts once.
+    /// Adds the changes of another substitution, counting each of them once.
     pub fn merge(&mut self, other: &Self) {
         other.sites.iter().for_each(|&(change, _)| count(&mut self.sites, change));
         other.elements.iter().for_each(|&(change, _)| count(&mut self.elements, change));
@@ -171,7 +174,8 @@ impl<'t> TwinSubstitution<'t> {
         self.elements.len() + self.unrelated + self.dissimilar + 2 * self.contradicted
     }
 
-    /// Returns the first changes of sites, and the most frequent changes of parts.
+    /// Returns the changes that characterise this substitution: the first few changes of whole tokens, and the most
+    /// frequent changes of parts of names.
     pub fn causes(&self) -> SmallVec<[SubstitutionCause; 5]> {
         let sites = self.sites.iter().take(MAX_CAUSES[0]);
         let mut causes: SmallVec<_> = sites.map(|(change, _)| SubstitutionCause::Site(key_of(change.keys))).collect();

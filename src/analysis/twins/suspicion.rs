@@ -1,4 +1,4 @@
-//! Collects the sites that differ from a prediction, over all comparisons of a file.
+//! Collects the tokens that differ from their predicted values, over all comparisons of a file.
 
 use std::cmp::Reverse;
 
@@ -11,25 +11,26 @@ use super::predict::{PredictionSource, PredictionSupport, SitePrediction, SitePr
 use super::site::{IndexBase, OffsetIndex, SiteId, SiteKind, SiteValue, key_of};
 use crate::syntax::StatementId;
 
-/// The hypothesis that a site should have another value.
+/// The hypothesis that a token in a copied statement should have a different value.
 #[derive(Clone, Debug)]
 pub struct TwinSuspicion {
     pub suspect: SiteId,
-    /// The expected value; `None` if the site is only expected to differ from its model, as its siblings do.
+    /// The expected value. It is `None` if the token is only expected to differ from the original, because it differs
+    /// in other similar statements nearby.
     pub expected: Option<SiteValue>,
     /// The index of the most convincing comparison that raises the suspicion.
     pub comparison: usize,
     pub model: SiteId,
     pub support: PredictionSupport,
-    /// The number of other sites at which that comparison keeps the model's value.
+    /// The number of other tokens at which the copy in `comparison` also keeps the original's value.
     pub kept_beside: usize,
     /// The number of comparisons that raise the suspicion.
     pub proposers: usize,
 }
 
 impl TwinSuspicion {
-    /// Returns whether the suspect is unchanged from its model, although the pair's own changes predict a different
-    /// value.
+    /// Returns whether the suspect token is unchanged from the original statement, although the other changes between
+    /// the two statements predict a different value.
     fn is_plain(&self, context: &TwinContext<'_, '_>) -> bool {
         self.support.is_direct() && context.site(self.suspect).key == context.site(self.model).key
     }
@@ -62,20 +63,20 @@ impl TwinSuspicion {
     }
 }
 
-/// How a site relates to its counterparts in all twins.
+/// Counts of how a token compares with its counterparts in all similar statements (twins).
 #[derive(Clone, Copy, Default, Debug)]
 pub struct SiteRecord {
-    /// The number of twins that have the same value at this site, although they differ at other sites.
+    /// The number of twins that have the same value at this token, although they differ at other tokens.
     pub kept: usize,
-    /// The number of siblings that have the same value at this site. The next field counts those with a different
-    /// value.
+    /// The number of siblings (nearby fragments with the same structure) that have the same value at this token. The
+    /// next field counts the siblings with a different value.
     pub kept_by_siblings: usize,
     pub changed_by_siblings: usize,
-    /// The number of twins that correctly predict the site's value.
+    /// The number of twins that correctly predict the token's value.
     pub explained: usize,
-    /// The number of suspicions against the site.
+    /// The number of suspicions against the token.
     pub suspicions: usize,
-    /// The counterparts in the nearest siblings before and after the site.
+    /// The token's counterparts in the nearest fragments with the same structure, before and after it.
     pub neighbours: [Option<SiteId>; 2],
 }
 
@@ -83,11 +84,12 @@ pub struct SiteRecord {
 pub struct FileSuspicions {
     pub suspicions: Vec<TwinSuspicion>,
     pub records: IndexVec<SiteId, SiteRecord>,
-    /// For each comparison, the number of values of its model that the copy does not change as the pair predicts.
+    /// For each comparison, the number of values that the copied statement does not change as predicted.
     pub faults: Vec<usize>,
-    /// The number of suspicions with each of their [habits](TwinSuspicion::habits).
+    /// The number of suspicions for each key from [`TwinSuspicion::habits`], which groups similar suspicions.
     pub habits: FxHashMap<u64, usize>,
-    /// The statements that leave a value unchanged although their own pair predicts a change, in ascending order.
+    /// The statements that leave a value unchanged although the comparison with their twin predicts a change, in
+    /// ascending order.
     pub irregular: Vec<StatementId>,
 }
 
@@ -134,7 +136,8 @@ impl FileSuspicions {
         known.proposers = proposers;
     }
 
-    /// Returns the suspicions that one comparison raises, and records its faults and the sites that it explains.
+    /// Returns the suspicions that one comparison raises, and records how many of its predictions fail and which tokens
+    /// it predicts correctly.
     fn compare(
         &mut self,
         context: &TwinContext<'_, '_>,
@@ -193,8 +196,8 @@ impl FileSuspicions {
         raised
     }
 
-    /// Returns whether two sites are equal although the other siblings in their list have different values at that
-    /// position.
+    /// Returns whether two tokens are equal although the other nearby statements with the same structure have different
+    /// values at that position.
     fn varies_among_siblings(&self, pair: SitePair) -> bool {
         let [model, copy] = pair.map(|site| &self.records[site]);
         model.kept_by_siblings == 1
@@ -202,8 +205,8 @@ impl FileSuspicions {
             && model.changed_by_siblings + copy.changed_by_siblings >= 2
     }
 
-    /// Predicts that a constant continues an arithmetic progression from sibling to sibling, as in `a(1)`, `a(2)`,
-    /// `a(3)`. The support is 2 if the sibling after the copy also continues the progression.
+    /// Predicts that a constant continues an arithmetic progression across consecutive similar statements, as in
+    /// `a(1)`, `a(2)`, `a(3)`. The support is 2 if the statement after the copy also continues the progression.
     fn continue_progression(
         &self,
         context: &TwinContext<'_, '_>,
@@ -230,7 +233,7 @@ impl FileSuspicions {
     }
 }
 
-/// Returns the record of each site, without the counts that depend on predictions.
+/// Returns the `SiteRecord` of each token, without the counts that depend on predictions.
 fn site_records(context: &TwinContext<'_, '_>) -> IndexVec<SiteId, SiteRecord> {
     let mut records = index_vec![SiteRecord::default(); context.file.sites.len()];
     for comparison in context.comparisons.iter().filter(|comparison| !comparison.substitution.sites.is_empty()) {

@@ -1,7 +1,7 @@
 //! Counts how a file uses its names, array elements and combinations of tokens.
 //!
-//! A slip leaves traces outside its statement: the intended variable is set but not read, one name is used more often
-//! than its counterpart, and some tokens occur together only here.
+//! A copy-and-paste mistake leaves traces outside its statement: the intended variable is set but not read, one name is
+//! used more often than its counterpart, and some tokens occur together only here.
 
 use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
@@ -11,7 +11,7 @@ use super::fragment::{FileFragments, FragmentId, SkeletonLabel};
 use super::site::{OffsetIndex, SiteId, SiteKind, SiteValue, TwinSite, key_of, summand};
 use crate::syntax::{Name, StatementId, UnitId};
 
-/// A combination of a site's value with its surroundings, which is counted over the file.
+/// A context in which the occurrences of a token's value are counted over the file.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum SiteSetting {
     /// The value alone.
@@ -20,9 +20,9 @@ pub enum SiteSetting {
     Element,
     /// The value and the first variable of its statement, which is usually the target.
     Subject,
-    /// The value and the previous site of the same kind in its statement.
+    /// The value and the previous token of the same kind in its statement.
     Previous,
-    /// The value and the next site of the same kind in its statement.
+    /// The value and the next token of the same kind in its statement.
     Next,
     /// The whole statement.
     Statement,
@@ -55,7 +55,7 @@ struct AccessList {
     writes: usize,
 }
 
-/// The counts for one file.
+/// The counts of how often one file uses each name, array element and combination of tokens.
 pub struct SiteUsage<'f, 't> {
     file: &'f FileFragments<'t>,
     /// For each fragment, a hash of all its sites, and the site of its first variable.
@@ -129,7 +129,7 @@ impl<'f, 't> SiteUsage<'f, 't> {
         }
     }
 
-    /// Returns the hash that a setting of a site would have if the site's value had the hash `value`.
+    /// Returns the hash of a token together with its context `setting`, as if the token's value had the hash `value`.
     fn setting_key(&self, id: SiteId, value: u64, setting: SiteSetting) -> Option<u64> {
         let (site, fragment) = (&self.file.sites[id], self.file.owners[id]);
         let (sites, (statement, subject)) = (self.file.sites_of(fragment), self.summaries[fragment]);
@@ -146,7 +146,7 @@ impl<'f, 't> SiteUsage<'f, 't> {
         Some(key_of((setting, surroundings, value)))
     }
 
-    /// Returns how many other sites would have the same setting as this site, if its value had the hash `value`.
+    /// Returns how many other tokens occur in the same context (`setting`) and have a value with the hash `value`.
     pub fn occurrences(&self, site: SiteId, value: u64, setting: SiteSetting) -> usize {
         let count = self.setting_key(site, value, setting).and_then(|key| self.settings.get(&key));
         count.map_or(0, |count| count.saturating_sub(usize::from(value == self.file.sites[site].key)))
@@ -156,7 +156,8 @@ impl<'f, 't> SiteUsage<'f, 't> {
         key_of((site.companion.map(|name| self.file.sites[name].key), at, index))
     }
 
-    /// Returns how many other sites of the same array or loop variable have `index` at position `at`.
+    /// Returns how many other subscript lists of the same array, or bounds of the same loop variable, have `index` at
+    /// position `at`.
     pub fn index_occurrences(&self, site: &TwinSite<'_>, at: usize, index: OffsetIndex) -> usize {
         let count = self.settings.get(&self.index_key(site, at, index)).copied().unwrap_or(0);
         count.saturating_sub(usize::from(site.value[at] == index))
@@ -188,7 +189,7 @@ pub fn scalar_key(name: Name) -> u64 {
     summand(0, key_of(SiteValue::from_slice(&[OffsetIndex::word(name)])))
 }
 
-/// Returns the key of a reference or statement after one of its sites has changed its value.
+/// Returns the hash of a reference or statement after the hash of its token at `position` changes from `old` to `new`.
 pub fn replaced(key: u64, position: usize, old: u64, new: u64) -> u64 {
     key.wrapping_sub(summand(position, old)).wrapping_add(summand(position, new))
 }

@@ -13,13 +13,14 @@ use super::weights::WEIGHTS;
 use crate::diagnostics::Severity;
 use crate::names::SymbolKind;
 
-/// The minimum scores of a warning and of a note. A hundred points multiply the odds of a slip by e. The thresholds
-/// were chosen by reading the findings on public codes; corpus/found.md has the measurements.
+/// The minimum score of a warning. A hundred points multiply the odds of a mistake by e. The thresholds were chosen by
+/// reading the findings on public codes; corpus/found.md has the measurements.
 const WARNING_POINTS: i32 = 350;
+/// The minimum score of a note.
 const NOTE_POINTS: i32 = 170;
 /// The minimum difference in points that decides which of two twins is wrong.
 const DECISIVE_LEAD: i32 = 70;
-/// The maximum distance, in statements, between two loops whose ranges count as permuted.
+/// The maximum distance, in statements, between two loops whose swapped ranges count as a deliberate permutation.
 const NEST_DEPTH: usize = 2;
 
 /// A suspicion that is reported.
@@ -27,12 +28,12 @@ const NEST_DEPTH: usize = 2;
 pub struct Accusation<'s> {
     pub suspicion: &'s TwinSuspicion,
     pub severity: Severity,
-    /// Whether the evidence against the model is nearly as strong as the evidence against the copy.
+    /// Whether the evidence against the original statement is nearly as strong as the evidence against its copy.
     pub is_undecided: bool,
 }
 
-/// Returns the suspicions that are reported: at most one for each fragment. The strongest are taken first. Two sites
-/// that disagree give one finding, so a blamed site is never the model of another finding, nor the reverse.
+/// Returns the suspicions that are reported: at most one for each fragment. The strongest are taken first. Two tokens
+/// that disagree give only one finding: no token is both blamed in one finding and used as the original in another.
 pub fn accusations<'s>(context: &TwinContext<'_, '_>, found: &'s FileSuspicions) -> Vec<Accusation<'s>> {
     let mut weighed = Vec::new();
     for suspicion in found.suspicions.iter().filter(|suspicion| !moves_same_target(context, suspicion)) {

@@ -1,12 +1,13 @@
-//! The points that clues add to a suspicion. corpus/fit_twins prints the rows; do not edit them by hand.
+//! The points that each piece of evidence (clue) adds to the score of a suspect token. corpus/fit_twins prints the
+//! rows; do not edit them by hand.
 //!
-//! The points are a logistic regression that separates slips from the suspicions in correct code. A table of fitted
-//! weights replaced weights that were chosen by hand, which found far fewer slips.
+//! The points are a logistic regression that separates real mistakes from the suspicions in correct code. A table of
+//! fitted weights replaced weights that were chosen by hand, which found far fewer slips.
 
 use super::clue::Clue::*;
 use super::clue::ClueTest::{self, AtLeast, Below};
 
-/// Each row adds its points if all its tests hold.
+/// The scoring rules. Each row adds its points to the score of a suspect token if all the row's tests hold.
 pub const WEIGHTS: &[(i32, &[ClueTest])] = &[
     (-630, &[]),
     (40, &[AtLeast(Repetition, 2)]),

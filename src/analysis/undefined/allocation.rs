@@ -65,8 +65,9 @@ fn is_assignment(change: &DataAccess) -> bool {
     change.kind == AccessKind::Write && !change.is_by_callee
 }
 
-/// Tests whether an access has a STAT= specifier, or may depend on a test of the variable. A test of another local
-/// allocatable counts too, because variables that are allocated together are often tested through one of them.
+/// Tests whether an access has a STAT= specifier, or may be guarded by a test of the variable, such as `allocated(a)`.
+/// A test of another local allocatable counts too, because variables that are allocated together are often tested
+/// through one of them.
 fn is_protected(variable: &TrackedVariable<'_>, access: &DataAccess) -> bool {
     let (tree, unit) = (variable.tree, variable.unit);
     let has_stat = matches!(tree.statements[access.statement].kind.executed(),

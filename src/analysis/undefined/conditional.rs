@@ -15,7 +15,7 @@ use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess, UnitAcces
 /// The maximum number of writes that a variable may have and still be checked.
 const MAX_WRITES: usize = 32;
 
-/// Returns a finding on the first read that is not guarded by a condition that guards all definitions of the variable.
+/// Returns a finding on the first read that lacks a guard which all definitions of the variable have.
 pub fn finding(variable: &TrackedVariable<'_>) -> Option<Finding> {
     if limits::exceeds!(variable.writes.len(), MAX_WRITES) {
         return None;
@@ -49,7 +49,7 @@ fn variables_of(condition: &Condition) -> Vec<SymbolicVariable> {
     variables
 }
 
-/// Returns the variables of the program that a test names, other than loop counters.
+/// Returns the Fortran variables that a condition mentions, other than loop counters.
 fn operands_of<'u>(unit: &'u UnitAccesses, test: &Condition) -> Vec<&'u ArrayKey> {
     let is_counter = |symbol| unit.loops.iter().any(|one| one.counter.as_ref().is_some_and(|own| own.symbol == symbol));
     let mut operands = Vec::new();

@@ -2,8 +2,9 @@
 //!
 //! That some inputs leave an element undefined is weak evidence, because sizes and bounds are related in ways that one
 //! procedure does not show. The rule therefore needs a proof for all inputs. It looks for a write that ends a constant
-//! distance short of a read. It then fixes the loops of the read at that end, and asks the solver whether any write can
-//! define an element of this face first. Fixing the read leaves only existential variables, so no quantifier is needed.
+//! distance short of a read. It then pins the loop counters of the read to that end, and asks the solver whether any
+//! earlier write can define one of the elements that are read there (a *face*). Pinning the counters leaves only
+//! existential variables, so no quantifier is needed.
 
 use super::rules::ELEMENTS_NOT_DEFINED;
 use super::variable::{TrackedVariable, UndefinedUse};
@@ -20,7 +21,7 @@ const MAX_WRITES: usize = 64;
 /// hide the fault.
 const MIN_EXTENT: i64 = 4;
 
-/// One end of one dimension at which a read reaches further than a write.
+/// The lower or upper end of an array dimension at which a read reaches further than a write.
 #[derive(Clone, Copy)]
 struct Shortfall<'a> {
     dimension: usize,
@@ -29,7 +30,8 @@ struct Shortfall<'a> {
     write: &'a DataAccess,
 }
 
-/// The executions of a read that touch one face or corner of the range that is read.
+/// The executions of a read that access one boundary (face) or corner of the range that is read, such as `a(n,j)` for
+/// all `j`.
 struct ReadFace {
     subscripts: Vec<AccessSubscript>,
     /// The loops that are at their first or last iteration, each with the value of its counter.
@@ -72,7 +74,7 @@ fn with_bounds(subscript: &AccessSubscript, declared: &SymbolicRange) -> AccessS
     AccessSubscript::Range(SymbolicRange { lower, upper })
 }
 
-/// Returns the least and the greatest index of a subscript in one execution.
+/// Returns the least and the greatest index of a subscript in one execution of its statement.
 fn ends(subscript: &AccessSubscript) -> (Option<&Term>, Option<&Term>) {
     match subscript {
         AccessSubscript::Index(index) => (Some(index), Some(index)),
@@ -143,7 +145,8 @@ impl<'a> ArrayRead<'_, 'a> {
         Some(found)
     }
 
-    /// Returns the executions of the read that touch the given ends, if the loops are known to reach them.
+    /// Returns the executions of the read that access the given ends of the array's dimensions, if the loops are known
+    /// to reach them.
     fn face(&self, choice: &[Shortfall<'_>]) -> Option<ReadFace> {
         let unit = self.variable.unit;
         let mut face = ReadFace { subscripts: self.subscripts.clone(), fixed: Vec::new() };
@@ -166,7 +169,7 @@ impl<'a> ArrayRead<'_, 'a> {
         Some(face)
     }
 
-    /// Returns the ranges that an access walks through: those of its loops and of its sections.
+    /// Returns the lower and upper bounds of the loops around an access and of the sections in it.
     fn ranges(&self, access: &'a DataAccess) -> Vec<(&Term, &Term)> {
         let unit = self.variable.unit;
         let loops = unit.chain(access.innermost).filter_map(|id| unit.loops[id].counter.as_ref()?.bounds());
@@ -174,7 +177,8 @@ impl<'a> ArrayRead<'_, 'a> {
         loops.chain(sections.filter_map(|subscript| ends(subscript).0.zip(ends(subscript).1))).collect()
     }
 
-    /// Returns the assumptions under which the read touches a face, excluding the guard of the read.
+    /// Returns the assumptions under which the read accesses the boundary elements in `face`, excluding the guard of
+    /// the read.
     fn premise(&self, face: &ReadFace, nearest: &'a DataAccess) -> Condition {
         let unit = self.variable.unit;
         let counters = unit.chain(self.read.innermost).filter_map(|id| unit.loops[id].counter.as_ref());
@@ -198,7 +202,8 @@ impl<'a> ArrayRead<'_, 'a> {
         Condition::all(parts)
     }
 
-    /// Proves that no execution of a write defines an element of a face before it is read.
+    /// Returns whether it is proved that a write cannot define any of the boundary elements in `face` before they are
+    /// read.
     fn cannot_define(
         &self,
         face: &ReadFace,
@@ -232,7 +237,8 @@ impl<'a> ArrayRead<'_, 'a> {
             })
     }
 
-    /// Judges how certain it is that the read is executed in a face. Returns `None` if a test may exclude that face.
+    /// Returns the severity, which reflects how certain it is that the boundary elements in `face` are read. Returns
+    /// `None` if a test may exclude those elements.
     fn severity(&self, face: &ReadFace, premise: &Condition, solver: &mut ConditionSolver) -> Option<Severity> {
         let unit = self.variable.unit;
         let not_empty = self.ranges(self.read).into_iter().map(|(lower, upper)| ordered(Some(lower), Some(upper), 0));

@@ -10,7 +10,7 @@
 //! one finding.
 //!
 //! Constants such as the number of dimensions are often chosen for each build, and some procedures only serve one of
-//! their values. An error or warning is therefore confirmed with unknown values for the constants of other scopes.
+//! their values. An error or warning is therefore checked again, treating the constants of other scopes as unknown.
 
 mod allocation;
 mod conditional;

@@ -10,8 +10,8 @@ use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess};
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum ReadSelection {
     All,
-    /// All reads except those in a loop that later defines other elements. For those reads, U002 can name the undefined
-    /// elements.
+    /// All reads, except a read in a loop that later defines other elements of the same array. For such a read, U002
+    /// can name the undefined elements.
     WithoutRecurrences,
 }
 

@@ -22,7 +22,7 @@ pub struct TrackedVariable<'a> {
     pub writes: Vec<usize>,
     /// Whether the variable has no value, and is not allocated, when the unit is entered.
     pub is_undefined_on_entry: bool,
-    /// Whether the unit has a host in this file.
+    /// Whether the unit is contained in another unit of this file.
     pub has_host: bool,
 }
 
@@ -89,7 +89,7 @@ pub fn is_plain_data(symbol: &Symbol) -> bool {
 }
 
 impl<'a> TrackedVariable<'a> {
-    /// Returns a variable of a unit that is undefined on entry and has no accesses yet.
+    /// Creates the record for a variable of a unit. The variable is undefined on entry and has no accesses yet.
     pub fn new(file: &'a FileAccesses<'_>, unit: UnitId, id: SymbolId) -> Self {
         let (tree, resolved) = (file.procedures.tree, file.procedures.resolved);
         TrackedVariable {
@@ -126,9 +126,9 @@ impl<'a> TrackedVariable<'a> {
             && !earlier.guard.conjuncts().iter().any(excludes)
     }
 
-    /// Tests whether a read only copies the undefined variable, as in `old = x`, and the copy may never be used. Either
-    /// a procedure may overwrite the copy, or the copy holds the previous iteration's value, which the first iteration
-    /// may ignore.
+    /// Tests whether a read only copies the undefined variable, as in `old = x`, and the copy may never be used. This
+    /// is so if a procedure may overwrite the copy, or if the copy holds the previous iteration's value, which the
+    /// first iteration may ignore.
     pub fn is_idle_copy(&self, read: &DataAccess) -> bool {
         let unit = self.unit;
         let Some((copy, _)) = unit.assignment_of(self.tree, read).filter(|(_, value)| value.span == read.span) else {

@@ -256,7 +256,7 @@ pub fn is_constant(formula: &Formula) -> bool {
     matches!(formula.kind(), Kind::Integer(_) | Kind::Real(_) | Kind::Text(_) | Kind::Logical(_))
 }
 
-/// Returns the ordering of two constants.
+/// Returns the ordering of two formulas, if both are constants.
 pub fn order(left: &Formula, right: &Formula) -> Option<std::cmp::Ordering> {
     match (left.kind(), right.kind()) {
         (Kind::Integer(one), Kind::Integer(other)) => Some(one.cmp(other)),
@@ -319,7 +319,8 @@ fn single(relation: RelationalOperator, atom: &Formula, factor: i64, constant: i
     })
 }
 
-/// Evaluates a comparison that the range of `atom` decides. For example, `size(a) >= 0` is always true.
+/// Evaluates a comparison of `atom` with `bound` if the possible values of `atom` determine the result. For example,
+/// `size(a) >= 0` is always true.
 fn within_kind(relation: RelationalOperator, atom: &Formula, bound: i64) -> Option<Formula> {
     let is_variable = matches!(atom.kind(), Kind::Value(_) | Kind::Component(..) | Kind::Element(..) | Kind::Input(_));
     let is_extent = matches!(atom.kind(), Kind::Call(name, _) if matches!(&**name, "size" | "len" | "len_trim"));

@@ -1,4 +1,4 @@
-//! Rewrites conditions on a character's code as conditions on the character.
+//! Rewrites conditions on a character code, such as `iachar(c) == 65`, as conditions on the character itself.
 
 use super::build;
 use super::connect::{all, any};
@@ -10,7 +10,7 @@ use crate::limits;
 /// The maximum number of characters that a rewritten condition lists.
 const MAX_LISTED: usize = 8;
 
-/// The maximum size of a condition that is rewritten.
+/// The maximum size of a condition whose tests of character codes are rewritten.
 const MAX_SIZE: u32 = 200;
 
 /// Rewrites each test of a character's code as a short list of the characters that pass or fail the test. This makes a
@@ -28,7 +28,7 @@ pub fn with_characters(condition: &Formula) -> Formula {
     })
 }
 
-/// Returns the character whose code a node computes.
+/// Returns the character whose code an expression computes: `c` for `iachar(c)`.
 fn code_of(node: &Formula) -> Option<&Formula> {
     match node.kind() {
         Kind::Call(name, arguments) if matches!(&**name, "ichar" | "iachar") => arguments.first(),

@@ -9,7 +9,8 @@ use super::relation::{RelationalOperator, SignedRelation};
 use super::substitute::replace;
 use crate::limits;
 
-/// The limit on the product of two conditions' sizes. Larger pairs are only tested for being negations of each other.
+/// The limit on the product of two conditions' sizes in a test for implication. Larger pairs are only tested for being
+/// negations of each other.
 const MAX_PAIR: u64 = 1_000;
 
 /// The maximum number of operands of an `and` or `or` that are compared pairwise.
@@ -174,8 +175,9 @@ fn fused(is_all: bool, one: &Formula, other: &Formula) -> Option<Formula> {
     Some(Formula::new(Kind::Compare(SignedRelation::plain(relation), left.clone(), bound.clone())))
 }
 
-/// Returns whether comparing `x` with `a` by operator `one` implies comparing `x` with `b` by operator `other`. `order`
-/// is the ordering of `a` and `b`. `is_total` means that NaN cannot occur.
+/// Returns whether a comparison of some value `x` with a constant `a` implies a comparison of `x` with a constant `b`.
+/// `one` and `other` are the two operators, and `order` is the ordering of `a` and `b`. `is_total` means that NaN
+/// cannot occur.
 fn narrows(one: SignedRelation, other: SignedRelation, order: std::cmp::Ordering, is_total: bool) -> bool {
     use std::cmp::Ordering::{Equal, Greater, Less};
     // For NaN, the first comparison must not hold unless the second does.
@@ -378,8 +380,8 @@ pub fn last_value(first: &Formula, last: &Formula, step: &Formula) -> Option<For
     Some(arithmetic(if step > 0 { FormulaOperator::Add } else { FormulaOperator::Subtract }, first.clone(), way))
 }
 
-/// Returns the counter value at which an integer inequality is hardest to satisfy. The inequality must be linear in the
-/// counter.
+/// Returns the value of a loop counter at which an integer inequality is hardest to satisfy. The inequality must be
+/// linear in the counter.
 fn worst(
     variable: &Formula,
     relation: RelationalOperator,

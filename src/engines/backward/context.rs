@@ -6,10 +6,10 @@ use super::connect::{all, any, entails, implies, not};
 use super::formula::{Formula, Kind};
 use crate::limits;
 
-/// The maximum size of a condition that is simplified.
+/// The maximum size of a condition that is simplified using its context.
 const MAX_SIZE: u32 = 500;
 
-/// Removes the unknown parts of a condition whose values follow from the surrounding parts.
+/// Removes each unknown subcondition whose truth value follows from the rest of the condition.
 pub fn without_undecisive(condition: &Formula) -> Formula {
     if limits::exceeds!(condition.size(), MAX_SIZE) {
         condition.clone()
@@ -18,7 +18,7 @@ pub fn without_undecisive(condition: &Formula) -> Formula {
     }
 }
 
-/// The facts that hold wherever a part of a condition matters.
+/// The facts that may be assumed while a subcondition is simplified. In `a or b`, `b` may assume that `a` is false.
 #[derive(Clone, Default)]
 struct Hypotheses(Vec<Formula>);
 

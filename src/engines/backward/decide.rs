@@ -25,12 +25,12 @@ const MAX_SIZE: u32 = 400;
 #[derive(Debug)]
 pub struct Decider {
     solver: RefCell<ConditionSolver>,
-    /// The cached answers.
+    /// The cached answer for each formula that has been decided.
     known: RefCell<FxHashMap<Formula, Option<bool>>>,
 }
 
 impl Decider {
-    /// Creates a solver that uses a decision procedure and the shared answers.
+    /// Creates a solver that uses the given decision procedure. `answers` is the cache that all files share.
     pub fn new(procedure: DecisionProcedure, answers: &Arc<SharedAnswers>) -> Self {
         let solver = ConditionSolver::new(procedure, Arc::clone(answers));
         Decider { solver: RefCell::new(solver), known: RefCell::default() }
@@ -70,7 +70,7 @@ struct Encoding {
     places: FxHashMap<Formula, SymbolicVariable>,
     /// The index of each string literal that occurs in a comparison.
     texts: FxHashMap<Formula, i64>,
-    /// The numbers that each real expression is compared with, in order.
+    /// The constants that each real expression is compared with, in order.
     numbers: FxHashMap<Formula, Vec<f64>>,
 }
 

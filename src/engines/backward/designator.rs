@@ -19,16 +19,16 @@ pub fn variable_of(node: &Formula) -> Option<VariableRoot> {
     if matches!(node.kind(), Kind::Substring(..)) { None } else { base(node) }
 }
 
-/// The relation between two parts of a variable.
+/// The way in which a designator overlaps another designator, which a statement changes.
 pub enum Overlap {
-    /// The parts are disjoint.
+    /// The two designators are disjoint.
     None,
-    /// The part lies within the changed part. The list holds the selectors that lead to it, and is empty if both are
-    /// the same.
+    /// The designator lies within the changed designator, as `a%b(i)` lies within `a`. The list holds the additional
+    /// subscripts and components, and is empty if the designators are equal.
     Inside(Vec<Formula>),
-    /// The parts are the same if this condition holds, and otherwise disjoint.
+    /// The two designators denote the same storage if this condition holds, and are otherwise disjoint.
     If(Formula),
-    /// The parts may overlap.
+    /// The two designators may overlap.
     Partial,
 }
 
@@ -50,7 +50,7 @@ pub fn change_variable(
     })
 }
 
-/// Returns the selection steps of a designator: `a(i)` and `a(i)%b` for `a(i)%b`.
+/// Returns the prefixes of a designator that end in a subscript list or a component: `a(i)` and `a(i)%b` for `a(i)%b`.
 pub fn path(designator: &Formula) -> Vec<Formula> {
     let mut steps = Vec::new();
     let mut at = designator.clone();
@@ -125,8 +125,8 @@ fn same_subscripts(left: &[FormulaSubscript], right: &[FormulaSubscript]) -> Opt
     is_known.then(|| super::connect::all(conditions))
 }
 
-/// Applies the subscripts and component selectors in `steps` to an assigned value. `rank` is the rank of the
-/// assignment's target.
+/// Returns the value that an assignment gives to a part of its target: `y%b` for `x%b` after `x = y`. `steps` holds the
+/// subscripts and components that select the part, and `rank` is the rank of the target.
 pub fn part_of(value: &Formula, steps: &[Formula], rank: u8) -> Option<Formula> {
     let mut made = value.clone();
     for step in steps {

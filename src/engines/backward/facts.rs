@@ -14,8 +14,9 @@ use super::substitute::are_same;
 use super::unit::edge_conditions;
 use crate::flow::{BlockId, ControlFlow, FlowPosition};
 
-/// The maximum size of a recorded fact, and the maximum number of facts.
+/// The maximum size of a recorded fact.
 const MAX_SIZE: u32 = 5;
+/// The maximum number of facts that are recorded for one block.
 const MAX_FACTS: usize = 12;
 
 /// The size up to which a formula is not simplified with facts from branch conditions.
@@ -41,8 +42,9 @@ fn in_order(control: &ControlFlow) -> Vec<BlockId> {
     order
 }
 
-/// Simplifies the disjunctions and MERGE calls in `formula` that `fact` decides. A plain conjunct stays even if `fact`
-/// implies it, because other paths may need it too, and conditions that paths share are recognised by their form.
+/// Simplifies the disjunctions and MERGE calls in `formula`, assuming that `fact` holds. A plain conjunct stays even if
+/// `fact` implies it: other paths may need the same conjunct, and shared conjuncts are recognised only if they are
+/// identical.
 fn given(fact: &Formula, formula: &Formula) -> Formula {
     if !fact.may_concern(formula) {
         return formula.clone();
@@ -117,13 +119,13 @@ impl BackwardAnalysis<'_> {
         targets.into_iter().zip(ways).map(with_condition).collect()
     }
 
-    /// Returns whether a block preserves a fact.
+    /// Returns whether a fact that holds at the start of a block still holds at its end.
     fn keeps(&self, block: BlockId, fact: &Formula) -> bool {
         let of = self.unit.flow.control.blocks[block];
         self.keep(of.first.index()..of.last.index() + 1, fact)
     }
 
-    /// Returns whether the given statements preserve a fact.
+    /// Returns whether a fact still holds after the statements at `positions`.
     fn keep(&self, mut positions: Range<usize>, fact: &Formula) -> bool {
         positions.all(|position| {
             let position = FlowPosition::new(position);
@@ -140,8 +142,8 @@ impl BackwardAnalysis<'_> {
 }
 
 impl Propagation<'_> {
-    /// Simplifies the precondition of a statement with the facts on entry to its block. If the goal is a value, also
-    /// drops the parts that cannot affect that value.
+    /// Simplifies the precondition of a statement with the facts on entry to its block. If `need` is a non-logical
+    /// value instead of a condition, also replaces its partly unknown alternatives with one unknown value.
     pub(super) fn reduced(&self, position: FlowPosition, mut need: Formula) -> Formula {
         if need.size() <= SMALL {
             return need;
@@ -162,7 +164,8 @@ impl Propagation<'_> {
     }
 }
 
-/// Returns whether a condition is simple enough to record as a fact: small, and built from variables and numbers.
+/// Returns whether a condition is simple enough to record as a fact: small, and built from variables and numeric
+/// constants.
 fn is_simple(fact: &Formula) -> bool {
     let is_other = &mut |node: &Formula| matches!(node.kind(), Kind::Call(..) | Kind::Input(_) | Kind::ForAll(..));
     let is_condition = matches!(fact.kind(), Kind::Compare(..) | Kind::Value(_) | Kind::Not(_));

@@ -21,8 +21,8 @@ pub struct Failure {
     pub message: Option<String>,
     /// The calls that lead to the failure, outermost first.
     pub via: Vec<SourceLocation>,
-    /// Whether the failure comes from one of several procedures with the same name, so that the program may call a
-    /// different procedure.
+    /// Whether the failure is in a callee whose name several procedures of the project share. The program may then call
+    /// a different procedure.
     pub is_one_of_several: bool,
 }
 
@@ -33,7 +33,7 @@ impl Failure {
         Requirement { condition, at, message, via, is_one_of_several }
     }
 
-    /// Records this failure as undecided, without its condition.
+    /// Converts this failure to an `Undecided` entry, which has a reason in place of the condition.
     pub fn undecided(&self, reason: GivenUp) -> Undecided {
         Undecided { at: self.at.clone(), message: self.message.clone(), via: self.via.clone(), reason }
     }
@@ -57,9 +57,10 @@ pub struct NormalEnd {
 pub struct Failures {
     /// All failures, in statement order.
     pub all: Vec<Failure>,
-    /// The statements that certainly fail. The flag is `true` if only the action of a one-line IF fails.
+    /// The statements that certainly fail. The value is `true` if only the action of a one-line IF fails.
     pub certain: FxHashMap<FlowPosition, bool>,
-    /// The calls whose requirements are incomplete, because some failing statements are too many calls away.
+    /// The calls whose requirements are incomplete, because some failing statements lie deeper in the call chain than
+    /// the limit allows.
     pub too_deep: Vec<SourceLocation>,
     /// The statements at which the program may end normally, in source order.
     pub ends: Vec<NormalEnd>,

@@ -24,7 +24,7 @@ use crate::solve::conditions::SharedAnswers;
 use crate::syntax::{Reference, StatementId, UnitId};
 use crate::workspace::{FileView, SummaryLookup};
 
-/// The summary of a file for other files.
+/// The results of the analysis of a file, in the form that the analysis of other files uses.
 #[derive(Clone, Debug, Default)]
 pub struct PreconditionSummary {
     /// The contracts of the procedures that other files can call.
@@ -36,11 +36,11 @@ pub struct PreconditionSummary {
 /// The options for analysing the procedures of a file.
 #[derive(Clone, Debug)]
 pub struct Options {
-    /// The statements that count as failures.
+    /// The options that define which statements count as failures.
     pub failures: FailureOptions,
     /// The solver for conditions.
     pub solver: DecisionProcedure,
-    /// The solver's answers from other files.
+    /// The cache of solver answers, which is shared with other files.
     pub answers: Arc<SharedAnswers>,
 }
 
@@ -58,7 +58,7 @@ pub struct FileConditions<'v> {
 }
 
 impl<'v> FileConditions<'v> {
-    /// Analyses the procedures of a file, unless `known` already has the results.
+    /// Analyses the procedures of a file. If `known` holds the results of an earlier analysis, they are reused.
     pub fn new(
         view: &'v FileView<'_>,
         program: &'v ProgramModel,
@@ -107,7 +107,7 @@ impl<'v> FileConditions<'v> {
         }
     }
 
-    /// Returns the result for a unit.
+    /// Returns the result of analysing a unit.
     pub fn outcome(&self, unit: UnitId) -> Option<Arc<UnitRequirements>> {
         self.outcomes.borrow().get(&unit).cloned()
     }
@@ -117,7 +117,7 @@ impl<'v> FileConditions<'v> {
         self.outcomes.borrow().keys().copied().collect()
     }
 
-    /// Returns the summary for other files.
+    /// Returns the summary of this file, which the analysis of other files uses.
     pub fn summary(&self) -> PreconditionSummary {
         let outcomes = self.outcomes.borrow();
         let known = |unit| outcomes.get(&unit).map(|outcome| outcome.procedure.clone());

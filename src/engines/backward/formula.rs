@@ -17,9 +17,10 @@ struct FormulaNode {
     kind: Kind,
     hash: u64,
     size: u32,
-    /// A 64-bit hash set of the variables that occur in the expression, including quantified variables.
+    /// A 64-bit Bloom filter of the variables that occur in the expression, including quantified variables.
     roots: u64,
-    /// A 64-bit hash set of the expression's *subjects*: the operands of its comparisons, and its atomic conditions.
+    /// A 64-bit Bloom filter of the expression's *subjects*: the operands of its comparisons, and its atomic
+    /// conditions.
     subjects: u64,
     /// The kinds of nodes that occur in the expression.
     holds: Holds,
@@ -34,9 +35,9 @@ struct FormulaNode {
 struct Holds {
     /// Whether an unknown value occurs.
     unknown: bool,
-    /// Whether the code of a character occurs.
+    /// Whether the expression uses the code of a character, as `iachar(c)` does.
     code: bool,
-    /// Whether a variable occurs that other units can access.
+    /// Whether the expression mentions a variable that other units can access.
     shared: bool,
     /// Whether an inquiry about an allocatable object occurs.
     allocation: bool,
@@ -65,7 +66,7 @@ pub enum Kind {
     Component(Formula, Arc<ComponentReference>),
     /// An element or section of an array.
     Element(Formula, Vec<FormulaSubscript>),
-    /// A substring. An absent bound defaults to that of the string.
+    /// A substring. An absent bound stands for the start or the end of the string.
     Substring(Formula, Option<Formula>, Option<Formula>),
     /// An array constructor.
     Array(Vec<Formula>),
@@ -92,7 +93,8 @@ pub enum Kind {
 /// The range of a quantifier.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct QuantifiedRange {
-    /// The id by which the body refers to the counter. It is higher than the ids of all quantifiers in the body.
+    /// The id by which the quantifier's body refers to the loop counter. It is higher than the ids of all quantifiers
+    /// in the body.
     pub number: u32,
     /// The name of the loop variable.
     pub name: Arc<str>,
@@ -107,7 +109,7 @@ pub struct QuantifiedRange {
 /// A variable that occurs in a formula.
 #[derive(Clone, Debug)]
 pub struct FormulaVariable {
-    /// The variable's identity.
+    /// The identity by which formulas distinguish this variable from others.
     pub root: VariableRoot,
     /// The variable's name, lower case.
     pub name: Arc<str>,
@@ -132,7 +134,7 @@ pub enum VariableRoot {
     Global(Arc<str>),
     /// A variable that an internal procedure accesses by host association: the host's name and the variable's name.
     Host(Arc<str>, Arc<str>),
-    /// A variable of the unit itself, by its symbol.
+    /// A variable of the unit itself, identified by the index of its symbol.
     Local(u32),
 }
 
@@ -183,14 +185,14 @@ pub struct NamelistInput {
     pub variable: Formula,
     /// The namelist group.
     pub group: Arc<str>,
-    /// The previous value of the variable, which the data may leave unchanged.
+    /// The value of the variable before the READ. The variable keeps this value if the input does not mention it.
     pub before: Formula,
 }
 
 /// An unknown value.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Unknown {
-    /// An id that differs between values that may differ.
+    /// The id of the value. Unknown values with the same id are equal.
     pub number: u32,
     /// The value's name in messages.
     pub shown: Arc<str>,
@@ -361,7 +363,8 @@ impl Formula {
         self.0.roots & roots != 0
     }
 
-    /// Returns whether one condition may imply or contradict the other. `false` means that they test unrelated values.
+    /// Returns whether this condition may imply or contradict `other`. If the result is `false`, they test unrelated
+    /// values.
     pub fn may_concern(&self, other: &Formula) -> bool {
         self.0.subjects & other.0.subjects != 0
     }
@@ -386,7 +389,7 @@ impl Formula {
         self.0.holds.allocation
     }
 
-    /// Returns whether the expression uses the code of a character.
+    /// Returns whether the expression uses the code of a character, as `iachar(c)` does.
     pub fn has_code(&self) -> bool {
         self.0.holds.code
     }
@@ -477,7 +480,7 @@ pub fn is_inquiry(name: &str) -> bool {
     matches!(name, "size" | "shape" | "lbound" | "ubound" | "len" | "present" | "allocated" | "associated" | "kind")
 }
 
-/// Returns the bit that represents a variable in a 64-bit hash set.
+/// Returns the bit that represents a variable in a formula's 64-bit Bloom filter of variables.
 pub fn root_bit(root: &VariableRoot) -> u64 {
     let mut hasher = FxHasher::default();
     root.hash(&mut hasher);
@@ -490,7 +493,8 @@ fn bit(hash: u64) -> u64 {
 }
 
 impl Kind {
-    /// Returns the allocatable variable or component on whose allocation an inquiry depends.
+    /// If this is an inquiry such as `size(a)`, returns the allocatable variable or component that determines its
+    /// result.
     pub fn allocation(&self) -> Option<&Formula> {
         let Kind::Call(name, arguments) = self else { return None };
         let mut object = arguments.first().filter(|_| is_inquiry(name) && !matches!(&**name, "present" | "kind"))?;

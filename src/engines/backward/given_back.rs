@@ -6,11 +6,12 @@ use super::formula::{Formula, Kind, Type};
 use super::propagate::{Precondition, Propagation, chosen};
 use crate::flow::FlowPosition;
 
-/// The maximum size of a failure condition that is recorded.
+/// The maximum size of a failure condition that is recorded while a unit's returned value is computed.
 const MAX_SIZE: u32 = 8;
 
 impl Propagation<'_> {
-    /// Combines the preconditions of several paths, each with its condition.
+    /// Combines the preconditions of several paths into one precondition. Each path comes with the condition under
+    /// which it is taken.
     pub(super) fn chosen(&self, mut needs: Vec<(Formula, Precondition)>) -> Precondition {
         if !self.asks_number() {
             return chosen(needs);
@@ -31,12 +32,13 @@ impl Propagation<'_> {
         Some(known.fold(made.clone(), |made, condition| merge(condition, self.arbitrary(&made), &made)))
     }
 
-    /// Returns whether the goal is to compute a non-logical value, such as a number, rather than a condition.
+    /// Returns whether this propagation computes a non-logical value, such as an integer result, rather than a
+    /// condition.
     pub(super) fn asks_number(&self) -> bool {
         self.question.at.is_none() && self.question.at_return.type_() != Type::Logical
     }
 
-    /// Returns the placeholder for the value on paths where the unit fails.
+    /// Returns the placeholder that stands for the returned value on paths where the unit fails and so returns nothing.
     fn arbitrary(&self, like: &Formula) -> &Formula {
         let place = || self.of.unit.unknowns.location_of(self.of.unit.flow.statements[FlowPosition::new(0)]);
         self.arbitrary.get_or_init(|| self.of.unit.unknowns.value("", place(), like.type_(), like.rank()))
@@ -47,7 +49,8 @@ impl Propagation<'_> {
         self.arbitrary.get().is_some_and(|arbitrary| value == arbitrary)
     }
 
-    /// Returns a value in terms of the entry values, without the failing paths.
+    /// Removes the placeholders for failing paths from a returned value. The value becomes unknown if a placeholder
+    /// remains.
     pub(super) fn given_back(&self, need: Precondition) -> Precondition {
         let Some(arbitrary) = self.arbitrary.get() else { return need };
         let made = self.without_arbitrary(&need?);
@@ -70,7 +73,8 @@ impl Propagation<'_> {
         }
     }
 
-    /// Returns the unknown that replaces the goal value. All paths share it, because only one path is taken.
+    /// Returns the unknown value that is used where the returned value cannot be computed. All paths share it, because
+    /// only one path is taken.
     pub(super) fn unknown_value(&self, position: FlowPosition) -> Formula {
         let (value, unit) = (&self.question.at_return, self.of.unit);
         let new = || {

@@ -1,7 +1,7 @@
 //! Finds statements that leave every condition unchanged.
 //!
-//! Each check in a chain is described as if the earlier ones had passed. Skipping the earlier checks in one step
-//! prevents a chain of n checks from taking n² steps.
+//! In a sequence of checks such as `if (n < 0) error stop`, each check is analysed as if the earlier checks had passed.
+//! Skipping them all at once prevents a sequence of n checks from taking n² steps.
 
 use oxc_index::IndexVec;
 
@@ -25,8 +25,8 @@ impl BackwardAnalysis<'_> {
             && self.unit.statements.changes_nothing(position)
     }
 
-    /// Maps each position to the nearest statement at or before it that is not inert, or else to the unit's first
-    /// statement.
+    /// Maps each position to the nearest statement at or before it that can change a condition, or else to the unit's
+    /// first statement.
     fn last_active_positions(&self) -> IndexVec<FlowPosition, FlowPosition> {
         let mut last = FlowPosition::new(0);
         let advance = |position| {

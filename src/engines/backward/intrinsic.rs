@@ -74,7 +74,7 @@ fn extreme(name: &str, arguments: &[Formula]) -> Option<Formula> {
     best.cloned()
 }
 
-/// Simplifies ALL or ANY of a mask that is a scalar or an explicit list of elements.
+/// Simplifies ALL or ANY of a mask that is a scalar or an array constructor.
 fn reduce(is_all: bool, mask: &Formula) -> Option<Formula> {
     if mask.rank() == 0 {
         return Some(mask.clone());
@@ -84,7 +84,7 @@ fn reduce(is_all: bool, mask: &Formula) -> Option<Formula> {
     Some(if is_all { all(parts) } else { any(parts) })
 }
 
-/// Returns the number of elements of an expression in which every array is an explicit list of elements.
+/// Returns the number of elements of an array expression in which every array is an array constructor.
 fn elements(formula: &Formula) -> Option<usize> {
     if formula.rank() == 0 {
         return None;

@@ -14,7 +14,7 @@ pub struct FailureOptions {
 pub struct FatalProcedure {
     /// The procedure's name, lower case.
     pub name: String,
-    /// The argument value that makes the call fatal, if not every call is.
+    /// The argument value that makes a call fatal, or `None` if every call is fatal.
     pub only_if: Option<FatalArgument>,
 }
 

@@ -17,7 +17,7 @@ pub struct ProcedureContract {
     pub requirements: Vec<Requirement>,
     /// The failure points whose condition could not be computed.
     pub undecided: Vec<Undecided>,
-    /// Whether the procedure fails to return for every input.
+    /// Whether the procedure never returns, whatever its input.
     pub always_fails: bool,
     /// The condition under which the procedure ends the program normally.
     pub ends: Ends,
@@ -25,7 +25,7 @@ pub struct ProcedureContract {
     pub changes: BTreeSet<VariableRoot>,
     /// Whether the procedure may change anything that is not local.
     pub changes_anything: bool,
-    /// The values that the procedure returns in arguments and non-local variables.
+    /// The value that each argument or non-local variable has when the procedure returns.
     pub values: BTreeMap<Formula, Formula>,
     /// The result of a function.
     pub result: Option<Formula>,
@@ -33,7 +33,8 @@ pub struct ProcedureContract {
     pub only_reports: bool,
     /// Whether the procedure ends the program on every path, normally or not, without computing a result.
     pub only_stops: bool,
-    /// Whether this contract merges several possible callees. It then only shows which variables none of them changes.
+    /// Whether this contract merges several possible callees. Such a contract only shows which variables are unchanged
+    /// by all of these callees.
     pub is_one_of_several: bool,
 }
 
@@ -45,7 +46,7 @@ pub enum Ends {
     Never,
     /// The procedure may end the program unless this condition is true on entry.
     Unless(Formula),
-    /// The condition is unknown.
+    /// The procedure may end the program normally, under an unknown condition.
     Perhaps,
 }
 
@@ -106,7 +107,7 @@ pub struct Undecided {
     pub message: Option<String>,
     /// The calls that lead to the failure, outermost first.
     pub via: Vec<SourceLocation>,
-    /// The reason why there is no condition.
+    /// The reason why the condition could not be computed.
     pub reason: GivenUp,
 }
 
@@ -121,7 +122,7 @@ pub enum GivenUp {
     NothingKnown,
     /// The condition depends on a recursive call.
     CallsItself,
-    /// The failing statement is too many calls away.
+    /// The failing statement lies deeper in the call chain than the limit allows.
     TooDeep,
 }
 
@@ -149,7 +150,7 @@ pub struct Requirement {
     pub message: Option<String>,
     /// The calls that lead to the failure, outermost first.
     pub via: Vec<SourceLocation>,
-    /// Whether the requirement comes from one of several procedures with the same name, so that the program may call a
-    /// different procedure.
+    /// Whether the requirement comes from a callee whose name several procedures of the project share. The program may
+    /// then call a different procedure.
     pub is_one_of_several: bool,
 }

@@ -2,8 +2,8 @@
 //!
 //! The precondition of a block is a formula over the values at its start. If it holds there, the target condition holds
 //! whenever control reaches the target statement. It is computed from the preconditions of the block's successors. A
-//! path that always fails elsewhere imposes no condition ([`Precondition`] is `None`), so each check in a chain is
-//! described as if the earlier ones had passed.
+//! path that always fails elsewhere imposes no condition ([`Precondition`] is `None`), so each of several consecutive
+//! checks is analysed as if the earlier checks had passed.
 //!
 //! Each loop is processed once. A counted loop yields one formula for all values of its counter. Any other loop yields
 //! a fixed point.
@@ -28,15 +28,15 @@ use crate::syntax::StatementKind;
 /// The precondition at a point, or `None` if all paths from there fail elsewhere.
 pub type Precondition = Option<Formula>;
 
-/// The condition or value to propagate.
+/// The condition or value that is propagated backward to the entry of a unit.
 #[derive(Clone, Debug)]
 pub struct Goal {
     /// The target statement's position, whether the target is the action of a one-line IF, and the condition that must
     /// hold there.
     pub at: Option<(FlowPosition, bool, Formula)>,
-    /// The postcondition where the unit returns.
+    /// The condition that must hold, or the value that is wanted, when the unit returns.
     pub at_return: Formula,
-    /// Whether failures elsewhere are ignored, so that every path counts.
+    /// Whether paths that fail at another statement are considered too. By default they impose no condition.
     pub counts_all_ways: bool,
     /// Whether to give up, instead of dropping parts of a condition that has grown too large.
     pub is_all_or_nothing: bool,
@@ -70,17 +70,18 @@ impl Goal {
 /// The size beyond which the large parts of a formula are dropped.
 const MAX_SIZE: u32 = 800;
 
-/// The lower size limit that applies once a goal has used much of its work budget.
+/// The stricter limit on formula size that applies once the propagation of a goal has used much of its work budget.
 const MAX_LATE: u32 = 100;
 
-/// The limit on the formula nodes that are propagated through blocks, for one goal and for a whole unit.
+/// The maximum total number of formula nodes that are propagated through blocks for one goal.
 const MAX_WORK: u64 = 60_000;
+/// The maximum total number of formula nodes that are propagated through blocks for all goals of a unit.
 const MAX_WORK_OF_UNIT: u64 = 300_000;
 
 /// The maximum recursion depth over blocks.
 const MAX_DEPTH: usize = 3_000;
 
-/// The data of a unit that does not depend on the goal.
+/// The data that all backward propagations in one unit share, whichever condition they propagate.
 pub struct BackwardAnalysis<'u> {
     pub(super) unit: &'u BackwardUnit<'u>,
     pub(super) failures: &'u Failures,
@@ -99,7 +100,7 @@ pub struct BackwardAnalysis<'u> {
     pub(super) last_active: OnceCell<IndexVec<FlowPosition, FlowPosition>>,
 }
 
-/// The propagation of one goal.
+/// The state of propagating one condition or value backward to the entry of a unit.
 pub(super) struct Propagation<'b> {
     pub(super) of: &'b BackwardAnalysis<'b>,
     pub(super) question: &'b Goal,
@@ -113,11 +114,12 @@ pub(super) struct Propagation<'b> {
     pub(super) is_given_up: bool,
     /// The reason why part of the condition became unknown, if a size limit or the control flow caused that.
     pub(super) lost: Option<GivenUp>,
-    /// The placeholder for an unknown goal value.
+    /// The placeholder that is used where the wanted value cannot be computed.
     pub(super) unknown: OnceCell<Formula>,
     /// The placeholder for values on paths where the unit fails.
     pub(super) arbitrary: OnceCell<Formula>,
-    /// The placeholder for all preconditions of irreducible loops. It is never negated, so all such loops can share it.
+    /// The unknown value that stands for the precondition of an irreducible loop. It is never negated, so all
+    /// irreducible loops can share it.
     pub(super) tangled: Precondition,
 }
 
@@ -140,7 +142,7 @@ impl<'u> BackwardAnalysis<'u> {
         made
     }
 
-    /// Returns whether the unit fails to return for every input.
+    /// Returns whether the unit never returns, whatever its input.
     pub fn always_fails(&self) -> bool {
         self.fails.contains(0)
     }
@@ -189,8 +191,8 @@ impl<'u> BackwardAnalysis<'u> {
         fails
     }
 
-    /// Returns whether a block has, before position `end`, a one-line IF whose action is a RETURN or a STOP that is not
-    /// a certain failure.
+    /// Returns whether control may leave a block before position `end` through a one-line IF. The IF's action must be a
+    /// RETURN, or a STOP that is not a certain failure.
     pub fn may_leave_in_action(&self, block: BlockId, end: FlowPosition) -> bool {
         let of = self.unit.flow.control.blocks[block];
         (of.first.index()..=of.last.index()).map(FlowPosition::new).take_while(|&at| at < end).any(|position| {
@@ -253,7 +255,7 @@ impl BackwardAnalysis<'_> {
         Rc::clone(self.leading_to.borrow_mut().entry(block).or_insert_with(find))
     }
 
-    /// Returns the changes that a loop makes.
+    /// Returns the variables that a loop may change.
     pub(super) fn changed(&self, header: BlockId, blocks: &FixedBitSet) -> Rc<LoopChanges> {
         let find = || Rc::new(self.unit.changes.in_blocks(blocks));
         Rc::clone(self.changed.borrow_mut().entry(header).or_insert_with(find))
@@ -308,7 +310,8 @@ impl Propagation<'_> {
         need
     }
 
-    /// Returns the precondition where the goal's statement is no longer reachable.
+    /// Returns the precondition at a point from which the target statement cannot be reached. `fails` is set if the
+    /// path fails there.
     fn otherwise(&self, fails: bool) -> Precondition {
         if !fails || self.question.counts_all_ways {
             return Some(self.question.at_return.clone()).filter(|_| self.question.at.is_some() || !fails);
@@ -345,7 +348,7 @@ impl Propagation<'_> {
         need
     }
 
-    /// Gives up on the goal, and returns an unknown condition or value.
+    /// Records why the propagation gives up, and returns an unknown condition or value as the precondition.
     fn lose(&mut self, reason: GivenUp, position: FlowPosition) -> Precondition {
         self.lost.get_or_insert(reason);
         if self.question.at.is_none() {
@@ -354,8 +357,7 @@ impl Propagation<'_> {
         Some(self.of.unit.unknowns.truth(self.of.unit.flow.statements[position]))
     }
 
-    /// Drops the largest parts of a condition until its size is at most `most`. Small checks next to a large check thus
-    /// stay exact.
+    /// Drops the largest parts of a condition until its size is at most `most`. The smaller parts stay exact.
     fn without_large_parts(&mut self, large: &Formula, most: u32, position: FlowPosition) -> Precondition {
         let lost = self.lose(GivenUp::TooLarge, position)?;
         let mut sizes: Vec<u32> = large.conjuncts().iter().map(Formula::size).collect();
@@ -437,7 +439,8 @@ impl Propagation<'_> {
         need.map(|need| unit.statements.before_functions(&need, id))
     }
 
-    /// Returns the precondition of a statement that does not fail.
+    /// Returns the precondition of a statement for the postcondition `after`, assuming that the statement does not
+    /// fail.
     fn before(&self, position: FlowPosition, after: Precondition) -> Precondition {
         let statements = self.of.unit.statements;
         after.map(|after| if self.is_affected(position, &after) { statements.before(&after, position) } else { after })
@@ -448,7 +451,8 @@ impl Propagation<'_> {
     }
 }
 
-/// Combines the preconditions of several paths, each with its condition. Paths without a precondition are omitted.
+/// Combines the preconditions of several paths into one precondition. Each path comes with the condition under which it
+/// is taken. Paths without a precondition are omitted.
 pub(super) fn chosen(needs: Vec<(Formula, Precondition)>) -> Precondition {
     let mut needed: Vec<(Formula, Formula)> =
         needs.into_iter().filter_map(|(condition, need)| Some((condition, need?))).collect();

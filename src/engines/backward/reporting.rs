@@ -30,7 +30,7 @@ pub fn only_reports(unit: &BackwardUnit<'_>, procedure: &ProcedureContract) -> b
     !has_result && takes_string && assigned_variables(unit).iter().all(|root| matches!(root, VariableRoot::Local(_)))
 }
 
-/// Returns whether a procedure has a character argument that none of its requirements mentions.
+/// Returns whether a procedure seems to take a message: a character argument that none of its requirements mentions.
 pub fn takes_message(procedure: &ProcedureContract) -> bool {
     let is_checked = |at| procedure.requirements.iter().any(|it| it.condition.mentions(&VariableRoot::Dummy(at)));
     (0..).zip(&procedure.dummies).any(|(at, dummy)| matches!(dummy.type_, Type::Character(_)) && !is_checked(at))

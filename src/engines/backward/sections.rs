@@ -1,10 +1,12 @@
-//! Rewrites a condition on all values of a counter as a condition on array sections.
+//! Rewrites a condition on all values of a loop counter as a condition on array sections: `a(i) > 0` for all `i`
+//! becomes `a(1:n) > 0`.
 
 use super::build::{arithmetic, element};
 use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, QuantifiedRange};
 use super::linear::Linear;
 
-/// Replaces the elements that the counter selects with sections, if that is equivalent.
+/// Rewrites the body of a quantifier with sections in place of elements, such as `a(1:n)` for `a(i)`, if that is
+/// equivalent.
 pub fn as_section(counter: &QuantifiedRange, body: &Formula) -> Option<Formula> {
     if counter.step.as_integer() != Some(1) {
         return None;

@@ -201,7 +201,8 @@ impl FailingStatement<'_> {
         Some(texts.collect::<Vec<_>>().join(": ")).filter(|text| !text.is_empty())
     }
 
-    /// Returns the condition under which a call to a procedure that is configured as fatal does not fail.
+    /// Returns the condition under which a call does not fail, given that the configuration lists its procedure as
+    /// fatal.
     fn of_fatal(&self, fatal: &FatalProcedure, procedure: &Reference) -> Option<Formula> {
         let Some(only) = &fatal.only_if else { return Some(build::logical(false)) };
         let unit = self.unit;
@@ -260,7 +261,8 @@ impl FailingStatement<'_> {
         bound.filter(is_relevant).collect()
     }
 
-    /// Adds the failures of the function references, defined operations and defined assignment of a statement.
+    /// Adds the failures that may occur in this statement's function references, defined operations and defined
+    /// assignment.
     fn functions(&self, found: &mut Failures) {
         let unit = self.unit;
         let kind = &unit.tree.statements[self.id].kind;

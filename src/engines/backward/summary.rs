@@ -31,7 +31,7 @@ pub struct UnitRequirements {
     pub procedure: Arc<ProcedureContract>,
     /// Calls that fail whenever they are reached.
     pub failing_calls: Vec<FailingCall>,
-    /// Whether the unit cannot return for any input, although some paths through it have no certain failure.
+    /// Whether the unit never returns, whatever its input, although some paths through it have no certain failure.
     pub never_returns: bool,
 }
 
@@ -46,27 +46,28 @@ pub struct FailingCall {
     pub is_report: bool,
     /// Whether the callee takes a message, that is, a character argument that it does not check.
     pub has_message: bool,
-    /// Whether the procedure fails for every input, so that the caller is not at fault.
+    /// Whether the callee fails for every input, so that the caller is not at fault.
     pub is_unavoidable: bool,
     /// The requirements of the call, in terms of the values at the call site.
     pub requirements: Vec<Requirement>,
 }
 
-/// The limits on computing a unit's returned values: the number of blocks in the unit, and the number of values.
+/// The maximum number of blocks in a unit whose returned values are computed.
 const MAX_BLOCKS: usize = 250;
+/// The maximum number of returned values that are computed for a unit.
 const MAX_VALUES: usize = 24;
 
-/// The maximum size of a returned value.
+/// The maximum size of the formula for a value that a procedure returns.
 const MAX_VALUE: u32 = 120;
 
-/// The maximum size of a condition that is passed on to callers. A larger condition would make the callers' conditions
-/// unreadable.
+/// The maximum size of the condition under which a procedure ends the program normally. A larger condition would make
+/// the callers' conditions unreadable.
 const MAX_END: u32 = 60;
 
-/// The maximum number of failures in a unit for which the solver filters out impossible failures.
+/// The solver filters out impossible failures only in units that have at most this many failures.
 const MAX_FAILURES: usize = 400;
 
-/// Computes the result for a unit with these failures.
+/// Computes the contract and the failing calls of a unit from its failure points.
 ///
 /// `recursive` lists the statements that may lead to a call of the unit itself, whose requirements are not modelled.
 /// Failures that occur before these statements are not affected.
@@ -190,7 +191,7 @@ impl Requirement {
     }
 }
 
-/// Splits a condition into its exact and its approximate parts, if it has both.
+/// Splits a condition into a fully known part and a part that contains unknown values, if it has both.
 fn by_knowledge(condition: Formula) -> Vec<Formula> {
     let Kind::All(parts) = condition.kind() else { return vec![condition] };
     let (in_part, whole): (Vec<Formula>, Vec<Formula>) = parts.iter().cloned().partition(Formula::has_unknown);
@@ -266,7 +267,7 @@ pub fn ends_of(unit: &BackwardUnit<'_>, backward: &BackwardAnalysis<'_>, failure
     }
 }
 
-/// Computes the values that a procedure returns.
+/// Computes the values that a procedure returns to its callers, and stores them in its contract.
 fn give_back(unit: &BackwardUnit<'_>, backward: &BackwardAnalysis<'_>, procedure: &mut ProcedureContract) {
     let is_small = !limits::exceeds!(unit.flow.control.blocks.len(), MAX_BLOCKS);
     if !is_small || unit.tree.subprogram(unit.flow.unit).is_none() || procedure.always_fails {

@@ -1,5 +1,5 @@
-//! The precondition on entry to a loop. For a target inside the loop it covers all iterations, and for a target after
-//! the loop it accounts for the loop's effects.
+//! The precondition on entry to a loop. If the target statement is inside the loop, the precondition covers all
+//! iterations. If it is after the loop, the precondition accounts for the loop's effects.
 
 use fixedbitset::FixedBitSet;
 
@@ -72,7 +72,7 @@ impl Propagation<'_> {
         None
     }
 
-    /// Returns the precondition on entry to a loop, for a goal inside it.
+    /// Returns the precondition on entry to a loop, when the target statement is inside the loop.
     fn inside_loop(&mut self, header: BlockId, blocks: &FixedBitSet) -> Precondition {
         let unit = self.of.unit;
         let Some(counting) = Counting::new(unit.lowering, header) else { return self.through_loop(header, blocks) };
@@ -123,7 +123,7 @@ impl Propagation<'_> {
         Some(build::arithmetic(FormulaOperator::Add, variable, way))
     }
 
-    /// Returns the precondition on entry to a loop that is not counted, as a fixed point.
+    /// Returns the precondition on entry to a loop other than a counted DO loop, by iterating to a fixed point.
     fn through_loop(&mut self, header: BlockId, blocks: &FixedBitSet) -> Precondition {
         let unit = self.of.unit;
         let mut assumed: Precondition = Some(build::logical(true));
@@ -147,7 +147,7 @@ impl Propagation<'_> {
         Some(any([unit.unknowns.truth(last), forgotten]))
     }
 
-    /// Returns the precondition on entry to a loop, for a goal after it.
+    /// Returns the precondition on entry to a loop, when the target statement comes after the loop.
     fn after_loop(&mut self, header: BlockId, blocks: &FixedBitSet) -> Precondition {
         let unit = self.of.unit;
         let control = &unit.flow.control;

@@ -3,7 +3,7 @@
 use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, Type};
 use crate::intrinsics::{self, ResultShape, ResultType};
 
-/// Returns the type and the rank of an expression of this form.
+/// Returns the type and the rank of the expression whose top node is `kind`.
 pub fn type_and_rank(kind: &Kind) -> (Type, u8) {
     match kind {
         Kind::Integer(_) | Kind::Bound(_) => (Type::Integer(4), 0),
@@ -54,7 +54,7 @@ fn rank_of_element(array: &Formula, subscripts: &[FormulaSubscript]) -> u8 {
     own.saturating_add(of_objects)
 }
 
-/// Returns the type of an operation on two numbers (clause 10.1.9.3).
+/// Returns the result type of an arithmetic operation on operands of these two types (clause 10.1.9.3).
 fn stronger(left: Type, right: Type) -> Type {
     match (left, right) {
         (Type::Integer(one), Type::Integer(other)) => Type::Integer(one.max(other)),

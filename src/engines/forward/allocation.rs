@@ -37,7 +37,7 @@ impl SymbolicUnit<'_> {
         found
     }
 
-    /// Sets the bounds of the arrays that the subroutine of a CALL statement leaves allocated.
+    /// Records in the caller's state the bounds of the arrays that a called subroutine leaves allocated.
     pub(super) fn allocate_by_callee(
         &mut self,
         before: &SymbolicState,

@@ -59,8 +59,8 @@ impl<'c> CallSubstitution<'c> {
         condition.substitute(&|place| self.terms.get(&place).cloned())
     }
 
-    /// Translates the accesses in a callee's footprint into the caller's terms. Omits the accesses that the arguments
-    /// of this call rule out.
+    /// Translates the callee's furthest accesses to a dummy array into the caller's terms. Omits the accesses that the
+    /// arguments of this call rule out.
     fn accesses(&mut self, point: &mut Point<'_, '_>, footprint: &Footprint) -> Vec<LastAccess> {
         let bound = footprint.ends.iter().filter_map(|access| {
             let guard = self.condition(point, &access.guard).filter(|guard| *guard != Condition::False)?;
@@ -208,8 +208,8 @@ fn value(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
 
 /// Instantiates a callee's preconditions as obligations under `rule`.
 ///
-/// The callee's loops are assumed to run, as the caller's are. Its branches are not assumed to be taken: a statement in
-/// a branch constrains only the calls that take the branch.
+/// The callee's loops, like the caller's, are assumed to run at least once. The callee's branches are not assumed to be
+/// taken: a statement in a branch constrains only the calls that take the branch.
 pub fn callee_demands(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, rule: &'static Rule) -> Vec<Obligation> {
     let mut found = Vec::new();
     let Some(callee) = call.callee() else { return found };
@@ -297,7 +297,7 @@ fn is_overlaid(point: &Point<'_, '_>, actual: &Expression) -> bool {
     point.symbol(reference).is_some_and(|symbol| point.unit.code.resolved.symbol(symbol).equivalenced)
 }
 
-/// An actual argument whose dummy argument has an explicit shape. The terms are the caller's.
+/// An actual argument whose dummy argument has an explicit shape. All terms are expressed in the caller's variables.
 pub struct ExplicitArgument<'a> {
     /// The name of the dummy argument.
     pub dummy: String,
@@ -307,7 +307,8 @@ pub struct ExplicitArgument<'a> {
     pub extents: Vec<Term>,
     /// The lower bounds of the dummy argument.
     pub lower_bounds: Vec<Term>,
-    /// The positions of the last elements of the dummy argument that the procedure may access in this call.
+    /// The positions, in array element order, of the furthest elements of the dummy argument that the callee may access
+    /// in this call.
     pub accessed: Vec<Term>,
 }
 

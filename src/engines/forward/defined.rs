@@ -94,8 +94,8 @@ impl Point<'_, '_> {
     }
 }
 
-/// Returns the type families of an intrinsic operator's operands and result. The first is `None` if the operator
-/// accepts several families.
+/// Returns the type families of an intrinsic operator's operands and result. The operands' family is `None` if the
+/// operator accepts several families.
 fn intrinsic_families(operator: &BinaryOperator) -> Option<(Option<TypeFamily>, TypeFamily)> {
     match operator {
         BinaryOperator::Defined(_) => None,

@@ -1,4 +1,4 @@
-//! The bounds of arrays: from their declarations, from the state, or from the facts of the program.
+//! The bounds of arrays: from their declarations, from the symbolic state, or from whole-program facts.
 
 use crate::names::{ScopeKind, SymbolId};
 use crate::symbolic::{Condition, constant, place_term};
@@ -56,7 +56,7 @@ impl<'t> SymbolicUnit<'t> {
         made
     }
 
-    /// Returns the dimensions on entry of an array that is not a component.
+    /// Returns the dimensions that an array has on entry to the unit. The array must not be a component.
     pub fn entry_dimensions(&mut self, key: &ArrayKey) -> Option<Dimensions> {
         if let Some(known) = self.entry_arrays.get(key) {
             return known.clone();
@@ -151,7 +151,7 @@ impl<'t> SymbolicUnit<'t> {
         Some(self.entry.with_allocation_bounds(&mut self.store.places, key, unknown, None))
     }
 
-    /// Creates a point at which declarations are evaluated.
+    /// Creates a program point at the entry of the unit, for evaluating the expressions in declarations.
     fn point_on_entry<'p>(&'p mut self, state: &'p SymbolicState, statement: StatementId) -> Point<'p, 't> {
         Point { unit: self, state, statement, chain: Vec::new(), reached: Condition::True, bound: Vec::new() }
     }

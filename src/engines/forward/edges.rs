@@ -35,7 +35,7 @@ impl SymbolicUnit<'_> {
     }
 }
 
-/// Returns a fresh condition that depends on no known variable.
+/// Returns a new Boolean variable as the condition of a branch that is not modelled.
 fn unknown(point: &mut Point<'_, '_>) -> Condition {
     let region = point.region();
     let origin = PlaceOrigin::Opaque(ThinVec::new());

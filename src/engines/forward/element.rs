@@ -11,7 +11,7 @@ use super::state::ArrayElement;
 use super::store::PlaceOrigin;
 
 impl Point<'_, '_> {
-    /// Returns the value of an element of an integer array that only this unit and its callees change.
+    /// Returns the value of an element of an integer array, unless the array may change under another name.
     pub(super) fn element(&mut self, reference: &Reference) -> Option<Term> {
         let (array, subscripts) = self.element_of(reference)?;
         let type_ = self.unit.code.resolved.type_of(self.unit.code.tree, self.statement, reference)?;
@@ -41,8 +41,8 @@ impl Point<'_, '_> {
         Some(term)
     }
 
-    /// Splits an element reference into array and subscripts, unless the array is a pointer or part of an array of
-    /// structures.
+    /// Splits an element reference into array and subscripts, unless the array is a pointer or is a component of an
+    /// array of structures.
     fn element_of<'r>(&self, reference: &'r Reference) -> Option<(ArrayKey, Vec<&'r Expression>)> {
         let (last, before) = reference.parts.split_last()?;
         let [list] = last.lists.as_slice() else { return None };

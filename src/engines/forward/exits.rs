@@ -9,12 +9,13 @@ use super::region::LoopRegionId;
 use super::state::SymbolicState;
 use super::store::Places;
 
-/// The exits of a unit and the conditions under which its calls return, as far as execution has found them.
+/// The exits of a unit and the conditions under which its calls return, as found so far by symbolic execution.
 #[derive(Default)]
 pub struct UnitExits {
     /// The path condition and the state at each exit of the unit.
     pub paths: Vec<(Condition, SymbolicState)>,
-    /// The guard of each conditional call, keyed by the Boolean variable for "the call returns".
+    /// For each call, the condition under which it is executed. The key is the Boolean variable that means "the call
+    /// returns".
     pub leading_to_calls: FxHashMap<SymbolicVariable, Condition>,
     /// The first statement with a call that may end the program under unknown conditions.
     unmodelled_end: Option<StatementId>,
@@ -38,7 +39,8 @@ impl UnitExits {
         self.unmodelled_end.is_some_and(|first| first < id)
     }
 
-    /// Removes from a condition the constraints on iterations that arise from calls in `loops` having returned.
+    /// Removes the conjuncts of a path condition that hold only because calls returned and that depend on the
+    /// iterations of `loops`.
     pub fn in_each_iteration(&self, places: &Places, condition: &Condition, loops: &[LoopRegionId]) -> Condition {
         let is_of_loop = |part: &Condition| part.any_place(&mut |place| loops.contains(&places.info(place).region));
         let is_kept = |part: &&Condition| !is_of_loop(part) || !self.came_back.contains(*part);

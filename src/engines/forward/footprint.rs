@@ -10,7 +10,7 @@ use crate::symbolic::{Condition, Term, difference};
 /// The maximum number of accesses in a footprint.
 const MAX_ACCESSES: usize = 8;
 
-/// The last array element that a reference accesses, in terms of values on entry.
+/// The furthest array element that a reference accesses, in terms of values on entry.
 #[derive(Clone, Debug)]
 pub struct LastAccess {
     /// The element's position in array element order, from 1.
@@ -46,8 +46,8 @@ pub struct Footprint {
 }
 
 impl Footprint {
-    /// Adds an access. `size` is the declared size of the array: an access at that position counts as the furthest
-    /// possible.
+    /// Adds an access. `size` is the declared size of the array. An access to the last declared element counts as the
+    /// furthest possible.
     pub fn add(&mut self, access: LastAccess, size: Option<&Term>) {
         let is_whole = |access: &LastAccess| size.is_some_and(|size| is_at_least(&access.position, size));
         let covers = |left: &LastAccess, right: &LastAccess| {

@@ -11,8 +11,8 @@ use super::state::SymbolicState;
 use super::unit::SymbolicUnit;
 
 impl SymbolicUnit<'_> {
-    /// Gives the counters of a counted loop their values at the start of an iteration (`inside`) and after the last
-    /// iteration (`after`).
+    /// Sets the variables that a counted loop increments, as in `n = n + 1`, to their values at the start of an
+    /// iteration (`inside`) and after the last iteration (`after`).
     pub(super) fn advance_counters(
         &mut self,
         region: LoopRegionId,
@@ -37,8 +37,8 @@ impl SymbolicUnit<'_> {
         }
     }
 
-    /// Makes a variable the counter of a DO WHILE loop, if each iteration changes it by 1 and the condition compares it
-    /// with a limit that does not change.
+    /// Treats `n` in `do while (n < limit)` as the loop's counter, if each iteration changes `n` by 1 and `limit` does
+    /// not change.
     pub(super) fn count_while_loop(
         &mut self,
         around: &[LoopRegionId],

@@ -46,8 +46,8 @@ impl Point<'_, '_> {
         }
     }
 
-    /// Evaluates LBOUND or UBOUND for a dimension of a whole array. The result is the bound, or 1 and 0 respectively if
-    /// the extent is zero (Fortran 2023, 16.9.119 and 16.9.213).
+    /// Evaluates LBOUND or UBOUND for a dimension of a whole array. If the extent is zero, LBOUND is 1 and UBOUND is 0
+    /// (Fortran 2023, 16.9.119 and 16.9.213).
     fn inquired_bound(&mut self, dimension: &DimensionBounds, is_lower: bool, text: String) -> Option<Term> {
         let DimensionBounds { lower, extent, .. } = dimension;
         // The last dimension of an assumed-size array is never empty.

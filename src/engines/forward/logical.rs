@@ -27,7 +27,7 @@ impl Point<'_, '_> {
         }
     }
 
-    /// Evaluates a logical expression as a number that is 0 for false.
+    /// Evaluates a logical expression as an integer term that is 0 for false.
     pub fn truth(&mut self, expression: &Expression) -> Term {
         match self.condition(expression) {
             Condition::True => constant(1),

@@ -23,7 +23,7 @@ pub(super) struct LoopEntry {
 }
 
 impl SymbolicUnit<'_> {
-    /// Executes the header of a counted loop. `around` are the regions around its body, outermost first.
+    /// Executes the header of a counted loop. `around` lists the loops that enclose the body, outermost first.
     pub(super) fn enter_counted_loop(
         &mut self,
         id: StatementId,
@@ -67,7 +67,7 @@ impl SymbolicUnit<'_> {
         matches!(control, DoControl::Counted { .. } | DoControl::Concurrent(_))
     }
 
-    /// Assigns fresh per-iteration values to the variables that a region changes.
+    /// Assigns fresh symbolic values, which differ in each iteration, to the variables that a loop changes.
     pub(super) fn begin_region(&mut self, state: &mut SymbolicState, region: LoopRegionId, around: &[LoopRegionId]) {
         let before = state.clone();
         self.havoc_changed(&before, state, region, around);
@@ -99,7 +99,8 @@ impl SymbolicUnit<'_> {
         self.store.regions[region].first_values = first_values;
     }
 
-    /// Assigns fresh values to everything that one iteration of a region may change for the next.
+    /// Assigns fresh symbolic values to everything that one iteration of a loop may change before the next iteration
+    /// starts.
     pub(super) fn havoc_changed(
         &mut self,
         before: &SymbolicState,
@@ -138,7 +139,7 @@ fn repeated_positions(flow: &UnitFlow, region: &LoopRegion) -> Vec<FlowPosition>
 }
 
 /// Adds the counter of `do variable = lower, upper, step` to a region, and gives the variable its values inside and
-/// after the loop. Returns the counter's range condition.
+/// after the loop. Returns the condition that the counter lies within its bounds.
 fn count(
     point: &mut Point<'_, '_>,
     region: LoopRegionId,

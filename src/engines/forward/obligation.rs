@@ -23,8 +23,8 @@ pub struct Obligation {
     pub regions: Vec<LoopRegionId>,
     /// The details for the message.
     pub subject: Subject,
-    /// The reason why a violation may be harmless. Such an obligation is neither a fact for later statements nor a
-    /// precondition.
+    /// The reason why a violation may be harmless, if there is one. An obligation with such a reason becomes neither a
+    /// fact for later statements nor a precondition.
     pub tolerance: Option<Tolerance>,
 }
 
@@ -38,7 +38,7 @@ pub enum Tolerance {
     UnusedSurplus(Condition),
 }
 
-/// The subject of an obligation, for the message of a finding.
+/// The subscript, shapes, sizes or call that an obligation is about. It supplies the details for a finding's message.
 #[derive(Clone, Debug)]
 pub enum Subject {
     /// A subscript or a bound of a section.
@@ -89,7 +89,7 @@ impl Amount {
         Amount { clause: clause.into(), number, of_elements: true }
     }
 
-    /// Creates an amount that is printed as a bare number.
+    /// Creates an amount that is printed without the word "elements".
     pub fn new(clause: impl Into<String>, number: Term) -> Self {
         Amount { clause: clause.into(), number, of_elements: false }
     }
@@ -108,11 +108,11 @@ impl Amount {
 /// A subscript and the bounds within which it must lie.
 #[derive(Clone, Debug)]
 pub struct BoundedSubscript {
-    /// The reference: `a(i-1,j)`.
+    /// The text of the array reference, such as `a(i-1,j)`.
     pub reference: String,
-    /// The array: `a`.
+    /// The name of the array.
     pub array: String,
-    /// The dimension, from 1, and the rank.
+    /// The dimension of the subscript, counted from 1, and the rank of the array.
     pub dimension: (usize, usize),
     /// The value of the subscript.
     pub value: Term,
@@ -143,7 +143,7 @@ pub struct NamedArray {
 pub struct StatementObligations {
     /// The obligations, in order of evaluation.
     pub demands: Vec<Obligation>,
-    /// The extents of operands. They are assumed to be at least 1 where possible.
+    /// The extents of the statement's array operands. Each is assumed to be at least 1 unless that is impossible.
     pub operands: Vec<Term>,
     /// The arrays that the statement names.
     pub arrays: Vec<NamedArray>,
@@ -162,7 +162,7 @@ pub struct Anomaly {
     pub span: Span,
     /// The condition under which the code at `span` is executed, given that the statement is executed.
     pub guard: Condition,
-    /// The condition under which the behaviour would be normal.
+    /// The condition under which the behaviour is not suspicious.
     pub meant: Condition,
     /// The message of the finding.
     pub message: String,
@@ -173,7 +173,7 @@ pub trait DemandSource {
     /// Returns the obligations of a statement.
     fn demands(&self, point: &mut Point<'_, '_>) -> StatementObligations;
 
-    /// Returns the extents of an expression, if they are known. A scalar has none.
+    /// Returns the extents of an expression, if they are known. The list is empty for a scalar.
     fn shape(&self, point: &mut Point<'_, '_>, expression: &crate::syntax::Expression) -> Option<Vec<Term>>;
 
     /// Returns the number of elements that an actual argument passes by sequence association, if that is known.

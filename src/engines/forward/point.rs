@@ -21,7 +21,7 @@ use super::state::{DimensionBounds, SymbolicState};
 use super::store::PlaceOrigin;
 use super::unit::SymbolicUnit;
 
-/// A statement during symbolic execution.
+/// A program point during symbolic execution: a statement, with the state and the path condition before it.
 pub struct Point<'p, 't> {
     /// The unit.
     pub unit: &'p mut SymbolicUnit<'t>,
@@ -29,7 +29,7 @@ pub struct Point<'p, 't> {
     pub state: &'p SymbolicState,
     /// The statement.
     pub statement: StatementId,
-    /// The enclosing regions, outermost first.
+    /// The enclosing loops, outermost first.
     pub chain: Vec<LoopRegionId>,
     /// The path condition.
     pub reached: Condition,
@@ -48,12 +48,12 @@ impl<'t> Point<'_, 't> {
         }
     }
 
-    /// Returns the innermost enclosing region.
+    /// Returns the region of the innermost enclosing loop, or the region of the whole unit.
     pub fn region(&self) -> LoopRegionId {
         self.chain.last().copied().unwrap_or_default()
     }
 
-    /// Returns the innermost enclosing region to which one of these variables belongs.
+    /// Returns the innermost enclosing loop in which one of `places` varies, or else the region of the whole unit.
     pub(super) fn innermost(&self, places: &[SymbolicVariable]) -> LoopRegionId {
         let regions: Vec<LoopRegionId> =
             places.iter().map(|&place| self.unit.store.places.info(place).region).collect();
@@ -65,7 +65,7 @@ impl<'t> Point<'_, 't> {
         self.context().text(span)
     }
 
-    /// Creates an unmodelled value with `reads` as its inputs.
+    /// Creates a symbolic variable for an unmodelled value that is computed from the variables in `reads`.
     pub fn opaque(&mut self, text: impl Into<Arc<str>>, reads: Vec<SymbolicVariable>) -> Term {
         let region = self.region();
         self.unit.store.places.term(text, region, PlaceOrigin::Opaque(reads.into()))
@@ -156,7 +156,7 @@ impl<'t> Point<'_, 't> {
         named_constant.or_else(|| self.scalar(reference)).or_else(|| self.element(reference))
     }
 
-    /// Returns the value of a scalar variable that only this unit and its callees change.
+    /// Returns the value of a scalar variable, unless it may change under another name.
     fn scalar(&mut self, reference: &Reference) -> Option<Term> {
         let key = self.scalar_key(reference)?;
         let type_ = self.unit.code.resolved.type_of(self.unit.code.tree, self.statement, reference);
@@ -279,7 +279,7 @@ impl<'t> Point<'_, 't> {
         source.shape(self, expression)
     }
 
-    /// Sets the definition of a term that is a single variable.
+    /// Records a condition that always holds for `term`, if the term is a single symbolic variable.
     pub fn define(&mut self, term: &Term, definition: Condition) {
         let mut places = Vec::new();
         places_of(term, &mut places);

@@ -39,11 +39,11 @@ pub struct LoopRegion {
     pub exits: Vec<Option<BlockId>>,
     /// The targets of backward jumps, other than the region's first block.
     pub reentries: Vec<BlockId>,
-    /// The region's counters. They are set when execution reaches the loop.
+    /// The loop's counters. They are set when symbolic execution reaches the loop.
     pub counters: Vec<Counter>,
-    /// The counter names whose scope is this region (DO CONCURRENT, FORALL, implied DO).
+    /// The index names that are local to this loop (DO CONCURRENT, FORALL, implied DO), with their values.
     pub names: Vec<(Name, Term)>,
-    /// The values of variables other than counters in the first iteration.
+    /// The values that symbolic variables other than counters have in the first iteration.
     pub first_values: Vec<(SymbolicVariable, Term)>,
     /// The condition under which the loop is reached.
     pub entered: Option<Condition>,
@@ -68,7 +68,7 @@ pub struct Counter {
     pub lower: Term,
     /// The limit of the loop variable.
     pub upper: Term,
-    /// The condition on the bounds that holds if the loop runs.
+    /// The condition on the bounds that holds if the loop runs at least once.
     pub runs: Condition,
     /// Whether `place` decreases from one iteration to the next.
     pub is_descending: bool,
@@ -81,8 +81,8 @@ pub struct Iteration {
     pub region: LoopRegionId,
     /// One bit for each counter, set if the counter has its last value.
     pub lasts: usize,
-    /// The offset from the counter's first or last value to an iteration in which the inner loops run. It is -1 for the
-    /// last `i` in `do i = 1, n` around `do j = i + 1, n`.
+    /// The distance from the counter's first or last value to the nearest iteration in which the inner loops run. For
+    /// example, it is -1 for the last `i` of `do i = 1, n` if the inner loop is `do j = i + 1, n`.
     pub shift: i64,
 }
 
@@ -103,10 +103,10 @@ impl Iteration {
 /// Iterations of nested loops, outermost first.
 pub type Iterations = SmallVec<[Iteration; 4]>;
 
-/// A substitution of terms for symbolic variables in some iterations.
+/// A substitution that gives symbolic variables their values in selected loop iterations.
 #[derive(Debug, Default)]
 pub struct Replacement {
-    /// The iterations. Variables of these loops and of their inner loops are substituted.
+    /// The selected iterations. The variables of these loops and of their inner loops are substituted.
     pub iterations: Iterations,
     /// The term for each variable.
     pub terms: FxHashMap<SymbolicVariable, Term>,
@@ -123,7 +123,7 @@ pub struct ReachedThere {
     pub around: Condition,
     /// The condition that the statement is nevertheless not reached in the selected iterations.
     pub unreached: Condition,
-    /// Unknown variables, each of which may make `unreached` true by itself.
+    /// The unknown variables that can each make `unreached` true, whatever the other variables are.
     pub unknown: Vec<SymbolicVariable>,
 }
 
@@ -132,7 +132,7 @@ define_index_type! {
     pub struct ReplacementId = u32;
 }
 
-/// The substitutions for all examined iterations.
+/// The substitutions of a unit, one for each combination of loop iterations that has been examined.
 #[derive(Debug, Default)]
 pub struct Replacements {
     /// The substitutions.
@@ -144,7 +144,7 @@ pub struct Replacements {
 /// The regions of a unit.
 pub type LoopRegions = IndexVec<LoopRegionId, LoopRegion>;
 
-/// The maximum depth of loop nesting. The cost is cubic in the depth.
+/// The maximum depth of loop nesting. The cost of the analysis is cubic in the depth.
 const MAX_DEPTH: usize = 128;
 
 /// The maximum number of backward GO TO jumps in a unit.
@@ -164,7 +164,7 @@ pub enum NotAnalysed {
     TooManyLoops,
 }
 
-/// Finds the regions, outer ones before inner ones.
+/// Finds the regions of a unit: the unit itself and its loops, outer loops first.
 pub fn regions(tree: &Tree, flow: &UnitFlow) -> Result<LoopRegions, NotAnalysed> {
     let ranges = ranges(tree, flow)?;
     let last = FlowPosition::new(flow.statements.len().saturating_sub(1));
@@ -253,7 +253,7 @@ fn edges(flow: &UnitFlow) -> impl Iterator<Item = (BlockId, BlockId)> {
     flow.control.blocks.indices().flat_map(|source| flow.control.successors(source).map(move |target| (source, target)))
 }
 
-/// Records the early exits of each region.
+/// Records, for each loop, the jumps that leave it early.
 fn note_exits(tree: &Tree, flow: &UnitFlow, regions: &mut LoopRegions) {
     let blocks = &flow.control.blocks;
     for region in regions.iter_mut().skip(1) {

@@ -17,8 +17,8 @@ use super::store::PlaceOrigin;
 use super::unit::SymbolicUnit;
 
 impl<'t> SymbolicUnit<'t> {
-    /// Forgets the shapes of arrays that are assigned as a whole at the given positions. An array keeps its shape if
-    /// the assigned value is a scalar or has that same shape, assuming that the other arrays keep their shapes too.
+    /// Forgets the shapes of allocatable arrays that whole-array assignments at the given positions may reallocate. An
+    /// array keeps its shape if the assigned value is a scalar or has the same shape as the array.
     pub(super) fn havoc_assigned(
         &mut self,
         before: &SymbolicState,

@@ -76,8 +76,8 @@ impl SymbolicUnit<'_> {
         Condition::all([behind, called.map_or(returns.clone(), |called| Condition::implies(&called, returns))])
     }
 
-    /// Returns an opaque condition that a call returns. It depends on the values that the call reads and on the call's
-    /// guard, because a callee typically stops when it finds such values invalid.
+    /// Returns an unmodelled condition that means "the call returns". It depends on the values that the call reads and
+    /// on the call's guard, because a callee typically stops when it finds such values invalid.
     fn unmodelled_return(
         &mut self,
         reads: Vec<SymbolicVariable>,
@@ -150,7 +150,8 @@ impl SymbolicUnit<'_> {
         Condition::all([reached, condition.not()])
     }
 
-    /// Records that the normal completion of the enclosing loops depends on the condition under which the unit is left.
+    /// Records that whether the enclosing loops run to completion depends on `depends`, the condition under which
+    /// control leaves the unit.
     fn note_end(&mut self, around: &[LoopRegionId], depends: &Condition) {
         let ends: Vec<_> = around.iter().filter_map(|&region| self.store.regions[region].ends_normally).collect();
         for place in ends {

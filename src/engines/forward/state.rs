@@ -18,7 +18,7 @@ pub struct DimensionBounds {
 }
 
 impl DimensionBounds {
-    /// Returns `upper - lower + 1`, which equals the extent unless it is negative.
+    /// Returns `upper - lower + 1`, which equals the extent unless the result is negative.
     pub fn distance(&self) -> Option<Term> {
         difference(self.upper.as_ref()?, &self.lower)?.checked_add_constant(1)
     }
@@ -40,7 +40,7 @@ pub struct ArrayElement {
 /// on entry to the unit. The maps are copied on write.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub struct SymbolicState {
-    /// The values of scalar variables, with the same keys as arrays.
+    /// The values of scalar variables and components.
     pub scalars: Rc<BTreeMap<ArrayKey, Term>>,
     /// The shapes of arrays that can be reshaped. `None` is an unknown shape.
     pub arrays: Rc<BTreeMap<ArrayKey, Option<Dimensions>>>,

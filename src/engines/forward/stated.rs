@@ -1,4 +1,4 @@
-//! Applies the facts of the configuration to one unit, and finds the code that contradicts them.
+//! Applies the facts that the configuration states to one unit, and finds the code that contradicts them.
 //!
 //! A stated fact holds on entry to every unit in which its names are dummy arguments, shared variables or named
 //! constants. A plain name that is not declared in the unit stands for one unknown integer in all facts.
@@ -17,7 +17,8 @@ use super::store::PlaceOrigin;
 use super::unit::SymbolicUnit;
 
 impl<'t> SymbolicUnit<'t> {
-    /// Adds each stated fact to the definitions of its entry values, unless it contradicts them.
+    /// Adds each fact that the configuration states to the definitions of the entry values that the fact mentions. A
+    /// fact that contradicts those definitions is not added.
     pub(super) fn assume_stated_facts(&mut self) {
         for fact in self.entry.applied.program.stated {
             let Some(condition) = self.stated_condition(fact, &SymbolicState::default()) else { continue };
@@ -75,7 +76,7 @@ impl<'t> SymbolicUnit<'t> {
         Some(Condition::compare(fact.relation, term))
     }
 
-    /// Returns the integer scalar that a designator in a fact means, unless it is a local variable.
+    /// Returns the integer scalar that a designator in a stated fact refers to, or `None` if it is a local variable.
     fn stated_variable(&self, designator: &str) -> Option<ArrayKey> {
         let names: Vec<Name> =
             designator.split('%').map(|name| self.code.tree.names.get(name)).collect::<Option<_>>()?;

@@ -22,7 +22,7 @@ use super::unit::SymbolicUnit;
 #[derive(Clone)]
 pub struct Execution<'s> {
     pub position: FlowPosition,
-    /// The enclosing regions.
+    /// The loops that enclose the statement.
     pub chain: &'s [LoopRegionId],
     /// The path condition.
     pub reached: &'s Condition,
@@ -279,8 +279,8 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// Assigns fresh values to the variables in parentheses after names whose declarations are missing. Such a name may
-    /// be a function that defines its arguments.
+    /// Assigns fresh values to variables such as `x` in `f(x)` if the declaration of `f` is missing. `f` may be a
+    /// function that defines its arguments.
     fn define_what_unknown_may(
         &mut self,
         state: &mut SymbolicState,
@@ -295,7 +295,7 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// Records that a logical variable that a call defines may depend on the call's arguments.
+    /// Records that a logical variable may depend on a call's arguments if that call defines the variable.
     fn note_what_calls_read(
         &mut self,
         before: &SymbolicState,
@@ -318,7 +318,7 @@ impl<'t> SymbolicUnit<'t> {
     }
 
     /// Assigns fresh values to everything that the statement at a position may change. Arrays that are assigned as a
-    /// whole keep their shapes for now (see `havoc_assigned`).
+    /// whole keep their shapes here, because `havoc_assigned` handles them.
     pub fn havoc_at(&mut self, before: &SymbolicState, state: &mut SymbolicState, at: &Execution<'_>) {
         let id = self.code.flow.statements[at.position];
         self.havoc_defined(before, state, at, &BTreeSet::new());
@@ -347,8 +347,8 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// Whether a variable keeps its value: a dummy argument with INTENT(IN), the variable of an enclosing loop, or a
-    /// module variable that no callee changes.
+    /// Returns whether a statement cannot change a variable: a named constant, a dummy argument with INTENT(IN), the
+    /// variable of an enclosing loop, or a module variable that no callee changes.
     fn is_constant_in(&self, symbol: SymbolId, at: &Execution<'_>) -> bool {
         let of = self.code.resolved.symbol(symbol);
         let is_counter = at.chain.iter().any(|&region| {

@@ -20,7 +20,7 @@ use super::unit::SymbolicUnit;
 /// The maximum number of preconditions that a procedure exports to its callers.
 const MAX_ASSUMPTIONS: usize = 40;
 
-/// The maximum number of comparisons in a precondition that is exported as a condition.
+/// The maximum number of comparisons in the condition of an exported precondition.
 const MAX_ASSUMPTION: usize = 80;
 
 /// The options for turning the unproved obligations of a procedure into preconditions.
@@ -43,7 +43,7 @@ struct Numbering {
 }
 
 impl Numbering {
-    /// Adds variables and the variables in their definitions.
+    /// Assigns exported numbers to the given variables and to the variables in their definitions.
     fn take(&mut self, unit: &mut SymbolicUnit<'_>, places: Vec<SymbolicVariable>) {
         let mut pending = places;
         let mut new = Vec::new();

@@ -38,13 +38,14 @@ pub struct ProcedureSummary {
     pub allocations: Vec<CalleeAllocation>,
     /// The procedure's preconditions.
     pub assumptions: Vec<Assumption>,
-    /// The [provisos](super::CheckedStatement::proviso) of the procedure's findings, in statement order.
+    /// The [provisos](super::CheckedStatement::proviso) of the procedure's findings, in statement order. A proviso is a
+    /// condition on the arguments that makes a finding harmless.
     pub provisos: Vec<Condition>,
-    /// The symbolic variables in the terms of this summary, by number.
+    /// The descriptions of the symbolic variables that this summary uses, indexed by variable number.
     pub places: Vec<PlaceInfo>,
 }
 
-/// An array of the caller to which a procedure gives the same bounds on every path.
+/// A caller-visible array that a procedure leaves allocated with the same bounds on every path.
 #[derive(Clone, Debug)]
 pub struct CalleeAllocation {
     /// The dummy argument or module variable.
@@ -107,7 +108,7 @@ pub struct SummaryParts {
     pub name: String,
     /// The procedure's file.
     pub file: PathBuf,
-    /// The procedure's dummy arguments, in terms of its symbolic variables.
+    /// The procedure's dummy arguments. Their bounds are expressed in the procedure's own symbolic variables.
     pub dummies: Vec<DummySummary>,
     /// The extents of the procedure's result.
     pub result: Option<Vec<Term>>,
@@ -176,7 +177,7 @@ impl SharedChanges {
         !self.any && !self.of_host && !self.in_common && self.of_modules.is_empty()
     }
 
-    /// Returns whether a variable may change. `root` returns its program-wide identity.
+    /// Returns whether a variable may change. The closure `root` supplies the variable's program-wide identity.
     pub fn has(&self, is_in_common: bool, root: impl FnOnce() -> EntryVariable) -> bool {
         if self.any || is_in_common {
             return self.any || self.in_common;
@@ -219,7 +220,7 @@ pub struct Assumption {
     pub line: u32,
     /// The file that contains the statement.
     pub file: PathBuf,
-    /// The text of the precondition, in the procedure's own names.
+    /// The text of the precondition, using the procedure's own variable names.
     pub text: String,
     /// The statement's other obligations that do not always hold, with their rules.
     pub others: Vec<(&'static Rule, String)>,
@@ -255,12 +256,13 @@ pub trait Callees {
     /// Returns the call sites of a statement.
     fn sites(&self, statement: StatementId) -> &[CallSite<'_>];
 
-    /// Returns the summaries of the procedures that a call may invoke; `None` stands for a procedure without one.
+    /// Returns the summaries of the procedures that a call may invoke; `None` stands for a procedure without a summary.
     fn summaries(&self, site: &CallSite<'_>) -> Vec<Option<Arc<ProcedureSummary>>>;
 
     /// Returns the side effects of a call that whole-program analysis found.
     fn changes(&self, site: &CallSite<'_>) -> CallChanges<'_>;
 
-    /// Records which provisos of the called procedure hold at a call.
+    /// Records which provisos of the callee hold at a call. A proviso is a condition on the arguments that makes a
+    /// finding in the callee harmless.
     fn note_call(&self, site: &CallSite<'_>, holding: &[bool]);
 }

@@ -1,4 +1,5 @@
-//! Tests of symbolic execution, with an analysis in which `print *, CONDITION` requires its condition.
+//! Tests of symbolic execution, with a test analysis that treats `print *, CONDITION` as an obligation that the
+//! condition holds.
 
 use std::collections::BTreeSet;
 use std::path::Path;

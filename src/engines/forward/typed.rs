@@ -50,8 +50,8 @@ impl Point<'_, '_> {
             .is_some_and(|type_| type_.is_integer())
     }
 
-    /// Returns whether a logical expression tests data: it compares characters or reals, or tests allocation or
-    /// association.
+    /// Returns whether a logical expression tests data that is unrelated to array sizes: it compares characters or
+    /// reals, or tests allocation or association.
     pub(super) fn is_of_data(&self, expression: &Expression) -> bool {
         if let ExpressionKind::Reference(reference) = &expression.kind {
             let function = self.context().intrinsic(reference).map(|(function, _)| function.name);

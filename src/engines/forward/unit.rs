@@ -56,7 +56,8 @@ impl<'t> SymbolicUnit<'t> {
         }
     }
 
-    /// Returns the value of a scalar in a state, or `None` if it may change without being named.
+    /// Returns the value of a scalar in a state, or `None` if the scalar may change under another name, as a pointer
+    /// target may.
     pub fn value(&mut self, state: &SymbolicState, key: &ArrayKey) -> Option<Term> {
         self.entry.value(&mut self.store.places, state, key)
     }
@@ -76,12 +77,13 @@ impl<'t> SymbolicUnit<'t> {
         self.entry.is_named_constant(place)
     }
 
-    /// Describes each whole-program fact on which the given conditions and arrays depend, in one sentence each.
+    /// Returns one sentence for each whole-program fact on which the given conditions and arrays depend.
     pub fn fact_sources(&mut self, conditions: &[Condition], arrays: &[&str]) -> Vec<String> {
         self.entry.applied.sources(&mut self.store, conditions, arrays)
     }
 
-    /// Returns the value of a variable with this program-wide name, if the unit mentions it.
+    /// Returns the value, an extent or a lower bound (as `aspect` selects) of the variable with this program-wide name,
+    /// if it is known in this unit.
     pub fn global(&mut self, state: &SymbolicState, name: &str, components: &[String], aspect: Aspect) -> Option<Term> {
         if aspect == Aspect::Value
             && let Some(value) = self.entry.fixed_value(&mut self.store.places, name)

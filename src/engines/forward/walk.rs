@@ -127,7 +127,7 @@ impl BlockWalk<'_, '_> {
         self.leave_block(block, &around, state, &reached);
     }
 
-    /// Enters the regions that begin at a position. A counted loop changes the state only after its header.
+    /// Enters the loops that begin at a position. For a counted loop, the state changes only after the DO statement.
     fn begin_regions(
         &mut self,
         first: FlowPosition,
@@ -221,7 +221,8 @@ impl BlockWalk<'_, '_> {
         Condition::any(found.into_iter().chain(conditions.into_iter().flatten()))
     }
 
-    /// Returns whether a region's normal completion leads to `block`, or the region has no normal completion.
+    /// Returns whether control reaches `block` when a loop completes normally. Also returns `true` if the loop cannot
+    /// complete normally.
     fn ends_here(&self, region: &LoopRegion, block: BlockId) -> bool {
         let header = self.unit.code.flow.control.block_of[region.first];
         let leaves = |target: BlockId| {
@@ -231,8 +232,8 @@ impl BlockWalk<'_, '_> {
         self.unit.code.flow.control.successors(header).filter(|&target| leaves(target)).all(|target| target == block)
     }
 
-    /// Models a backward jump into the middle of a region. The jump's condition and the values that the region changes
-    /// are unknown.
+    /// Models a backward jump into the middle of a loop. The jump's condition and the values that the loop changes are
+    /// unknown.
     fn way_back(
         &mut self,
         before: &SymbolicState,

@@ -159,13 +159,15 @@ impl<'c> ArgumentAssociation<'c> {
         }
     }
 
-    /// Returns whether a formula of the caller mentions the value of an absent argument, which is never evaluated.
+    /// Returns whether a translated formula mentions the value of an absent optional argument. Such a value is never
+    /// evaluated.
     pub fn speaks_of_absent(&self, formula: &Formula) -> bool {
         let absent = self.absent.borrow();
         !absent.is_empty() && formula.any_node(&mut |node| absent.contains(node))
     }
 
-    /// Returns an actual argument as the dummy argument sees it. A string may be truncated.
+    /// Returns an actual argument as the callee sees it: a string is converted to the declared length of the dummy
+    /// argument.
     fn as_dummy(&self, actual: &Formula, dummy: &CalleeDummy) -> Formula {
         match dummy.type_ {
             Type::Character(Some(_)) => converted(actual.clone(), dummy.type_),

@@ -21,7 +21,7 @@ pub struct CallTransformer<'c> {
     pub(super) unknowns: &'c UnknownValues<'c>,
     pub(super) changes: &'c UnitChanges<'c>,
     pub(super) callee: &'c Callee<'c>,
-    /// The arguments, if the procedure has a contract.
+    /// The association of actual with dummy arguments, or `None` if the callee has no contract.
     pub(super) binding: Option<ArgumentAssociation<'c>>,
 }
 
@@ -34,7 +34,8 @@ enum ValueAfterCall<'p> {
 }
 
 impl CallTransformer<'_> {
-    /// Returns the precondition of the call, by substituting the callee's results.
+    /// Returns the precondition of the call for the postcondition `formula`, by substituting the values that the callee
+    /// returns.
     pub fn before(&self, formula: &Formula) -> Formula {
         let Some(binding) = &self.binding else { return self.before_unknown(formula) };
         let statement = self.callee.site.statement;

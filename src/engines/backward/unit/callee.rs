@@ -24,7 +24,7 @@ pub trait CalleeLookup {
 #[derive(Debug)]
 pub struct Callee<'c> {
     pub site: &'c CallSite<'c>,
-    /// The contract, if one is known.
+    /// The callee's contract, if it is known.
     pub procedure: Option<Arc<ProcedureContract>>,
     /// The side effects that whole-program analysis found. They apply where the contract is missing or allows any
     /// change.

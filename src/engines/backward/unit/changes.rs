@@ -28,11 +28,11 @@ pub struct UnitChanges<'u> {
     pub exposed: Vec<VariableRoot>,
 }
 
-/// The changes that a loop makes.
+/// The variables that a loop may change.
 pub struct LoopChanges {
-    /// The variables that its statements name and may change.
+    /// The variables that the loop's statements name and may change.
     pub roots: Vec<VariableRoot>,
-    /// The statements with calls that may change other variables.
+    /// The loop's statements whose calls may change variables that are not in `roots`.
     pub calls: Vec<StatementId>,
 }
 
@@ -75,8 +75,7 @@ impl<'u> UnitChanges<'u> {
         self.by_position.get(&position).map_or(&[], Vec::as_slice)
     }
 
-    /// Returns whether the statement at a position has a call that is not known to be pure, or is treated like such a
-    /// call.
+    /// Returns whether the statement at a position may have the side effects of an impure call.
     pub fn calls_at(&self, position: FlowPosition) -> bool {
         self.flow.effects.calls.binary_search(&position).is_ok()
     }
@@ -93,8 +92,8 @@ impl<'u> UnitChanges<'u> {
         self.calls(statement).iter().find(|callee| !callee.site.is_function && is_call())
     }
 
-    /// Returns the calls of a statement other than CALL: its function references or, if the statement is an undefined
-    /// macro, that macro.
+    /// Returns the function references of a statement, without its CALL. A statement that is an undefined macro counts
+    /// as a function reference.
     pub fn functions(&self, statement: StatementId) -> impl Iterator<Item = &Callee<'u>> {
         let subroutine = self.subroutine(statement);
         self.calls(statement).iter().filter(move |&callee| subroutine.is_none_or(|it| !std::ptr::eq(it, callee)))
@@ -118,7 +117,7 @@ impl<'u> UnitChanges<'u> {
         self.functions(statement).any(|callee| !self.is_unchanging(callee))
     }
 
-    /// Returns whether a statement for which [`Self::calls_at`] holds may change a variable that it does not name.
+    /// Returns whether the impure calls of a statement may change a variable that the statement does not name.
     pub fn may_change_shared(&self, statement: StatementId, root: &VariableRoot) -> bool {
         let calls = self.calls(statement);
         calls.is_empty() || calls.iter().any(|callee| callee.may_change(root))
@@ -132,7 +131,7 @@ impl<'u> UnitChanges<'u> {
         self.variables.first_symbol(id, variable)
     }
 
-    /// Returns the changes that some blocks make.
+    /// Returns the variables that the statements in `blocks` may change.
     pub fn in_blocks(&self, blocks: &FixedBitSet) -> LoopChanges {
         let (mut symbols, mut calls) = (Vec::new(), Vec::new());
         for position in self.flow.control.positions_in(blocks) {

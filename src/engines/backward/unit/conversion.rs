@@ -23,8 +23,8 @@ pub fn converted(value: Formula, type_: Type) -> Formula {
     }
 }
 
-/// Returns whether assignment to a variable of type `type_` leaves a value unchanged, or [`converted`] can compute the
-/// result.
+/// Returns whether the value after an assignment to a variable of type `type_` is known: either the assignment leaves
+/// the value unchanged, or [`converted`] can compute the result.
 pub fn is_kept(value: &Formula, type_: Type) -> bool {
     match (value.type_(), type_) {
         _ if build::is_constant(value) => true,

@@ -42,7 +42,7 @@ impl Counting {
         Some(Counting { statement, variable, name, range: [bound(lower), bound(upper), step] })
     }
 
-    /// Returns the number of completed iterations, in terms of the loop variable.
+    /// Returns the number of iterations before the current one, in terms of the loop variable.
     pub fn before(&self) -> Option<Formula> {
         let [first, _, step] = &self.range;
         let distance = build::arithmetic(FormulaOperator::Subtract, self.variable.clone(), first.clone());
@@ -78,8 +78,8 @@ fn steps(distance: Formula, step: &Formula) -> Option<Formula> {
     }
 }
 
-/// Returns the amount that each iteration of a loop adds to a scalar, if exactly one assignment does so once per
-/// iteration. `changed` lists all variables that the loop changes.
+/// Returns the amount that each iteration of a loop adds to a scalar, if exactly one assignment, such as `n = n + 2`,
+/// changes the scalar once per iteration. `changed` lists all variables that the loop changes.
 pub fn increment(
     lowering: &ExpressionLowering<'_>,
     loops: &LoopForest,

@@ -10,8 +10,8 @@ use crate::engines::backward::relation::RelationalOperator;
 use crate::flow::{BlockId, BranchChoice, FlowPosition};
 use crate::syntax::{CaseRange, Expression};
 
-/// Returns the condition of each edge from the statement that ends a block. One of them always holds. Counted loops are
-/// handled elsewhere.
+/// Returns the condition of each edge that leaves the last statement of a block. One of these conditions always holds.
+/// Counted loops are handled elsewhere.
 pub fn edge_conditions(lowering: &ExpressionLowering<'_>, position: FlowPosition, targets: &[BlockId]) -> Vec<Formula> {
     let (tree, flow) = (lowering.variables.tree, lowering.variables.flow);
     let id = flow.statements[position];

@@ -10,7 +10,8 @@ use crate::engines::backward::inquiries::substitute_values;
 use crate::names::{SymbolId, SymbolKind, TypeId};
 use crate::syntax::{Intent, UnitKind};
 
-/// In a formula that applies on entry, replaces each local variable with its initial value or with an unknown value.
+/// Replaces each local variable in a precondition of the whole unit with its initial value, or else with an unknown
+/// value.
 pub fn on_entry(lowering: &ExpressionLowering<'_>, formula: &Formula) -> Formula {
     let ExpressionLowering { variables, unknowns, .. } = *lowering;
     let Some(&first) = variables.flow.statements.first() else { return formula.clone() };
@@ -34,7 +35,7 @@ pub fn on_entry(lowering: &ExpressionLowering<'_>, formula: &Formula) -> Formula
     })
 }
 
-/// Returns the value of a variable or a component on entry, if its declaration gives one for every call.
+/// Returns the value of a variable or a component on entry, if its declaration initialises it for every call.
 fn initial_value(lowering: &ExpressionLowering<'_>, symbol: SymbolId, node: &Formula) -> Option<Formula> {
     let UnitVariables { tree, resolved, flow, .. } = *lowering.variables;
     let is_main = tree.units[flow.unit].kind == UnitKind::MainProgram;

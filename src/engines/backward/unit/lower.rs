@@ -51,7 +51,7 @@ pub struct ExpressionLowering<'u> {
 }
 
 impl<'u> ExpressionLowering<'u> {
-    /// Creates the translation for one unit.
+    /// Creates the translator of one unit's expressions.
     pub fn new(
         variables: &'u UnitVariables<'u>,
         unknowns: &'u UnknownValues<'u>,
@@ -63,7 +63,8 @@ impl<'u> ExpressionLowering<'u> {
         ExpressionLowering { tree, resolved, variables, unknowns, changes, initial, constants, expressions }
     }
 
-    /// Lowers an expression of a statement. Unsupported parts become unknown values, which are fresh on every call.
+    /// Lowers an expression of a statement. Unsupported parts become unknown values, which are distinct each time this
+    /// method is called.
     pub fn expression(&self, statement: StatementId, expression: &Expression) -> Formula {
         let key = (statement, std::ptr::from_ref(expression).addr());
         if let Some(known) = self.expressions.borrow().get(&key) {
@@ -80,7 +81,7 @@ impl<'u> ExpressionLowering<'u> {
         Some(ArgumentAssociation::new(self.variables, self.unknowns, callee, callee.procedure.as_deref()?, &lower))
     }
 
-    /// Lowers a call.
+    /// Builds the `CallTransformer` that describes the effect of a call on the caller's variables.
     pub(super) fn call<'c>(&'c self, callee: &'c Callee<'c>) -> CallTransformer<'c> {
         let ExpressionLowering { variables, unknowns, changes, .. } = *self;
         CallTransformer { variables, unknowns, changes, callee, binding: self.arguments_of(callee) }
@@ -201,7 +202,7 @@ impl<'u> ExpressionLowering<'u> {
         Some(made)
     }
 
-    /// Returns the value of the first name in a reference: `a` in `a(i)%b`.
+    /// Returns the value of the symbol with which a reference starts: `a` in `a(i)%b`.
     fn base(&self, symbol: SymbolId, depth: u8) -> Option<Formula> {
         let symbol = canonical(self.resolved, symbol);
         let of = self.resolved.symbol(symbol);
@@ -341,8 +342,8 @@ impl<'u> ExpressionLowering<'u> {
         }
     }
 
-    /// Evaluates HUGE, TINY and EPSILON of the common kinds, the length of a string, and inquiries that name resolution
-    /// can answer.
+    /// Evaluates inquiries that depend only on declarations, such as HUGE, TINY and EPSILON of the common kinds, and
+    /// the length of a string.
     fn type_inquiry(&self, statement: StatementId, row: &Intrinsic, list: &ArgumentList, depth: u8) -> Option<Formula> {
         let [argument] = list.items.as_slice() else { return None };
         let operand = self.lower_within(statement, argument.expression()?, depth);
@@ -383,8 +384,8 @@ impl<'u> ExpressionLowering<'u> {
         }
     }
 
-    /// Returns the arguments of an intrinsic function in the order of its dummy arguments, unless an omitted argument
-    /// precedes a present one.
+    /// Returns the arguments of an intrinsic function in the order of its dummy arguments. Returns `None` if an omitted
+    /// argument precedes a present argument.
     fn arguments(
         &self,
         statement: StatementId,

@@ -22,7 +22,7 @@ use crate::names::SymbolId;
 use crate::procedures::namelist_read;
 use crate::syntax::{Expression, Name, Reference, StatementId, StatementKind, construct_part, declarative, jump};
 
-/// The predicate transformers of a unit's statements.
+/// Computes the precondition of each statement of a unit from its postcondition.
 pub struct StatementTransformer<'u> {
     variables: &'u UnitVariables<'u>,
     unknowns: &'u UnknownValues<'u>,
@@ -33,7 +33,7 @@ pub struct StatementTransformer<'u> {
     namelist_reads: RefCell<FxHashMap<FlowPosition, Rc<NamelistRead>>>,
 }
 
-/// The way in which a statement changes variables, apart from the side effects of its functions.
+/// The way in which a statement changes variables, apart from the side effects of the functions that it references.
 enum Transformation<'u> {
     /// An assignment that is certainly executed as it is written.
     Assignment(&'u Reference, &'u Expression),
@@ -43,9 +43,9 @@ enum Transformation<'u> {
     NamelistRead(Name),
     /// ALLOCATE (`true`) or DEALLOCATE without options.
     Allocation(&'u [Reference], bool),
-    /// A DO statement. Its effects belong to its loop.
+    /// A DO statement. Its effects are applied when the whole loop is processed.
     Loop,
-    /// The variables that the statement may change become unknown.
+    /// Any other statement. The variables that it may change become unknown.
     Opaque,
 }
 
@@ -148,7 +148,8 @@ impl<'u> StatementTransformer<'u> {
         self.before_functions(&before, id)
     }
 
-    /// Returns the precondition of the function references in a statement.
+    /// Returns the condition that must hold before a statement's function references are evaluated, so that `after`
+    /// holds afterwards.
     pub fn before_functions(&self, after: &Formula, id: StatementId) -> Formula {
         let mut changing = self.changes.functions(id).filter(|callee| !self.changes.is_unchanging(callee)).peekable();
         if changing.peek().is_none() || !after.any_node(&mut |node| matches!(node.kind(), Kind::Value(_))) {

@@ -56,7 +56,7 @@ impl<'t> UnknownValues<'t> {
         self.value(text(formula), self.location_of(statement), formula.type_(), formula.rank())
     }
 
-    /// Creates a fresh unknown value with the same description as `unknown`.
+    /// Creates a fresh unknown value with the same name, location, type and rank as `unknown`.
     pub fn another(&self, unknown: &Unknown) -> Formula {
         self.value(unknown.shown.clone(), unknown.place.clone(), unknown.type_, unknown.rank)
     }
@@ -70,8 +70,8 @@ impl<'t> UnknownValues<'t> {
         })
     }
 
-    /// Returns a function that maps each value changed by a statement to an unknown value. Equal values get the same
-    /// replacement.
+    /// Returns a function that replaces each value that a statement changes with an unknown value. Equal values get the
+    /// same unknown value.
     pub fn replacements(&self, statement: StatementId) -> impl FnMut(&Formula) -> Formula {
         let mut known: FxHashMap<Formula, Formula> = FxHashMap::default();
         move |node| known.entry(node.clone()).or_insert_with(|| self.instead_of(node, statement)).clone()
@@ -89,7 +89,8 @@ impl<'t> UnknownValues<'t> {
         roots.iter().fold(formula.clone(), |formula, root| self.forget(&formula, root, statement))
     }
 
-    /// Makes unknown the variables of modules, COMMON blocks and hosts for which `may_change` holds.
+    /// Replaces with unknown values the variables of modules, COMMON blocks and hosts for which `may_change` returns
+    /// `true`.
     pub fn forget_shared(
         &self,
         formula: &Formula,
@@ -103,7 +104,8 @@ impl<'t> UnknownValues<'t> {
         substitute_values(&formula, &mut |node| is_changed(&variable_of(node)?).then(|| replace(node)))
     }
 
-    /// Makes unknown the inquiries about the allocatable objects for which `may_change` holds.
+    /// Replaces inquiries such as `size(a)` with unknown values if `may_change` returns `true` for the allocatable
+    /// object.
     pub fn forget_allocations(
         &self,
         formula: &Formula,

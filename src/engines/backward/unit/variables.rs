@@ -43,7 +43,7 @@ impl<'u> UnitVariables<'u> {
         self.described(symbol).1
     }
 
-    /// Returns the identity of a variable.
+    /// Returns the identity by which formulas refer to a variable.
     pub fn root(&self, symbol: SymbolId) -> VariableRoot {
         self.described(symbol).0
     }
@@ -104,7 +104,7 @@ impl<'u> UnitVariables<'u> {
         VariableRoot::Host(self.tree.unit_path(self.flow.unit).into(), name.into())
     }
 
-    /// Returns the identities of some variables, without the dummy arguments that have INTENT(IN).
+    /// Returns the `VariableRoot` of each symbol, omitting the dummy arguments that have INTENT(IN).
     pub(super) fn changeable(&self, symbols: &[SymbolId]) -> Vec<VariableRoot> {
         let is_changeable = |&&symbol: &&SymbolId| self.resolved.symbol(symbol).intent != Some(Intent::In);
         symbols.iter().filter(is_changeable).map(|&symbol| self.root(symbol)).collect()

@@ -11,7 +11,7 @@ use crate::symbolic::{Condition, Term, constant, place_term, value_of};
 
 use super::verdict::CheckedStatement;
 
-/// The parts of a unit that are needed to decide obligations.
+/// Decides the obligations of a unit. It borrows the parts of the unit that this needs.
 pub struct ObligationChecker<'u> {
     pub(super) store: &'u mut ValueStore,
     pub(super) solver: &'u mut ConditionSolver,
@@ -29,8 +29,8 @@ impl SymbolicUnit<'_> {
 }
 
 impl ObligationChecker<'_> {
-    /// Extends conditions with the definitions of their variables and, if `with_facts` is set, the obligations of
-    /// earlier statements.
+    /// Extends conditions with the definitions of their symbolic variables and, if `with_facts` is set, with the
+    /// obligations of earlier statements.
     pub fn with_known(&mut self, conditions: impl IntoIterator<Item = Condition>, with_facts: bool) -> Vec<Condition> {
         let mut all: Vec<Condition> = conditions.into_iter().collect();
         let known = self.known_of(&all, with_facts);

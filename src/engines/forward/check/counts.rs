@@ -9,15 +9,16 @@ use super::verdict::{CheckedStatement, Verdict};
 pub struct VerdictCounts {
     /// The total number of obligations.
     pub demands: usize,
-    /// Obligations that hold for all values.
+    /// The number of obligations that hold for all values.
     pub hold: usize,
-    /// Obligations that fail whenever their statement is reached.
+    /// The number of obligations that fail whenever their statement is reached.
     pub fail: usize,
-    /// Obligations that hold only if an array has a special shape, such as equal extents or an extent of 1.
+    /// The number of obligations that hold only if an array has a special shape, such as equal extents or an extent of
+    /// 1.
     pub degenerate: usize,
-    /// Obligations that became preconditions.
+    /// The number of obligations that became preconditions.
     pub assumed: usize,
-    /// Obligations that could not be decided.
+    /// The number of obligations that could not be decided.
     pub undecided: usize,
 }
 

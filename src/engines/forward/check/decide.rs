@@ -11,11 +11,11 @@ use super::checker::ObligationChecker;
 use super::equality::CandidateArrays;
 use super::verdict::{CheckedStatement, Equality, Gap, Verdict};
 
-/// An obligation with its instances for the examined iterations.
+/// An obligation with its instances: copies of its condition for the first and last iterations of the enclosing loops.
 struct InstantiatedDemand {
     number: usize,
     guard: Condition,
-    /// The obligation in the current iteration.
+    /// The obligation's condition in an arbitrary iteration.
     here: Condition,
     instances: Vec<Instance>,
 }
@@ -28,7 +28,8 @@ impl InstantiatedDemand {
     }
 }
 
-/// Collects the instances of several obligations in turn, up to a size limit. The flag is `true` if all instances fit.
+/// Returns the conditions of several obligations and of their instances in loop iterations, up to a size limit. The
+/// flag is `true` if no instance was omitted.
 fn together(asked: &[InstantiatedDemand]) -> (Vec<Condition>, bool) {
     let mut parts: Vec<Condition> = asked.iter().map(|one| one.here.clone()).collect();
     let mut size: usize = parts.iter().map(Condition::size).sum();
@@ -46,7 +47,8 @@ fn together(asked: &[InstantiatedDemand]) -> (Vec<Condition>, bool) {
     (parts, true)
 }
 
-/// Returns the conditions that the operands are not empty and that the guarded parts of a statement are executed.
+/// Returns the conditions that each extent in `operands` is at least 1, followed by the `guards` of the statement's
+/// parts.
 fn wanted(operands: &[Term], guards: &[Condition]) -> Vec<Condition> {
     let non_empty = operands.iter().filter_map(|extent| Condition::at_most(&constant(1), extent));
     non_empty.chain(guards.iter().cloned()).filter(|condition| *condition != Condition::True).collect()
@@ -134,7 +136,7 @@ impl ObligationChecker<'_> {
         facts.into_iter().for_each(|(reached, what)| self.facts.add(reached, what));
     }
 
-    /// Finds the obligations that do not always hold.
+    /// Finds the statement's obligations that do not always hold, and stores their indices in `judged.open`.
     fn find_open(&mut self, judged: &mut CheckedStatement) {
         for (number, demand) in judged.demands.iter().enumerate() {
             if demand.guard == Condition::False || judged.reached.evidently_implies(&demand.condition) {
@@ -166,7 +168,8 @@ impl ObligationChecker<'_> {
         certain
     }
 
-    /// Returns whether an operand is certainly empty. Every conformable operand is then empty too.
+    /// Returns whether an array operand is certainly empty, given the extents of the operands. Every conformable
+    /// operand is then empty too.
     fn has_empty(&mut self, reached: &Condition, operands: &[Term]) -> bool {
         operands.iter().any(|extent| {
             let has_elements = Condition::at_most(&constant(1), extent).unwrap_or(Condition::True);
@@ -175,8 +178,8 @@ impl ObligationChecker<'_> {
         })
     }
 
-    /// Returns the premises for checking a statement: it is reached, and its operands are not empty where that is
-    /// possible.
+    /// Returns the premises for checking a statement: the statement is reached, and each array operand that can be
+    /// non-empty is non-empty.
     fn premises(&mut self, reached: &Condition, operands: &[Term], guards: &[Condition]) -> Vec<Condition> {
         let mut premises = vec![reached.clone()];
         let all = wanted(operands, guards);
@@ -283,7 +286,7 @@ impl ObligationChecker<'_> {
         self.forced_equality(&reached, &premises, &parts, arrays)
     }
 
-    /// Instantiates an obligation under a path condition.
+    /// Instantiates an obligation for the first and last iterations of its loops, under the path condition `reached`.
     fn asked(
         &mut self,
         judged: &CheckedStatement,
@@ -303,7 +306,8 @@ impl ObligationChecker<'_> {
         InstantiatedDemand { number, guard: demand.guard.clone(), here, instances }
     }
 
-    /// Returns the first obligation that fails by itself.
+    /// Returns a failing verdict for the first obligation that fails without regard to the statement's other
+    /// obligations.
     fn failing(
         &mut self,
         judged: &CheckedStatement,
@@ -334,7 +338,7 @@ impl ObligationChecker<'_> {
         None
     }
 
-    /// Returns a verdict if the obligations contradict each other or those of earlier statements.
+    /// Returns a verdict if a statement's obligations contradict each other or the obligations of earlier statements.
     fn contradicting(&mut self, premises: &[Condition], parts: &[Condition], guarded: &Condition) -> Option<Verdict> {
         let mut contradicts = |with_facts: bool| {
             let question = self.with_known(premises.iter().chain(parts).cloned(), with_facts);
@@ -352,7 +356,7 @@ impl ObligationChecker<'_> {
     }
 }
 
-/// Returns whether a verdict is reported as certain.
+/// Returns whether a verdict is certain enough to be reported.
 fn is_reported(verdict: &Verdict) -> bool {
     match verdict {
         Verdict::Fails(..) | Verdict::Contradicts(_) | Verdict::OnlyIf(_) => true,

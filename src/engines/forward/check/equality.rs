@@ -1,5 +1,5 @@
-//! Finds the equality of extents that a statement needs: a square array, a nearly square array if a border is skipped,
-//! or an extent of 1.
+//! Finds statements that are valid only if an array is square, is nearly square (when the statement skips a border), or
+//! has an extent of 1.
 
 use std::collections::BTreeSet;
 
@@ -16,11 +16,11 @@ use super::verdict::{Equality, within};
 /// The largest difference between extents that count as nearly equal. The border that a stencil skips is assumed to be
 /// no wider.
 const MAX_SLACK: i64 = 8;
-/// A size above the thresholds that programs use for small special cases. Extents that must be nearly equal only below
-/// this size are not reported.
+/// An extent that is larger than any threshold that programs use for small special cases. If two extents must be nearly
+/// equal only when they are smaller than this, nothing is reported.
 const LARGE: i64 = 1000;
 
-/// The arrays whose extents are candidates for a required equality.
+/// The arrays that are examined to see whether a statement requires two of their extents to be equal.
 pub(super) struct CandidateArrays {
     /// The arrays that the statement names.
     pub(super) named: Vec<NamedArray>,
@@ -28,17 +28,17 @@ pub(super) struct CandidateArrays {
     pub(super) dummies: Vec<NamedArray>,
 }
 
-/// An equality that a statement may require.
+/// An equality that a statement may require between two extents of an array, or between an extent and 1.
 struct Candidate {
     equality: Equality,
-    /// The other extent, or 1.
+    /// The right side of the equality: a second extent, or 1.
     other: Term,
-    /// The condition that the extents differ by too much to be reported.
+    /// The condition that the two extents differ too much to count as nearly equal.
     far: Condition,
 }
 
 impl Candidate {
-    /// Builds the candidate that two extents of an array are equal, or that one is 1. Returns `None` if that is
+    /// Builds the candidate that two extents of an array are equal, or that an extent is 1. Returns `None` if that is
     /// trivially true or false.
     fn new(array: &NamedArray, left: (usize, Term), right: Option<(usize, Term)>) -> Option<Self> {
         let (other, largest) = match &right {
@@ -107,13 +107,13 @@ impl ObligationChecker<'_> {
         None
     }
 
-    /// Returns conditions under which none of a statement's candidate equalities holds, even approximately.
+    /// Returns conditions stating that each pair of extents from `candidates` is neither equal nor nearly equal.
     pub(super) fn unequal_extents(&self, arrays: &CandidateArrays, parts: &[Condition]) -> Vec<Condition> {
         self.candidates(arrays, parts).into_iter().map(|candidate| candidate.far).collect()
     }
 
-    /// Returns the candidate equalities that the obligations mention, for the statement's arrays and the unit's dummy
-    /// arrays.
+    /// Returns the possible equalities between extents that the obligations mention. The extents come from the
+    /// statement's arrays and the unit's dummy arrays.
     fn candidates(&self, arrays: &CandidateArrays, parts: &[Condition]) -> Vec<Candidate> {
         let CandidateArrays { named, dummies } = arrays;
         let arrays = || named.iter().filter(|array| !array.is_contract);
@@ -168,8 +168,8 @@ impl ObligationChecker<'_> {
         slack
     }
 
-    /// Returns whether a statement is reached only when an extent is at most some constant. An obligation that the
-    /// extent is at least that constant then forces an equality, but not a suspicious one.
+    /// Returns whether a statement is reached only when an extent is at most the constant that it must equal, as under
+    /// `if (n <= 1)`. The required equality is then not suspicious.
     fn is_small_case(&mut self, reached: &Condition, left: &Term, right: &Term) -> bool {
         let (extent, number) = match (left.as_constant(), right.as_constant()) {
             (None, Some(_)) => (left, right),
@@ -210,7 +210,8 @@ impl ObligationChecker<'_> {
         left.iter().chain(&right).any(|&place| self.entry.may_be_named_constant(place)) || left.iter().any(is_reread)
     }
 
-    /// Returns whether an extent was chosen by the code that created the array.
+    /// Returns whether an extent was set by code that is not visible here: it is an extent on entry, or results from an
+    /// unmodelled change of shape.
     fn is_given(&self, extent: &Term) -> bool {
         let is_of_entry = |entry: &EntryValue| matches!(entry.aspect, Aspect::Extent(_));
         self.is_made_unseen(extent)

@@ -11,7 +11,8 @@ use super::checker::ObligationChecker;
 use super::verdict::Gap;
 
 impl ObligationChecker<'_> {
-    /// Returns a gap if an unmodelled part of the path condition shares a dependency with `parts`.
+    /// Returns a reason to leave the verdict undecided if an unmodelled part of the path condition depends on the same
+    /// variables as the obligations in `parts`.
     pub(super) fn gap(&mut self, reached: &Condition, parts: &[Condition]) -> Option<Gap> {
         let mut wanted: Option<BTreeSet<SymbolicVariable>> = None;
         for part in reached.conjuncts() {
@@ -41,13 +42,13 @@ impl ObligationChecker<'_> {
         None
     }
 
-    /// Returns the Boolean variables of a condition, including those in their definitions.
+    /// Returns the Boolean variables that occur in a condition or in the definitions of the condition's variables.
     fn truths_behind(&mut self, condition: &Condition) -> BTreeSet<SymbolicVariable> {
         self.store.defined_by(truths(condition))
     }
 
-    /// Returns the gap that prevents reporting an equality: an unmodelled test on the path may imply the equality.
-    /// There is no gap if some path to the statement has no such test.
+    /// Returns a reason not to report a required equality of extents: an unmodelled test on the path may already imply
+    /// the equality. Returns `None` if some path to the statement has no such test.
     pub(super) fn gap_of_equality(
         &mut self,
         reached: &Condition,
@@ -68,7 +69,8 @@ impl ObligationChecker<'_> {
         (!matches!(self.solver.satisfiable(&question), Satisfiable::Model(_))).then_some(gap)
     }
 
-    /// Returns a sufficient condition for `condition` that avoids unmodelled values which may depend on `wanted`.
+    /// Returns a condition that implies `condition` and contains no unmodelled value that may depend on the variables
+    /// in `wanted`.
     fn without_unknown(&mut self, condition: &Condition, wanted: &BTreeSet<SymbolicVariable>) -> Condition {
         match condition {
             Condition::All(parts) => Condition::all(parts.iter().map(|part| self.without_unknown(part, wanted))),

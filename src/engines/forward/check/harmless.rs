@@ -8,7 +8,8 @@ use super::checker::ObligationChecker;
 use super::verdict::{CheckedStatement, Verdict};
 
 impl ObligationChecker<'_> {
-    /// Returns whether a called procedure certainly accesses elements that its actual argument lacks.
+    /// Returns whether a callee certainly accesses elements of a dummy array that lie beyond the end of the actual
+    /// argument.
     pub fn exceeds_tolerance(&mut self, judged: &CheckedStatement, demand: &Obligation) -> bool {
         let Some(Tolerance::UnusedSurplus(fits)) = &demand.tolerance else { return false };
         let reached = Condition::all([judged.reached.clone(), demand.guard.clone()]);
@@ -23,8 +24,8 @@ impl ObligationChecker<'_> {
         self.solver.is_impossible(&question)
     }
 
-    /// Makes the verdict name a harmful obligation of the statement, if there is one, instead of an obligation whose
-    /// violation may be harmless.
+    /// If the verdict blames an obligation whose violation may be harmless, blames a harmful obligation of the same
+    /// statement instead, if there is one.
     pub(super) fn blame_harmful(&mut self, judged: &mut CheckedStatement) {
         let Verdict::Fails(blamed, _) = judged.verdict else { return };
         if judged.demands[blamed].tolerance.is_none() {

@@ -1,4 +1,5 @@
-//! Decides whether the obligations of a statement hold, fail, or hold only for degenerate arrays.
+//! Decides whether the obligations of a statement hold, fail, or hold only for special array shapes, such as equal
+//! extents.
 
 mod checker;
 mod counts;

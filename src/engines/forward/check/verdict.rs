@@ -18,7 +18,7 @@ pub enum Verdict {
     /// No obligation fails alone, but the obligations contradict each other (`false`) or contradict the obligations of
     /// earlier statements (`true`).
     Contradicts(bool),
-    /// The obligations hold only if two extents of an array are equal or nearly equal, or if one is 1.
+    /// The obligations hold only if two extents of an array are equal or nearly equal, or if an extent is 1.
     OnlyIf(Equality),
     /// The result depends on values that the unit does not know.
     Assumed,
@@ -28,7 +28,7 @@ pub enum Verdict {
     Undecided(Gap),
 }
 
-/// An equality that a statement requires.
+/// An equality that a statement requires between two extents of an array, or between an extent and 1.
 #[derive(Clone, Debug)]
 pub struct Equality {
     /// The name of the array.
@@ -37,7 +37,8 @@ pub struct Equality {
     pub left: (usize, Term),
     /// The second extent, or `None` if the first must be 1.
     pub right: Option<(usize, Term)>,
-    /// The largest allowed difference. It is positive if a border is excluded.
+    /// The largest allowed difference between the two extents. It is positive if the statement skips a border of the
+    /// array.
     pub slack: i64,
 }
 
@@ -71,18 +72,18 @@ pub struct CheckedStatement {
     pub demands: Vec<Obligation>,
     /// The indices of the obligations that do not always hold.
     pub open: Vec<usize>,
-    /// The instances of the `open` obligations for the examined iterations.
+    /// The conditions of the `open` obligations, instantiated for the examined loop iterations.
     pub parts: Vec<Condition>,
-    /// The anomalies that are certain.
+    /// The statement's valid but probably unintended behaviours that certainly occur.
     pub oddities: Vec<Anomaly>,
     /// The verdict.
     pub verdict: Verdict,
-    /// The index of an open obligation, and values for which it fails.
+    /// The index of an unproved obligation, and values for which it fails.
     pub counterexample: Option<(usize, Model)>,
     /// The arrays that the statement names, if the verdict is reported.
     pub arrays: Vec<NamedArray>,
-    /// A condition on the arguments that makes the finding irrelevant or harmless, provided that every call satisfies
-    /// the condition.
+    /// A condition on the procedure's arguments. If every call satisfies it, the finding on this statement is
+    /// irrelevant or harmless.
     pub proviso: Option<Condition>,
 }
 
@@ -104,7 +105,7 @@ impl CheckedStatement {
     }
 }
 
-/// Returns whether all open obligations of a statement belong to `rule`.
+/// Returns whether all unproved obligations of a statement belong to `rule`.
 pub fn is_of_callee(judged: &CheckedStatement, rule: &'static Rule) -> bool {
     judged.open.iter().all(|&number| judged.demands[number].rule == rule)
 }
@@ -114,9 +115,9 @@ pub fn is_of_callee(judged: &CheckedStatement, rule: &'static Rule) -> bool {
 pub enum Gap {
     /// The unit's solver budget was already spent.
     Limit,
-    /// Reachability depends on this unmodelled value, which may be related to the obligation.
+    /// Whether the statement is reached depends on this unmodelled value, which may be related to the obligation.
     Opaque(SymbolicVariable),
-    /// No path to the statement is known that satisfies the obligations of earlier statements.
+    /// No known path to the statement satisfies the obligations of earlier statements.
     Unreached,
 }
 

@@ -40,7 +40,7 @@ impl<'t> UnitCode<'t> {
         Some(self.resolved.component(type_, self.tree.names.text(last.name.name))?.properties)
     }
 
-    /// Returns the references that a statement may reshape.
+    /// Returns the references whose bounds or allocation a statement may change.
     pub fn reshaped_by(&self, id: StatementId, kind: &'t StatementKind) -> Vec<&'t Reference> {
         match kind {
             StatementKind::Allocate { objects, .. }
@@ -113,8 +113,8 @@ impl<'t> UnitCode<'t> {
         others.collect()
     }
 
-    /// Forgets the shapes of components that may alias the reshaped object, because one of the two is an associate
-    /// name, a pointer or a target.
+    /// Forgets the shapes of the components that may alias the reshaped variable `symbol`. Aliasing is possible if
+    /// either variable is an associate name, a pointer or a target.
     pub fn forget_aliases(&self, state: &mut SymbolicState, symbol: SymbolId) {
         for alias in self.associated_with(&ArrayKey { symbol, components: Vec::new() }) {
             self.forget_components(state, &alias);
@@ -133,7 +133,7 @@ impl<'t> UnitCode<'t> {
         }
     }
 
-    /// Forgets the components of an array that is reshaped.
+    /// Forgets the shapes of all components of `key`, because `key` itself is reshaped.
     pub fn forget_components(&self, state: &mut SymbolicState, key: &ArrayKey) {
         let mentioned = self.mentioned.get(&key.symbol).into_iter().flatten();
         for other in mentioned {

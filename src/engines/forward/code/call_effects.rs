@@ -158,7 +158,7 @@ impl<'t> UnitCode<'t> {
     }
 }
 
-/// Returns whether none of the procedures that a call may invoke can change the bounds of one of its arguments.
+/// Returns whether the argument with index `argument` keeps its bounds, whichever procedure the call invokes.
 fn keeps_bounds(call: &ProcedureCall<'_>, argument: usize) -> bool {
     let keeps = |callee: &ProcedureSummary| {
         let position = callee.positions(call.site)[argument];

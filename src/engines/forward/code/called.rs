@@ -14,7 +14,7 @@ use crate::values::ArrayKey;
 pub struct ProcedureCall<'t> {
     /// The call site.
     pub site: &'t CallSite<'t>,
-    /// The procedures that it may invoke; `None` stands for a procedure without a summary.
+    /// The procedures that the call may invoke; `None` stands for a procedure without a summary.
     pub callees: Vec<Option<Arc<ProcedureSummary>>>,
 }
 
@@ -52,7 +52,7 @@ impl<'t> StatementCalls<'t> {
         self.all.iter().find(|call| call.site.is_made_by(reference))
     }
 
-    /// Returns the defined operation or assignment whose last operand is an expression.
+    /// Returns the call of the defined operation or assignment whose last operand is `operand`.
     pub fn ending_with(&self, operand: &Expression) -> Option<&ProcedureCall<'t>> {
         self.operations.iter().find(|call| call.site.arguments.last().and_then(|it| it.expression()) == Some(operand))
     }

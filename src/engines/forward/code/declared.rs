@@ -103,7 +103,7 @@ fn block_name(tree: &Tree, group: &NamedGroup) -> String {
 /// The variables that a unit mentions.
 #[derive(Debug, Default)]
 pub struct Mentioned {
-    /// The variables with their components, keyed by the base name.
+    /// The mentioned variables and components, keyed by the symbol of the first name: `a` for `a%b`.
     pub variables: BTreeMap<SymbolId, BTreeSet<ArrayKey>>,
     /// The integer arrays whose elements are referenced, keyed by the positions at which they may change.
     pub changed_arrays: FxHashMap<FlowPosition, Vec<ArrayKey>>,

@@ -1,4 +1,5 @@
-//! The static view of a unit: its declarations, its calls and their side effects. Nothing here has a symbolic value.
+//! The static view of a unit: its declarations, its calls and their side effects. Nothing here depends on symbolic
+//! execution.
 
 mod aliases;
 mod call_effects;

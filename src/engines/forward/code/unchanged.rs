@@ -40,7 +40,7 @@ impl UnitCode<'_> {
         })
     }
 
-    /// Assigns their initial values to the local scalars that have one and never change.
+    /// Assigns its initial value to each local scalar that is initialised and never changes.
     pub fn assign_unchanged_locals(&self, state: &mut SymbolicState) {
         for &symbol in self.mentioned.keys() {
             if self.resolved.symbol(symbol).is_scalar_variable()

@@ -24,7 +24,7 @@ pub struct UnitParts<'t> {
     pub tree: &'t Tree,
     /// The resolved names of the file.
     pub resolved: &'t Resolved,
-    /// The flow of the unit.
+    /// The control flow and data flow of the unit.
     pub flow: &'t UnitFlow,
     /// The arrays that the file declares.
     pub declared: &'t DeclaredArrays<'t>,
@@ -44,15 +44,15 @@ pub struct UnitCode<'t> {
     pub tree: &'t Tree,
     /// The resolved names of the file.
     pub resolved: &'t Resolved,
-    /// The flow of the unit.
+    /// The control flow and data flow of the unit.
     pub flow: &'t UnitFlow,
     /// The arrays that the file declares.
     pub declared: &'t DeclaredArrays<'t>,
-    /// The summaries of its callees.
+    /// The summaries of the unit's callees.
     pub callees: &'t dyn Callees,
     /// The unit's dummy arguments in order.
     pub dummies: Vec<Option<SymbolId>>,
-    /// The scalars and arrays that the unit mentions, keyed by the base name.
+    /// The scalars and arrays that the unit mentions, keyed by the symbol of the first name: `a` for `a%b`.
     pub mentioned: BTreeMap<SymbolId, BTreeSet<ArrayKey>>,
     /// The integer arrays whose elements are referenced, keyed by the positions at which they may change.
     pub changed_arrays: FxHashMap<FlowPosition, Vec<ArrayKey>>,
@@ -109,7 +109,8 @@ impl<'t> UnitCode<'t> {
         self.calls.get(&id).cloned().unwrap_or_default()
     }
 
-    /// Returns whether a variable changes only where it is named, or in a procedure that can access it.
+    /// Returns whether a variable cannot change under another name: it is not VOLATILE, equivalenced, a pointer or a
+    /// target.
     pub fn has_own_values(&self, symbol: SymbolId) -> bool {
         let of = self.resolved.symbol(symbol);
         !(of.is_volatile || of.equivalenced || of.is_pointer || of.is_target)
@@ -123,7 +124,7 @@ impl<'t> UnitCode<'t> {
         self.resolved.symbol(key.symbol).shape.as_ref().map(|shape| shape.rank)
     }
 
-    /// Returns the identity by which callers know a variable.
+    /// Returns how callers identify a variable: by argument position, by program-wide name, or not at all.
     pub fn root(&self, symbol: SymbolId) -> EntryVariable {
         if let Some(at) = self.dummies.iter().position(|dummy| *dummy == Some(symbol)) {
             return EntryVariable::Dummy(at);

@@ -31,7 +31,7 @@ pub struct AppliedFacts<'t> {
     pub(super) variables: FxHashMap<String, SymbolicVariable>,
     /// The module variables of the unit that cannot change while it runs.
     fixed: FxHashSet<SymbolId>,
-    /// For each entry value, a sentence about each fact in its definition.
+    /// For each entry value, the sentences that explain to the user why each fact about the value holds.
     value_sources: FxHashMap<SymbolicVariable, Vec<String>>,
     /// For each array, a sentence about the fact that determines its bounds. The key is the array's name in the unit.
     pub(super) array_sources: FxHashMap<String, String>,
@@ -56,7 +56,7 @@ impl<'t> AppliedFacts<'t> {
         self.value_sources.entry(place).or_default().push(source);
     }
 
-    /// Describes each whole-program fact on which the given conditions and arrays depend, in one sentence each.
+    /// Returns one sentence for each whole-program fact on which the given conditions and arrays depend.
     pub fn sources(&self, store: &mut ValueStore, conditions: &[Condition], arrays: &[&str]) -> Vec<String> {
         let places = store.closure(conditions);
         let of_arrays = arrays.iter().filter_map(|&array| self.array_sources.get(array));
@@ -80,7 +80,7 @@ impl<'t> AppliedFacts<'t> {
     }
 }
 
-/// A stated fact that a unit contradicts.
+/// A fact that the configuration states and that a unit contradicts.
 #[derive(Clone, Debug)]
 pub struct FactContradiction<'t> {
     /// The fact.
@@ -96,7 +96,7 @@ pub struct FactContradiction<'t> {
 pub struct StatedInUnit<'t> {
     /// The facts that are assumed on entry.
     pub assumed: Vec<&'t StatedFact>,
-    /// The symbolic values of the names that occur in facts but not in the unit.
+    /// The symbolic values of the names that occur in stated facts but are not declared in the unit.
     pub unknown: FxHashMap<&'t str, Term>,
     /// The facts that are false on entry.
     pub contradictions: Vec<FactContradiction<'t>>,

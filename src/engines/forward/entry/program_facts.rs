@@ -1,8 +1,8 @@
 //! Applies the facts of the whole program to one unit.
 //!
 //! A fact about a size becomes part of the definition of the size's entry value, so messages keep the names of the
-//! source. The known bounds of a deferred array replace its unknown bounds. Each use records the origin of the fact, so
-//! that a finding can show it.
+//! source. The known bounds of a deferred-shape array replace its unknown bounds. Each use records the origin of the
+//! fact, so that a finding can show it.
 
 use crate::engines::forward::region::LoopRegionId;
 use crate::engines::forward::state::{
@@ -47,7 +47,8 @@ impl EntryValues<'_> {
         place
     }
 
-    /// Adds the facts about a new entry value, other than a module variable, to its definition.
+    /// Adds the whole-program facts about a new entry value to the value's definition. Module variables are handled
+    /// elsewhere.
     pub(super) fn apply_facts(&mut self, places: &mut Places, key: &ArrayKey, aspect: Aspect, place: SymbolicVariable) {
         match aspect {
             Aspect::Value if !key.components.is_empty() => {
@@ -121,8 +122,8 @@ impl EntryValues<'_> {
         Some(())
     }
 
-    /// Converts a sum of sizes to a term. Sibling components in the sum belong to the same object as `component`. If
-    /// `state` is `None`, entry values are used.
+    /// Converts a sum of sizes from a whole-program fact, such as `nx + 2`, to a term. Components in the sum belong to
+    /// the same object as `component`. If `state` is `None`, entry values are used.
     fn sum_term(
         &mut self,
         places: &mut Places,
@@ -205,7 +206,8 @@ impl EntryValues<'_> {
         unknown.iter().zip(bounds.chunks(2)).map(known).collect()
     }
 
-    /// Returns the dimensions of a component after a change of its object, if the facts give all its bounds.
+    /// Returns the dimensions of an array component after its parent object has changed, if whole-program facts
+    /// determine all its bounds.
     pub fn dimensions_from_facts(
         &mut self,
         places: &mut Places,

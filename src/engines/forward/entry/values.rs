@@ -18,7 +18,7 @@ pub struct EntryValues<'t> {
     pub(super) code: &'t UnitCode<'t>,
     /// The whole-program facts that have been applied so far.
     pub applied: AppliedFacts<'t>,
-    /// The values of the array elements that were read, including elements of arrays that changed after entry.
+    /// The values of the array elements that the unit has read, including elements of arrays that changed after entry.
     pub elements: FxHashMap<ArrayElement, Term>,
     variables: FxHashMap<(ArrayKey, Aspect), SymbolicVariable>,
     /// The variable or named constant that each entry value represents.
@@ -26,13 +26,14 @@ pub struct EntryValues<'t> {
 }
 
 impl<'t> EntryValues<'t> {
-    /// Creates the empty table of a unit.
+    /// Creates an empty table of entry values for a unit.
     pub fn new(code: &'t UnitCode<'t>, program: ProgramFacts<'t>) -> Self {
         let (elements, variables, symbols) = Default::default();
         EntryValues { code, applied: AppliedFacts::new(code, program), elements, variables, symbols }
     }
 
-    /// Returns the value of a scalar in a state, or `None` if it may change without being named.
+    /// Returns the value of a scalar in a state, or `None` if the scalar may change under another name, as a pointer
+    /// target may.
     pub fn value(&mut self, places: &mut Places, state: &SymbolicState, key: &ArrayKey) -> Option<Term> {
         if !self.code.has_own_values(key.symbol) {
             return None;
@@ -84,7 +85,8 @@ impl<'t> EntryValues<'t> {
         place
     }
 
-    /// Returns the value of a reference to a scalar named constant. An unknown value is the same at every reference.
+    /// Returns the value of a reference to a scalar named constant. If the value is unknown, all references share one
+    /// symbolic variable.
     pub fn named_constant(
         &mut self,
         places: &mut Places,

@@ -10,7 +10,8 @@ use super::definition::{Deferred, size_of_choice};
 use super::place::{PlaceInfo, PlaceOrigin};
 use super::table::ValueStore;
 
-/// The maximum number of comparisons in the definition of a joined value. Larger values become opaque.
+/// The maximum number of comparisons in the definition of a value that is merged from several paths. A value with a
+/// larger definition becomes unknown.
 const MAX_DEFINITION: usize = 120;
 
 /// The conditions of the paths that join, without their common conjuncts.

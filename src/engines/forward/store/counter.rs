@@ -7,7 +7,8 @@ use super::place::{PlaceInfo, PlaceOrigin};
 use super::table::ValueStore;
 
 impl ValueStore {
-    /// Adds a counter to a region. Returns the counter's range condition and the value of the loop variable.
+    /// Adds a counter to a loop. Returns the condition that the counter lies within its bounds, and the value of the
+    /// loop variable.
     pub fn counter(
         &mut self,
         region: LoopRegionId,
@@ -72,7 +73,8 @@ impl ValueStore {
         (range, value)
     }
 
-    /// Returns the index of the last iteration, counted from 0: the range divided by the step, rounded down.
+    /// Returns the index of the last iteration, counted from 0: the distance between the bounds divided by the step,
+    /// rounded down.
     fn last_iteration(&mut self, region: LoopRegionId, lower: &Term, upper: &Term, step: i64) -> Option<Term> {
         let distance = difference(upper, lower)?;
         if let Some(distance) = distance.as_constant() {

@@ -10,11 +10,12 @@ use crate::symbolic::{Condition, SymbolicVariable, Term};
 pub enum Deferred {
     /// The definition of another variable, instantiated for some iterations.
     Copy(SymbolicVariable, ReplacementId),
-    /// The conditions of the paths that join, and the value on each path.
+    /// A value that is merged at a join: the condition of each incoming path, and the value on that path.
     Join(Rc<[Condition]>, Vec<Term>),
 }
 
-/// Builds the condition that `joined` equals the term whose condition holds. If none holds, `joined` is unconstrained.
+/// Builds the condition that `joined` equals `terms[i]` if `conditions[i]` holds. If no condition holds, `joined` is
+/// unconstrained.
 pub fn chosen(joined: &Term, conditions: &[Condition], terms: &[Term]) -> Condition {
     let is_this = |term: &Term| Condition::equal(joined, term).unwrap_or(Condition::True);
     let ways = conditions.iter().zip(terms);

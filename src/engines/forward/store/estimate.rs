@@ -1,4 +1,5 @@
-//! Estimates of terms and conditions that depend only on values on entry, so that a caller can evaluate them.
+//! Approximates terms and conditions using only values on entry, so that a caller can evaluate them. An example is the
+//! largest value of a subscript in a loop.
 
 use crate::engines::forward::region::LoopRegionId;
 use crate::symbolic::{Atom, Condition, SymbolicVariable, Term, any_place, substitute};
@@ -10,7 +11,7 @@ use super::table::ValueStore;
 const MAX_GUARD_PART: usize = 4;
 
 impl ValueStore {
-    /// Returns the short conjuncts of a conjunction that depend only on values on entry.
+    /// Returns the conjuncts of `condition` that are short and depend only on values on entry.
     pub fn tests_of_entry(&self, condition: &Condition) -> Condition {
         let is_kept =
             |part: &&Condition| part.size() <= MAX_GUARD_PART && !part.any_place(&mut |place| !self.is_entry(place));
@@ -21,9 +22,9 @@ impl ValueStore {
         matches!(self.places.info(place).origin, PlaceOrigin::Entry(_))
     }
 
-    /// Returns the largest value of a term over the iterations of the given loops, given outermost first.
+    /// Returns the largest value of a term over the iterations of `loops`, which are listed outermost first.
     ///
-    /// Returns `None` unless the term is linear in their counters and the result depends only on values on entry.
+    /// Returns `None` unless the term is linear in the loops' counters and the result depends only on values on entry.
     pub fn largest_value(&self, loops: &[LoopRegionId], term: &Term) -> Option<Term> {
         let largest = self.largest_in_loops(loops, term)?;
         let is_unknown = any_place(&largest, &mut |place| !self.is_entry(place));

@@ -29,20 +29,20 @@ const MAX_COUNTERS: usize = 3;
 /// A condition instantiated for particular iterations of the enclosing loops.
 #[derive(Clone, Debug)]
 pub struct Instance {
-    /// The iterations of the inner loops. The outer loops are at arbitrary iterations.
+    /// The selected iterations of the inner enclosing loops. The remaining outer loops are at arbitrary iterations.
     pub iterations: Iterations,
     /// The condition that the obligation holds if the statement is reached in these iterations.
     pub condition: Condition,
-    /// The path condition of the loops around these iterations.
+    /// The path condition of the outer loops that enclose the selected iterations.
     pub reached: Condition,
 }
 
-/// The assumption about calls in a loop that may end the program.
+/// Whether to allow for calls in a loop that may end the program before the last iteration.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum CalleeStops {
-    /// The loop need not reach its last iteration.
+    /// A call may end the program, so the loop need not reach its last iteration.
     Possible,
-    /// All calls return.
+    /// All calls are assumed to return.
     Ignored,
 }
 
@@ -73,8 +73,8 @@ impl ValueStore {
         found
     }
 
-    /// Returns the iterations in which to check an obligation. The list starts with the iterations in which only
-    /// counters that the obligation mentions have their last values.
+    /// Returns the combinations of first and last iterations in which to check an obligation. The list starts with the
+    /// combinations in which no counter has its last value unless the obligation mentions that counter.
     fn looked_at(
         &self,
         chain: &[LoopRegionId],
@@ -109,9 +109,9 @@ impl ValueStore {
         all
     }
 
-    /// Returns whether the last iteration may require more than the first, although the obligation does not mention the
-    /// counter. This happens if a test other than the loop's range test mentions the counter, or if a value defined in
-    /// the loop may depend on the counter.
+    /// Returns whether an obligation may be stricter in a loop's last iteration than in its first, although the
+    /// obligation does not mention the counter. This happens if a test other than the loop's range test mentions the
+    /// counter, or if a value defined in the loop may depend on the counter.
     fn may_differ_at_last(&self, region: LoopRegionId, reached: &Condition, condition: &Condition) -> bool {
         let tests = |place: SymbolicVariable| {
             reached.conjuncts().iter().filter(|part| part.mentions(place)).map(Condition::size).sum::<usize>()
@@ -125,7 +125,7 @@ impl ValueStore {
             || reached.any_place(&mut is_defined_inside)
     }
 
-    /// Returns the loops whose counters occur in a condition, or in the bounds of another such loop.
+    /// Returns the loops whose counters a condition depends on, directly or through the bounds of an inner loop.
     fn counting(&self, chain: &[LoopRegionId], condition: &Condition) -> Vec<LoopRegionId> {
         let mut places = Vec::new();
         condition.places(&mut places);
@@ -220,7 +220,7 @@ impl ValueStore {
         (condition != Condition::True).then(|| Instance { iterations, condition, reached: there.around.clone() })
     }
 
-    /// Returns the substitution of counters for a non-empty list of iterations.
+    /// Returns the substitution that gives the loop counters their values in `iterations`, which must not be empty.
     fn replacement(&mut self, iterations: &Iterations) -> Option<ReplacementId> {
         let replacement =
             self.replacements.all.push(Replacement { iterations: iterations.clone(), ..Replacement::default() });
@@ -285,8 +285,8 @@ impl ValueStore {
         substitute(term, &|place| terms.get(&place).cloned())
     }
 
-    /// Adds a variable that differs between iterations to a substitution. The variable maps to its value in the first
-    /// iteration, if that value is known and applies, and otherwise to a fresh variable.
+    /// Extends a substitution with a variable that differs between iterations. The variable maps to its value in the
+    /// first iteration, if that value is known and applies, and otherwise to a fresh variable.
     fn make_copy(&mut self, replacement: ReplacementId, place: SymbolicVariable) {
         let Replacement { iterations, terms, .. } = &self.replacements.all[replacement];
         let (around, info) = (iterations[0].region, self.places.info(place));

@@ -24,8 +24,8 @@ const FEW_PARTS: usize = 6;
 const MAX_PART: usize = 12;
 
 impl ValueStore {
-    /// Returns the conjuncts of a path condition that are related to `conditions`: directly, through definitions, or
-    /// through one other conjunct.
+    /// Returns the conjuncts of a path condition that are related to `conditions` by shared variables: directly,
+    /// through definitions, or through one other conjunct.
     pub fn relevant(&mut self, reached: &Condition, conditions: &[Condition]) -> Condition {
         let parts = reached.conjuncts();
         if parts.len() <= FEW_PARTS {
@@ -59,7 +59,7 @@ impl ValueStore {
         Condition::all(known.into_iter().chain([condition]))
     }
 
-    /// Returns the definitions of the variables of some conditions, and the latest `facts` about them.
+    /// Returns the definitions of the variables in `conditions`, and the most recent `facts` about those variables.
     pub fn known_of(&mut self, conditions: &[Condition], facts: Option<&Facts>) -> Vec<Condition> {
         self.known_within(conditions, facts, MAX_DEFINED)
     }
@@ -100,7 +100,8 @@ impl ValueStore {
         known
     }
 
-    /// Returns the variables on which conditions depend, through definitions or as inputs of opaque values.
+    /// Returns all variables on which `conditions` depend, including indirectly through definitions and through the
+    /// inputs of unmodelled values.
     pub fn closure(&mut self, conditions: &[Condition]) -> BTreeSet<SymbolicVariable> {
         let mut pending = Vec::new();
         conditions.iter().for_each(|condition| condition.places(&mut pending));
@@ -128,7 +129,7 @@ impl ValueStore {
     }
 
     /// Returns whether a condition depends only on entry values and on tests of *data*. Data means reals and
-    /// characters, which may have any value, and the outcomes of loops that only such tests end.
+    /// characters, which may have any value, and the results of loops that end only on tests of data.
     pub fn is_of_entry_and_data(&mut self, condition: &Condition) -> bool {
         self.closure(std::slice::from_ref(condition)).into_iter().all(|place| match self.places.info(place).origin {
             PlaceOrigin::Entry(_) | PlaceOrigin::Counted | PlaceOrigin::Data(_) => true,
@@ -138,7 +139,7 @@ impl ValueStore {
         })
     }
 
-    /// Returns variables together with all variables in their definitions.
+    /// Returns the given variables and all variables that occur in their definitions.
     pub fn defined_by(&mut self, places: Vec<SymbolicVariable>) -> BTreeSet<SymbolicVariable> {
         let mut met = BTreeSet::new();
         let mut pending = places;

@@ -33,8 +33,8 @@ pub enum PlaceOrigin {
     Joined,
     /// An unmodelled value, with the variables that were read to compute it.
     Opaque(ThinVec<SymbolicVariable>),
-    /// A Boolean that depends on these variables and on data other than sizes: characters, reals, or whether a call
-    /// returns. It is independent of all other sizes.
+    /// A Boolean that depends on the listed variables and on non-integer data, such as characters, reals, or whether a
+    /// call returns. It is independent of all array sizes that are not listed.
     Data(ThinVec<SymbolicVariable>),
 }
 
@@ -65,9 +65,9 @@ pub enum EntryVariable {
 pub enum Aspect {
     /// The variable's value.
     Value,
-    /// The extent of a dimension, from 0.
+    /// The extent of the dimension with this zero-based index.
     Extent(usize),
-    /// The lower bound of a dimension, from 0.
+    /// The lower bound of the dimension with this zero-based index.
     Lower(usize),
     /// Whether an optional argument is present.
     Present,
@@ -86,7 +86,7 @@ impl Places {
         SymbolicVariable((self.0.len() - 1) as u32)
     }
 
-    /// Returns the variable that will be added next. All later ones compare greater.
+    /// Returns the id that the next new variable will get. Variables that are added after it have greater ids.
     pub fn next_variable(&self) -> SymbolicVariable {
         SymbolicVariable(self.0.len() as u32)
     }
@@ -106,12 +106,12 @@ impl Places {
         self.0[place.0 as usize].text = text.into();
     }
 
-    /// Makes a variable opaque, with `reads` as its inputs.
+    /// Marks a variable as unmodelled (opaque). `reads` lists the variables from which its value is computed.
     pub fn give_up(&mut self, place: SymbolicVariable, reads: Vec<SymbolicVariable>) {
         self.0[place.0 as usize].origin = PlaceOrigin::Opaque(reads.into());
     }
 
-    /// Adds inputs to an opaque variable.
+    /// Records that the value of an unmodelled variable also depends on `reads`.
     pub fn add_reads(&mut self, place: SymbolicVariable, reads: impl IntoIterator<Item = SymbolicVariable>) {
         if let PlaceOrigin::Opaque(known) | PlaceOrigin::Data(known) = &mut self.0[place.0 as usize].origin {
             known.extend(reads);
@@ -120,7 +120,7 @@ impl Places {
         }
     }
 
-    /// Records that an opaque variable depends on a condition.
+    /// Records that the value of an unmodelled variable depends on a condition.
     pub fn add_dependence(&mut self, place: SymbolicVariable, condition: &Condition) {
         let mut reads = Vec::new();
         condition.places(&mut reads);

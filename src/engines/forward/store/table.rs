@@ -10,7 +10,7 @@ use crate::symbolic::{Atom, Condition, SymbolicVariable, Term};
 use super::definition::Deferred;
 use super::place::{PlaceInfo, PlaceOrigin, Places};
 
-/// The symbolic variables of a unit and their definitions. It knows nothing of the unit's syntax.
+/// The symbolic variables of a unit and their definitions. The store does not refer to the unit's syntax.
 pub struct ValueStore {
     /// The symbolic variables.
     pub places: Places,
@@ -34,13 +34,13 @@ impl ValueStore {
         ValueStore { places, regions, deferred, replacements, stopping_calls, inquired_bounds }
     }
 
-    /// Adds a region inside a statement, for FORALL or an implied DO.
+    /// Adds a loop region for a loop within a single statement: FORALL or an implied DO.
     pub fn local_region(&mut self, parent: LoopRegionId) -> LoopRegionId {
         let (first, end) = (FlowPosition::new(1), FlowPosition::new(0));
         self.regions.push(LoopRegion { parent: Some(parent), first, end, ..LoopRegion::default() })
     }
 
-    /// Returns the inputs of an opaque variable.
+    /// Returns the variables from which the value of an unmodelled variable is computed.
     pub fn read_behind(&self, place: SymbolicVariable) -> &[SymbolicVariable] {
         match &self.places.info(place).origin {
             PlaceOrigin::Opaque(reads) | PlaceOrigin::Data(reads) => reads,
@@ -48,7 +48,7 @@ impl ValueStore {
         }
     }
 
-    /// Returns variables together with the inputs of the opaque ones, sorted.
+    /// Returns a sorted list of the given variables and of the inputs of each unmodelled variable among them.
     pub fn with_read_behind(&self, mut places: Vec<SymbolicVariable>) -> Vec<SymbolicVariable> {
         let behind: Vec<SymbolicVariable> = places.iter().flat_map(|&place| self.read_behind(place)).copied().collect();
         places.extend(behind);
@@ -57,7 +57,8 @@ impl ValueStore {
         places
     }
 
-    /// Returns the symbolic variable for the result of a bound inquiry. The first request creates and defines it.
+    /// Returns the symbolic variable for the result of LBOUND or UBOUND. On the first request, `make` creates and
+    /// defines it.
     pub fn inquired_bound(
         &mut self,
         of: (LoopRegionId, Term, Term),

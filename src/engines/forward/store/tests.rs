@@ -6,7 +6,7 @@ use crate::symbolic::{Condition, SymbolicVariable, Term, constant, difference, p
 
 use super::{BranchConditions, CalleeStops, Facts, PlaceInfo, PlaceOrigin, ValueStore};
 
-/// Returns a store for a unit whose statements 1 to 5 are a loop, and that loop.
+/// Returns a store for a unit in which statements 1 to 5 form a loop, and the id of that loop.
 fn store_with_loop(stopping_calls: &[usize]) -> (ValueStore, LoopRegionId) {
     let (first, end, parent) = (FlowPosition::new(1), FlowPosition::new(5), Some(LoopRegionId::new(0)));
     let regions = vec![LoopRegion::default(), LoopRegion { parent, first, end, ..LoopRegion::default() }];
