@@ -9,28 +9,29 @@ use super::graph::{BlockId, ControlFlow};
 use super::position::FlowPosition;
 use crate::syntax::{CaseRange, DoControl, Expression, StatementId, StatementKind, Tree, declarative};
 
-/// How the last statement of a block chooses among the successors of the block.
+/// The rule by which the last statement of a basic block selects the next block.
 #[derive(Clone, Debug)]
 pub enum BranchChoice<'t> {
     /// IF, ELSE IF or DO WHILE.
     Test {
         /// The condition.
         condition: &'t Expression,
-        /// For each successor, the value of the condition with which control goes there.
+        /// For each successor block, the value that the condition has when control goes to that block.
         outcomes: Vec<bool>,
     },
     /// SELECT CASE. If no case matches, control goes to the successor that is not in `cases`.
     Case {
         /// The expression in `select case (…)`.
         selector: &'t Expression,
-        /// The cases other than CASE DEFAULT, in order.
+        /// The cases other than CASE DEFAULT, in order. Each has its basic block and its case values.
         cases: Vec<(BlockId, &'t [CaseRange])>,
     },
     /// A computed GO TO or an arithmetic IF.
     Compared {
         /// The expression that is tested.
         value: &'t Expression,
-        /// For each successor, the comparisons of the value with constants. Control goes there if one of them holds.
+        /// For each successor block, a list of comparisons of `value` with constants. Control goes to the block if any
+        /// comparison in its list holds.
         outcomes: Vec<Vec<(Ordering, i64)>>,
     },
 }
@@ -38,7 +39,7 @@ pub enum BranchChoice<'t> {
 /// The statements of a unit, excluding those of its contained units.
 type OwnStatements = IndexSlice<FlowPosition, [StatementId]>;
 
-/// Returns how the statement at a position chooses among the successors of its block, or `None` if the choice does not
+/// Returns the rule by which the statement at a position selects the next basic block, or `None` if the choice does not
 /// depend on an expression.
 pub(super) fn choice<'t>(
     tree: &'t Tree,
@@ -128,7 +129,8 @@ pub(super) fn choice<'t>(
     }
 }
 
-/// Groups comparisons by their target block. The target is `None` for a label that is not defined.
+/// Builds the branch of a computed GO TO or arithmetic IF, by grouping the comparisons of `value` by target block. A
+/// target is `None` if its label is not defined.
 fn compared<'t>(
     value: &'t Expression,
     comparisons: &[(Option<BlockId>, Ordering, i64)],
@@ -141,7 +143,8 @@ fn compared<'t>(
     BranchChoice::Compared { value, outcomes: successors.iter().map(leading_to).collect() }
 }
 
-/// Returns whether the header at a position is directly followed by another header of its construct.
+/// Returns whether a header such as ELSE IF or CASE is directly followed by the next header of its construct, so that
+/// its branch is empty.
 fn is_before_header(tree: &Tree, statements: &OwnStatements, position: FlowPosition) -> bool {
     let construct = tree.construct_of[statements[position]];
     let next = statements.get(position + 1);

@@ -16,7 +16,7 @@ use super::grouped::Grouped;
 /// The dominator tree of a unit's blocks.
 #[derive(Clone, Debug, Default)]
 pub struct Dominators {
-    /// The preorder number of each block, and the largest preorder number in its subtree.
+    /// For each block, its preorder number in the dominator tree and the largest preorder number in its subtree.
     interval: IndexVec<BlockId, (u32, u32)>,
     /// The dominance frontier of each block.
     frontier: Grouped<BlockId, BlockId>,
@@ -120,8 +120,8 @@ impl<'a> SemiNca<'a> {
         by_block
     }
 
-    /// Returns the block with the least semidominator on the path from `from` up to the unprocessed blocks, whose
-    /// numbers are below `linked`.
+    /// Returns the block with the least semidominator on the tree path upward from `from`. The path stops before the
+    /// first unprocessed block, which is a block whose number is below `linked`.
     fn least_on_path(&mut self, from: u32, linked: u32) -> u32 {
         let mut at = from;
         while self.ancestor[at as usize] >= linked {

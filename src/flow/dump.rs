@@ -1,4 +1,4 @@
-//! The flow of a unit as text, for `camfort-rs debug flow FILE`.
+//! The control flow and data flow of a unit as text, for `camfort-rs debug flow FILE`.
 
 use std::fmt::Write;
 

@@ -1,5 +1,5 @@
-//! The effects of a unit's statements on scalars, as plain data: definitions, possible modifications and uses.
-//! `procedures` computes them, because they depend on the callees.
+//! The effects of a unit's statements on scalars, as plain data: definitions, possible modifications and uses. The
+//! `procedures` module computes these effects, because they depend on the callees.
 
 use oxc_index::{IndexVec, define_index_type};
 use rustc_hash::FxHashMap;
@@ -114,9 +114,9 @@ pub struct Use {
 pub struct Effects {
     /// The scalar variables.
     pub variables: Variables,
-    /// Definitions in statement order.
+    /// The definitions of scalar variables, in statement order.
     pub definitions: IndexVec<DefinitionId, Definition>,
-    /// The uses in statement order. Each variable is listed at most once per statement.
+    /// The uses of scalar variables, in statement order. Each variable is listed at most once per statement.
     pub uses: Vec<Use>,
     /// The positions at which each variable or array may change in whole or in part, because it is defined or passed to
     /// a procedure. The list is sorted, and keyed by the reference's first name: `a` for `a%b(i)`.
@@ -149,7 +149,7 @@ impl Effects {
         self.changes.binary_search_by_key(&symbol, |&(changed, _)| changed).is_ok()
     }
 
-    /// Restores the order of the lists after items were appended.
+    /// Sorts the lists of effects again after items were appended.
     pub fn sort(&mut self) {
         self.definitions.sort_by_key(|definition| definition.position);
         self.sort_changes();
@@ -158,14 +158,15 @@ impl Effects {
         self.uses.dedup_by_key(|used| (used.position, used.variable));
     }
 
-    /// Sorts the changes.
+    /// Sorts `changes` by symbol and then by position.
     pub fn sort_changes(&mut self) {
         // One number is compared faster than a pair.
         self.changes
             .sort_unstable_by_key(|(symbol, position)| u64::from(symbol.raw()) << 32 | u64::from(position.raw()));
     }
 
-    /// Deduplicates the uses at `position`, which must be the last position so far.
+    /// Removes duplicate uses of a variable by the statement at `position`. No later statement may have uses recorded
+    /// yet.
     pub fn use_once(&mut self, position: FlowPosition) {
         let first = self.uses.iter().rposition(|used| used.position != position).map_or(0, |before| before + 1);
         // Flowing uses sort first, so that they survive deduplication.

@@ -14,7 +14,7 @@ use super::graph::{BlockId, ControlFlow};
 pub struct NaturalLoops {
     /// The nodes of each loop. The first one is its header.
     pub loops: Vec<Vec<usize>>,
-    /// At least one node of each irreducible cycle.
+    /// At least one node from each irreducible cycle, which is a cycle that can be entered at several nodes.
     pub irreducible: Vec<usize>,
 }
 

@@ -38,17 +38,17 @@ pub struct ControlFlow {
     pub blocks: IndexVec<BlockId, Block>,
     /// The edges; node *n* is block *n*.
     pub graph: DiGraph<(), ()>,
-    /// The block that contains each position.
+    /// The basic block that contains the statement at each position.
     pub block_of: IndexVec<FlowPosition, BlockId>,
 }
 
 impl ControlFlow {
-    /// Returns the blocks to which control can go directly from this one.
+    /// Returns the blocks to which control can pass directly from `block`.
     pub fn successors(&self, block: BlockId) -> impl Iterator<Item = BlockId> + '_ {
         self.graph.neighbors(NodeIndex::new(block.index())).map(|node| BlockId::new(node.index()))
     }
 
-    /// Returns the blocks from which control can come directly to this one.
+    /// Returns the blocks from which control can pass directly to `block`.
     pub fn predecessors(&self, block: BlockId) -> impl Iterator<Item = BlockId> + '_ {
         self.graph
             .neighbors_directed(NodeIndex::new(block.index()), petgraph::Direction::Incoming)
@@ -66,7 +66,7 @@ impl ControlFlow {
         self.closure(blocks, petgraph::Direction::Outgoing)
     }
 
-    /// Returns a block and all blocks from which control can reach it.
+    /// Returns `block` and all blocks from which control can reach it.
     pub fn leading_to(&self, block: BlockId) -> FixedBitSet {
         self.closure(&[block], petgraph::Direction::Incoming)
     }
@@ -192,7 +192,8 @@ impl<'t> Successors<'t> {
         self.statements.indices().map(|position| self.next_positions(position)).collect()
     }
 
-    /// Returns the position of a statement, or of the next statement that belongs to the unit.
+    /// Returns the position of a statement in the unit. If the statement is not one of the unit's own, returns the
+    /// position of the next statement that is.
     fn position(&self, id: StatementId) -> FlowPosition {
         FlowPosition::new(self.statements.as_raw_slice().partition_point(|&other| other < id))
     }
@@ -286,7 +287,8 @@ impl<'t> Successors<'t> {
         targets
     }
 
-    /// Redirects a target to the end of the construct if an empty branch would fall into the next header.
+    /// Returns `targets` with the branch body replaced by `end` if that body is empty. Control would otherwise fall
+    /// into the next header of the construct, such as ELSE.
     fn inside_or_end(&self, targets: NextPositions, shape: &Construct, end: FlowPosition) -> NextPositions {
         let body = targets.first().copied();
         let skip = |target: FlowPosition| {
@@ -430,7 +432,8 @@ impl<'t> Successors<'t> {
         self.not_into_next_branch(position + 1)
     }
 
-    /// Returns `next`, or the end of the construct if another branch begins there.
+    /// Returns `next`, unless that statement begins another branch of a construct, as ELSE does. In that case, returns
+    /// the end of the construct.
     fn not_into_next_branch(&self, next: FlowPosition) -> NextPositions {
         let Some(&next_id) = self.statements.get(next) else { return smallvec![next] };
         let Some(construct) = self.tree.construct_of[next_id] else { return smallvec![next] };
@@ -442,7 +445,7 @@ impl<'t> Successors<'t> {
         smallvec![next]
     }
 
-    /// Returns the back edge to the header of a loop.
+    /// Returns the position of a loop's header, as the successor of a statement that starts the next iteration.
     fn loop_again(&self, construct: ConstructId) -> NextPositions {
         let header = self.tree.constructs[construct].headers.first();
         header.map(|&header| self.position(header)).into_iter().collect()
@@ -466,7 +469,7 @@ impl<'t> Successors<'t> {
         self.not_into_next_branch(self.position(shape.last + 1))
     }
 
-    /// Returns the loop that CYCLE continues: the named one or the innermost.
+    /// Returns the loop that CYCLE continues: the loop with the given construct name, or else the innermost loop.
     fn enclosing_loop(&self, id: StatementId, name: Option<Name>) -> Option<ConstructId> {
         self.enclosing(id).find(|&construct| {
             let is_loop = self.tree.constructs[construct].kind == ConstructKind::Do;
@@ -501,7 +504,8 @@ fn is_header(shape: &Construct, id: StatementId) -> bool {
     shape.headers.binary_search(&id).is_ok()
 }
 
-/// Returns whether control passes through all headers of a construct in sequence (ELSEWHERE, CONTAINS of a type).
+/// Returns whether control passes through all headers of this kind of construct in sequence, as in WHERE … ELSEWHERE or
+/// in a type definition with CONTAINS.
 fn is_sequential(kind: ConstructKind) -> bool {
     match kind {
         ConstructKind::If | ConstructKind::SelectCase | ConstructKind::SelectRank | ConstructKind::SelectType => false,

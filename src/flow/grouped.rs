@@ -2,10 +2,11 @@
 
 use oxc_index::{Idx, IndexVec, index_vec};
 
-/// Items in groups. Each group preserves the order in which its items were supplied.
+/// A list of items for each group index `G`, stored in one vector. Each group keeps its items in the order in which
+/// they were supplied.
 #[derive(Clone, Debug)]
 pub struct Grouped<G: Idx, T> {
-    /// The end of each group. A group begins where the previous one ends.
+    /// For each group, the index after its last item. A group begins where the previous group ends.
     ends: IndexVec<G, u32>,
     items: Vec<T>,
 }

@@ -21,9 +21,9 @@ pub struct Loop {
     pub header: StatementId,
     /// The loop's last statement: its END statement, or the labelled statement that terminates it.
     pub last: StatementId,
-    /// The position of the header.
+    /// The position of the loop's header among the unit's statements.
     pub first: FlowPosition,
-    /// The position of the last statement.
+    /// The position of the loop's last statement among the unit's statements.
     pub end: FlowPosition,
     /// The enclosing loop.
     pub parent: Option<LoopId>,
@@ -45,7 +45,8 @@ pub struct InductionVariable {
 }
 
 impl InductionVariable {
-    /// Returns the change of the variable over a number of iterations, or `None` if it is unknown or overflows.
+    /// Returns the amount by which the variable changes in this number of iterations, or `None` if the step is unknown
+    /// or the product overflows.
     pub fn advance(&self, iterations: i64) -> Option<i64> {
         if iterations == 0 { Some(0) } else { self.step?.checked_mul(iterations) }
     }

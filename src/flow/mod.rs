@@ -5,8 +5,8 @@
 //! - *flows to*: statement *d* flows to assignment *u* if *d* defines a scalar that reaches the right side of *u*,
 //!   directly or through further assignments. Values flow only through scalars, never through array elements.
 //!
-//! Entry point: [`unit_flow`]; result: [`UnitFlow`]. Its input is the [`Effects`] of the statements, which `procedures`
-//! computes.
+//! Entry point: [`unit_flow`]; result: [`UnitFlow`]. Its input is the [`Effects`] of the statements, which the
+//! `procedures` module computes.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
@@ -62,7 +62,8 @@ pub struct UnitFlow {
     pub values: SsaValues,
 }
 
-/// Analyses a unit whose own statements are `statements` (see [`own_statements`]) with these effects.
+/// Computes the control flow and data flow of a unit, from its own `statements` (see [`own_statements`]) and their
+/// effects on variables.
 pub fn unit_flow(
     tree: &Tree,
     resolved: &Resolved,
@@ -90,9 +91,9 @@ pub fn own_statements(tree: &Tree) -> IndexVec<UnitId, Vec<StatementId>> {
 }
 
 impl UnitFlow {
-    /// Returns how the statement at a position chooses among `successors`, the successors of the block that it ends.
-    /// Returns `None` if the choice does not depend on an expression's value, as for a counted loop, SELECT TYPE or an
-    /// ERR= label.
+    /// Returns the rule by which the last statement of a basic block selects one of the block's `successors`. Returns
+    /// `None` if the choice does not depend on an expression's value, as for a counted loop, SELECT TYPE or an ERR=
+    /// label.
     pub fn branch<'t>(
         &self,
         tree: &'t Tree,
@@ -102,12 +103,12 @@ impl UnitFlow {
         branch::choice(tree, &self.statements, &self.control, position, successors)
     }
 
-    /// Returns the position of a statement among the unit's own ones.
+    /// Returns the position of a statement in the unit, or `None` if it is not one of the unit's own statements.
     pub fn position(&self, statement: StatementId) -> Option<FlowPosition> {
         self.statements.binary_search(&statement).ok()
     }
 
-    /// Returns the uses of the statement at a position, as indices into [`Effects::uses`].
+    /// Returns the uses of variables in the statement at a position, as indices into [`Effects::uses`].
     pub fn uses_at(&self, position: FlowPosition) -> std::ops::Range<usize> {
         let uses = &self.effects.uses;
         uses.partition_point(|used| used.position < position)..uses.partition_point(|used| used.position <= position)
@@ -140,8 +141,8 @@ impl UnitFlow {
         self.effects.calls.get(called).is_some_and(|position| positions.contains(position))
     }
 
-    /// Returns whether the value of a scalar after `from` may survive until `to` within one iteration of a loop. If
-    /// `to` is the header, it stands for the start of the next iteration.
+    /// Returns whether some path from `from` to `to`, within one iteration of a loop, does not overwrite `variable`. If
+    /// `to` is the loop's header, it stands for the start of the next iteration.
     pub fn is_way_without(&self, id: LoopId, variable: VariableId, from: FlowPosition, to: FlowPosition) -> bool {
         let positions = self.positions_of(id);
         let header = self.control.block_of[*positions.start()];

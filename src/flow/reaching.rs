@@ -1,4 +1,5 @@
-//! Reaching definitions: the values of a scalar that can arrive at each use, and the loop that carries them.
+//! Reaching definitions: the definitions of a scalar whose value each use may read, and the loop within which they
+//! reach the use.
 //!
 //! A definition reaches a use *within one iteration* of a common loop if some path between them stays in the loop and
 //! avoids its header. Only the innermost such loop is recorded, because the property then holds for all enclosing loops
@@ -23,7 +24,8 @@ use super::values::{SsaValue, ValueId};
 pub struct Reaching {
     /// The definition.
     pub definition: DefinitionId,
-    /// The innermost common loop in which the definition reaches the use within one iteration, if there is one.
+    /// The innermost loop around both the definition and the use in which the definition reaches the use within one
+    /// iteration, if there is such a loop.
     pub scope: Option<LoopId>,
 }
 
@@ -49,8 +51,9 @@ impl UnitFlow {
         (found.len() <= most).then_some(found)
     }
 
-    /// Walks back from a value through its operands, innermost scopes first, so that each value is first reached in its
-    /// innermost scope. Stops once more than `most` definitions are found.
+    /// Collects the definitions that contribute to an SSA value, by walking back through its operands. Paths within
+    /// inner loops are followed first, so that each definition is recorded with its innermost loop. Stops once more
+    /// than `most` definitions are found.
     fn go_back(&self, variable: VariableId, value: ValueId, scope: Option<LoopId>, most: usize) -> Vec<Reaching> {
         let of_variable = self.values.of_variable(variable);
         let mut met = FixedBitSet::with_capacity(of_variable.len());
@@ -124,8 +127,8 @@ impl UnitFlow {
         count
     }
 
-    /// Returns whether a use (an index into [`super::Effects::uses`]) may read the value on entry to the unit, because
-    /// some path to it has no definition.
+    /// Returns whether a use (an index into [`super::Effects::uses`]) may read the value that the variable had on entry
+    /// to the unit, because some path to the use does not define the variable.
     pub fn may_be_entered_with(&self, index: usize) -> bool {
         let mut met: FxHashSet<ValueId> = FxHashSet::default();
         let mut pending = vec![self.values.of_use[index]];
@@ -172,8 +175,8 @@ impl UnitFlow {
         self.around(scope, self.control.blocks[block].first)
     }
 
-    /// Returns the loop that contains a path after the path is extended through the entry of `block`. This is `scope`,
-    /// or the enclosing loop if `block` is the header of `scope`.
+    /// Returns the innermost loop in which a backward path stays within one iteration, once the path has passed the
+    /// entry of `block`. This is `scope`, or the enclosing loop if `block` is the header of `scope`.
     fn before_header(&self, scope: Option<LoopId>, block: BlockId) -> Option<LoopId> {
         let first = self.control.blocks[block].first;
         match scope {
@@ -191,7 +194,7 @@ mod tests {
     use crate::source::{PrescanOptions, prescan};
     use crate::syntax::{Tree, UnitId, nesting};
 
-    /// Analyses the statements of a main program, whose lines are numbered from 0.
+    /// Analyses a main program that consists of the statements in `text`. The tests number its lines from 0.
     fn flow(text: &str) -> (Tree, Resolved, UnitFlow) {
         let tree =
             nesting::parse(prescan("case.f90", format!("{text}\nend\n").into_bytes(), &PrescanOptions::default()));
@@ -202,7 +205,8 @@ mod tests {
         (tree, resolved, flow)
     }
 
-    /// Returns the line and scope of each definition that reaches the use of a variable on a line.
+    /// Returns each definition that reaches the use of `name` on `line`, as its line and the loop within which it
+    /// reaches the use.
     fn reaching(text: &str, line: usize, name: &str) -> Vec<(usize, Option<usize>)> {
         let (tree, resolved, flow) = flow(text);
         let is_named = |index: &usize| {

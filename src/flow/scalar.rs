@@ -19,8 +19,8 @@ pub fn scalar_of(
     scalar_at(tree, resolved, id, reference, resolved.symbol_at(id, first.name.name)?)
 }
 
-/// Returns the scalar variable for a reference that [may be a scalar](may_be_scalar) and whose first name resolves to
-/// the given symbol.
+/// Returns the scalar variable that a reference denotes, if any. The reference must pass [`may_be_scalar`], and
+/// `symbol` must be the symbol of its first name.
 pub fn scalar_at(
     tree: &Tree,
     resolved: &Resolved,
@@ -44,7 +44,8 @@ pub fn scalar_at(
     is_scalar.then(|| (canonical(resolved, symbol), components()))
 }
 
-/// Returns whether a reference may be a scalar variable. With parentheses, only a substring can be.
+/// Returns whether a reference may be a scalar variable. A reference with parentheses qualifies only if it may be a
+/// substring.
 pub fn may_be_scalar(reference: &Reference) -> bool {
     let is_substring = |part: &Part| part.lists.first().is_some_and(ArgumentList::is_range);
     reference.parts.iter().all(|part| part.lists.is_empty()) || reference.parts.iter().any(is_substring)

@@ -18,7 +18,7 @@ pub fn is_statement_function(resolved: &Resolved, id: StatementId, target: &Refe
     symbol.is_some_and(|symbol| matches!(resolved.symbol(symbol).kind, SymbolKind::StatementFunction { .. }))
 }
 
-/// Returns the known names in the source text of a statement.
+/// Returns the words in a statement's source text that are in the tree's name table.
 pub fn names_in_text<'t>(tree: &'t Tree, statement: &Statement) -> impl Iterator<Item = Name> + 't {
     let text = tree.source.texts.bytes(statement.span).to_ascii_lowercase();
     let words: Vec<String> = text

@@ -22,14 +22,14 @@ define_index_type! {
     pub struct ValueId = u32;
 }
 
-/// One value of one variable. An operand of `None` is the value on entry to the unit.
+/// A value of a variable in SSA form. An operand of `None` stands for the variable's value on entry to the unit.
 #[derive(Clone, Copy, Debug)]
 pub enum SsaValue {
     /// The result of a definition that certainly overwrites the variable.
     Defined(DefinitionId),
     /// The result of a definition that may leave some or all of the previous value in place.
     Perhaps(DefinitionId, Option<ValueId>),
-    /// The merged value at the entry of a block.
+    /// A phi function, which merges the values of the variable that arrive at the entry of a block.
     Joined(BlockId, Ways),
 }
 
@@ -40,16 +40,17 @@ pub struct Ways {
     end: u32,
 }
 
-/// The values of all scalars of a unit.
+/// The SSA values of all scalars of a unit.
 #[derive(Clone, Debug, Default)]
 pub struct SsaValues {
     /// The values that some use reads, directly or through other values.
     pub all: IndexVec<ValueId, SsaValue>,
-    /// The value that each use reads, if a definition reaches it. The order is that of [`Effects`].
+    /// For each use in [`Effects`], in order, the SSA value that it reads, or `None` if no definition reaches the use.
     pub of_use: Vec<Option<ValueId>>,
     /// The definitions of each variable, in order.
     pub definitions: Grouped<VariableId, DefinitionId>,
-    /// The end of each variable's values in `all`. They begin where those of the previous variable end.
+    /// For each variable, the index in `all` after its last value. Its values begin where the previous variable's
+    /// values end.
     ends: IndexVec<VariableId, usize>,
     ways: Vec<(BlockId, ValueId)>,
 }
@@ -60,13 +61,13 @@ impl SsaValues {
         variable.index().checked_sub(1).map_or(0, |before| self.ends.raw[before])..self.ends[variable]
     }
 
-    /// Returns the predecessor block and the value of each incoming edge of a join.
+    /// Returns the predecessor block and the value of each incoming edge of a phi function.
     pub fn ways(&self, ways: Ways) -> &[(BlockId, ValueId)] {
         &self.ways[ways.first as usize..ways.end as usize]
     }
 }
 
-/// Finds the values of all scalars.
+/// Converts all scalar variables of a unit to SSA form.
 pub fn values(flow: &ControlFlow, dominators: &Dominators, effects: &Effects) -> SsaValues {
     let mut values = SsaValues { of_use: vec![None; effects.uses.len()], ..SsaValues::default() };
     // Each definition that is read needs one value, and about one join.
@@ -100,7 +101,8 @@ pub fn values(flow: &ControlFlow, dominators: &Dominators, effects: &Effects) ->
     values
 }
 
-/// A *site*: a block in which a variable gets a value, by a join at its entry or by definitions inside it.
+/// A *site*: a basic block in which a variable gets a value, from a phi function at its entry or from definitions
+/// inside it.
 struct DefiningBlock {
     block: BlockId,
     is_join: bool,
@@ -110,8 +112,8 @@ struct DefiningBlock {
     above: Option<u32>,
 }
 
-/// A value of one variable before unused values are dropped: a definition, by its index within the variable, or the
-/// join of a site.
+/// An SSA value of one variable, before unused values are dropped. It is either a definition, as an index into the
+/// variable's definitions, or a phi function, as an index into `sites`.
 #[derive(Clone, Copy)]
 enum Local {
     Definition(u32),
@@ -123,20 +125,22 @@ struct OneVariable<'a> {
     flow: &'a ControlFlow,
     dominators: &'a Dominators,
     effects: &'a Effects,
-    /// Its definitions, in order.
+    /// The variable's definitions, in order.
     definitions: &'a [DefinitionId],
     /// The sites (blocks that give the variable a value), in preorder of the dominator tree.
     sites: Vec<DefiningBlock>,
-    /// The index of each block's site. It is filled only while joins are being placed.
+    /// For each block, its index in `sites`, if any. The entries are set only while phi functions are being placed.
     site_at: IndexVec<BlockId, Option<u32>>,
-    /// The worklist of blocks whose frontier has not been visited yet.
+    /// The worklist of blocks whose dominance frontier has not been visited yet.
     blocks: Vec<BlockId>,
-    /// The sites that dominate the current position of `reach`, outermost first.
+    /// While `reach` is being built, the indices in `sites` of the blocks that dominate the current block, outermost
+    /// first.
     around: Vec<u32>,
-    /// The nearest dominating site of every block, as sorted pairs of a preorder number and the site that applies from
-    /// that number on. Among equal numbers, the last pair applies.
+    /// A table for finding the nearest block in `sites` that dominates a given block. Each entry is a preorder number,
+    /// with the index in `sites` that applies from that number on. The entries are sorted, and the last of several
+    /// equal numbers applies.
     reach: Vec<(u32, Option<u32>)>,
-    /// The final ids of the values: first the definitions, then the joins of the sites.
+    /// The id that each value has in the result, if it is retained. The definitions come first, then the phi functions.
     final_id: Vec<Option<ValueId>>,
     /// The retained values whose operands have not been resolved yet.
     pending: Vec<(Local, ValueId)>,
@@ -167,7 +171,8 @@ impl OneVariable<'_> {
         self.effects.definitions[self.definitions[definition as usize]].kills
     }
 
-    /// Returns the value in a block after the first `count` definitions of the variable.
+    /// Returns the variable's value in `block`, at the point after the variable's first `count` definitions in the
+    /// unit.
     fn value_before(&self, block: BlockId, count: u32) -> Option<Local> {
         match count.checked_sub(1) {
             Some(last) if self.block(last) == block => Some(Local::Definition(last)),
@@ -195,7 +200,7 @@ impl OneVariable<'_> {
         self.find_reach();
     }
 
-    /// Computes the range of blocks for which each site is the nearest dominating site.
+    /// Builds `reach`, which maps each block to the nearest dominating block that gives the variable a value.
     fn find_reach(&mut self) {
         self.reach.clear();
         for at in 0..self.sites.len() {
@@ -208,7 +213,7 @@ impl OneVariable<'_> {
         self.leave(u32::MAX);
     }
 
-    /// Pops the sites that dominate no block from this preorder number on.
+    /// Pops from `around` the blocks that do not dominate any block whose preorder number is `number` or greater.
     fn leave(&mut self, number: u32) {
         while let Some(&inner) = self.around.last() {
             let (_, last) = self.dominators.interval(self.sites[inner as usize].block);
@@ -220,7 +225,8 @@ impl OneVariable<'_> {
         }
     }
 
-    /// Returns whether no joins are needed, because there is one definition and it is available at every later use.
+    /// Returns whether the variable needs no phi functions, because it has a single definition that overwrites it and
+    /// dominates every use.
     fn is_simple(&self, uses: &[u32]) -> bool {
         self.definitions.len() == 1
             && self.kills(0)
@@ -235,7 +241,7 @@ impl OneVariable<'_> {
             })
     }
 
-    /// Places joins in the iterated dominance frontier of the blocks with definitions.
+    /// Places phi functions in the iterated dominance frontier of the blocks that define the variable.
     fn place_joins(&mut self) {
         for (site, at) in self.sites.iter().zip(0..) {
             self.site_at[site.block] = Some(at);
@@ -254,7 +260,7 @@ impl OneVariable<'_> {
         self.sites.iter().for_each(|site| self.site_at[site.block] = None);
     }
 
-    /// Returns the value at the entry of a block.
+    /// Returns the variable's value at the entry of a block.
     fn at_entry(&self, block: BlockId) -> Option<Local> {
         let number = self.dominators.preorder(block);
         let count = self.reach.partition_point(|&(first, _)| first <= number);
@@ -274,7 +280,7 @@ impl OneVariable<'_> {
         if definitions.is_empty() { Local::Join(at) } else { Local::Definition(definitions.end - 1) }
     }
 
-    /// Returns the value at the exit of a block.
+    /// Returns the variable's value at the exit of a block.
     fn at_exit(&self, block: BlockId) -> Option<Local> {
         let end = self.flow.blocks[block].last;
         let count = self.definitions.partition_point(|&id| self.position(id) <= end);
@@ -288,7 +294,7 @@ impl OneVariable<'_> {
         }
     }
 
-    /// Returns the final id of a value, and retains the value and its operands.
+    /// Adds an SSA value and, recursively, its operands to `values`, and returns the value's id there.
     fn keep(&mut self, local: Local, values: &mut SsaValues) -> ValueId {
         let id = self.reserve(local, values);
         while let Some((local, id)) = self.pending.pop() {
@@ -317,7 +323,8 @@ impl OneVariable<'_> {
         id
     }
 
-    /// Returns the final id of a value. A new value is queued so that its operands are resolved later.
+    /// Returns the id of an SSA value in `values`, adding the value if it is new. A new value is queued so that its
+    /// operands are resolved later.
     fn reserve(&mut self, local: Local, values: &mut SsaValues) -> ValueId {
         let slot = self.slot(local);
         if let Some(id) = self.final_id[slot] {

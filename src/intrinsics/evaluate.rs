@@ -1,5 +1,5 @@
-//! The constant folder: the values of intrinsic operations and functions of integers, and the order of strings. All
-//! arithmetic is checked: overflow and division by zero give `None`.
+//! Constant folding: evaluates intrinsic operations and functions on integers, and compares strings. All arithmetic is
+//! checked: overflow and division by zero give `None`.
 
 use std::cmp::Ordering;
 
@@ -141,7 +141,8 @@ impl Evaluation {
         }
     }
 
-    /// Evaluates a reduction over these elements. Returns `None` for any other function, or on overflow.
+    /// Evaluates a reduction such as SUM over the elements of an array. Returns `None` for any other function, or on
+    /// overflow.
     pub fn of_elements(self, elements: &[i64]) -> Option<i64> {
         let mut elements = elements.iter().copied();
         match self {

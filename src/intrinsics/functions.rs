@@ -233,7 +233,7 @@ pub(super) const GENERIC: &[Intrinsic] = rows! {
 };
 
 /// The functions of ISO_C_BINDING (clause 18.2.3) that are recognised by name. They do not read the value of their
-/// argument, so Fortran 2008 called them inquiry functions.
+/// argument, and Fortran 2008 classifies them as inquiry functions.
 pub(super) const OF_MODULES: &[Intrinsic] = rows! {
     Inquiry c_funloc(x): Other;
     Inquiry c_loc(x): Other;

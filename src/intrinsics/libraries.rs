@@ -1,5 +1,5 @@
 //! Procedures of common libraries whose source is usually absent: BLAS, the main LAPACK drivers, MPI, NetCDF and
-//! OpenMP. A library is compiled without its callers' modules, so it can change only its arguments.
+//! OpenMP. A library is compiled without its callers' modules, so its procedures can change only their arguments.
 
 /// The arguments that a library procedure may change.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -10,7 +10,8 @@ pub enum LibraryProcedure {
     ChangesArguments,
 }
 
-/// Returns the library procedure with this lower-case name.
+/// Returns the arguments that the library procedure with this lower-case name may change, or `None` if no known library
+/// has the procedure.
 pub fn library_procedure(name: &str) -> Option<LibraryProcedure> {
     let found = of_types(name).or_else(|| listed(OTHER, name)).map(LibraryProcedure::Changes);
     found.or_else(|| {
@@ -34,7 +35,7 @@ fn of_types(name: &str) -> Option<&'static [usize]> {
     listed(BLAS, rest).or_else(|| listed(LAPACK, rest))
 }
 
-/// Returns whether a name follows the scheme of LAPACK and ScaLAPACK: a type, a kind of matrix and a computation
+/// Returns whether a name follows the naming scheme of LAPACK and ScaLAPACK: a type, a kind of matrix and a computation
 /// (LAPACK Users' Guide, "Naming Scheme"). Computations that take a callback (`es`, `esx`) are excluded.
 fn is_of_lapack(name: &str) -> bool {
     const MATRICES: &str = "bd gb ge gg gt hb he hp hs or pb po pp pt sb sp st sy tb tp tr un";
@@ -73,7 +74,7 @@ const LAPACK: &[(&str, &[usize])] = &[
     ("sytrf", &[2, 4, 5, 7]), ("trtrs", &[7, 9]),
 ];
 
-/// The remaining library procedures, each with the positions of the arguments that it changes.
+/// The library procedures that no other table covers, each with the positions of the arguments that it changes.
 #[rustfmt::skip]
 const OTHER: &[(&str, &[usize])] = &[
     ("csrot", &[1, 3]), ("csscal", &[2]), ("dcabs1", &[]), ("dsdot", &[]), ("dzasum", &[]), ("dznrm2", &[]),

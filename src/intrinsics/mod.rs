@@ -20,7 +20,7 @@ pub use evaluate::{Evaluation, IntegerOperation, compare_strings};
 pub use libraries::{LibraryProcedure, MPI, NETCDF, OPENMP, library_procedure};
 pub use row::{Intrinsic, IntrinsicClass, IntrinsicDummy, ResultShape, ResultType};
 
-/// Returns the intrinsic function with this generic or specific name, lower case.
+/// Returns the intrinsic function with this generic or specific name, which must be in lower case.
 pub fn function(name: &str) -> Option<&'static Intrinsic> {
     find(functions::GENERIC, name).or_else(|| {
         let at = functions::SPECIFIC.binary_search_by(|(specific, _)| (*specific).cmp(name)).ok()?;
@@ -28,12 +28,12 @@ pub fn function(name: &str) -> Option<&'static Intrinsic> {
     })
 }
 
-/// Returns the intrinsic subroutine with this name, lower case.
+/// Returns the intrinsic subroutine with this lower-case name.
 pub fn subroutine(name: &str) -> Option<&'static Intrinsic> {
     find(subroutines::SUBROUTINES, name)
 }
 
-/// Returns the intrinsic procedure with this name, lower case, or the procedure of an intrinsic module.
+/// Returns the intrinsic function, intrinsic subroutine or procedure of an intrinsic module with this lower-case name.
 pub fn procedure(name: &str) -> Option<&'static Intrinsic> {
     function(name).or_else(|| subroutine(name)).or_else(|| find(functions::OF_MODULES, name))
 }

@@ -8,13 +8,13 @@ use crate::syntax::{ArgumentList, Expression, Intent, NameTable};
 pub struct Intrinsic {
     /// The procedure's name, in lower case.
     pub name: &'static str,
-    /// The class of the procedure.
+    /// The procedure's class in the standard, such as elemental or inquiry function.
     pub class: IntrinsicClass,
     /// The dummy arguments in order, with the optional ones last. MAX and MIN accept any number of further arguments.
     pub arguments: &'static [IntrinsicDummy],
     /// The type of the result of a function.
     pub result: ResultType,
-    /// The shape of the result. For a subroutine, it shows whether the subroutine is elemental.
+    /// The shape of a function's result. For a subroutine, this field only shows whether it is elemental.
     pub shape: ResultShape,
     /// The rule for evaluating the function on integers.
     pub evaluation: Option<Evaluation>,
@@ -40,19 +40,19 @@ pub enum IntrinsicClass {
     Inquiry,
     /// An inquiry function that depends only on the type of its argument: KIND, HUGE.
     TypeInquiry,
-    /// Any other function of the standard.
+    /// A standard function that is neither elemental nor an inquiry function, such as SUM.
     Transformational,
     /// A compiler extension function whose result depends on more than its arguments, or which changes its arguments.
     Impure,
     /// A subroutine that works on arrays element by element.
     ElementalSubroutine,
-    /// A pure subroutine, which may be simple.
+    /// A subroutine that the standard classifies as pure or simple.
     PureSubroutine,
     /// An atomic subroutine.
     Atomic,
     /// A collective subroutine.
     Collective,
-    /// Any other subroutine of the standard.
+    /// A standard subroutine that is not elemental, pure, atomic or collective.
     Subroutine,
     /// A non-standard subroutine (GNU or DEC) that returns to its caller. A program may define its own subroutine with
     /// the same name.
@@ -87,12 +87,13 @@ pub enum ResultShape {
     Elemental,
     /// A scalar.
     Scalar,
-    /// A scalar or, with DIM, the shape of the first argument without that dimension (SUM).
+    /// A scalar, as for SUM. With a DIM argument, the shape of the first argument without that dimension.
     Reduction,
     /// A vector with an element for each dimension of the first argument (MAXLOC). With DIM, the shape is as for
     /// [`ResultShape::Reduction`].
     Location,
-    /// A vector with an element for each dimension of the first argument or, with DIM, a scalar (LBOUND).
+    /// A vector with one element for each dimension of the first argument, as for LBOUND. With a DIM argument, a
+    /// scalar.
     Bounds,
     /// The shape of the first argument, whose elements move along DIM or the first dimension (CSHIFT).
     Shifted,
@@ -100,7 +101,7 @@ pub enum ResultShape {
     Transposed,
     /// The shape of the first argument with a new dimension DIM (SPREAD).
     Spread,
-    /// The value of the argument SHAPE (RESHAPE).
+    /// The shape that the SHAPE argument specifies (RESHAPE).
     Reshaped,
     /// The shape of the product of two matrices, or of a matrix and a vector (MATMUL).
     MatrixProduct,

@@ -1,8 +1,8 @@
 //! Merges the summaries that one module has in several configurations of the preprocessor.
 //!
-//! The result declares the names of all branches. Where the declarations of a name differ, it keeps their common part,
-//! such as the type and the rank. A name without a common part is omitted, and the module or type becomes *open*, so
-//! that the name is unknown to its users.
+//! The result declares the names of all branches. Where the declarations of a name differ, it keeps the properties that
+//! they share, such as the type and the rank. If they share nothing, the name is omitted and the module or type is
+//! marked *open*: it may declare names that are not listed.
 
 use std::collections::HashMap;
 
@@ -93,7 +93,8 @@ fn merge_uses(merged: &mut ModuleSummary, variants: &[ModuleSummary]) {
     merged.is_open |= has_alternatives;
 }
 
-/// Returns the index in `merged` of each type of a variant. New types are added, without their members.
+/// Maps the index of each derived type in one configuration's summary to its index in `merged`. A type that is not yet
+/// in `merged` is added without components and bindings.
 fn type_numbers(
     merged: &mut Vec<DeclaredDerivedType<String>>,
     types: &[DeclaredDerivedType<String>],
@@ -121,12 +122,12 @@ fn type_numbers(
 struct MergedDeclarations {
     declarations: Vec<Declared<String>>,
     positions: FxHashMap<String, u32>,
-    /// The positions of the names whose declarations have no common part.
+    /// The indices of the names whose declarations have nothing in common across the configurations.
     conflicts: FxHashSet<u32>,
 }
 
 impl MergedDeclarations {
-    /// Adds the declarations of a variant, and returns their positions.
+    /// Merges in the declarations from one preprocessor configuration, and returns their indices in the merged list.
     fn add(&mut self, declarations: Vec<Declared<String>>, type_numbers: &HashMap<u32, u32>) -> Vec<u32> {
         let add = |mut declared: Declared<String>| {
             renumber(&mut declared, type_numbers);
@@ -140,7 +141,8 @@ impl MergedDeclarations {
         declarations.into_iter().map(add).collect()
     }
 
-    /// Returns the declarations without conflicts, and a map from old positions to new positions.
+    /// Returns the merged declarations, omitting those that conflict between configurations, and a map from the old
+    /// indices to the new indices.
     fn finish(self) -> (Vec<Declared<String>>, Vec<Option<u32>>) {
         let (mut kept, mut positions) = (Vec::new(), Vec::new());
         for (declared, position) in self.declarations.into_iter().zip(0..) {
@@ -152,7 +154,7 @@ impl MergedDeclarations {
     }
 }
 
-/// Replaces each part of `known` that differs from `other` by "unknown". Returns false if the two declarations have
+/// Replaces each property of `known` that differs from `other` by "unknown". Returns false if the two declarations have
 /// nothing useful in common.
 fn keep_common_part(known: &mut Declared<String>, other: &Declared<String>) -> bool {
     match (&mut known.kind, &other.kind) {

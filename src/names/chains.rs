@@ -20,9 +20,10 @@ const NEAR: usize = 8;
 pub struct Chains {
     /// For each scope, the nearest enclosing gate (see the module comment), or the scope itself if it is a gate.
     gates: IndexVec<ScopeId, ScopeId>,
-    /// For each link, the last link nested in it, or the link itself.
+    /// For each scope that is a link (see the module comment), the last link nested in it, or the scope itself if there
+    /// is none.
     last_inside: IndexVec<ScopeId, ScopeId>,
-    /// For each name, the links that own a symbol of that name, in order.
+    /// For each name, the link scopes (see the module comment) that own a symbol of that name, in source order.
     owners: FxHashMap<Name, Vec<ScopeId>>,
 }
 
@@ -59,8 +60,9 @@ impl Chains {
         }
     }
 
-    /// Searches from a scope outward to the nearest gate, and returns the innermost symbol that `own` finds for the
-    /// name. If there is no such symbol, the error is the gate.
+    /// Returns the innermost symbol that `own` finds for a name, searching outward from `scope`. The search stops at
+    /// the nearest program unit or construct that imports or hides names (a gate). If it fails, the error holds that
+    /// scope.
     pub fn find<T>(
         &self,
         scopes: &Scopes,

@@ -10,10 +10,10 @@ use super::symbol::*;
 use super::unseen::TypeOwner;
 use crate::syntax::*;
 
-/// The classes of a reference's parts, in order. Most references have one part.
+/// The meaning of each part of a reference such as `a(i)%b(j)`, in order. Most references have one part.
 pub type PartClasses = SmallVec<[PartClass; 4]>;
 
-/// The class of each part of a reference, with the declared type and shape of the last part.
+/// The meaning of each part of a reference such as `a(i)%b(j)`, with the declared type and shape of the last part.
 struct Classified<'a> {
     classes: PartClasses,
     type_: Option<SymbolType>,
@@ -21,7 +21,7 @@ struct Classified<'a> {
 }
 
 impl Resolved {
-    /// Classifies each part of a reference in a statement.
+    /// Returns the meaning of each part of a reference, such as array or function for the `f(i)` in `f(i)%x`.
     pub fn classify(&self, tree: &Tree, statement: StatementId, reference: &Reference) -> PartClasses {
         // Fast path: most references have one part, and only its class is needed.
         if let [part] = reference.parts.as_slice() {
@@ -36,7 +36,7 @@ impl Resolved {
         class_of(self.symbol(symbol), first)
     }
 
-    /// Returns the declared shape of each part of a reference that names an array.
+    /// Returns, for each part of a reference such as `a(i)%b(j)`, the declared shape if that part names an array.
     pub fn shapes(&self, tree: &Tree, statement: StatementId, reference: &Reference) -> SmallVec<[Option<&Shape>; 2]> {
         let mut shapes = SmallVec::new();
         self.walk_parts(tree, self.scope_of(statement), reference, &mut |_, shape| shapes.push(shape));
@@ -63,7 +63,8 @@ impl Resolved {
         Classified { classes, type_, shape: last }
     }
 
-    /// Determines the class and shape of each part of a reference, and returns the type of the last part.
+    /// Determines the meaning and shape of each part of a reference such as `a(i)%b(j)`, and returns the type of the
+    /// last part.
     fn walk_parts<'a>(
         &'a self,
         tree: &Tree,
@@ -237,7 +238,8 @@ fn component_class(component: &TypeComponent, part: &Part) -> PartClass {
 }
 
 impl Resolution<'_> {
-    /// Declares the associate names of a construct header or a guard such as TYPE IS, in the scope that it opens.
+    /// Declares the associate names that a construct header or a guard such as TYPE IS introduces. `opened` is the
+    /// scope that the statement opens.
     pub(super) fn enter_associate_names(&mut self, statement: StatementId, opened: ScopeId) {
         let tree = self.tree;
         let outer = self.resolved.scopes.of_statement[statement];
@@ -275,7 +277,8 @@ impl Resolution<'_> {
         }
     }
 
-    /// Declares the associate name of the SELECT TYPE or SELECT RANK construct around a guard.
+    /// Declares the associate name of a SELECT TYPE or SELECT RANK construct in the scope of one of its guards, such as
+    /// TYPE IS.
     fn enter_guarded(
         &mut self,
         opened: ScopeId,

@@ -73,7 +73,7 @@ impl Resolution<'_> {
         }
     }
 
-    /// Classifies a name that is not an array and occurs as `x(…)` in expressions.
+    /// Classifies a name that occurs as `x(…)` in expressions but is not known to be an array.
     fn listed_kind(&self, id: SymbolId) -> Option<SymbolKind> {
         let evidence = self.evidence[id];
         let symbol = self.resolved.symbol(id);

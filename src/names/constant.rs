@@ -26,17 +26,17 @@ const MAX_ARGUMENTS: usize = 64;
 pub enum Constant<N> {
     /// An integer literal.
     Integer(i64),
-    /// A literal that keeps its type, kind and length, for use as an argument of KIND or LEN.
+    /// A literal with its type, kind and length, which are needed if it is an argument of KIND or LEN.
     Typed(Box<TypedLiteral<N>>),
     /// A name.
     Name(N),
-    /// An intrinsic function's value, or an element of an array constant.
+    /// A reference to an intrinsic function or to an element of an array constant: the name and its arguments.
     Call(N, Vec<Constant<N>>),
-    /// `- x`.
+    /// A negation, `-x`.
     Negate(Box<Constant<N>>),
-    /// Operations of one precedence level, left to right.
+    /// Operations of the same precedence, such as `a + b - c`, in source order.
     Chain(Box<Constant<N>>, Vec<(IntegerOperation, Constant<N>)>),
-    /// `[a, b, …]`.
+    /// An array constructor, `[a, b, …]`.
     Array(Vec<Constant<N>>),
     /// An expression that is not integer arithmetic and so cannot be evaluated.
     Unknown,
@@ -51,7 +51,7 @@ pub struct TypedLiteral<N> {
     length: Option<i64>,
 }
 
-/// The information about names that evaluation needs.
+/// The information about names that is needed to evaluate a constant expression.
 pub trait Environment<N> {
     /// Returns the lower-case text of a name.
     fn text<'a>(&'a self, name: &'a N) -> &'a str;
@@ -59,7 +59,7 @@ pub trait Environment<N> {
     fn parameter(&self, name: &N) -> Option<i64>;
     /// Returns the elements of an integer array constant of rank 1.
     fn elements(&self, name: &N) -> Option<Arc<[i64]>>;
-    /// Returns the bounds of an array's dimensions. A scalar has none.
+    /// Returns the bounds of each dimension of an array. The list is empty for a scalar.
     fn bounds(&self, name: &N) -> Option<Vec<Bounds>>;
     /// Returns the type of a data object.
     fn type_of(&self, name: &N) -> Option<SymbolType>;
@@ -136,8 +136,8 @@ fn convert(expression: &Expression, names: &NameTable, depth: u32) -> Constant<N
     }
 }
 
-/// Converts the arguments of a reference to constant expressions, in the order of the dummy arguments. Skipped
-/// arguments are unknown.
+/// Converts the arguments of a reference to constant expressions, in the order of the dummy arguments. An argument that
+/// is omitted before a keyword argument becomes `Constant::Unknown`.
 fn convert_arguments(function: Name, list: &ArgumentList, names: &NameTable, depth: u32) -> Vec<Constant<Name>> {
     let has_keywords = list.items.iter().any(|item| item.keyword.is_some());
     let dummies = has_keywords.then(|| intrinsics::function(names.text(function))).flatten();
@@ -316,7 +316,7 @@ fn inquire<N: Clone + Eq + Hash>(
     }
 }
 
-/// Evaluates KIND as the common compilers do, for which a kind is a number of bytes.
+/// Evaluates the intrinsic function KIND, assuming that a kind is a number of bytes, as in the common compilers.
 fn kind<N: Clone + Eq + Hash>(argument: &Constant<N>, environment: &impl Environment<N>) -> Option<i64> {
     let (base, given) = match argument {
         Constant::Integer(_) => (BaseType::Integer, None),

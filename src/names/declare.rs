@@ -398,7 +398,8 @@ impl DeclarationCollector<'_> {
         }
     }
 
-    /// Adds the type that a header statement opens, and returns its scope.
+    /// Records the derived type or DEC structure whose definition begins at statement `id`, and returns the scope of
+    /// its components.
     fn add_type(&mut self, id: StatementId, name: Option<Name>, parent: Option<Name>) -> Option<ScopeId> {
         let construct = self.tree.construct_of.get(id).copied().flatten()?;
         let inner = self.scopes.of_construct.get(construct).copied().flatten()?;
@@ -466,7 +467,7 @@ impl DeclarationCollector<'_> {
         }
     }
 
-    /// Adds to each extended type a component with the parent's name.
+    /// Adds the parent component to each extended type: a component that has the name of the parent type.
     fn finish_types(&mut self) {
         for (scope, _, parent) in &self.types {
             let Some(parent) = parent else { continue };

@@ -26,7 +26,7 @@ pub struct Declared<N> {
     pub shape: Option<DeclaredShape<N>>,
     /// The entity's attributes.
     pub properties: Properties,
-    /// The location of the declaration, or `None` in summaries.
+    /// The location of the declaration, or `None` in a module summary.
     pub declared: Option<Span>,
 }
 
@@ -47,13 +47,14 @@ pub enum DeclaredKind<N> {
     Intrinsic,
     /// `procedure(…), pointer`.
     ProcedurePointer,
-    /// A generic name with its specific procedures, and the interface of a specific procedure of the same name.
+    /// A generic name, with the names of its specific procedures. If a specific procedure has the same name as the
+    /// generic, the second field holds its interface.
     Generic(Vec<N>, Option<Box<DeclaredInterface<N>>>),
-    /// A derived type: index into the types of the file or summary.
+    /// A derived type, as an index into the types of the file or of the module summary.
     DerivedType(u32),
     /// A namelist group.
     Namelist,
-    /// The name of a module in its own scope.
+    /// The name of a module, as seen inside that module.
     Module,
     /// A construct's name.
     ConstructName,
@@ -89,7 +90,7 @@ pub struct DeclaredType<N> {
     pub length: Option<Constant<N>>,
 }
 
-/// The base of a type as written.
+/// A declared type without its kind and length.
 #[derive(Clone, PartialEq, Debug)]
 pub enum DeclaredBase<N> {
     /// An intrinsic or unknown type.
@@ -102,10 +103,10 @@ pub enum DeclaredBase<N> {
     Structure(u32),
 }
 
-/// A shape as written.
+/// The rank and bounds of an array, as written in its declaration.
 #[derive(Clone, PartialEq, Debug)]
 pub struct DeclaredShape<N> {
-    /// Bounds per dimension; empty for assumed rank and for a rank without bounds.
+    /// The bounds of each dimension. The list is empty for an assumed rank, or if only the rank is declared.
     pub dimensions: Vec<DeclaredBounds<N>>,
     /// The rank: the number of dimensions, 0 for assumed rank, or the `n` of Fortran 2023's `rank(n)`.
     pub rank: Constant<N>,
@@ -200,7 +201,7 @@ pub struct DeclaredUse<N: Eq + Hash> {
     pub remote_of: FxHashMap<N, N>,
     /// The names that this statement renames, and which are therefore not visible under their original names.
     pub renamed: FxHashSet<N>,
-    /// The id of the USE statement (0 in summaries), and the span of the module's name in it.
+    /// The id of the USE statement (0 in a module summary), and the span of the module's name in it.
     pub place: (StatementId, Span),
 }
 
@@ -285,7 +286,7 @@ pub struct ModuleSummary {
     /// Whether the summary combines several preprocessor configurations. Otherwise it describes the primary
     /// configuration.
     pub is_merged: bool,
-    /// External functions of the file, in a summary without a name.
+    /// The external functions of the file. Only the summary with an empty name has any.
     pub external_functions: Vec<ExternalFunction>,
 }
 
@@ -308,7 +309,8 @@ impl<N: Clone> Declared<N> {
         Declared { name, kind: DeclaredKind::Data, type_: None, shape: None, properties, declared }
     }
 
-    /// Converts the names in the declaration and drops its location. Names that `to` does not map become unknown.
+    /// Returns the declaration under the new `name`, with `to` applied to the names inside it, and without its
+    /// location. Names that `to` does not map become unknown.
     pub fn map<M: Clone>(&self, name: M, to: &impl Fn(&N) -> Option<M>) -> Declared<M> {
         let kind = match &self.kind {
             DeclaredKind::Data => DeclaredKind::Data,
@@ -343,7 +345,7 @@ impl<N: Clone> Declared<N> {
 }
 
 impl<N: Clone> DeclaredType<N> {
-    /// Creates a type without parameters.
+    /// Creates a type without a kind or length.
     pub fn plain(base: BaseType) -> Self {
         DeclaredType { base: DeclaredBase::Known(base), kind: None, length: None }
     }

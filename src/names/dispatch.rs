@@ -5,7 +5,8 @@ use super::generic::SpecificProcedure;
 use super::resolved::{Member, Resolved};
 use super::symbol::{BaseType, DerivedTypeTable, MemberIndex, SymbolType, TypeId};
 
-/// The maximum number of ancestors of a type. It ends the search in a program whose types extend each other.
+/// The maximum number of ancestors of a derived type that are visited. The limit stops the search if types extend each
+/// other in a cycle.
 const MAX_ANCESTORS: usize = 256;
 
 /// A specific type-bound procedure, resolved for one object.
@@ -52,7 +53,7 @@ impl Resolved {
         self.derived_type(base).is_some_and(|base| self.ancestors(type_).any(|table| is_same(table, base)))
     }
 
-    /// Returns a type and its ancestors, as far as they were found.
+    /// Returns a derived type followed by its ancestors, stopping at the first type whose definition was not found.
     pub fn ancestors(&self, type_: TypeId) -> impl Iterator<Item = &DerivedTypeTable> {
         std::iter::successors(self.derived_type(type_), |table| self.derived_type(table.parent?)).take(MAX_ANCESTORS)
     }

@@ -96,7 +96,7 @@ impl Resolved {
     }
 }
 
-/// Returns whether no declaration of a name was seen.
+/// Returns whether no declaration of a symbol was found.
 fn is_undeclared(symbol: &Symbol) -> bool {
     let is_without_type = || symbol.type_.is_none() && symbol.declared.is_none() && !symbol.use_associated;
     match symbol.kind {

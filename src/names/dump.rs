@@ -8,7 +8,7 @@ use super::symbol::*;
 use crate::syntax::Tree;
 
 impl Resolved {
-    /// Prints all scopes with their symbols, and the notes.
+    /// Formats all scopes with their symbols, and the problems that name resolution found.
     pub fn dump(&self, tree: &Tree) -> String {
         let mut text = String::new();
         for (at, scope) in self.scopes.all.iter_enumerated() {

@@ -1,4 +1,5 @@
-//! Converts types, shapes and declarations from the syntax tree to their unresolved form, and then to resolved facts.
+//! Converts types, shapes and declarations from the syntax tree to their unresolved form, and then resolves that form
+//! by evaluating constants and looking up derived types.
 
 use std::hash::Hash;
 use std::sync::Arc;
@@ -82,7 +83,7 @@ pub fn shape_of(spec: &ArraySpec, names: &NameTable) -> DeclaredShape<Name> {
 pub trait Resolver<N>: Environment<N> {
     /// Returns the derived type that a name refers to.
     fn derived_type(&self, name: &N) -> Option<TypeId>;
-    /// Returns the id of a type from its index in the file or summary.
+    /// Returns the id of a derived type, given its index among the types of the file or of the module summary.
     fn own_type(&self, index: u32) -> TypeId;
 }
 
@@ -158,7 +159,7 @@ fn imply_upper_bound(shape: &mut Shape, elements: Option<&[i64]>) {
     }
 }
 
-/// Resolves a type.
+/// Resolves a declared type: looks up the name of a derived type, and evaluates the kind and length.
 pub fn resolve_type<N: Clone + Eq + Hash>(type_: &DeclaredType<N>, resolver: &impl Resolver<N>) -> SymbolType {
     let base = match &type_.base {
         DeclaredBase::Known(base) => *base,
@@ -243,7 +244,7 @@ fn is_procedure<N>(kind: &DeclaredKind<N>) -> bool {
     )
 }
 
-/// Resolves a derived type.
+/// Resolves the definition of a derived type: its parent type and the types and shapes of its components.
 pub fn resolve_derived_type<N: Clone + Eq + Hash>(
     declared: &DeclaredDerivedType<N>,
     module: Option<&str>,

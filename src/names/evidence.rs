@@ -1,5 +1,5 @@
-//! Infers what incompletely declared names are from the way they are used. `x(i) = 1` makes `x` an array, and
-//! `y = f(x)` makes an undeclared `f` an external function, as in Fortran 77.
+//! Infers the meaning of incompletely declared names from their uses. `x(i) = 1` makes `x` an array, and `y = f(x)`
+//! makes an undeclared `f` an external function, as in Fortran 77.
 
 use crate::syntax::visit::Access;
 use crate::syntax::{ArgumentValue, Part, Reference};
@@ -19,7 +19,7 @@ pub struct NameEvidence {
     pub is_ranged: bool,
     /// Whether the name is called, or followed by a list that cannot be a subscript list.
     pub is_procedure: bool,
-    /// The largest number of subscripts in uses that require an array.
+    /// The largest number of subscripts among the uses that are valid only for an array, such as `x(i, j) = 1`.
     pub subscripts: usize,
 }
 

@@ -1,7 +1,7 @@
 //! Modules and include files that projects do not contain: intrinsic modules and common third-party libraries.
 //!
-//! Their names are recognised by prefix, so that `use mpi` does not make every undeclared name in the scope doubtful.
-//! An exported name with arguments is always a procedure, never an array.
+//! Their names are recognised by prefix, so that `use mpi` does not make every undeclared name in the scope doubtful
+//! (possibly imported). A library name with arguments is always a procedure, never an array.
 
 use crate::intrinsics::{MPI, NETCDF, OPENMP};
 
@@ -22,7 +22,7 @@ impl External {
         self.prefixes.iter().any(|prefix| name.starts_with(prefix))
     }
 
-    /// Returns the name of the library's first module.
+    /// Returns the first module name that is listed for the library.
     pub fn module(&self) -> &'static str {
         self.modules.first().copied().unwrap_or_default()
     }
@@ -72,12 +72,12 @@ fn matches(patterns: &[&str], name: &str) -> bool {
     })
 }
 
-/// Returns the external module with this name.
+/// Returns the compiler or library entry that provides the module with this name, such as `mpi`.
 pub fn external_module(name: &str) -> Option<&'static External> {
     EXTERNALS.iter().find(|external| matches(external.modules, name))
 }
 
-/// Returns the external include file with this name, ignoring directories.
+/// Returns the compiler or library entry that provides the include file with this name, ignoring directories.
 pub fn external_include(file: &str) -> Option<&'static External> {
     let lower = file.to_ascii_lowercase();
     let base = lower.rsplit(['/', '\\']).next().unwrap_or(&lower);

@@ -49,8 +49,8 @@ impl<'a> Specifics<'a> {
 }
 
 impl Resolved {
-    /// Returns the specific procedures that a generic name may mean in a scope. The name of an operator is its text,
-    /// such as `+` or `.dot.`; the name of defined assignment is `=`.
+    /// Returns the specific procedures that a generic name may refer to in a scope. The name of an operator is its
+    /// text, such as `+` or `.dot.`; the name of defined assignment is `=`.
     pub fn specifics<'a>(&'a self, tree: &'a Tree, scope: ScopeId, text: &str) -> Specifics<'a> {
         let name = tree.names.get(text);
         let mut found = Specifics { procedures: Vec::new(), is_complete: true };
@@ -108,8 +108,8 @@ impl Resolved {
         Some(SpecificProcedure { name: Specific::Symbol(symbol), interface: interface(&self.symbol(symbol).kind) })
     }
 
-    /// Adds the specific procedures of a generic name of a module and of the modules that it uses. `host_view` includes
-    /// private names.
+    /// Adds to `found` the specific procedures that a generic name has in a module and in the modules that it uses. If
+    /// `host_view` is set, private names are included.
     fn add_specifics<'a>(&'a self, module: u32, name: &str, host_view: bool, found: &mut Specifics<'a>) {
         let _: ControlFlow<()> = self.index.tables().visit_sources(module, name, host_view, |source| {
             match source {
@@ -142,7 +142,8 @@ impl Resolved {
     }
 }
 
-/// Returns the interface of a specific procedure, which may share its symbol with a generic name.
+/// Returns the interface of a specific procedure. For a generic name, returns the interface of the specific procedure
+/// with the same name, if any.
 fn interface(kind: &SymbolKind) -> Option<&ProcedureInterface> {
     if let SymbolKind::Generic { namesake, .. } = kind { namesake.as_deref() } else { kind.interface().map(|it| &**it) }
 }

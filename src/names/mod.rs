@@ -8,7 +8,7 @@
 //! - *scope*: a program unit, a construct with its own names, or a derived type;
 //! - *host association*: a contained scope sees the names of its host;
 //! - *use association*: a scope sees the names that it imports with USE;
-//! - *declared*: specified by a statement, and not implied by the first letter;
+//! - *declared*: specified by a statement, and not typed implicitly;
 //! - *doubtful*: possibly declared in a missing module, a missing include file or an unparsed statement. A doubtful
 //!   name with an argument list may be an array or a function.
 //!
@@ -72,7 +72,7 @@ pub fn summarise(tree: &Tree) -> Vec<ModuleSummary> {
     summary::summaries_of(tree, &declare::declare(tree))
 }
 
-/// Resolves the names of a file. Its own modules need not be in the index.
+/// Resolves the names of a file. The file's own modules need not be in the index.
 pub fn resolve(tree: &Tree, index: &ModuleIndex) -> Resolved {
     resolve::resolve_tree(tree, index)
 }

@@ -35,18 +35,18 @@ pub trait BuildTargets: Debug + Send + Sync {
 pub(super) struct ModuleNames {
     meanings: FxHashMap<String, ModuleMeaning>,
     targets: Option<Arc<dyn BuildTargets>>,
-    /// For each ambiguous module name and build directory, the module that is written there, or `None` if several
-    /// modules are.
+    /// For each module name with several definitions and each build directory, the module whose module file is written
+    /// to that directory, or `None` if there are several.
     in_build: FxHashMap<(String, PathBuf), Option<u32>>,
 }
 
 /// The module or modules that one name can refer to.
 #[derive(Debug)]
 enum ModuleMeaning {
-    /// No other module has the name.
+    /// The id of the only module with this name.
     Unique(u32),
-    /// For each file or directory that contains a candidate, the id of the nearest module, or of the tie if several are
-    /// equally near.
+    /// Several modules have the name. Maps each file or directory that contains one of them to the id of the nearest
+    /// module, or to a shared id if several are equally near.
     Nearest(FxHashMap<PathBuf, u32>),
 }
 
@@ -98,7 +98,8 @@ impl ModuleNames {
         (ModuleNames { meanings, targets, in_build }, ties)
     }
 
-    /// Returns the id of the module or tie that a lower-case name refers to in the file `user`.
+    /// Returns the id of the module that a lower-case name refers to in the file `user`. If several modules are equally
+    /// near, returns the id that stands for all of them.
     pub(super) fn find(&self, name: &str, user: &Path) -> Option<u32> {
         match self.meanings.get(name)? {
             ModuleMeaning::Unique(id) => Some(*id),
@@ -114,14 +115,15 @@ impl ModuleNames {
     }
 }
 
-/// Returns the indices of the files that are nearest to the file `user`in the directory tree, by the same rule as for
+/// Returns the indices of the files that are nearest to the file `user` in the directory tree, by the same rule as for
 /// modules.
 pub fn nearest_files(files: &[&Path], user: &Path) -> Vec<usize> {
     let mut nearest = nearest_candidates(files.iter().copied().enumerate().collect());
     enclosing_paths(user).iter().find_map(|path| nearest.remove(path)).unwrap_or_default()
 }
 
-/// Returns, for each file and directory that holds a candidate, the least deeply nested candidates in it.
+/// Maps each candidate file, and each directory that contains one, to the least deeply nested candidates at or below
+/// that path.
 fn nearest_candidates(candidates: Vec<(usize, &Path)>) -> BTreeMap<PathBuf, Vec<usize>> {
     let mut nearest: BTreeMap<PathBuf, (usize, Vec<usize>)> = BTreeMap::new();
     for (candidate, file) in candidates {

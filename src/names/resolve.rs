@@ -32,7 +32,8 @@ pub(super) struct Resolution<'t> {
     pub(super) evidence: IndexVec<SymbolId, NameEvidence>,
     /// The uses of the components of undeclared types.
     pub(super) of_components: FxHashMap<(TypeId, Name), NameEvidence>,
-    /// For each scope, the names that its USE statements do not import, and whether a missing module might.
+    /// For each scope, a cache of the names that its USE statements were found not to import. The value is true if a
+    /// missing module may declare the name.
     absent: IndexVec<ScopeId, FxHashMap<Name, bool>>,
     /// The scope that each construct header or guard (such as TYPE IS) opens.
     opened_by: FxHashMap<StatementId, ScopeId>,
@@ -99,8 +100,8 @@ impl Resolution<'_> {
         }
     }
 
-    /// Links the symbols of a module variable that is imported again while an earlier import is still visible (clause
-    /// 14.2.2).
+    /// Links the two symbols of a module variable that is imported again while an earlier import is still visible
+    /// (clause 14.2.2).
     fn join_imports(&mut self) {
         let (tree, resolved) = (self.tree, &self.resolved);
         let variables = resolved.symbols.iter_enumerated().filter(|(_, of)| matches!(of.kind, SymbolKind::Variable));
@@ -175,7 +176,7 @@ impl Resolution<'_> {
         self.resolved.notes.sort_by_key(|(span, _)| (span.start, span.end));
     }
 
-    /// Reports a submodule's missing ancestor, which may declare any name.
+    /// Reports that the parent of a submodule was not found. The missing parent may declare any name.
     fn report_missing_host(&mut self, scope: ScopeId, opening: Option<StatementId>, host: &str) {
         self.resolved.scopes.all[scope].note_unseen(super::scopes::Unseen::Anything);
         if let Some(StatementKind::Submodule { ancestor, .. }) =
@@ -300,8 +301,8 @@ impl Resolution<'_> {
         }
     }
 
-    /// Returns the symbol of a name in a scope, importing it if necessary. If the name is not found, the error is true
-    /// if a missing module, a missing include file or an unparsed statement may declare it.
+    /// Returns the symbol of a name in a scope, importing it if necessary. If the name is not found, returns
+    /// `Err(true)` when a missing module, a missing include file or an unparsed statement may declare it.
     pub(super) fn lookup(&mut self, scope: ScopeId, name: Name) -> Result<SymbolId, bool> {
         let mut doubtful = false;
         let mut at = Some(scope);
@@ -361,8 +362,8 @@ impl Resolution<'_> {
         Some(resolve_type(&declared, &self.view(scope)))
     }
 
-    /// Identifies statement functions (R1544). An assignment `f(x) = …` before the first executable statement defines
-    /// one, unless `f` is an array. The first assignment to an array is executable and ends the search.
+    /// Identifies statement functions (R1544). An assignment `f(x) = …` before the first executable statement defines a
+    /// statement function, unless `f` is an array. The first assignment to an array is executable and ends the search.
     fn decide_statement_functions(&mut self) {
         for scope in self.resolved.scopes.all.indices() {
             for statement in self.resolved.scopes.all[scope].statement_functions.clone() {

@@ -42,13 +42,13 @@ pub struct BoundProcedure<'a> {
 /// The names of one file, resolved.
 #[derive(Clone, Debug)]
 pub struct Resolved {
-    /// The notes to report, in source order.
+    /// The problems that name resolution found, in source order.
     pub notes: Vec<(Span, NameNote)>,
     pub(super) scopes: Scopes,
     pub(super) symbols: IndexVec<SymbolId, Symbol>,
     /// For each scope, the symbols that it owns, by name.
     pub(super) maps: IndexVec<ScopeId, FxHashMap<Name, SymbolId>>,
-    /// The nesting of the scopes.
+    /// The index that speeds up name lookup through nested scopes.
     pub(super) chains: Chains,
     /// For each scope, the modules that its USE statements refer to.
     pub(super) targets: IndexVec<ScopeId, Vec<UseTarget>>,
@@ -56,7 +56,7 @@ pub struct Resolved {
     pub(super) hosts: IndexVec<ScopeId, Option<u32>>,
     pub(super) index: ModuleIndex,
     pub(super) types: Vec<DerivedTypeTable>,
-    /// The types that are known only from the uses of their components.
+    /// The derived types whose definitions were not found, and which are known only from the uses of their components.
     pub(super) unseen: UnseenTypes,
 }
 
@@ -116,7 +116,8 @@ impl Resolved {
         self.chains.find(&self.scopes, scope, name, |scope| self.own_symbol(scope, name)).map_err(Some)
     }
 
-    /// Returns the next scope to search for a name that a scope does not own.
+    /// Returns the host scope in which to continue the search for a name, or `None` if the host's entity of that name
+    /// is not visible in `scope`.
     pub(super) fn scope_seen_from(&self, scope: ScopeId, name: Name) -> Option<ScopeId> {
         let scope: &Scope = self.scopes.all.get(scope)?;
         match &scope.association {
@@ -139,18 +140,20 @@ impl Resolved {
         }
     }
 
-    /// Returns a type's component of this name, which may be inherited.
+    /// Returns the component with this name in a derived type or its ancestors.
     pub fn component(&self, type_: TypeId, name: &str) -> Option<&TypeComponent> {
         if let Member::Component(component, _) = self.member(type_, name) { Some(component) } else { None }
     }
 
-    /// Returns a type's component of this name, together with the type that declares it, which may be an ancestor.
+    /// Returns the component with this name in a derived type or its ancestors, together with the type that declares
+    /// the component.
     pub fn component_with_owner(&self, type_: TypeId, name: &str) -> Option<(&TypeComponent, &DerivedTypeTable)> {
         let Member::Component(component, owner) = self.member(type_, name) else { return None };
         Some((component, self.derived_type(owner)?))
     }
 
-    /// Returns whether a component in a reference is a pointer or has an unknown type, so that it may have aliases.
+    /// Returns whether any component in a reference such as `a%b%c` is a pointer or has no known declaration, so that
+    /// the reference may have aliases.
     pub fn has_pointer_component(&self, tree: &Tree, statement: StatementId, reference: &Reference) -> bool {
         let may_be_pointer = |index: usize| {
             let object = Reference { parts: reference.parts[..index].into() };
@@ -247,7 +250,7 @@ impl Resolved {
         Some(ImportOrigin { module, file, name: &shared.name })
     }
 
-    /// Returns the file of the project with an external function of this name.
+    /// Returns the project file that defines the external function with this name.
     pub fn file_of_external_function(&self, name: &str) -> Option<&Path> {
         self.index.file_of_external_function(name)
     }
@@ -274,7 +277,7 @@ impl Resolved {
     }
 
     /// Returns whether IMPLICIT NONE applies at a statement and a name is certainly undeclared there. The name need not
-    /// occur in any statement. `names` must contain the tree's name table and may add to it.
+    /// occur in any statement. `names` must be the tree's name table or an extension of it.
     pub fn is_undeclared(&self, statement: StatementId, name: Name, names: &NameTable) -> bool {
         let scopes = || std::iter::successors(Some(self.scope_of(statement)), |&scope| self.parent_scope(scope));
         let mut rules = scopes().map(|scope| &self.scopes.get(scope).implicit);
@@ -329,13 +332,14 @@ pub(super) enum Member<'a> {
     Component(&'a TypeComponent, TypeId),
     /// A type-bound procedure, and the type that binds it.
     Binding(&'a DerivedTypeTable, &'a DeclaredBinding<String>),
-    /// Not found, but this type may have members whose declarations were not found.
+    /// The name was not found, but the type with this id may have members whose declarations are missing.
     Doubtful(TypeId),
-    /// Not found.
+    /// The type has no member with this name.
     Absent,
 }
 
-/// Returns whether a name after an object of intrinsic type is a complex part or type parameter (R915, R914).
+/// Returns whether the name after `%` is a complex part or a type parameter of an intrinsic type, as in `z%re` or
+/// `s%len` (R915, R914).
 pub(super) fn is_complex_part(base: BaseType, name: &str) -> bool {
     match name {
         "re" | "im" => matches!(base, BaseType::Complex | BaseType::DoubleComplex),
@@ -352,7 +356,7 @@ pub(super) struct ScopeView<'a> {
     pub(super) scope: ScopeId,
 }
 
-/// The meaning of a name, whether or not it has a symbol in the file yet.
+/// The entity that a name refers to, whether or not the file has a symbol for it yet.
 enum Seen<'a> {
     Own(&'a Symbol),
     Shared(&'a SharedSymbol),

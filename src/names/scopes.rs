@@ -13,7 +13,7 @@ use super::symbol::ScopeId;
 use crate::source::Span;
 use crate::syntax::{ConstructId, ConstructKind, Name, Prefix, StatementId, StatementKind, Tree, UnitId, UnitKind};
 
-/// The scope of the stray statements between units.
+/// The scope of any statements that lie outside all program units.
 pub const FILE_SCOPE: ScopeId = ScopeId::from_raw(0);
 
 /// A scope with the declarations of its specification part.
@@ -52,7 +52,7 @@ pub struct Scope {
 /// The construct that creates a scope.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ScopeKind {
-    /// The file, for stray statements.
+    /// The file itself, which holds any statements outside all program units.
     File,
     /// A program unit, subprogram or interface body.
     Unit(UnitId),
@@ -80,7 +80,7 @@ pub enum HostAssociation {
 /// Code that could not be read or parsed, and that may declare names.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Unseen {
-    /// A library's include file, whose names are recognised.
+    /// The include file of a known library such as MPI, whose names are recognised by their prefixes.
     Library(&'static External),
     /// A missing include file or an unparsed statement.
     Anything,
@@ -122,7 +122,8 @@ impl Scope {
         }
     }
 
-    /// Returns whether this is the scope of a unit or of the file, which receives the implicitly declared names.
+    /// Returns whether this is the scope of a program unit or of the file. Only those scopes own implicitly declared
+    /// names.
     pub fn is_unit(&self) -> bool {
         matches!(self.kind, ScopeKind::Unit(_) | ScopeKind::File)
     }
@@ -196,7 +197,8 @@ impl Scopes {
         scopes
     }
 
-    /// Returns the scope of a statement, and opens a new scope at a header.
+    /// Returns the scope of a statement. If the statement opens a construct or guard that has its own scope, also
+    /// creates that scope.
     fn place(
         &mut self,
         tree: &Tree,

@@ -11,7 +11,7 @@ use super::scopes::{Scopes, Unseen};
 use super::symbol::ScopeId;
 use crate::syntax::{Name, StatementId, StatementKind, Tree, Unit, UnitId, UnitKind, calls_or_transfers};
 
-/// Summarises the code outside modules, if it exports anything.
+/// Returns a summary of the file's external functions, or `None` if it has none.
 pub fn summary_outside_modules(tree: &Tree) -> Option<ModuleSummary> {
     let external_functions = external_functions(tree);
     let file = tree.source.texts.root().path.clone();
@@ -75,7 +75,8 @@ fn acts(tree: &Tree, unit: UnitId) -> bool {
     own.into_iter().any(|(&of, logical)| of == Some(unit) && calls_or_transfers(tree.source.text(logical)))
 }
 
-/// Returns the names under which the module or submodule that a statement opens, and its parent, are summarised.
+/// Returns the summary name of the module or submodule that a statement opens: `module` or `ancestor:submodule`. For a
+/// submodule, also returns the summary name of its parent.
 pub fn summary_name(tree: &Tree, opening: Option<StatementId>) -> Option<(String, Option<String>)> {
     let text = |name: Name| tree.names.text(name);
     let kind = &tree.statements.get(opening?)?.kind;
@@ -135,7 +136,7 @@ fn summarise_scope(
     }
 }
 
-/// Builds a derived type of a file from the scope of its components.
+/// Builds the declaration of the file's derived type at `index`, from the scope that holds its components.
 pub fn declared_type(declarations: &Declarations, index: u32) -> DeclaredDerivedType<Name> {
     let (scope, name, parent) = declarations.types[index as usize];
     let scope = declarations.scopes.get(scope);

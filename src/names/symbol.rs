@@ -41,7 +41,7 @@ pub struct Symbol {
     /// The symbol's declared or implicit type. For a function, this is the type of the result.
     pub type_: Option<SymbolType>,
     /// The symbol's shape, if it is an array. For an undeclared name (`declared` is `None` and `use_associated` is
-    /// false), the shape is inferred from its use on the left side of an assignment.
+    /// false), the shape is inferred from the name's use on the left side of an assignment.
     pub shape: Option<Shape>,
     /// The location of the symbol's first declaration in this file, or `None` for implicit and use-associated names.
     pub declared: Option<Span>,
@@ -123,9 +123,9 @@ pub enum SymbolKind {
         /// The interface of the specific procedure that has the same name as the generic, if there is one.
         namesake: Option<Arc<ProcedureInterface>>,
     },
-    /// The name of a module or submodule in its own scope.
+    /// The name of a module or submodule, as seen inside that unit.
     Module,
-    /// A derived type or DEC structure, identified by `type_`.
+    /// A derived type or DEC structure. The symbol's `type_` field identifies the type.
     DerivedType,
     /// A namelist group.
     Namelist,
@@ -133,9 +133,9 @@ pub enum SymbolKind {
     ConstructName,
     /// An associate name, introduced by ASSOCIATE, SELECT TYPE, SELECT RANK or CHANGE TEAM.
     AssociateName {
-        /// The header statement with the selector.
+        /// The statement that contains the selector, such as the ASSOCIATE statement.
         statement: StatementId,
-        /// The index of the association in the header.
+        /// The index of the `name => selector` pair that introduces this name, within its statement.
         index: u32,
         /// The selector's variable, if the selector is a plain name.
         whole: Option<SymbolId>,
@@ -155,7 +155,7 @@ impl SymbolKind {
     }
 }
 
-/// A type with its parameters.
+/// A resolved type with its kind and length.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct SymbolType {
     /// The base type, without its kind.
@@ -211,7 +211,7 @@ impl SymbolType {
     }
 }
 
-/// A type without its parameters.
+/// A resolved type without its kind and length.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[allow(missing_docs, reason = "the intrinsic ones are named after their types")]
 pub enum BaseType {
@@ -227,7 +227,7 @@ pub enum BaseType {
     Derived(TypeId),
     /// `class(t)`.
     Class(TypeId),
-    /// `class(*)`, `type(*)`.
+    /// An unlimited polymorphic or assumed type: `class(*)` or `type(*)`.
     Unlimited,
     /// A type that cannot be determined: a derived type that was not found, a macro, or `typeof(…)`.
     Unknown,
@@ -264,7 +264,7 @@ pub struct Shape {
     /// Whether the declaration specifies the extent of a dimension other than the last, as an explicit shape does. The
     /// extent need not be constant.
     pub is_explicit: bool,
-    /// Whether an upper bound is a constant other than a literal, such as a size that the build configures.
+    /// Whether some upper bound is a constant but not a literal, as in `a(nmax)`. Such a size may depend on the build.
     pub has_named_bounds: bool,
     /// Whether an upper bound involves a named constant whose value is 0, as in `a(nmax)` with `nmax = 0`.
     pub has_zero_capacity: bool,
@@ -310,7 +310,7 @@ pub struct ProcedureInterface {
 }
 
 impl ProcedureInterface {
-    /// Returns whether a C function with this interface can change only its arguments. Such a function can reach module
+    /// Returns whether a C function with this interface can change only its arguments. A C function can reach module
     /// variables only through BIND or a pointer (Fortran 2023, 18.9), unless it receives a procedure to call.
     pub fn changes_arguments_only(&self) -> bool {
         let is_intrinsic = |type_: SymbolType| type_.derived().is_none() && type_.base != BaseType::Unknown;
@@ -331,7 +331,7 @@ pub struct InterfaceDummy {
     pub name: String,
     /// The type of the dummy argument or result, if it has one.
     pub type_: Option<SymbolType>,
-    /// The shape, if this is an array. Bounds that depend on other dummy arguments are unknown.
+    /// The shape, if the dummy argument or result is an array. Bounds that depend on other dummy arguments are unknown.
     pub shape: Option<Shape>,
     /// The attributes of the dummy argument or result, including INTENT.
     pub properties: Properties,

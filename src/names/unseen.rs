@@ -18,14 +18,14 @@ pub enum TypeOwner {
     Variable(Name),
     /// A type that is identified by the component that has it: the containing type and the component's name.
     Component(TypeId, Name),
-    /// The unknown remainder of a type whose definition was only partly found.
+    /// The missing components of a type whose definition was only partly found.
     Extension(TypeId),
 }
 
 /// The derived types of a file whose declarations were not found.
 #[derive(Clone, Debug, Default)]
 pub struct UnseenTypes {
-    /// The id of the first type.
+    /// The id of the first type in this table.
     first: u32,
     tables: Vec<DerivedTypeTable>,
     by_owner: FxHashMap<TypeOwner, TypeId>,
@@ -37,7 +37,7 @@ impl UnseenTypes {
         UnseenTypes { first, ..UnseenTypes::default() }
     }
 
-    /// Returns the type with this identity, if it exists.
+    /// Returns the id of the placeholder type that `owner` identifies, if it has been created.
     pub fn find(&self, owner: TypeOwner) -> Option<TypeId> {
         self.by_owner.get(&owner).copied()
     }
@@ -47,7 +47,8 @@ impl UnseenTypes {
         self.tables.get(id.raw().checked_sub(self.first)? as usize)
     }
 
-    /// Returns the type with this identity, creating it with the name from `title` if necessary.
+    /// Returns the id of the placeholder type that `owner` identifies. If necessary, creates the type and calls `title`
+    /// for its name.
     pub fn enter(&mut self, owner: TypeOwner, title: impl FnOnce() -> String) -> TypeId {
         let next = TypeId::from_raw(self.first + self.tables.len() as u32);
         let id = *self.by_owner.entry(owner).or_insert(next);

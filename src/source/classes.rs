@@ -3,9 +3,9 @@
 /// The lexical class of a byte outside character and Hollerith constants.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum ByteClass {
-    /// An ordinary byte.
+    /// A byte with no special meaning to the prescanner.
     Plain,
-    /// An ordinary byte, or the start of a Hollerith constant.
+    /// The letter `h`, which may start a Hollerith constant if it follows digits.
     LetterH,
     Blank,
     Quote,
@@ -32,7 +32,8 @@ const CLASSES: [ByteClass; 256] = {
     classes
 };
 
-/// Maps each byte that is ordinary in every context to its lower case, and all other bytes to 0.
+/// A lookup table that maps each byte without a special meaning in any context to its lower case, and all other bytes
+/// to 0.
 pub(super) const PLAIN: [u8; 256] = {
     let mut plain = [0; 256];
     let mut at = 0;

@@ -5,15 +5,15 @@
 
 use std::path::PathBuf;
 
-/// The state that a further configuration gives to a macro.
+/// The state to which a preprocessor configuration sets a macro that it overrides.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum MacroSetting {
     /// The macro is not defined.
     Undefined,
     /// The macro is defined as a number that a conditional compares it with, like the 4 in `#if ORDER == 4`.
     Exact(i64),
-    /// The macro is defined, and conditionals see this number. It is not expanded in Fortran text, because the number
-    /// is only an example: `#ifdef NX` does not say that `real a(NX)` has one element.
+    /// The macro is defined, and has this value in `#if` conditions. It is not expanded in Fortran text, because the
+    /// value is arbitrary: choosing 1 to satisfy `#ifdef NX` must not imply that `real a(NX)` has one element.
     Example(i64),
 }
 
@@ -24,8 +24,8 @@ pub struct MacroOverride {
     pub name: String,
     /// The macro's state at the start of the file.
     pub setting: MacroSetting,
-    /// The `#define` and `#undef` lines of this macro in option headers, which the override disables. Each is a file
-    /// and the byte offset of the line.
+    /// The `#define` and `#undef` lines that the override disables, because they set this macro as a build option in a
+    /// header. Each entry is a file and the byte offset of the line.
     pub skipped_options: Vec<(PathBuf, u32)>,
 }
 

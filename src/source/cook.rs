@@ -13,19 +13,19 @@ use super::lookback::{hollerith_length, include_name, is_record_sign, label_valu
 use super::prescanned::{Comment, Directive, LogicalStatement, SourceForm, is_name_byte};
 use super::span::Span;
 
-/// The source offsets of the bytes of a text.
+/// A mapping from each byte of a piece of text to its offset in the source.
 #[derive(Clone, Copy)]
 pub(super) enum TextOrigin<'a> {
     /// Byte `i` is the source byte at this offset plus `i`.
     Sequential(u32),
     /// All bytes come from the macro use at this offset.
     Macro(u32),
-    /// Byte `i` has the `i`-th origin.
+    /// Byte `i` has the source offset at index `i` of this slice.
     Mapped(&'a [u32]),
 }
 
 impl<'a> TextOrigin<'a> {
-    /// Returns the source offsets of the text from byte `at` on.
+    /// Returns the mapping for the rest of the text, starting at byte `at`.
     pub fn from(self, at: usize) -> TextOrigin<'a> {
         match self {
             TextOrigin::Sequential(base) => TextOrigin::Sequential(base + at as u32),
@@ -95,8 +95,8 @@ pub(super) struct Cooker {
     keep_blanks: bool,
     start: usize,
     label: Option<(u32, Span)>,
-    /// The length of `cooked` after the last closing quote. It distinguishes a doubled quote from the start of a new
-    /// character constant.
+    /// The length that `cooked` had just after the most recent closing quote. This distinguishes a doubled quote from
+    /// the start of a new character constant.
     closed_at: usize,
     /// The index in `cooked` of the current constant's opening quote.
     opened_at: usize,
@@ -153,7 +153,7 @@ impl Cooker {
         self.closed_at == self.cooked.len() && !self.pending_blank && self.cooked.last() == Some(&quote)
     }
 
-    /// Returns the number of statements that have begun.
+    /// Returns the number of statements that have been started so far.
     pub fn started(&self) -> u32 {
         self.statements.len() as u32 + u32::from(self.is_open())
     }
@@ -222,8 +222,8 @@ impl Cooker {
         stop
     }
 
-    /// Pads with blanks a character or Hollerith constant that continues after the end of a short fixed-form line.
-    /// Pending text is cooked first.
+    /// Appends blanks for the `columns` that a short fixed-form line lacks, if the line ends inside a character or
+    /// Hollerith constant.
     pub fn pad(&mut self, columns: u32, origin: u32) {
         let count = match self.context {
             _ if self.awaiting => 0,
@@ -353,8 +353,8 @@ impl Cooker {
         }
     }
 
-    /// Like `words`, for at most one chunk. Space is reserved for the whole chunk, although the statement may end
-    /// sooner.
+    /// Like `words`, but copies at most `CHUNK` bytes. Space is reserved for all of those bytes, although the statement
+    /// may end sooner.
     fn words_of_chunk(&mut self, text: &[u8], from: usize, origin: &impl Fn(usize) -> u32) -> usize {
         let begin = self.cooked.len();
         let (mut last, mut last_origin) = match begin > self.start {
@@ -404,8 +404,8 @@ impl Cooker {
         at
     }
 
-    /// Preserves, in fixed form, the blank that marks the start of a Hollerith count: `F8.3 4HABCD`, `STOP 3HEND`.
-    /// `text` is the already cooked text before the `h`.
+    /// Restores the blank before the count of a Hollerith constant in fixed form, as in `F8.3 4HABCD` or `STOP 3HEND`.
+    /// `text` is the source text before the `h`, which has already been cooked.
     fn keep_blank_before_count(&mut self, text: &[u8], origin: TextOrigin) {
         let text = trim_end(text);
         let digits = text.iter().rev().take_while(|byte| byte.is_ascii_digit()).count();

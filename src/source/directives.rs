@@ -1,7 +1,7 @@
 //! Joins the lines of OpenMP and OpenACC directives into cooked text.
 //!
-//! The prescanner only records where directive lines are. They are joined on request, so a command that does not
-//! interpret directives does not pay for them.
+//! The prescanner only records where directive lines are. The lines are joined on request, which saves time in commands
+//! that do not interpret directives.
 
 use super::classes::{first_nonblank, is_blank, trim_end};
 use super::cook::{Cooker, TextOrigin};
@@ -88,7 +88,7 @@ struct DirectiveLine<'s> {
     api: DirectiveApi,
     /// The text without the sentinel, the continuation marks and a trailing comment.
     text: &'s [u8],
-    /// The position of `text` after the sentinel.
+    /// The offset at which `text` starts, counted from the end of the sentinel.
     column: usize,
     /// Whether the line starts with a continuation mark.
     has_leading_mark: bool,
@@ -120,8 +120,8 @@ fn read_line<'s>(source: &'s Prescanned, directive: &'s Directive) -> Option<Dir
     Some(DirectiveLine { directive, api, text, column, has_leading_mark: mark.is_some(), has_trailing_mark })
 }
 
-/// Cuts a fixed-form line after its last column if the rest is a sequence number. Any other text there shows that the
-/// file is compiled with long lines, even if all its statements are short.
+/// Removes a sequence number that follows the last significant column of a fixed-form line. Any other text there is
+/// retained, because it shows that the file is compiled with long lines, even if all its statements are short.
 fn without_sequence_number(text: &[u8], columns: Option<u32>) -> &[u8] {
     let cut = columns.and_then(|columns| text.split_at_checked((columns as usize).saturating_sub(SENTINEL_LENGTH)));
     let is_number = |rest: &[u8]| {

@@ -8,12 +8,12 @@ use super::lookback::label_value;
 use super::prescan::Prescanner;
 use super::span::Span;
 
-/// The classification of a fixed-form line by its columns. Indices are into the line.
+/// The classification of a fixed-form line by its columns. All indices are byte offsets within the line.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Card {
     /// Nothing but blanks.
     Blank,
-    /// A comment from this index on.
+    /// A comment that starts at this index.
     Comment(usize),
     /// The first line of a statement, with the indices at which the label field ends and the statement text starts and
     /// ends.
@@ -70,7 +70,7 @@ pub(super) fn read_card(line: &[u8], line_length: Option<u32>) -> Card {
     }
 }
 
-/// Returns whether a text begins with INCLUDE and a quote.
+/// Returns whether a piece of text begins with INCLUDE and a quote.
 fn is_include_line(text: &[u8]) -> bool {
     let (word, rest) = text.split_at(text.len().min(b"include".len()));
     let name = first_nonblank(rest).map(|at| rest[at]);
@@ -149,7 +149,8 @@ impl Prescanner<'_> {
         self.comments_seen = self.cooker.comments.len();
     }
 
-    /// Ends the current statement, restoring trailing blanks of a Hollerith constant that an editor has removed.
+    /// Ends the current statement. If it ends in a Hollerith constant whose trailing blanks an editor has removed,
+    /// restores those blanks.
     pub(super) fn finish_fixed_statement(&mut self) {
         if let LexicalContext::Hollerith(_) = self.cooker.context {
             let (columns, origin) = self.short_line;

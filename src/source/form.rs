@@ -1,8 +1,8 @@
 //! Detects the source form of a file from its contents and its extension.
 //!
 //! A build system can compile any file in either form, so free form occurs in `.f` and fixed form in `.f90`. The
-//! contents are therefore searched first for lines that are impossible in one form. The extension decides if there are
-//! none.
+//! contents are therefore searched first for lines that are impossible in one form. If there are no such lines, the
+//! extension decides.
 //!
 //! - Impossible in fixed form: a statement that begins in columns 1 to 5, or an `&` at the end of the text.
 //! - Impossible in free form: `*` or a lone `C` in column 1, or a continuation mark in column 6 after a line without
@@ -48,9 +48,9 @@ pub fn has_statement_in_column_six(bytes: &[u8]) -> bool {
     texts.any(|text| text.first().is_some_and(u8::is_ascii_alphabetic) && begins_like_statement(text))
 }
 
-/// Returns whether a line ends in `&` after column 72, and the next line of code is not a continuation line of fixed
-/// form. Code that is written for both forms has a mark on both lines, so a file with only the first mark needs free
-/// form.
+/// Returns whether some line ends in `&` after column 72 although the next line of code is not a fixed-form
+/// continuation line. Such a file must be read in free form, because code that is written for both forms marks both
+/// lines.
 pub fn needs_free_continuation(bytes: &[u8]) -> bool {
     let line_end = line_end(bytes);
     let is_code = |line: &&[u8]| {
@@ -64,8 +64,8 @@ pub fn needs_free_continuation(bytes: &[u8]) -> bool {
     })
 }
 
-/// Returns whether a text is written for both forms: a continued line has `&` in column 73, which fixed form ignores,
-/// and the next line has `&` in column 6.
+/// Returns whether a file is written to be valid in both source forms: a continued line has `&` in column 73, which
+/// fixed form ignores, and the next line has `&` in column 6.
 pub fn is_written_for_both_forms(bytes: &[u8]) -> bool {
     memmem::find_iter(bytes, b"\n     &").any(|end| {
         let start = memchr::memrchr(b'\n', &bytes[..end]).map_or(0, |before| before + 1);
@@ -73,7 +73,7 @@ pub fn is_written_for_both_forms(bytes: &[u8]) -> bool {
     })
 }
 
-/// Returns the form in which a file should be read first.
+/// Returns the source form to try first for a file.
 pub fn guess_form(path: &Path, bytes: &[u8]) -> SourceForm {
     let suggested = form_of_extension(path);
     if let Some(form) = suggested
@@ -90,8 +90,8 @@ pub fn guess_form(path: &Path, bytes: &[u8]) -> SourceForm {
     FormEvidence::gather(bytes, SAMPLE_BYTES, is_decided).verdict(suggested)
 }
 
-/// Returns whether any sampled line, taken alone, may contradict a form. In most files none does, and this test is much
-/// faster than weighing the lines.
+/// Returns whether any sampled line, taken alone, may be invalid in the source form `form`. Most files have no such
+/// line, and this test is much faster than counting the evidence for each form.
 fn may_contradict(form: SourceForm, bytes: &[u8]) -> bool {
     let sample = &bytes[..bytes.len().min(SAMPLE_BYTES)];
     let (mut start, mut code_lines) = (0, 0);
@@ -135,8 +135,8 @@ impl FormEvidence {
         }
     }
 
-    /// Gathers evidence from at most `size` bytes. Stops when `is_enough` accepts the evidence and the number of code
-    /// lines.
+    /// Counts the lines that are valid in only one source form, in at most `size` bytes. Stops early when `is_enough`
+    /// returns true for the counts and the number of code lines read so far.
     fn gather(bytes: &[u8], size: usize, is_enough: impl Fn(FormEvidence, u32) -> bool) -> FormEvidence {
         let line_end = line_end(bytes);
         let bytes = &bytes[..bytes.len().min(size)];
@@ -182,7 +182,8 @@ impl FormEvidence {
         evidence
     }
 
-    /// Adds the evidence of a line that is not a free-form continuation line.
+    /// Counts a line as evidence for fixed or free form if it is valid in only one of them. The line must not be a
+    /// free-form continuation line.
     fn weigh(&mut self, line: &[u8], first: usize, unfinished: bool) {
         if first == 0 && is_comment_in_fixed_form(line) {
             self.fixed += u32::from(is_no_statement(line));
@@ -202,7 +203,8 @@ fn is_comment_in_fixed_form(line: &[u8]) -> bool {
     matches!(line.first(), Some(b'c' | b'C' | b'*' | b'd' | b'D' | b'!'))
 }
 
-/// Returns whether a line with a comment character in column 1 cannot be a free-form statement.
+/// Returns whether a line that starts with `*`, `c` or `C` can only be a fixed-form comment. For example, `c = 1` may
+/// also be a free-form statement.
 fn is_no_statement(line: &[u8]) -> bool {
     match line {
         [b'*', ..] | [b'c' | b'C'] => true,

@@ -51,7 +51,7 @@ impl Prescanner<'_> {
         self.free_text(whole, start, offset);
     }
 
-    /// Processes the statement text of a line from a column on.
+    /// Processes the statement text of a free-form line, starting at index `start`.
     pub(super) fn free_text(&mut self, whole: &[u8], start: usize, offset: u32) {
         let line = trim_end(whole);
         let text = line.get(start..).unwrap_or_default();

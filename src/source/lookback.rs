@@ -5,7 +5,7 @@
 
 use super::prescanned::is_name_byte;
 
-/// Returns the value of a statement label. More than five digits saturate.
+/// Returns the value of a statement label. The value saturates if the label has more than five digits.
 pub(super) fn label_value(digits: &[u8]) -> u32 {
     digits.iter().fold(0, |value: u32, digit| (value * 10 + u32::from(digit - b'0')).min(99_999))
 }
@@ -48,8 +48,8 @@ pub fn hollerith_length(text: &[u8]) -> Option<u32> {
     (possible && length > 0).then_some(length)
 }
 
-/// Returns whether the statement text before a `*` ends with a type, so that a length follows. Any words at the start
-/// of a statement count as a type, because a macro may name it.
+/// Returns whether the statement text before a `*` ends with a type, so that a length follows. Text that consists only
+/// of words also counts, because it may be a macro for a type, as in `MYREAL*8`.
 fn ends_with_type(text: &[u8]) -> bool {
     const KEYWORDS: [&[u8]; 6] = [b"integer", b"real", b"complex", b"logical", b"character", b"byte"];
     KEYWORDS.iter().any(|keyword| text.ends_with(keyword))

@@ -3,15 +3,16 @@
 use super::prescanned::{IncludeObstacle, SourceNote};
 use super::span::Span;
 
-/// The maximum number of notes of one kind. Further notes are only counted.
+/// The maximum number of notes (problems found by the prescanner) that are stored for each kind. Further notes are only
+/// counted.
 const LIMIT: u32 = 20;
 
-/// The notes that the prescanner has collected so far.
+/// The problems that the prescanner has collected so far.
 #[derive(Default)]
 pub(super) struct Notes {
     kept: Vec<(Span, SourceNote)>,
     counts: [u32; 5],
-    /// The span of the first dropped note of each kind.
+    /// For each kind of note, the span of the first note that was dropped because of the limit.
     first_dropped: [Span; 5],
 }
 
@@ -40,8 +41,8 @@ impl Notes {
     }
 }
 
-/// Returns the index of the counter for this kind of note. Returns `None` for kinds that need no limit, because the
-/// number of files in the project bounds them.
+/// Returns the index of the counter for this kind of note. Returns `None` for kinds that need no limit, because their
+/// number is bounded by the number of files in the project.
 fn kind(note: &SourceNote) -> Option<usize> {
     Some(match note {
         SourceNote::AmbiguousInclude { .. } => return None,

@@ -49,7 +49,7 @@ pub type MayInclude = Arc<dyn Fn(&Path) -> bool + Send + Sync>;
 pub struct HeaderChoice {
     /// The file that is used.
     pub path: PathBuf,
-    /// The other files of that name whose contents differ, nearest first.
+    /// The other files with the same name but different contents, nearest first.
     pub rivals: Vec<PathBuf>,
 }
 
@@ -75,7 +75,7 @@ pub struct PrescanOptions {
     pub may_include: MayInclude,
     /// The search for included files that are in none of the include directories.
     pub find_header: FindHeader,
-    /// The macros that are overridden.
+    /// The preprocessor configuration, which lists the macros to override.
     pub configuration: Configuration,
 }
 
@@ -147,7 +147,7 @@ pub(super) struct ScanFrame {
     is_left: bool,
     /// The number of conditionals that were open when the file was entered.
     pub conditionals_before: usize,
-    /// Whether a C comment that began in a directive or header is still open.
+    /// Whether a C comment that began in a preprocessor directive or a header file is still open.
     pub in_c_comment: bool,
     /// Whether a backslash has joined the next line to a comment.
     comment_goes_on: bool,
@@ -212,8 +212,8 @@ pub(super) struct Prescanner<'o> {
     pub included_bytes: usize,
     /// In free form, whether the next line continues the current statement.
     pub continuation: Continuation,
-    /// The number of comments up to the last line of code. Later comments lie inside that line's statement if a
-    /// continuation line follows.
+    /// The number of comments recorded up to and including the last line of code. If a continuation line follows, all
+    /// later comments lie inside a statement.
     pub comments_seen: usize,
     /// The number of significant columns of the next line, if a backslash has joined it to the previous line.
     pub spliced: Option<usize>,
@@ -396,7 +396,7 @@ impl<'o> Prescanner<'o> {
         self.cooker.comments.push(Comment { span, statements_before, own_line: false });
     }
 
-    /// Records that the comments between a continuation line and the line that it continues lie inside a statement.
+    /// Marks the comments between a continuation line and the previous line of code as lying inside a statement.
     pub(super) fn comments_lie_inside(&mut self) {
         for comment in self.cooker.comments.iter_mut().skip(self.comments_seen) {
             comment.own_line = false;
@@ -404,8 +404,8 @@ impl<'o> Prescanner<'o> {
         self.comments_seen = self.cooker.comments.len();
     }
 
-    /// Returns whether a comment is OpenMP conditional code and such code is enabled. `comment` starts with the comment
-    /// character.
+    /// Returns whether a comment is an OpenMP conditional compilation line (`!$ …`) and OpenMP is enabled. `comment`
+    /// starts with the comment character.
     pub(super) fn is_conditional_code(&self, comment: &[u8]) -> bool {
         self.options.configuration.has_openmp && is_conditional_line(comment)
     }

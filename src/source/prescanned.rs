@@ -25,7 +25,7 @@ pub enum SourceForm {
     /// Fixed form: the label is in columns 1 to 5, the continuation mark in column 6, and the statement starts in
     /// column 7.
     Fixed,
-    /// Free form: columns are not significant, and a trailing `&` continues a line.
+    /// Free form: columns are not significant, and a trailing `&` continues the statement on the next line.
     Free,
 }
 
@@ -56,7 +56,7 @@ pub struct LogicalStatement {
     /// The source form of the file that contains the statement. An included file may have a different form from the
     /// main file.
     pub form: SourceForm,
-    /// Statement label, 0 to 99999 (more digits saturate); `None` when there is none.
+    /// The statement label, if there is one. Its value is at most 99999, and longer labels saturate.
     pub label: Option<u32>,
     /// The statement's source span, from its label or first character to its last character.
     pub span: Span,
@@ -67,7 +67,7 @@ pub struct LogicalStatement {
     pub shares_line: bool,
     /// Whether part of the statement comes from a macro expansion.
     pub from_macro: bool,
-    /// Whether fypp generates part of the statement, so that its effect is unknown.
+    /// Whether the fypp preprocessor generates part of the statement, so that the statement's effect is unknown.
     pub hides: bool,
 }
 
@@ -135,8 +135,8 @@ pub enum SourceNote {
         /// The reason why the file cannot be included.
         obstacle: IncludeObstacle,
     },
-    /// F008: an include file name matches several different files in the project. The note is at the start of the file
-    /// that is used.
+    /// F008: an include file name matches several different files in the project. The note is reported at the start of
+    /// the file that is used.
     AmbiguousInclude {
         /// The file name as written in the source.
         file: String,
@@ -201,7 +201,7 @@ pub struct Prescanned {
     /// Every include line whose file could not be read, with the name of the file. In contrast, `notes` reports each
     /// file only once.
     pub missing_includes: Vec<(Span, String)>,
-    /// The problems, each with its span.
+    /// The problems that the prescanner and the preprocessor found, each with its span.
     pub notes: Vec<(Span, SourceNote)>,
 }
 

@@ -42,13 +42,13 @@ pub struct LineColumn {
 /// The source text of one file in a translation unit: the main file or an included file.
 #[derive(Clone, Debug)]
 pub struct SourceText {
-    /// Path as given or as found on the search path.
+    /// The file's path, as the caller supplied it or as it was found on the include path.
     pub path: PathBuf,
     /// The bytes as they are on disk.
     pub bytes: Vec<u8>,
     /// Offset of the first byte in the unit's offset space.
     pub base: u32,
-    /// The offset of the first byte of each line within this text, computed on first use.
+    /// The offset of the first byte of each line within this file, computed on first use.
     line_starts: OnceLock<Vec<u32>>,
     /// Whether the text is ASCII, computed on first use. Columns then need no counting, however long a line is.
     is_ascii: OnceLock<bool>,
@@ -56,8 +56,8 @@ pub struct SourceText {
     line_end: u8,
 }
 
-/// Returns the byte that ends the lines of a text. This is LF (optionally after CR), or CR if the text has no LF, as on
-/// the classic Macintosh. In a text with LF, a lone CR is a blank.
+/// Returns the byte that ends the lines of a file. This is LF (optionally after CR), or CR if the file has no LF, as on
+/// the classic Macintosh. In a file with LF, a lone CR counts as a blank.
 pub fn line_end(text: &[u8]) -> u8 {
     let has_line_feed = memchr::memchr(b'\n', text).is_some();
     if !has_line_feed && memchr::memchr(b'\r', text).is_some() { b'\r' } else { b'\n' }
@@ -93,17 +93,18 @@ impl SourceText {
         text.strip_suffix(b"\r").unwrap_or(text)
     }
 
-    /// Returns the offset within this text of a line (counted from 1), or the end of the text after the last line.
+    /// Returns the offset within this file at which a line (counted from 1) starts. Returns the file's length if the
+    /// line is past the end.
     pub fn line_start(&self, line: u32) -> u32 {
         self.line_starts().get(line.saturating_sub(1) as usize).copied().unwrap_or(self.bytes.len() as u32)
     }
 
-    /// Returns the line, counted from 1, of a byte of this text.
+    /// Returns the number, counted from 1, of the line that contains the byte at offset `local` of this file.
     pub fn line_at(&self, local: u32) -> u32 {
         self.line_starts().partition_point(|&start| start <= local).max(1) as u32
     }
 
-    /// Returns the line and column of a byte of this text.
+    /// Returns the line and column of the byte at offset `local` of this file.
     pub fn line_column(&self, local: u32) -> LineColumn {
         let line = self.line_at(local);
         let start = self.line_start(line) as usize;
@@ -139,7 +140,7 @@ impl SourceTexts {
         SourceTexts { texts: vec![SourceText::new(path.into(), bytes, 0)] }
     }
 
-    /// Adds an included text and returns its index; `None` when the offset space (4 GiB) is full.
+    /// Adds an included file and returns its index, or `None` if the offset space (4 GiB) is full.
     pub fn add(&mut self, path: impl Into<PathBuf>, bytes: Vec<u8>) -> Option<usize> {
         let base = self.texts.last().map_or(0, |last| u64::from(last.base) + last.bytes.len() as u64 + 1);
         if base + bytes.len() as u64 >= u64::from(u32::MAX) {
@@ -149,7 +150,7 @@ impl SourceTexts {
         Some(self.texts.len() - 1)
     }
 
-    /// Adds the files of another translation unit that this one does not have yet.
+    /// Adds each file of `other` that `self` does not contain yet.
     pub fn add_missing(&mut self, other: &SourceTexts) {
         for text in &other.texts {
             if self.of_path(&text.path).is_none() {
@@ -174,7 +175,7 @@ impl SourceTexts {
         &self.texts[0]
     }
 
-    /// Returns all texts, the main file first.
+    /// Returns the source texts of all files, starting with the main file.
     pub fn all(&self) -> &[SourceText] {
         &self.texts
     }
@@ -184,12 +185,12 @@ impl SourceTexts {
         self.texts.iter().find(|text| text.path == path)
     }
 
-    /// Returns the text that contains an offset.
+    /// Returns the source text of the file that contains an offset.
     pub fn text_at(&self, offset: u32) -> &SourceText {
         &self.texts[self.index_at(offset)]
     }
 
-    /// Returns the index of the text that contains an offset.
+    /// Returns the index of the file that contains an offset.
     pub fn index_at(&self, offset: u32) -> usize {
         self.texts.partition_point(|text| text.base <= offset).max(1) - 1
     }

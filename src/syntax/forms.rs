@@ -75,17 +75,19 @@ pub fn unparenthesised(mut expression: &Expression) -> &Expression {
     expression
 }
 
-/// Returns the designator or function reference, if the expression consists of nothing else apart from parentheses.
+/// Returns the designator or function reference that an expression consists of, ignoring enclosing parentheses. Returns
+/// `None` for any other expression.
 pub fn as_reference(expression: &Expression) -> Option<&Reference> {
     if let ExpressionKind::Reference(reference) = &unparenthesised(expression).kind { Some(reference) } else { None }
 }
 
-/// Returns the name, if the expression consists of nothing else apart from parentheses.
+/// Returns the name if an expression is a plain name, such as `n` or `(n)`.
 pub fn as_name(expression: &Expression) -> Option<Name> {
     Some(as_reference(expression)?.as_name()?.name)
 }
 
-/// Returns the last subscript list in a designator, with the index of its part: `(j)` and 1 for `a(i)%b(j)%c`.
+/// Returns the last subscript list in a designator, with the index of the name that has it. For `a(i)%b(j)%c`, these
+/// are `(j)` and 1.
 pub fn last_subscripts(reference: &Reference) -> Option<(usize, &[Argument])> {
     reference.parts.iter().enumerate().rev().find_map(|(index, part)| Some((index, &part.lists.first()?.items[..])))
 }
@@ -117,9 +119,9 @@ pub fn terms(expression: &Expression) -> SmallVec<[(bool, &Expression); 4]> {
 pub struct Shifted {
     /// A hash of the terms that are not literals; `None` if all terms are literals.
     pub base: Option<ExpressionForm>,
-    /// The base, if it is a plain name.
+    /// The name of the base, if the base is a plain name: `nz` in `nz - 1`.
     pub name: Option<Name>,
-    /// The sum of the literals.
+    /// The sum of the integer literals: -1 in `nz - 1`.
     pub offset: i64,
 }
 
@@ -129,7 +131,7 @@ impl Shifted {
         Shifted { base: None, name: None, offset }
     }
 
-    /// Splits an expression into its base and its offset.
+    /// Splits an expression into its base and its constant offset: `nz` and -1 for `nz - 1`.
     pub fn new(expression: &Expression) -> Self {
         let mut offset = 0_i64;
         let mut others = terms(expression);
@@ -151,7 +153,7 @@ impl Shifted {
         }
     }
 
-    /// Returns how much greater this value is than another, if both have the same base.
+    /// Returns `self` minus `other`, if they differ only in their constant offsets: 2 for `n + 1` and `n - 1`.
     pub fn distance_from(self, other: Shifted) -> Option<i64> {
         (self.base == other.base).then(|| self.offset.saturating_sub(other.offset))
     }

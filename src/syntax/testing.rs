@@ -38,7 +38,7 @@ pub fn cooked(form: SourceForm, text: &str) -> Prescanned {
     }
 }
 
-/// Runs `parse` on a text as a statement, and returns its result.
+/// Runs `parse` on a string that is treated as one cooked statement, and returns the result.
 pub fn with_cooked<T>(form: SourceForm, text: &str, parse: impl FnOnce(&ParseContext<'_>, &[u8]) -> T) -> T {
     let source = cooked(form, text);
     let cx = ParseContext::new(&source, ParsedStatements::All);
@@ -46,7 +46,7 @@ pub fn with_cooked<T>(form: SourceForm, text: &str, parse: impl FnOnce(&ParseCon
     parse(&cx, text.as_bytes())
 }
 
-/// Returns every name in a statement, except components, with its access mode, in source order.
+/// Returns the names in a statement in source order, each with its access mode. Component names are omitted.
 pub fn accesses(names: &NameTable, kind: &StatementKind) -> Vec<(Name, Access)> {
     let mut list = Accesses { names, found: Vec::new() };
     walk_statement(&mut list, kind);

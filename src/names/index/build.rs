@@ -109,17 +109,17 @@ fn link(base: Option<&Layer>, layer: &mut Layer, at: usize, summary: &ModuleSumm
     entry.is_open |= host == Some(None);
 }
 
-/// The groups of identical modules. Two modules are copies if they have the same statements and the modules that they
-/// use are copies too.
+/// The modules of a project, grouped into sets of identical copies. Two modules are copies if they have the same
+/// statements and the modules that they use are copies too.
 #[derive(Default)]
 struct ModuleCopies {
     by_content: FxHashMap<(u64, Vec<u32>), u32>,
-    /// For each recorded module, the representative of all its copies.
+    /// For each recorded module, the id of the one module that represents all its identical copies.
     representatives: FxHashMap<u32, u32>,
 }
 
 impl ModuleCopies {
-    /// Records a module. The modules that it uses must have been recorded before.
+    /// Assigns a module to its set of identical copies. The modules that it uses must already have been recorded.
     fn record(&mut self, id: u32, entry: &ModuleEntry, fingerprint: u64) {
         let used = entry.uses.iter().filter_map(|(_, target)| target.module()).chain(entry.host);
         let content = (fingerprint, used.map(|used| self.representative(used)).collect());
@@ -133,7 +133,7 @@ impl ModuleCopies {
 }
 
 /// Computes the exports of a tie: a stand-in for several equally near modules with the same name. These modules must be
-/// resolved already. If they are all copies, the tie exports everything in one copy. Otherwise it exports only the
+/// resolved already. If they are all copies, the tie has all the exports of one copy. Otherwise it exports only the
 /// variables and constants on which they agree.
 fn resolve_tie(layer: &mut Layer, at: usize, copies: &mut ModuleCopies) {
     let tied = layer.modules[at].tied.clone();
@@ -225,7 +225,7 @@ fn dependency_order(layer: &mut Layer) -> Vec<usize> {
     order
 }
 
-/// Records a shortest cycle through the first module of a strongly connected component.
+/// Records a shortest cycle of USE statements through the first module of a strongly connected component.
 fn note_ring(layer: &mut Layer, members: &[usize]) {
     let Some(&first) = members.first() else { return };
     let inside: FxHashSet<usize> = members.iter().copied().collect();
@@ -265,7 +265,7 @@ fn note_ring(layer: &mut Layer, members: &[usize]) {
     entry.ring_members = ids;
 }
 
-/// Resolves the symbols and types of a module whose used modules are resolved.
+/// Resolves the symbols and types of a module. The modules that it uses must already be resolved.
 fn resolve_module(base: Option<&Layer>, layer: &mut Layer, at: usize, summary: &ModuleSummary) {
     for &index in &summary.order {
         let Some(declared) = summary.symbols.get(index as usize) else { continue };

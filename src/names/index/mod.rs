@@ -31,7 +31,8 @@ pub struct ModuleIndex {
     user: PathBuf,
 }
 
-/// A set of modules that were indexed together. Their ids follow those of the layer below.
+/// A set of modules that were indexed together: either the project's modules or one file's own modules. The ids of a
+/// file's modules continue after the ids of the project's modules.
 #[derive(Debug, Default)]
 struct Layer {
     first_module: u32,
@@ -48,7 +49,7 @@ struct ExternalFile {
     /// The file that defines the function. This is `None` if the function's body needs no analysis, or if several files
     /// have different functions of this name.
     file: Option<PathBuf>,
-    /// The fingerprint of the first definition.
+    /// The hash of the statements of the first definition that was found.
     fingerprint: u64,
 }
 
@@ -56,9 +57,11 @@ struct ExternalFile {
 #[derive(Debug)]
 struct ModuleEntry {
     name: String,
-    /// The file that defines the module. It is empty for a tie between modules that differ.
+    /// The file that defines the module. The path is empty if the entry stands for several different modules with the
+    /// same name.
     file: PathBuf,
-    /// For a tie (see the module comment), the ids of the equally near modules; otherwise empty.
+    /// If the entry stands for several equally near modules with the same name (a tie), the ids of those modules.
+    /// Otherwise empty.
     tied: Vec<u32>,
     host: Option<u32>,
     uses: Vec<(DeclaredUse<String>, UseTarget)>,
@@ -96,7 +99,7 @@ pub enum UseTarget {
 }
 
 impl UseTarget {
-    /// Returns the module, if it belongs to the project.
+    /// Returns the module's id, if it belongs to the project.
     fn module(self) -> Option<u32> {
         if let UseTarget::Module(id) = self { Some(id) } else { None }
     }
@@ -105,13 +108,13 @@ impl UseTarget {
 /// The result of looking a name up in a module.
 #[derive(Clone, Copy, Debug)]
 pub enum LookUp<'a> {
-    /// A symbol of the module with this id.
+    /// A symbol of a project module, with the id of that module.
     Symbol(u32, &'a SharedSymbol),
     /// A name from a known external module, with its value if it is a known constant.
     External(Option<i64>),
-    /// Not found, but a used module is missing, so the name may exist.
+    /// The name was not found, but it may come from a used module that is missing.
     Doubtful,
-    /// Not found.
+    /// The name was not found.
     Absent,
 }
 
@@ -305,8 +308,8 @@ impl ModuleIndex {
         self.tables().module(id).map(|entry| entry.name.as_str())
     }
 
-    /// Returns the USE cycle that contains the module `used` and whose alphabetically first member is the module
-    /// `user`, as text. The cycle may pass through modules of other files, in the layer below.
+    /// Returns the cycle of USE statements as text (`a -> b -> a`), if it contains the module `used` and `user` is its
+    /// alphabetically first module. The cycle may pass through modules of other files.
     pub(super) fn ring(&self, user: &str, used: &str) -> Option<&str> {
         [Some(&self.own), self.base.as_ref()].into_iter().flatten().find_map(|layer| {
             let at = |name: &str| layer.names.find(name, &self.user);

@@ -82,7 +82,7 @@ impl Prescanner<'_> {
     }
 
     /// Handles a line that a trailing backslash joins to the comment above it. If the line is code, reports it and
-    /// returns true. Losing code in this way is never intended, and compilers treat it differently.
+    /// returns true. Losing code in this way is never intended, and compilers disagree on how to treat such a line.
     pub(in crate::source) fn is_lost_in_comment(&mut self, line: &[u8], offset: u32) -> bool {
         let is_lost = first_nonblank(line).is_some() && !self.begins_as_comment(line);
         if is_lost {

@@ -78,8 +78,8 @@ impl Prescanner<'_> {
         true
     }
 
-    /// Handles a line inside an `#if` branch if it holds only a character constant, and returns whether it did. Such a
-    /// line is not a statement. It is meant to stop the compiler with a message, like `#error`.
+    /// Handles a line that holds only a character constant and lies inside an `#if` branch. Returns false for any other
+    /// line. Such a line is not a statement. It is meant to stop the compiler with a message, like `#error`.
     pub(super) fn stops_compiler(&mut self, line: &[u8], offset: u32) -> bool {
         let Some(conditional) = self.preprocessor.conditionals.last() else { return false };
         let text = line.trim_ascii();
@@ -137,7 +137,7 @@ impl Prescanner<'_> {
         self.preprocessor.conditionals.len() > self.conditionals_before
     }
 
-    /// Returns whether a directive begins a branch of a conditional whose surrounding code is active.
+    /// Returns whether a directive begins a branch of a conditional that is itself in active code.
     fn is_branch_of_program(&self, name: &[u8]) -> bool {
         matches!(name, b"elif" | b"else")
             && self.preprocessor.conditionals.last().is_some_and(|last| last.parent_active)

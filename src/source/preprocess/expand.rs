@@ -15,7 +15,7 @@ use crate::source::classes::first_nonblank;
 const USE_LIMIT: usize = 1 << 16;
 /// The maximum nesting depth of macro uses.
 const DEPTH_LIMIT: usize = 100;
-/// The marker before a name that must not be expanded again.
+/// The marker byte that precedes a macro name which must not be expanded again.
 const HIDDEN: u8 = 0x01;
 
 /// The reason why a macro use cannot be expanded.
@@ -23,7 +23,7 @@ const HIDDEN: u8 = 0x01;
 pub(super) enum ExpansionError {
     /// The text ends inside the argument list. The value holds the state of the scan so far.
     Incomplete(ArgumentScan),
-    /// The name of a function-like macro has no arguments, so it is not expanded.
+    /// The name of a function-like macro is not followed by an argument list, so it is not expanded.
     NotACall,
     /// The expansion would be too large.
     TooLarge,
@@ -78,14 +78,14 @@ impl ArgumentScan {
 /// The result of expanding the macros in a piece of text.
 struct Expanded {
     text: Vec<u8>,
-    /// The index of a function-like macro's name whose arguments continue after the text.
+    /// If the text ends inside the arguments of a function-like macro, the index of that macro's name.
     open: Option<usize>,
 }
 
 /// The expansion of a macro use.
 struct ExpandedUse {
-    /// The expanded text. Its `open` field is set only if it ends in a macro call whose arguments do not end in the
-    /// surrounding text either.
+    /// The expanded text. Its `open` field is set only if the expansion ends inside the arguments of a macro call, and
+    /// the text after the macro use does not complete those arguments.
     expanded: Expanded,
     /// The index in the original text after the macro's arguments.
     behind: usize,
@@ -115,7 +115,7 @@ pub(super) fn token(text: &[u8], at: usize) -> (Token, usize) {
     }
 }
 
-/// Returns the length of the Hollerith constant at the start of a text.
+/// Returns the length of the Hollerith constant at the start of `text`.
 pub(super) fn hollerith_extent(text: &[u8]) -> Option<usize> {
     let digits = text.iter().take_while(|byte| byte.is_ascii_digit()).count();
     let count: usize = std::str::from_utf8(text.get(..digits)?).ok()?.parse().ok()?;
@@ -123,7 +123,7 @@ pub(super) fn hollerith_extent(text: &[u8]) -> Option<usize> {
     (count > 0 && matches!(text.get(digits), Some(b'h' | b'H')) && extent <= text.len()).then_some(extent)
 }
 
-/// Returns the file name of an `#include`.
+/// Returns the file name in the operand of an `#include`, without its quotes or angle brackets.
 pub(super) fn unquoted_name(text: &[u8]) -> Option<&[u8]> {
     let (open, rest) = trim(text).split_first()?;
     let close = match open {
@@ -135,7 +135,7 @@ pub(super) fn unquoted_name(text: &[u8]) -> Option<&[u8]> {
 }
 
 impl MacroTable {
-    /// Expands all macros in a text.
+    /// Expands all macros in `text`.
     pub fn expand_text(&mut self, text: &[u8]) -> Result<Vec<u8>, ExpansionError> {
         let mut expansion =
             MacroExpansion { table: self, hidden: Vec::new(), depth: 0, left: USE_LIMIT.min(self.fuel) };
@@ -294,7 +294,8 @@ impl MacroExpansion<'_> {
         }
     }
 
-    /// Substitutes the arguments into the body without rescanning it. Also returns the index after the arguments.
+    /// Substitutes a macro's arguments into its body, without expanding the result again. Also returns the index after
+    /// the argument list.
     fn replace(
         &mut self,
         definition: &Macro,
@@ -371,7 +372,7 @@ fn quoted(argument: &[u8]) -> Vec<u8> {
     out
 }
 
-/// Returns the length of the name at the start of a text.
+/// Returns the length of the name at the start of `text`.
 fn word_length(text: &[u8]) -> usize {
     text.iter().take_while(|&&byte| is_word_byte(byte)).count()
 }

@@ -7,7 +7,7 @@ use crate::source::classes::first_nonblank;
 /// The maximum nesting depth of parentheses and unary operators.
 const DEPTH_LIMIT: u32 = 100;
 
-/// Evaluates a condition, in which undefined names are 0. The error is a message for the user.
+/// Evaluates the condition of an `#if` or `#elif`, in which undefined names are 0. The error is a message for the user.
 pub(super) fn evaluate(text: &[u8], macros: &mut MacroTable) -> Result<i64, String> {
     let known = replace_defined(text, macros);
     let expanded = macros.expand_text(&known).map_err(|_| "Expansion of the condition is too large".to_owned())?;

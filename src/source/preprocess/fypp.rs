@@ -2,7 +2,7 @@
 //!
 //! Their files are read once, unexpanded. Directives are skipped, so every branch and every macro body is read. An
 //! inline expression `${…}$` is replaced by a name of the same length, formed from its letters. The real text is
-//! unknown, so the affected statements are marked ([`LogicalStatement::hides`]) and get no specifications.
+//! unknown, so the affected statements are marked ([`LogicalStatement::hides`]) and get no inferred specifications.
 //!
 //! [`LogicalStatement::hides`]: crate::source::LogicalStatement::hides
 

@@ -8,7 +8,7 @@ pub fn is_word_byte(byte: u8) -> bool {
     is_name_byte(byte) && !matches!(byte, b'$' | b'@')
 }
 
-/// Splits a text into its first word and the rest, skipping leading blanks.
+/// Splits `text` into its first word and the rest, skipping leading blanks.
 pub fn split_word(text: &[u8]) -> (&[u8], &[u8]) {
     let text = &text[first_nonblank(text).unwrap_or(text.len())..];
     let length = text.iter().take_while(|&&byte| is_word_byte(byte)).count();

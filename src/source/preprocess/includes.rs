@@ -12,8 +12,8 @@ use crate::source::span::Span;
 
 /// The maximum nesting depth of included files.
 const DEPTH_LIMIT: usize = 64;
-/// The limits on the total bytes and files that one file may include. Without a limit, files that each include the
-/// next file twice would grow exponentially.
+/// The maximum total size in bytes of the files that one file may include. Without a limit, the size would grow
+/// exponentially if each file included the next file twice.
 const BYTE_LIMIT: usize = 8 << 20;
 const TEXT_LIMIT: usize = 10_000;
 
@@ -30,7 +30,7 @@ impl Prescanner<'_> {
         }
     }
 
-    /// Processes `#include "file"`, `#include <file>`, or a macro that expands to one of these.
+    /// Processes `#include "file"`, `#include <file>`, or a macro that expands to either form.
     pub(super) fn include_directive(&mut self, rest: &[u8], span: Span) {
         let expanded;
         let mut name = unquoted_name(rest);

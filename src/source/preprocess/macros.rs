@@ -71,7 +71,7 @@ pub(super) fn trim(text: &[u8]) -> &[u8] {
     &text[first_nonblank(text).unwrap_or(text.len())..]
 }
 
-/// Splits a body at its parameters and pasting operators.
+/// Splits a macro's body at its parameters and pasting operators.
 fn parse_body(text: &[u8], parameters: &[&[u8]]) -> Vec<BodyPiece> {
     let text = trim(text);
     let mut parts = Vec::new();
@@ -139,7 +139,7 @@ fn parse_body(text: &[u8], parameters: &[&[u8]]) -> Vec<BodyPiece> {
 /// The macros that are defined.
 pub(super) struct MacroTable {
     macros: HashMap<Vec<u8>, Rc<Macro>>,
-    /// The macros that have a value in conditions only, and are not expanded in Fortran text.
+    /// The macros that have a value in `#if` conditions only, and are not expanded in Fortran text.
     examples: HashMap<Vec<u8>, i64>,
     /// For each byte, whether a macro name starts with it. Together with the set of name lengths, this filter avoids
     /// most lookups.
@@ -148,7 +148,7 @@ pub(super) struct MacroTable {
     lengths: u64,
     line: u32,
     file: Vec<u8>,
-    /// The number of bytes that macros may still produce.
+    /// The remaining budget for macro expansion in this file, in bytes.
     pub(super) fuel: usize,
 }
 

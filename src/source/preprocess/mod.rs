@@ -49,7 +49,8 @@ pub(super) struct Preprocessor {
     pub is_fypp: bool,
     /// Whether the file is pFUnit input.
     is_pfunit: bool,
-    /// For each open `#:if` of fypp, outermost first, whether it begins in the middle of a continued statement.
+    /// For each open fypp `#:if`, outermost first, whether that conditional begins in the middle of a continued
+    /// statement.
     fypp_conditionals: Vec<bool>,
     /// The conditionals that are open, outermost first.
     pub conditionals: Vec<Conditional>,
@@ -104,12 +105,12 @@ impl Preprocessor {
         self.conditionals.last().is_some_and(|conditional| !conditional.is_active())
     }
 
-    /// Returns whether a text may use a macro.
+    /// Returns whether a piece of text may use a macro.
     pub fn uses_macro(&self, text: &[u8]) -> bool {
         self.macros.is_used_in(text)
     }
 
-    /// Returns a text with its macros expanded, or `None` if it uses no macros or they cannot be expanded.
+    /// Returns `text` with its macros expanded, or `None` if it uses no macros or they cannot be expanded.
     pub fn expansion(&mut self, text: &[u8]) -> Option<Vec<u8>> {
         if !self.uses_macro(text) {
             return None;
@@ -137,7 +138,8 @@ impl Prescanner<'_> {
         self.stops_compiler(line, offset)
     }
 
-    /// Returns whether the configuration skips the `#define` or `#undef` at an offset of the current file.
+    /// Returns whether the `#define` or `#undef` at an offset of the current file must be skipped, because the
+    /// configuration overrides that macro.
     fn is_overridden_option(&self, offset: u32, frame: &ScanFrame) -> bool {
         let mut skipped = self.options.configuration.overrides.iter().flat_map(|one| &one.skipped_options);
         skipped.any(|(path, start)| *start == offset && *path == self.texts[frame.text].path)
@@ -227,8 +229,8 @@ fn join_lines<'b>(line: &'b [u8], bytes: &'b [u8], frame: &mut ScanFrame) -> Cow
     Cow::Owned(joined)
 }
 
-/// Removes C comments from a text, and returns whether the last comment is unclosed. In a macro's body an empty comment
-/// pastes its neighbours together, so it is preserved.
+/// Removes C comments from `text`, and returns whether the last comment is unclosed. With `keep_empty`, the empty
+/// comment `/**/` is preserved, because it pastes two tokens together in a macro's body.
 fn without_c_comments(text: &[u8], keep_empty: bool) -> (Cow<'_, [u8]>, bool) {
     if memmem::find(text, b"/*").is_none() {
         return (Cow::Borrowed(text), false);

@@ -57,8 +57,9 @@ impl Prescanner<'_> {
         }
     }
 
-    /// Returns whether a pending macro use gets its arguments from the lines at `offset`, although its own line is not
-    /// continued. The preprocessor joins such lines, because it knows nothing of Fortran continuation.
+    /// Returns whether the unclosed argument list of a macro call continues on the lines at `offset`, although the
+    /// call's line has no continuation mark. The preprocessor joins such lines, because it knows nothing of Fortran
+    /// continuation.
     pub(in crate::source) fn arguments_go_on(&mut self, offset: u32) -> bool {
         let pending = &self.preprocessor.pending;
         if !self.cooker.awaiting || pending.quote.is_some() || pending.text.len() > PENDING_LIMIT {
@@ -101,8 +102,8 @@ impl Prescanner<'_> {
         }
     }
 
-    /// Cooks code with its macros expanded, and returns whether an expansion ends it with a comment or continuation. If
-    /// `may_hold` is set, an incomplete last use waits for the next line.
+    /// Cooks code with its macros expanded. The result shows whether an expansion ended the code with a comment or a
+    /// continuation mark. If `may_hold` is set, a macro call with unfinished arguments waits for the next line.
     fn expand_code(&mut self, code: &[u8], origin: TextOrigin, may_hold: bool) -> CookingEnd {
         let mut at = self.constant_end(code);
         let mut cooked_to = 0;

@@ -17,7 +17,7 @@ fn fixture(name: &str) -> Prescanned {
     prescan(name, bytes, &PrescanOptions { read, ..PrescanOptions::default() })
 }
 
-/// Checks that a fixture has `count` statements, including these.
+/// Checks that a fixture has `count` statements, including those in `expected`.
 #[track_caller]
 fn holds(name: &str, count: usize, expected: &[&str]) {
     let found = statements(&fixture(name));

@@ -14,13 +14,13 @@ use std::sync::Arc;
 use super::prescan::{FormChoice, PrescanOptions, prescan};
 use super::prescanned::{Prescanned, SourceForm, SourceNote};
 
-/// Returns options with which no included file exists.
+/// Returns prescanner options under which no included file can be found.
 fn options(form: FormChoice) -> PrescanOptions {
     let read = Arc::new(|path: &Path| Err(io::Error::new(io::ErrorKind::NotFound, path.display().to_string())));
     PrescanOptions { form, read, ..PrescanOptions::default() }
 }
 
-/// Returns options with which exactly these files can be included.
+/// Returns prescanner options under which only `files` can be included.
 fn options_with_files(form: FormChoice, files: &'static [(&'static str, &'static str)]) -> PrescanOptions {
     let read = Arc::new(|path: &Path| {
         let found = files.iter().find(|(name, _)| Path::new(name) == path);
@@ -39,7 +39,7 @@ fn statements(prescanned: &Prescanned) -> Vec<String> {
     prescanned.statements.iter().map(one).collect()
 }
 
-/// Checks that a source has these statements and no notes.
+/// Checks that prescanning `source` yields the `expected` statements and reports no problems.
 #[track_caller]
 fn cooked(form: FormChoice, source: &str, expected: &[&str]) {
     cooked_with(&options(form), source, expected);
@@ -53,7 +53,7 @@ fn cooked_with(options: &PrescanOptions, source: &str, expected: &[&str]) {
     assert_eq!(prescanned.notes, []);
 }
 
-/// Returns the prescanner's notes about a source.
+/// Returns the problems that the prescanner reports for `source`.
 fn notes(options: &PrescanOptions, source: &str) -> Vec<SourceNote> {
     let prescanned = prescan("main.f90", source.as_bytes().to_vec(), options);
     prescanned.notes.into_iter().map(|(_, note)| note).collect()

@@ -332,7 +332,7 @@ fn code_after_a_comment_that_ends_in_a_backslash_is_part_of_it() {
     cooked_with(&options, "#include \"last.h\"\nx = 1\ninclude 'plain.inc'\n", &["x=1", "y=2"]);
 }
 
-/// Returns the messages for a text that is preprocessed with the given macros.
+/// Returns the messages for source text that is preprocessed with the given macros.
 fn reasons(form: FormChoice, defines: &[&str], text: &str) -> Vec<String> {
     let defines = defines.iter().map(|&define| define.to_owned()).collect();
     let options = PrescanOptions { defines, ..options(form) };

@@ -7,7 +7,7 @@ use crate::source::Span;
 /// R702 type-spec, R703 declaration-type-spec.
 #[derive(Clone, PartialEq, Debug)]
 pub struct TypeSpec {
-    /// The form of the type.
+    /// The form of the type: intrinsic, `type(…)`, `class(…)` and so on.
     pub kind: TypeSpecKind,
     /// The type's source span.
     pub span: Span,
@@ -20,7 +20,7 @@ impl TypeSpec {
     }
 }
 
-/// The forms of a type.
+/// The forms of a type specification.
 #[derive(Clone, PartialEq, Debug)]
 pub enum TypeSpecKind {
     /// R704 intrinsic-type-spec.
@@ -87,7 +87,7 @@ impl IntrinsicType {
     }
 }
 
-/// The kind of an intrinsic type.
+/// The kind parameter of an intrinsic type, as written.
 #[derive(Clone, PartialEq, Debug)]
 pub enum KindSelector {
     /// `(kind=expr)` or `(expr)`.
@@ -96,7 +96,7 @@ pub enum KindSelector {
     Bytes(i64),
 }
 
-/// R722 length-selector, R723 char-length.
+/// The length of a CHARACTER, as written (R722 length-selector, R723 char-length).
 #[derive(Clone, PartialEq, Debug)]
 pub enum Length {
     /// A length that an expression specifies.
@@ -153,13 +153,13 @@ pub enum Attribute {
 }
 
 impl Attribute {
-    /// Returns the shape of a DIMENSION attribute.
+    /// Returns the array specification if this is a DIMENSION attribute.
     pub fn dimension(&self) -> Option<&ArraySpec> {
         if let Attribute::Dimension(shape) = self { Some(shape) } else { None }
     }
 }
 
-/// R826 intent-spec.
+/// The value of an INTENT attribute (R826 intent-spec).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[allow(missing_docs, reason = "each is named after its intent")]
 pub enum Intent {
@@ -197,16 +197,17 @@ pub struct Coshape {
     pub dimensions: Vec<DimensionSpec>,
 }
 
-/// R803 entity-decl, R739 component-decl, and the entities of attribute statements.
+/// A declared name with its shape, length and initial value, such as `a(3) = 0`: R803 entity-decl, R739 component-decl,
+/// or an item of an attribute statement.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Entity {
     /// The entity's name.
     pub name: Identifier,
-    /// The shape after the name.
+    /// The array specification after the name: `(3)` in `a(3)`.
     pub shape: Option<ArraySpec>,
-    /// The coshape after the name.
+    /// The coarray specification after the name: `[*]` in `a[*]`.
     pub coshape: Option<Coshape>,
-    /// `*length` after the name (for numeric types: bytes).
+    /// The `*length` after the name, as in `s*8`. For a numeric type, this is the size in bytes.
     pub length: Option<Length>,
     /// The initial value, if there is one.
     pub initial: Option<Initializer>,
@@ -221,20 +222,20 @@ pub enum Initializer {
     Value(Expression),
     /// `=> target`.
     Pointer(Expression),
-    /// `/ values /` after the entity.
+    /// An initial value between slashes, as in `integer n /1/`.
     Slashes(Vec<Expression>),
 }
 
-/// R1508 generic-spec.
+/// The identifier of a generic interface, such as a name or `operator(+)` (R1508 generic-spec).
 #[derive(Clone, PartialEq, Debug)]
 pub enum GenericSpec {
     /// A generic name.
     Name(Identifier),
-    /// `operator(…)`: the operator's cooked text, dots included.
+    /// `operator(…)`, with the operator's text in lower case, including any dots.
     Operator(Identifier),
     /// `assignment(=)`, with the name `=`.
     Assignment(Identifier),
-    /// `read(formatted)`, `write(unformatted)`: R1509.
+    /// Defined input or output, such as `read(formatted)` or `write(unformatted)` (R1509).
     DefinedIo {
         /// `read` or `write`.
         direction: Identifier,
@@ -244,8 +245,8 @@ pub enum GenericSpec {
 }
 
 impl GenericSpec {
-    /// Returns the name under which the generic is declared and used. For an operator or `=`, this is its text; defined
-    /// input and output have no name.
+    /// Returns the name under which the generic is declared and used. The name of an operator or of assignment is its
+    /// text, such as `+` or `=`. Returns `None` for defined input and output.
     pub fn identifier(&self) -> Option<Identifier> {
         match self {
             GenericSpec::Name(name) | GenericSpec::Operator(name) | GenericSpec::Assignment(name) => Some(*name),
@@ -257,13 +258,13 @@ impl GenericSpec {
 /// One `objects /values/` group of a DATA statement (R838).
 #[derive(Clone, PartialEq, Debug)]
 pub struct DataSet {
-    /// Variables and implied loops.
+    /// The variables and implied DO loops that are initialised.
     pub objects: Vec<Expression>,
     /// Values; `n*v` is [`super::expression::ExpressionKind::Repeat`].
     pub values: Vec<Expression>,
 }
 
-/// A block of R873 common-stmt or a group of R868 namelist-stmt.
+/// One `/name/ variables` group of a COMMON (R873) or NAMELIST (R868) statement.
 #[derive(Clone, PartialEq, Debug)]
 pub struct NamedGroup {
     /// The name between slashes; `None` for blank common.
@@ -272,7 +273,7 @@ pub struct NamedGroup {
     pub entities: Vec<Entity>,
 }
 
-/// R1411 rename, R1412 only.
+/// One item in the rename list (R1411) or ONLY list (R1412) of a USE statement.
 #[derive(Clone, PartialEq, Debug)]
 pub struct UseItem {
     /// The local name or generic specification.
@@ -281,7 +282,8 @@ pub struct UseItem {
     pub remote: Option<GenericSpec>,
 }
 
-/// R1527 prefix-spec (the type of a function is [`super::statement::Subprogram::result_type`]).
+/// A prefix of a subprogram, such as PURE (R1527 prefix-spec). A function's type is stored separately, in
+/// [`super::statement::Subprogram::result_type`].
 #[derive(Clone, PartialEq, Debug)]
 #[allow(missing_docs, reason = "each is named after its keyword")]
 pub enum Prefix {
@@ -306,7 +308,7 @@ pub struct Binding {
     pub target: Option<Identifier>,
 }
 
-/// R1536 dummy-arg.
+/// An item in a list of dummy arguments (R1536 dummy-arg).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum DummyArgument {
     /// A name.
@@ -335,5 +337,5 @@ pub struct CrayPointer {
     pub pointee: Entity,
 }
 
-/// R870 equivalence-set.
+/// The objects in one pair of parentheses of an EQUIVALENCE statement (R870 equivalence-set).
 pub type EquivalenceSet = Vec<Reference>;

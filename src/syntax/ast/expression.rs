@@ -16,7 +16,7 @@ use super::declaration::TypeSpec;
 use super::names::{Identifier, Name, NameTable};
 use crate::source::Span;
 
-/// R1022 expr.
+/// An expression with its source span (R1022 expr).
 #[derive(Clone, PartialEq, Debug)]
 pub struct Expression {
     /// The form of the expression.
@@ -51,7 +51,8 @@ pub enum ExpressionKind {
     },
     /// R774 ac-implied-do, R1218 io-implied-do, R840 data-implied-do.
     ImpliedDo(Box<ImpliedDo>),
-    /// F2023 R1002 conditional-expr: each condition with its value, then the value if no condition holds.
+    /// A conditional expression of Fortran 2023 (R1002): each condition with its value, then the value if no condition
+    /// holds.
     Conditional(Vec<(Expression, Expression)>, Box<Expression>),
     /// DEC `%val(x)`, `%ref(x)`, `%loc(x)`, `%descr(x)`.
     PercentFunction(Identifier, Box<Expression>),
@@ -81,12 +82,13 @@ impl Operations {
     }
 }
 
-/// A literal constant; its exact text is interned.
+/// A literal constant, with its exact text as an interned string.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Literal {
     /// Which kind of literal.
     pub kind: LiteralKind,
-    /// The cooked text, including delimiters and the kind. Bytes that are not UTF-8 are read as Latin-1.
+    /// The literal's text after prescanning, including any quotes and kind parameter. Bytes that are not UTF-8 are read
+    /// as Latin-1.
     pub text: Name,
 }
 
@@ -109,7 +111,7 @@ pub enum LiteralKind {
     Logical(bool),
     /// R724 char-literal-constant.
     Character,
-    /// R764 boz-literal-constant in any spelling.
+    /// A binary, octal or hexadecimal constant (R764), such as `z'ff'`, in any spelling.
     Boz,
     /// Fortran 66 Hollerith constant.
     Hollerith,
@@ -200,14 +202,14 @@ impl Reference {
         }
     }
 
-    /// Returns the items in the lists of the last part. For a call such as `a(i)%f(x, y)`, these are the actual
-    /// arguments `x` and `y`.
+    /// Returns the parenthesised items after the last name of the reference. For a call such as `a(i)%f(x, y)`, these
+    /// are the actual arguments `x` and `y`.
     pub fn arguments(&self) -> impl Iterator<Item = &Argument> {
         self.parts.last().into_iter().flat_map(|part| &part.lists).flat_map(|list| &list.items)
     }
 }
 
-/// R912 part-ref, with everything that may follow a name.
+/// One name of a reference with its subscripts or arguments, such as `b(j)` in `a(i)%b(j)` (R912 part-ref).
 #[derive(Clone, PartialEq, Debug)]
 pub struct Part {
     /// The name of the variable, component or procedure.
@@ -235,7 +237,8 @@ pub struct ArgumentList {
 }
 
 impl ArgumentList {
-    /// Returns whether the list may be a substring range (R910): one section without a stride.
+    /// Returns whether the list may be a substring range (R910): a single item of the form `lower:upper`, without a
+    /// stride.
     pub fn is_range(&self) -> bool {
         matches!(self.items.as_slice(), [Argument { value: ArgumentValue::Section(section), .. }] if section.stride.is_none())
     }
@@ -286,7 +289,7 @@ pub enum ArgumentValue {
     Expression(Expression),
     /// R921 subscript-triplet or R910 substring-range.
     Section(Section),
-    /// R1525 alt-return-spec: the label.
+    /// An alternate return such as `*10`, with its label (R1525).
     AlternateReturn(u32),
     /// Nothing between two commas (an extension).
     Omitted,

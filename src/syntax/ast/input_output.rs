@@ -29,7 +29,7 @@ pub struct IoControl {
     /// The keyword, such as `unit` in `unit=6`, or `None` for a positional item.
     pub keyword: Option<Identifier>,
     /// The value, or `None` for a keyword without a value (`readonly`, `shared`). A label is an integer literal. The
-    /// DEC form `unit'record` becomes two items, the second with the keyword `rec`.
+    /// DEC form `unit'record` becomes two items: the unit, and the record number with the keyword `rec`.
     pub value: Option<Expression>,
 }
 

@@ -1,4 +1,4 @@
-//! Interned names: a name is compared and hashed as a number.
+//! Interned names, which are compared and hashed as integers.
 
 use string_interner::StringInterner;
 use string_interner::backend::StringBackend;
@@ -10,7 +10,7 @@ use crate::source::Span;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Name(SymbolU32);
 
-/// The names of one tree.
+/// The table of the interned names of one syntax tree.
 #[derive(Clone, Debug, Default)]
 pub struct NameTable {
     interner: StringInterner<StringBackend<SymbolU32>>,
@@ -22,12 +22,12 @@ impl NameTable {
         NameTable { interner: StringInterner::with_capacity(names) }
     }
 
-    /// Interns a text, which must be in lower case, and returns its name.
+    /// Interns a string, which must be in lower case, and returns its `Name`.
     pub fn intern(&mut self, text: &str) -> Name {
         Name(self.interner.get_or_intern(text))
     }
 
-    /// Returns the name with this text, if the tree has one.
+    /// Returns the interned name for a string, or `None` if the string has not been interned.
     pub fn get(&self, text: &str) -> Option<Name> {
         self.interner.get(text).map(Name)
     }

@@ -13,7 +13,7 @@ use super::input_output::InputOutput;
 use super::names::{Identifier, Name};
 use crate::source::Span;
 
-/// A pattern for the statements that are not executed and declare no shape.
+/// A match pattern for the non-executable statements, except those that declare array shapes.
 macro_rules! shapeless_declarative {
     () => {
         $crate::syntax::StatementKind::Program(_)
@@ -53,9 +53,9 @@ macro_rules! shapeless_declarative {
     };
 }
 
-/// A pattern for the statements that are not executed. Most phases treat them alike in their exhaustive matches, so a
-/// statement kind that is added here is handled in all of those phases. Cray pointers are excluded, because they have
-/// an effect without being executed.
+/// A match pattern for the non-executable statements. Most phases treat these statements alike, so adding a statement
+/// kind here handles it in all of those phases. Cray pointers are excluded, because they have an effect without being
+/// executed.
 macro_rules! declarative {
     () => {
         $crate::syntax::ast::statement::shapeless_declarative!()
@@ -66,7 +66,7 @@ macro_rules! declarative {
     };
 }
 
-/// A pattern for the statements that only transfer control within their unit.
+/// A match pattern for the statements that only transfer control within their program unit, such as GO TO.
 macro_rules! jump {
     () => {
         $crate::syntax::StatementKind::GoTo(_)
@@ -110,7 +110,7 @@ pub struct Statement {
     pub kind: StatementKind,
     /// The span from the statement's label or first character to its last character.
     pub span: Span,
-    /// R611 label.
+    /// The statement label, if there is one (R611).
     pub label: Option<u32>,
     /// The construct name before the statement (`outer:`).
     pub construct_name: Option<Identifier>,
@@ -140,7 +140,8 @@ pub enum StatementKind {
     Entry { name: Identifier, dummies: Vec<DummyArgument>, suffix: Suffix },
     /// CONTAINS (R1543).
     Contains,
-    /// Every END statement: `end`, `end do`, `endprogram x`, …; not `endfile`. Only END TEAM has options (R1114).
+    /// Any END statement, such as `end`, `end do` or `endprogram x`, but not ENDFILE. Only END TEAM has options
+    /// (R1114).
     End { of: Option<EndOf>, options: Option<ArgumentList>, name: Option<Identifier> },
 
     // Specification part (clauses 7, 8, 14, 15)
@@ -161,7 +162,8 @@ pub enum StatementKind {
         entities: ThinVec<Entity>,
     },
     /// A statement that gives one attribute to a list of entities (R827-R862), such as `allocatable x(:)`,
-    /// `save /c/, x`, `dimension a(3)`, `external f` or `private`. A common block in SAVE is in `blocks`.
+    /// `save /c/, x`, `dimension a(3)`, `external f` or `private`. `blocks` holds the common blocks in the list, such
+    /// as `/c/`.
     AttributeStatement {
         attribute: Attribute,
         entities: Vec<Entity>,
@@ -212,7 +214,7 @@ pub enum StatementKind {
     Map,
     /// Cray `pointer (p, x)`.
     CrayPointer(Vec<CrayPointer>),
-    /// R1301: the text between the outer parentheses is kept as an interned string.
+    /// FORMAT (R1301), with the text between its outer parentheses as an interned string.
     Format(Name),
 
     // Actions (clauses 9 to 12)
@@ -305,7 +307,7 @@ pub enum StatementKind {
     Unparsed(String),
 }
 
-/// The parts of a statement that several phases need.
+/// The contents of a statement that several phases need, such as its selectors or its declarations.
 enum StatementContent<'t> {
     /// The statement that a one-line IF, WHERE or FORALL governs.
     Action(&'t Statement),
@@ -318,7 +320,7 @@ enum StatementContent<'t> {
     Attributed(&'t Attribute, &'t [Entity]),
     Groups(&'t [NamedGroup]),
     CrayPointers(&'t [CrayPointer]),
-    /// The statement has none of the other parts.
+    /// A statement with no action, associations, selector or type declarations.
     Other,
 }
 
@@ -425,11 +427,11 @@ impl StatementKind {
 pub struct Selector {
     /// The associate name.
     pub name: Option<Identifier>,
-    /// The expression that is selected on.
+    /// The expression whose type or rank is tested.
     pub selector: Expression,
 }
 
-/// A procedure's interface in `procedure(…)`.
+/// The interface in a `procedure(…)` declaration: either the name of an interface or a result type.
 #[derive(Clone, PartialEq, Debug)]
 pub enum TypeSpecOrName {
     /// An interface name.
@@ -466,7 +468,7 @@ impl Subprogram {
     }
 }
 
-/// R1532 suffix.
+/// The RESULT and BIND clauses after a procedure's dummy arguments (R1532 suffix).
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Suffix {
     /// `result(name)`.
@@ -506,12 +508,13 @@ pub enum EndOf {
     Team,
 }
 
-/// R863 implicit-stmt.
+/// The contents of an IMPLICIT statement (R863).
 #[derive(Clone, PartialEq, Debug)]
 pub enum ImplicitRule {
     /// `none`, with the list `(type, external)` if any.
     None(Vec<Identifier>),
-    /// Types with their letter ranges (lower-case letters; `$` and `_` as extensions).
+    /// Each type with its ranges of initial letters, as in `real (a-h)`. The letters are in lower case, and may be `$`
+    /// or `_` as an extension.
     Types(Vec<(TypeSpec, Vec<(u8, u8)>)>),
 }
 
@@ -526,7 +529,7 @@ pub struct TypeDeclaration {
     pub entities: Vec<Entity>,
 }
 
-/// R1123 loop-control.
+/// The loop control of a DO statement (R1123).
 #[derive(Clone, PartialEq, Debug)]
 pub enum DoControl {
     /// No control: `do`.
@@ -548,16 +551,16 @@ pub enum DoControl {
     Concurrent(Box<ConcurrentHeader>),
 }
 
-/// R1125 concurrent-header (of FORALL too), with R1129 locality.
+/// The header of a DO CONCURRENT or FORALL (R1125 concurrent-header), with any locality specifications (R1129).
 #[derive(Clone, PartialEq, Debug)]
 pub struct ConcurrentHeader {
     /// The type of the indices, as in `integer :: i = 1:n`.
     pub type_spec: Option<TypeSpec>,
-    /// R1126 concurrent-control.
+    /// The indices with their ranges, such as `i = 1:n` (R1126 concurrent-control).
     pub controls: Vec<ConcurrentControl>,
     /// The mask expression, if there is one.
     pub mask: Option<Expression>,
-    /// R1130 locality-spec: keyword and list.
+    /// The locality specifications, such as `local(a)` (R1130).
     pub locality: Vec<Locality>,
 }
 
@@ -585,7 +588,7 @@ pub struct ConcurrentControl {
     pub step: Option<Expression>,
 }
 
-/// R1146 case-value-range.
+/// A value or range of values in a CASE statement (R1146 case-value-range).
 #[derive(Clone, PartialEq, Debug)]
 pub enum CaseRange {
     /// One value.

@@ -45,8 +45,8 @@ pub struct Tree {
     pub names: NameTable,
     /// The missing, surplus and mismatched END statements (F006), each with a message.
     pub unbalanced: Vec<(Span, String)>,
-    /// The prescanned source, with its texts, comments and statement flags. It uses the same statement indices as the
-    /// tree.
+    /// The prescanned source, with its source files, comments and statement flags. It uses the same statement indices
+    /// as the tree.
     pub source: Prescanned,
 }
 
@@ -59,12 +59,12 @@ impl Tree {
         })
     }
 
-    /// Returns whether fypp generates part of a statement, so that its effect is unknown.
+    /// Returns whether the fypp preprocessor generates part of a statement, so that the statement's effect is unknown.
     pub fn hides(&self, id: StatementId) -> bool {
         self.source.statements.get(id.index()).is_some_and(|logical| logical.hides)
     }
 
-    /// Returns whether a statement is in a WHERE or FORALL construct, which selects the elements that it assigns.
+    /// Returns whether a statement is in a WHERE or FORALL construct, so that it may assign only some array elements.
     pub fn is_masked(&self, id: StatementId) -> bool {
         self.construct_of[id]
             .is_some_and(|of| matches!(self.constructs[of].kind, ConstructKind::Where | ConstructKind::Forall))
@@ -100,7 +100,8 @@ impl Tree {
         self.source.statements.get(statement.index()).is_some_and(|logical| logical.from_macro)
     }
 
-    /// Returns whether a span is part of a longer word, as it is for a name that a macro produces.
+    /// Returns whether a name character directly precedes or follows a span in the source. This can happen for a name
+    /// that a macro produces.
     fn is_inside_word(&self, span: Span) -> bool {
         let in_word =
             |at| self.source.texts.bytes(Span::new(at, at + 1)).first().is_some_and(|&byte| is_name_byte(byte));
@@ -112,7 +113,7 @@ impl Tree {
         self.units.iter().any(|unit| unit.kind == UnitKind::MainProgram)
     }
 
-    /// Returns the executable units: main programs and subprograms, but no templates.
+    /// Returns the main programs and subprograms of the file, excluding templates.
     pub fn executable_units(&self) -> Vec<UnitId> {
         let is_executable = |unit: &UnitId| {
             let kind = self.units[*unit].kind;
@@ -165,8 +166,8 @@ impl Tree {
         }
     }
 
-    /// Returns the name of a unit with those of its hosts: `module::procedure`. Units without a name are `main program`
-    /// and `block data`.
+    /// Returns the name of a unit, qualified by the names of its hosts: `module::procedure`. Unnamed units are called
+    /// `main program` and `block data`.
     pub fn unit_path(&self, unit: UnitId) -> String {
         let name = |unit: UnitId| match self.unit_name(unit) {
             Some(name) => self.names.text(name),
@@ -180,7 +181,7 @@ impl Tree {
     }
 }
 
-/// A construct: an opening statement, perhaps further headers, perhaps an end.
+/// A construct such as IF or DO: an opening statement, any further headers such as ELSE, and usually an END statement.
 #[derive(Clone, Debug)]
 pub struct Construct {
     /// The kind of construct.

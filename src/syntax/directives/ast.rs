@@ -41,7 +41,7 @@ pub struct ParsedDirective {
 }
 
 impl ParsedDirective {
-    /// Returns whether `leaf` is part of the directive's name, as `do` is part of `parallel do`.
+    /// Returns whether `leaf` is one of the words of the directive's name, such as `do` in `parallel do`.
     pub fn has(&self, leaf: DirectiveLeaf) -> bool {
         self.leaves.contains(&leaf)
     }
@@ -64,30 +64,30 @@ pub enum DirectiveFault {
     UnknownName(String),
     /// A clause is not in the standard.
     UnknownClause(String, Span),
-    /// The directive has a syntax error. The value is the message.
+    /// The directive has a syntax error. The string is the error message.
     Syntax(String),
 }
 
 /// A clause: `name`, `name(items)` or `name(modifiers: items)`.
 #[derive(Clone, Debug)]
 pub struct Clause {
-    /// The name in lower case. The `present_or_` forms of OpenACC have their modern names.
+    /// The clause's name in lower case. OpenACC's old names are modernised: `present_or_copyin` becomes `copyin`.
     pub name: &'static str,
-    /// The cooked text before the colon, such as `+` or `always,to`. For a clause whose arguments are not interpreted,
-    /// this is all text in the parentheses.
+    /// The text before the colon in the clause's parentheses, such as `+` or `always,to`. For a clause whose arguments
+    /// are not interpreted, this is all text in the parentheses.
     pub modifiers: String,
     /// The variables, array sections or expressions.
     pub items: Vec<Expression>,
     /// The common blocks, written `/name/`, in the clause's list of variables.
     pub blocks: Vec<Identifier>,
-    /// Whether the items are variables.
+    /// Whether the clause takes a list of variables, as `private` does, rather than expressions.
     pub lists_variables: bool,
     /// The span from the clause's name to the closing parenthesis.
     pub span: Span,
 }
 
 impl Clause {
-    /// Returns the items that are names, perhaps with subscripts or components.
+    /// Returns the clause's items that are names, with or without subscripts or components.
     pub fn references(&self) -> impl Iterator<Item = &Reference> {
         self.items.iter().filter_map(|item| match &item.kind {
             ExpressionKind::Reference(reference) => Some(reference),
@@ -139,7 +139,7 @@ pub enum DirectiveLeaf {
 }
 
 impl DirectiveLeaf {
-    /// Returns the name in lower case.
+    /// Returns the directive name in lower case.
     pub fn name(self) -> &'static str {
         match self {
             DirectiveLeaf::Atomic => "atomic",

@@ -1,7 +1,8 @@
 //! The nom parsers of a directive's name and clauses.
 //!
 //! Blanks between the words of a name are optional in both source forms (`enddo`, `paralleldo`), and fixed form has no
-//! blanks at all. So the longest known word that starts the text is taken, whatever follows it.
+//! blanks at all. The parser therefore takes the longest known word at the start of the text, whatever follows that
+//! word.
 
 use nom::Parser;
 use nom::branch::alt;
@@ -107,8 +108,8 @@ fn clause_name<'i>(
     }
 }
 
-/// Parses the arguments of a clause and adds it to the directive. The two inputs start before and after the clause's
-/// name.
+/// Parses the arguments of a clause and adds it to the directive. The first input starts at the clause's name, and the
+/// second input starts after that name.
 fn clause<'i>(
     cx: &ParseContext<'_>,
     name: &'static str,
@@ -194,8 +195,8 @@ fn list_item<'i>(cx: &ParseContext<'_>, is_variable: bool, input: Input<'i>) -> 
     alt((block, value.map(ClauseItem::Value))).parse(input)
 }
 
-/// Returns the length of a text up to its first unmatched closing parenthesis, and the position of its last colon
-/// outside of inner parentheses.
+/// Returns the offset of the first unmatched closing parenthesis in `input`, and the offset of the last colon before it
+/// that is not in nested parentheses.
 fn extent(input: Input<'_>) -> (usize, Option<usize>) {
     let (mut depth, mut colon, mut quote) = (0_usize, None, None);
     for (at, &byte) in input.iter().enumerate() {

@@ -34,7 +34,7 @@ pub(super) fn attach(tree: &Tree, directives: &IndexVec<DirectiveId, ParsedDirec
     regions
 }
 
-/// A region that later directives may belong to.
+/// A region that is still open, so that later directives may be nested in it or end it.
 struct OpenRegion {
     index: usize,
     /// Whether the region lasts until its END directive. Otherwise its statements are known and the END directive is
@@ -155,7 +155,8 @@ impl RegionBuilder<'_> {
         }
     }
 
-    /// Returns the end of a region that consists of a BLOCK construct. Since OpenMP 5.1 it needs no END directive.
+    /// Returns the end of a region whose body is a single BLOCK construct. Since OpenMP 5.1, such a region needs no END
+    /// directive.
     fn block_end(&self, region: &DirectiveRegion) -> Option<StatementId> {
         let opening = &self.directives[region.directive];
         let is_divided = opening.has(DirectiveLeaf::Section) || opening.has(DirectiveLeaf::Sections);

@@ -85,7 +85,7 @@ pub fn directive_names(api: DirectiveApi) -> &'static [DirectiveLeaf] {
     }
 }
 
-/// Returns the leaves that can follow a leaf in the name of a combined directive.
+/// Returns the directive names that can follow `leaf` in a combined directive, as `do` follows `parallel`.
 pub(super) fn inner_leaves(api: DirectiveApi, leaf: DirectiveLeaf) -> &'static [DirectiveLeaf] {
     match (api, leaf) {
         (DirectiveApi::OpenAcc, Parallel | Kernels | Serial) => &[Loop],
@@ -180,7 +180,8 @@ pub(super) fn modern_name(name: &'static str) -> &'static str {
     name.strip_prefix("present_or_").or(short).unwrap_or(name)
 }
 
-/// Returns the syntax of a list directly after the name of a directive, if it may have one.
+/// Returns the syntax of the list directly after a directive's name, as in `threadprivate(a)`, or `None` if the
+/// directive takes no list.
 pub(super) fn argument_syntax(leaf: DirectiveLeaf) -> Option<ClauseSyntax> {
     match leaf.name() {
         "threadprivate" | "flush" | "allocate" | "cache" => Some(ClauseSyntax::Variables),

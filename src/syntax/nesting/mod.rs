@@ -1,14 +1,14 @@
 //! The block builder, which groups a list of statements into constructs and program units.
 //!
-//! [`nest`] takes a prescanned file and its parsed statements, and always returns a [`Tree`]. `camfort-rs debug tree
-//! FILE` prints it.
+//! [`nest`] takes a prescanned file and its parsed statements, and always returns a [`Tree`].
+//! `camfort-rs debug tree FILE` prints it.
 //!
 //! The builder makes one pass with two explicit stacks, for open units and open constructs. It counts the open items of
 //! each kind, so an unmatched END is recognised without a search. The cost is linear at any depth.
 //!
 //! Each *missing*, *surplus* or *mismatched* END is repaired and reported once (F006). A missing END is detected at the
-//! end of the enclosing item or at the start of a program unit. An unparsed statement that clearly opens or ends
-//! something still does so. It already has a finding, so it causes no further ones.
+//! end of the enclosing item or at the start of a program unit. An unparsed statement still affects the nesting if it
+//! clearly opens or ends a construct or unit. That statement already has a finding, so no F006 is reported for it.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
@@ -35,7 +35,7 @@ use super::parse::lexical::{ParseContext, ParsedStatements};
 use super::parse::statement::statement;
 use crate::source::Prescanned;
 
-/// Parses the statements of a prescanned file and nests them.
+/// Parses the statements of a prescanned file, and groups them into constructs and program units.
 pub fn parse(source: Prescanned) -> Tree {
     parse_as_far_as(ParsedStatements::All, source)
 }
@@ -53,7 +53,7 @@ fn parse_as_far_as(extent: ParsedStatements, source: Prescanned) -> Tree {
     nest(source, statements, names)
 }
 
-/// Nests statements that are parsed already.
+/// Groups parsed statements into constructs and program units.
 pub fn nest(source: Prescanned, statements: IndexVec<StatementId, Statement>, names: NameTable) -> Tree {
     let count = statements.len();
     let tree = Tree {
@@ -165,7 +165,8 @@ impl Builder {
         self.belong(id);
     }
 
-    /// Marks a declaration with a macro type (`helper x`) as unparsed if it follows executable statements.
+    /// Marks a declaration whose type was taken for a macro, such as `helper x`, as unparsed if it follows executable
+    /// statements.
     fn take_back_declaration(&mut self, id: StatementId) {
         let StatementKind::TypeDeclaration(declaration) = &self.tree.statements[id].kind else { return };
         let TypeSpecKind::Macro(name, _) = &declaration.type_spec.kind else { return };
@@ -243,7 +244,8 @@ impl Builder {
         }
     }
 
-    /// Reports a surplus end or header, unless an unparsed statement explains it.
+    /// Reports an END or a header such as ELSE that has no matching opening statement, unless an earlier unparsed
+    /// statement may have been that opening statement.
     pub(super) fn note_surplus(&mut self, id: StatementId, of: EndOf, text: String) {
         match &mut self.forgiven[of as usize] {
             0 => self.note_at(id, text),
@@ -275,8 +277,8 @@ impl Builder {
         self.belong(id);
     }
 
-    /// Closes constructs until the innermost one can be ended or continued by the statement `id`, and returns that
-    /// construct. Does nothing if no such construct is open.
+    /// Returns the innermost open construct that the statement `id` can end or continue, after closing the constructs
+    /// nested in it. Does nothing if no such construct is open.
     fn unwind_to(&mut self, id: StatementId, kinds: &[ConstructKind]) -> Option<ConstructId> {
         let unit = self.units.last()?;
         let statement = &self.tree.statements[id];
@@ -375,7 +377,7 @@ fn is_executable(kind: &StatementKind) -> bool {
     )
 }
 
-/// Returns the name after an END statement.
+/// Returns the name in an END statement: `outer` in `end do outer`.
 pub(super) fn end_name(statement: &Statement) -> Option<Name> {
     if let StatementKind::End { name, .. } = &statement.kind { name.map(|name| name.name) } else { None }
 }

@@ -16,7 +16,7 @@ pub enum BlockRole {
     /// A statement that does not affect nesting and never begins a main program: an unparsed statement, or a macro that
     /// may appear anywhere.
     Stray,
-    /// An unparsed statement that may open a construct or unit that needs this kind of END.
+    /// An unparsed statement that may open a construct or unit. The value is the kind of END that would close it.
     Suspect(EndOf),
     Opens(ConstructKind),
     /// A statement such as ELSE or CASE that continues a construct of this kind, with the statement's keywords.
@@ -218,7 +218,7 @@ fn guess(tree: &Tree, id: StatementId) -> BlockRole {
     }
 }
 
-/// Returns whether free-form text has the keyword `word`, such as FUNCTION, after its prefixes and types.
+/// Returns whether a free-form statement has the keyword `word`, such as FUNCTION, after any prefixes and type.
 fn has_word(text: Input<'_>, word: &[u8]) -> bool {
     memchr::memmem::find(text, word).is_some_and(|at| {
         let prefix = &text[..at];
@@ -238,7 +238,7 @@ fn guess_loop(rest: Input<'_>) -> BlockRole {
     }
 }
 
-/// Skips a leading `name:`.
+/// Skips a leading construct name, such as `outer:`.
 fn behind_construct_name(text: Input<'_>) -> Input<'_> {
     let length = word_length(text);
     match &text[length..] {

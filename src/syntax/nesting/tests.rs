@@ -1,4 +1,5 @@
-//! Tests of the block builder, which compare an outline of units, constructs and notes.
+//! Tests of the block builder. Each test compares a printed outline of the units, constructs and problems with the
+//! expected text.
 
 use std::fmt::Write;
 

@@ -4,7 +4,7 @@ use crate::syntax::ast::names::Name;
 use crate::syntax::ast::statement::{EndOf, StatementKind};
 use crate::syntax::ast::tree::{ConstructId, ConstructKind, Tree, UnitId, UnitKind};
 
-/// Returns the keywords of an END statement.
+/// Returns the keywords for a kind of END statement, as shown in messages.
 pub fn end_text(of: EndOf) -> &'static str {
     match of {
         EndOf::Program => "END PROGRAM",
@@ -60,7 +60,7 @@ pub fn construct_text(tree: &Tree, id: ConstructId) -> String {
     with_name(tree, keywords, construct_name(tree, id))
 }
 
-/// Returns the name of a construct or of the type that it defines.
+/// Returns a construct's name. For a type definition, this is the name of the type.
 pub fn construct_name(tree: &Tree, id: ConstructId) -> Option<Name> {
     let opening = *tree.constructs[id].headers.first()?;
     let statement = &tree.statements[opening];

@@ -72,7 +72,7 @@ impl Builder {
         id
     }
 
-    /// Begins a main program that has no PROGRAM statement.
+    /// Opens a main program that has no PROGRAM statement.
     pub(super) fn open_implicit_main(&mut self, first: StatementId) -> UnitId {
         self.open_unit(UnitKind::MainProgram, None, first)
     }
@@ -84,9 +84,9 @@ impl Builder {
         self.belong(id);
     }
 
-    /// Opens a SUBROUTINE, a FUNCTION or a separate module procedure. It is an interface body directly inside an
-    /// interface block, and a subprogram after CONTAINS. Otherwise it is a top-level unit, and ends everything that is
-    /// open.
+    /// Opens a SUBROUTINE, a FUNCTION or a separate module procedure. Directly inside an interface block, it becomes an
+    /// interface body. After CONTAINS, it becomes a contained subprogram. Anywhere else it becomes a top-level unit,
+    /// and all open units are closed first.
     pub(super) fn open_procedure(&mut self, id: StatementId, kind: UnitKind) {
         let kind = loop {
             match self.innermost() {
@@ -116,7 +116,8 @@ impl Builder {
         self.belong(id);
     }
 
-    /// Reassigns a CONTAINS statement from a type definition that lacks END TYPE to the enclosing unit.
+    /// Moves a CONTAINS statement to the enclosing unit when the type definition that received it turns out to lack END
+    /// TYPE.
     fn take_contains_from_type(&mut self) {
         let (Some(construct), Some(unit)) = (self.innermost(), self.units.last()) else { return };
         let unit = &mut self.tree.units[unit.id];
@@ -166,7 +167,7 @@ impl Builder {
         self.belong(id);
     }
 
-    /// Closes an interface body that lacks its own END when END INTERFACE is reached.
+    /// Handles an END INTERFACE inside an interface body that lacks its own END, by closing that body.
     pub(super) fn leave_interface_body(&mut self, id: StatementId, of: EndOf) {
         while of == EndOf::Interface
             && self.units.last().is_some_and(|unit| {
@@ -271,8 +272,8 @@ impl Builder {
 
     /// Closes the innermost unit and its constructs before statement `before`, and reports their missing ends.
     ///
-    /// A main program without PROGRAM is not reported, because statements without a header and an END are a fragment
-    /// that other files include.
+    /// A missing END is not reported for a main program without PROGRAM. Statements with neither a header nor an END
+    /// are assumed to be a fragment that other files include.
     fn close_unit_unended(&mut self, before: StatementId) {
         while self.innermost().is_some() {
             self.close_unended(before);

@@ -14,7 +14,7 @@ enum AllocationItem {
     Option(Identifier, Expression),
 }
 
-/// R927 allocate-stmt, after the keyword. An object's bounds are stored as its last parenthesised list.
+/// Parses R927 allocate-stmt, after the keyword. An object's bounds are stored as its last parenthesised list.
 pub fn allocate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     parenthesised(cx, input, |inner| {
         let (rest, type_spec) = optional_type_spec(cx, inner)?;
@@ -23,7 +23,7 @@ pub fn allocate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, State
     })
 }
 
-/// R941 deallocate-stmt, after the keyword.
+/// Parses R941 deallocate-stmt, after the keyword.
 pub fn deallocate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     parenthesised(cx, input, |inner| {
         let (rest, (objects, options)) = items(cx, inner)?;
@@ -31,7 +31,7 @@ pub fn deallocate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Sta
     })
 }
 
-/// R939 nullify-stmt, after the keyword.
+/// Parses R939 nullify-stmt, after the keyword.
 pub fn nullify<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     parenthesised(cx, input, |inner| {
         let (rest, objects) = comma_list(inner, |item| reference(cx, item))?;

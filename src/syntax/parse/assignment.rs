@@ -36,7 +36,7 @@ fn governed_assignment<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i
     Ok((rest, Box::new(Statement { kind, span, label: None, construct_name: None })))
 }
 
-/// R1041 where-stmt, R1043 where-construct-stmt, after the keyword.
+/// Parses R1041 where-stmt, R1043 where-construct-stmt, after the keyword.
 pub fn where_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, mask) = parenthesised(cx, input, |inner| expression(cx, inner))?;
     if rest.is_empty() {
@@ -46,7 +46,7 @@ pub fn where_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i
     Ok((rest, StatementKind::Where { mask, action }))
 }
 
-/// R1047 masked-elsewhere-stmt, R1048 elsewhere-stmt, after the keyword.
+/// Parses R1047 masked-elsewhere-stmt, R1048 elsewhere-stmt, after the keyword.
 pub fn elsewhere<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, mask) = match input.first() {
         Some(b'(') => {
@@ -68,7 +68,7 @@ pub fn optional_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
     Ok((rest, Some(name)))
 }
 
-/// R1055 forall-stmt, R1051 forall-construct-stmt, after the keyword.
+/// Parses R1055 forall-stmt, R1051 forall-construct-stmt, after the keyword.
 pub fn forall<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, header) = concurrent_header(cx, input)?;
     let header = Box::new(header);
@@ -79,7 +79,7 @@ pub fn forall<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stateme
     Ok((rest, StatementKind::Forall { header, action }))
 }
 
-/// R1125 concurrent-header: `([type ::] controls [, mask])`.
+/// Parses R1125 concurrent-header: `([type ::] controls [, mask])`.
 pub fn concurrent_header<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ConcurrentHeader> {
     parenthesised(cx, input, |inner| {
         let (mut rest, type_spec) = optional_type_spec(cx, inner)?;
@@ -99,7 +99,7 @@ pub fn concurrent_header<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<
     })
 }
 
-/// R702 type-spec with the `::` after it, if there is one.
+/// Parses R702 type-spec with the `::` after it, if there is one.
 pub fn optional_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<TypeSpec>> {
     if !super::classify::type_spec_ahead(input) {
         return Ok((input, None));
@@ -109,7 +109,7 @@ pub fn optional_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed
     Ok((rest, Some(type_spec)))
 }
 
-/// R702 type-spec, in which a derived type is written without `type(…)`.
+/// Parses R702 type-spec, in which a derived type is written without `type(…)`.
 pub fn bare_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
     if type_spec_ahead(cx, input) {
         return type_spec(cx, input);
@@ -118,7 +118,7 @@ pub fn bare_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i,
     Ok((rest, TypeSpec { kind: TypeSpecKind::Derived(name, parameters), span: cx.span(input, rest) }))
 }
 
-/// R1126 concurrent-control: `name = lower : upper [: step]`.
+/// Parses R1126 concurrent-control: `name = lower : upper [: step]`.
 fn concurrent_control<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ConcurrentControl> {
     let (rest, variable) = identifier(cx, input)?;
     let (rest, ()) = symbol("=", rest)?;
@@ -129,7 +129,7 @@ fn concurrent_control<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i,
     Ok((rest, ConcurrentControl { variable, lower, upper, step }))
 }
 
-/// Parses an expression after a separator, if the separator is there.
+/// Parses `separator` followed by an expression. Yields `None` and consumes nothing if the separator is absent.
 pub fn optional_expression<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,

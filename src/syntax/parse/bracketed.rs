@@ -24,8 +24,8 @@ fn inside<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ExpressionK
     }
 }
 
-/// R718 complex-literal-constant, or R774, R1218, R840: an implied DO. `input` begins with the comma after the first
-/// item.
+/// Parses the rest of a complex constant (R718) or of an implied DO (R774, R1218, R840). `input` begins with the comma
+/// after the first item.
 fn several<'i>(cx: &ParseContext<'_>, input: Input<'i>, first: Expression) -> Parsed<'i, ExpressionKind> {
     let mut items = vec![first];
     let mut rest = input;
@@ -53,7 +53,7 @@ fn control_ahead(input: Input<'_>) -> bool {
     length > 0 && matches!(&input[length..], [b'=', next, ..] if *next != b'=')
 }
 
-/// R775 ac-implied-do-control, R1220: `variable = lower, upper [, step]`.
+/// Parses R775 ac-implied-do-control, R1220: `variable = lower, upper [, step]`.
 fn implied_do_control<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
@@ -70,7 +70,7 @@ fn implied_do_control<'i>(
     Ok((rest, ExpressionKind::ImpliedDo(Box::new(implied))))
 }
 
-/// F2023 R1002 conditional-expr. `input` begins with the `?` after the first condition.
+/// Parses F2023 R1002 conditional-expr. `input` begins with the `?` after the first condition.
 fn conditional<'i>(cx: &ParseContext<'_>, input: Input<'i>, first: Expression) -> Parsed<'i, ExpressionKind> {
     let (mut rest, mut test) = (input, first);
     let mut branches = Vec::new();
@@ -84,7 +84,7 @@ fn conditional<'i>(cx: &ParseContext<'_>, input: Input<'i>, first: Expression) -
     Ok((rest, ExpressionKind::Conditional(branches, Box::new(test))))
 }
 
-/// R769 array-constructor between `open` and `close`.
+/// Parses R769 array-constructor between `open` and `close`.
 pub fn array_constructor<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,

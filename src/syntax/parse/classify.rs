@@ -75,7 +75,8 @@ pub fn behind_brackets(text: &[u8], at: usize) -> Option<usize> {
     }
 }
 
-/// The bytes that change the nesting depth or begin a character or Hollerith constant. They need [`next_position`].
+/// The bytes that change the nesting depth or begin a character or Hollerith constant. A scan must step over them with
+/// [`next_position`].
 const SIGNS: [bool; 256] = {
     let mut signs = [false; 256];
     let bytes = b"()[]'\"0123456789";
@@ -101,7 +102,8 @@ pub fn type_spec_ahead(text: &[u8]) -> bool {
     first_at_top_level(text, stop).is_some_and(|at| text[at..].starts_with(b"::"))
 }
 
-/// Returns the first offset outside all parentheses at which the non-empty remaining text satisfies a condition.
+/// Returns the first offset outside all parentheses at which `holds` accepts the remaining text. The end of the text is
+/// not tested.
 fn first_at_top_level(text: &[u8], holds: impl Fn(&[u8]) -> bool) -> Option<usize> {
     let mut at = 0;
     let mut depth = 0usize;
@@ -119,7 +121,8 @@ fn first_at_top_level(text: &[u8], holds: impl Fn(&[u8]) -> bool) -> Option<usiz
     None
 }
 
-/// Returns the offset after the byte, or after the whole character or Hollerith constant, that begins at `at`.
+/// Returns the offset after the byte at `at`. If a character or Hollerith constant begins there, returns the offset
+/// after the whole constant.
 fn next_position(text: &[u8], at: usize) -> usize {
     match text[at] {
         quote @ (b'\'' | b'"') => at + quoted_length(&text[at..], quote).unwrap_or(1),

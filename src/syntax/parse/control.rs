@@ -14,7 +14,7 @@ use super::statement::action;
 use crate::syntax::ast::expression::ExpressionKind;
 use crate::syntax::ast::statement::StatementKind;
 
-/// R1135 if-then-stmt, R1139 if-stmt, or Fortran 77's arithmetic IF.
+/// Parses R1135 if-then-stmt, R1139 if-stmt, or Fortran 77's arithmetic IF.
 pub fn if_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, condition) = parenthesised(cx, input, |inner| expression(cx, inner))?;
     if let Some(behind) = rest.strip_prefix(b"then") {
@@ -38,7 +38,7 @@ pub fn if_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, S
     Ok((rest, StatementKind::If { condition, action: Box::new(action) }))
 }
 
-/// R1136 else-if-stmt.
+/// Parses R1136 else-if-stmt.
 pub fn else_if<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, condition) = parenthesised(cx, input, |inner| expression(cx, inner))?;
     let (rest, ()) = keyword(cx, "then", rest)?;
@@ -46,13 +46,13 @@ pub fn else_if<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Statem
     Ok((rest, StatementKind::ElseIf(condition, name)))
 }
 
-/// R1137 else-stmt.
+/// Parses R1137 else-stmt.
 pub fn else_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, name) = optional_name(cx, input)?;
     Ok((rest, StatementKind::Else(name)))
 }
 
-/// R1157 goto-stmt, R1158 computed-goto-stmt, Fortran 77's assigned GO TO.
+/// Parses R1157 goto-stmt, R1158 computed-goto-stmt, Fortran 77's assigned GO TO.
 pub fn go_to<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     match input.first() {
         Some(b'0'..=b'9') => {
@@ -77,7 +77,7 @@ pub fn go_to<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Statemen
     }
 }
 
-/// Fortran 77 `assign label to variable`.
+/// Parses the Fortran 77 statement `assign label to variable`.
 pub fn assign<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, target) = label(input)?;
     let (rest, ()) = keyword(cx, "to", rest)?;
@@ -85,35 +85,35 @@ pub fn assign<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stateme
     Ok((rest, StatementKind::Assign(target, variable)))
 }
 
-/// R1159 continue-stmt.
+/// Parses R1159 continue-stmt.
 pub fn continue_statement<'i>(_: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     Ok((input, StatementKind::Continue))
 }
 
-/// R1133 cycle-stmt.
+/// Parses R1133 cycle-stmt.
 pub fn cycle<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, name) = optional_name(cx, input)?;
     Ok((rest, StatementKind::Cycle(name)))
 }
 
-/// R1156 exit-stmt.
+/// Parses R1156 exit-stmt.
 pub fn exit<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, name) = optional_name(cx, input)?;
     Ok((rest, StatementKind::Exit(name)))
 }
 
-/// R1542 return-stmt.
+/// Parses R1542 return-stmt.
 pub fn return_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, value) = expression_or_end(cx, input)?;
     Ok((rest, StatementKind::Return(value)))
 }
 
-/// R1160 stop-stmt.
+/// Parses R1160 stop-stmt.
 pub fn stop<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     stop_or_error_stop(cx, input, false)
 }
 
-/// R1161 error-stop-stmt.
+/// Parses R1161 error-stop-stmt.
 pub fn error_stop<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     stop_or_error_stop(cx, input, true)
 }
@@ -124,7 +124,7 @@ fn stop_or_error_stop<'i>(cx: &ParseContext<'_>, input: Input<'i>, error: bool) 
     Ok((rest, StatementKind::Stop { error, code, quiet: quiet.map(Box::new) }))
 }
 
-/// Fortran 77 PAUSE.
+/// Parses the Fortran 77 statement PAUSE.
 pub fn pause<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, value) = expression_or_end(cx, input)?;
     Ok((rest, StatementKind::Pause(value)))
@@ -141,19 +141,19 @@ fn expression_or_end<'i>(
     Ok((rest, Some(Box::new(value))))
 }
 
-/// R1521 call-stmt.
+/// Parses R1521 call-stmt.
 pub fn call<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, procedure) = reference(cx, input)?;
     Ok((rest, StatementKind::Call { procedure }))
 }
 
-/// R1108 block-stmt.
+/// Parses R1108 block-stmt.
 pub fn block<'i>(_: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = end_of_statement(input)?;
     Ok((rest, StatementKind::Block))
 }
 
-/// R1117 critical-stmt.
+/// Parses R1117 critical-stmt.
 pub fn critical<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     if input.is_empty() {
         return Ok((input, StatementKind::Critical(None)));
@@ -162,7 +162,7 @@ pub fn critical<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, State
     Ok((rest, StatementKind::Critical(Some(options))))
 }
 
-/// R1103 associate-stmt.
+/// Parses R1103 associate-stmt.
 pub fn associate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, associations) = parenthesised(cx, input, |inner| {
         if inner.first() == Some(&b')') {
@@ -173,7 +173,7 @@ pub fn associate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stat
     Ok((rest, StatementKind::Associate(associations)))
 }
 
-/// R1104 association, R1113 coarray-association.
+/// Parses R1104 association, R1113 coarray-association.
 fn association<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
@@ -191,7 +191,7 @@ fn association<'i>(
     Ok((rest, crate::syntax::ast::declaration::Association { name, coshape, selector }))
 }
 
-/// R811 explicit-coshape-spec in CHANGE TEAM.
+/// Parses R811 explicit-coshape-spec in CHANGE TEAM.
 fn coshape<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, crate::syntax::ast::declaration::Coshape> {
     use crate::syntax::ast::declaration::{Coshape, DimensionSpec};
     let (rest, list) = super::reference::image_selector(cx, input)?;
@@ -212,7 +212,7 @@ fn coshape<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, crate::syn
     Ok((rest, Coshape { dimensions }))
 }
 
-/// R1112 change-team-stmt.
+/// Parses R1112 change-team-stmt.
 pub fn change_team<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     parenthesised(cx, input, |inner| {
         let (mut rest, team) = expression(cx, inner)?;

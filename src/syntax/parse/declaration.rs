@@ -26,7 +26,8 @@ type DeclarationParser = for<'a, 'c, 'i> fn(&'a ParseContext<'c>, Input<'i>) -> 
 /// A table entry for a leading keyword: its words, a test of the following text, and the parser of the whole statement.
 type DeclarationKeyword = (&'static str, Lookahead, DeclarationParser);
 
-/// The leading keywords. If one is a prefix of another, the longer comes first.
+/// The keywords that can begin a specification statement. If one keyword is a prefix of another, the longer comes
+/// first.
 const LEADS: &[DeclarationKeyword] = &[
     ("abstract interface", end, unit::interface),
     ("allocatable", any, |cx, input| attribute_statement(cx, input, "allocatable", Attribute::Allocatable)),
@@ -132,8 +133,8 @@ fn is_leading_keyword(word: &[u8]) -> bool {
     LEADS.iter().any(|(words, ..)| words.as_bytes() == word)
 }
 
-/// R801 type-declaration-stmt, R737 data-component-def-stmt, DEC RECORD; or a FUNCTION statement that begins with its
-/// type.
+/// Parses R801 type-declaration-stmt, R737 data-component-def-stmt, DEC RECORD; or a FUNCTION statement that begins
+/// with its type.
 fn type_declaration<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, type_spec) = type_spec(cx, input)?;
     if unit::header_behind_type(cx, rest) {
@@ -165,7 +166,7 @@ fn record<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKi
     }
 }
 
-/// Parses entities up to a comma that is followed by a slash.
+/// Parses the variables of one structure in a RECORD statement: `x, y` in `record /a/ x, y, /b/ z`.
 fn records<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Entity>> {
     let (mut rest, first) = plain_entity(cx, input)?;
     let mut entities = vec![first];
@@ -177,7 +178,7 @@ fn records<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Entity
     Ok((rest, entities))
 }
 
-/// R829 allocatable-stmt, R831 asynchronous-stmt, R836, R850, R853, R855, R856, R859, R861, R862, R1511, R1519:
+/// Parses R829 allocatable-stmt, R831 asynchronous-stmt, R836, R850, R853, R855, R856, R859, R861, R862, R1511, R1519:
 /// statements of the form `keyword [::] list`, with `/block/` among the items of SAVE and similar statements.
 fn attribute_statement<'i>(
     cx: &ParseContext<'_>,
@@ -189,7 +190,8 @@ fn attribute_statement<'i>(
     entities_and_blocks(cx, rest, attribute)
 }
 
-/// R848 dimension-stmt, R834 codimension-stmt: the shapes belong to the entities.
+/// Parses a DIMENSION (R848) or CODIMENSION (R834) statement. Each shape is stored with its entity, and the attribute's
+/// own shape is empty.
 fn shape_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>, words: &'static str) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, words, input)?;
     let place = cx.span(rest, rest);
@@ -201,21 +203,21 @@ fn shape_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>, words: &'static 
     entities_and_blocks(cx, rest, attribute)
 }
 
-/// R832 bind-stmt.
+/// Parses R832 bind-stmt.
 fn bind_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "bind", input)?;
     let (rest, list) = argument_list(cx, rest)?;
     entities_and_blocks(cx, rest, Attribute::Bind(list))
 }
 
-/// R849 intent-stmt.
+/// Parses R849 intent-stmt.
 fn intent_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "intent", input)?;
     let (rest, intent) = intent_spec(rest)?;
     entities_and_blocks(cx, rest, Attribute::Intent(intent))
 }
 
-/// R853 pointer-stmt, or the Cray form `pointer (p, x)`.
+/// Parses R853 pointer-stmt, or the Cray form `pointer (p, x)`.
 fn pointer_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "pointer", input)?;
     if rest.first() == Some(&b'(') {
@@ -238,7 +240,7 @@ fn entities_and_blocks<'i>(cx: &ParseContext<'_>, input: Input<'i>, attribute: A
     Ok((rest, StatementKind::AttributeStatement { attribute, entities, blocks, generics: ThinVec::new() }))
 }
 
-/// R857 saved-entity, R833 bind-entity: `/block/` or an entity.
+/// Parses R857 saved-entity, R833 bind-entity: `/block/` or an entity.
 fn block_or_entity<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
@@ -256,7 +258,7 @@ fn block_or_entity<'i>(
     Ok((rest, ()))
 }
 
-/// R827 access-stmt.
+/// Parses R827 access-stmt.
 fn access_statement<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
@@ -279,7 +281,8 @@ fn access_statement<'i>(
     Ok((rest, StatementKind::AttributeStatement { attribute, entities, blocks: ThinVec::new(), generics }))
 }
 
-/// R828 access-id: a generic-spec; a plain name is an entity too.
+/// Parses an item of a PUBLIC or PRIVATE statement (R828 access-id). The item is returned as a generic specification
+/// and, if it is a plain name, also as an entity.
 fn access_item<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (GenericSpec, Option<Entity>)> {
     let (rest, spec) = generic_spec(cx, input)?;
     let named = match spec {

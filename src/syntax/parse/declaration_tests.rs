@@ -1,4 +1,5 @@
-//! Tests of specification statements, which compare the name of the form and its parenthesised text.
+//! Tests of specification statements. Each test checks a statement's `StatementKind` variant and its fully
+//! parenthesised text.
 
 use super::declaration::specification_statement;
 use crate::source::{PrescanOptions, SourceForm, prescan};

@@ -12,7 +12,7 @@ use crate::syntax::ast::expression::Expression;
 use crate::syntax::ast::names::Identifier;
 use crate::syntax::ast::statement::{StatementKind, TypeSpecOrName};
 
-/// R727 derived-type-stmt.
+/// Parses R727 derived-type-stmt.
 pub fn derived_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "type", input)?;
     let (rest, attributes) = attributes_and_colons(cx, rest)?;
@@ -24,7 +24,7 @@ pub fn derived_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, S
     Ok((rest, StatementKind::DerivedType { attributes, name, parameters }))
 }
 
-/// R731 sequence-stmt.
+/// Parses R731 sequence-stmt.
 pub fn sequence<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "sequence", input)?;
     Ok((rest, StatementKind::Sequence))
@@ -67,7 +67,7 @@ pub fn procedure<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stat
     Ok((rest, StatementKind::TypeBoundProcedure { interface: binding_interface, attributes, bindings }))
 }
 
-/// R1513 proc-interface.
+/// Parses R1513 proc-interface.
 fn procedure_interface<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpecOrName> {
     if type_spec_ahead(cx, input) {
         let (rest, spec) = type_spec(cx, input)?;
@@ -77,7 +77,7 @@ fn procedure_interface<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i
     Ok((rest, TypeSpecOrName::Name(name)))
 }
 
-/// R750 type-bound-proc-decl.
+/// Parses R750 type-bound-proc-decl.
 fn binding<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Binding> {
     let (rest, name) = identifier(cx, input)?;
     let Some(behind) = rest.strip_prefix(b"=>") else { return Ok((rest, Binding { name, target: None })) };
@@ -85,7 +85,7 @@ fn binding<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Binding> {
     Ok((rest, Binding { name, target: Some(target) }))
 }
 
-/// R751 type-bound-generic-stmt, R1510 generic-stmt.
+/// Parses R751 type-bound-generic-stmt, R1510 generic-stmt.
 pub fn generic<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "generic", input)?;
     let (rest, attributes) = attributes_and_colons(cx, rest)?;
@@ -95,7 +95,7 @@ pub fn generic<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Statem
     Ok((rest, StatementKind::Generic { attributes, spec, targets }))
 }
 
-/// R753 final-procedure-stmt.
+/// Parses R753 final-procedure-stmt.
 pub fn finaliser<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "final", input)?;
     let (rest, _) = optional("::", rest);
@@ -103,7 +103,7 @@ pub fn finaliser<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stat
     Ok((rest, StatementKind::Final(names)))
 }
 
-/// R760 enum-def-stmt.
+/// Parses R760 enum-def-stmt.
 pub fn enumeration<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "enum", input)?;
     let (mut rest, mut attributes) = (rest, Vec::new());
@@ -120,7 +120,7 @@ pub fn enumeration<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, St
     Ok((rest, StatementKind::Enum { attributes, name }))
 }
 
-/// R761 enumerator-def-stmt, F2023 R768 enumeration-enumerator-stmt.
+/// Parses R761 enumerator-def-stmt, F2023 R768 enumeration-enumerator-stmt.
 pub fn enumerator<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "enumerator", input)?;
     let (rest, _) = optional("::", rest);
@@ -128,7 +128,7 @@ pub fn enumerator<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Sta
     Ok((rest, StatementKind::Enumerator(enumerators)))
 }
 
-/// R762 enumerator.
+/// Parses R762 enumerator.
 fn enumerator_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Identifier, Option<Expression>)> {
     let (rest, name) = identifier(cx, input)?;
     let Some(behind) = rest.strip_prefix(b"=") else { return Ok((rest, (name, None))) };
@@ -136,7 +136,7 @@ fn enumerator_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (
     Ok((rest, (name, Some(value))))
 }
 
-/// F2023 R767 enumeration-type-stmt.
+/// Parses F2023 R767 enumeration-type-stmt.
 pub fn enumeration_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "enumeration type", input)?;
     let (rest, attributes) = attributes_and_colons(cx, rest)?;
@@ -163,13 +163,13 @@ pub fn structure<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stat
     Ok((rest, StatementKind::Structure { name, entities }))
 }
 
-/// DEC UNION.
+/// Parses the DEC statement UNION.
 pub fn union<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "union", input)?;
     Ok((rest, StatementKind::Union))
 }
 
-/// DEC MAP.
+/// Parses the DEC statement MAP.
 pub fn map<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "map", input)?;
     Ok((rest, StatementKind::Map))

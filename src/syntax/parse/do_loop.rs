@@ -1,4 +1,4 @@
-//! DO (clause 11.1.7 of the standard): its header in all forms.
+//! The DO statement in all its forms (clause 11.1.7 of the standard).
 
 use super::assignment::{concurrent_header, optional_expression};
 use super::expression::expression;
@@ -8,7 +8,7 @@ use super::lexical::{
 use super::reference::reference;
 use crate::syntax::ast::statement::{DoControl, Locality, StatementKind};
 
-/// R1122 nonlabel-do-stmt, R1121 label-do-stmt, after the keyword.
+/// Parses R1122 nonlabel-do-stmt, R1121 label-do-stmt, after the keyword.
 pub fn do_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, label) = match input.first() {
         Some(b'0'..=b'9') => {
@@ -22,7 +22,7 @@ pub fn do_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, S
     Ok((rest, StatementKind::Do { label, control }))
 }
 
-/// R1123 loop-control.
+/// Parses R1123 loop-control.
 fn loop_control<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, DoControl> {
     if input.is_empty() {
         return Ok((input, DoControl::Forever));
@@ -47,7 +47,7 @@ fn loop_control<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, DoCon
     Ok((rest, DoControl::Counted { variable, lower, upper, step }))
 }
 
-/// R1129 concurrent-locality.
+/// Parses R1129 concurrent-locality.
 fn localities<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Locality>> {
     let mut rest = input;
     let mut localities = Vec::new();
@@ -59,7 +59,7 @@ fn localities<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Loc
     Ok((rest, localities))
 }
 
-/// R1130 locality-spec.
+/// Parses R1130 locality-spec.
 fn locality<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Locality> {
     let (rest, word) = identifier(cx, input)?;
     let known = [&b"local"[..], b"local_init", b"shared", b"default", b"reduce"]

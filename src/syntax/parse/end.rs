@@ -76,7 +76,7 @@ fn optional_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Opti
     }
 }
 
-/// R1504 end-interface-stmt: the name is the text of the generic-spec.
+/// Parses the generic specification after END INTERFACE (R1504), and returns its text as a name.
 fn end_of_interface<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Identifier>> {
     let (rest, spec) = generic_spec(cx, input)?;
     let name = match spec {

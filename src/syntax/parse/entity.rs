@@ -13,7 +13,7 @@ use crate::syntax::ast::declaration::{
 use crate::syntax::ast::expression::{Expression, ExpressionKind};
 use crate::syntax::ast::names::Identifier;
 
-/// R803 entity-decl, R739 component-decl, with the initial values of R805 and the DEC form `/ … /`.
+/// Parses R803 entity-decl, R739 component-decl, with the initial values of R805 and the DEC form `/ … /`.
 pub fn entity<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Entity> {
     let (rest, mut entity) = plain_entity(cx, input)?;
     let (rest, initial) = initializer(cx, rest)?;
@@ -57,7 +57,7 @@ fn entity_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Identi
     }
 }
 
-/// `* char-length` (R723).
+/// Parses an optional `*length` after an entity's name (R723 char-length).
 fn length_behind<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Length>> {
     match input.strip_prefix(b"*") {
         Some(behind) => {
@@ -68,7 +68,7 @@ fn length_behind<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Opti
     }
 }
 
-/// R805 initialization, or `/ values /`.
+/// Parses R805 initialization, or `/ values /`.
 fn initializer<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Initializer>> {
     let (rest, initial) = if let Some(behind) = input.strip_prefix(b"=>") {
         let (rest, target) = expression(cx, behind)?;
@@ -85,7 +85,7 @@ fn initializer<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option
     Ok((rest, Some(initial)))
 }
 
-/// `/ data-stmt-value-list /` (R838).
+/// Parses a list of values between slashes, such as `/1, 2*0/` (R838).
 pub fn slashed_values<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Expression>> {
     let (rest, ()) = symbol("/", input)?;
     let (rest, values) = comma_list(rest, |value| data_value(cx, value))?;
@@ -93,7 +93,7 @@ pub fn slashed_values<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i,
     Ok((blank(rest), values))
 }
 
-/// R843 data-stmt-value: `[count *] constant`.
+/// Parses R843 data-stmt-value: `[count *] constant`.
 fn data_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     let (rest, first) = operand(cx, input)?;
     let Some(behind) = rest.strip_prefix(b"*") else { return Ok((rest, first)) };
@@ -110,7 +110,7 @@ fn optional_shape<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Opt
     Ok((rest, Some(shape)))
 }
 
-/// R815 array-spec with its parentheses.
+/// Parses R815 array-spec with its parentheses.
 pub fn array_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ArraySpec> {
     let (rest, assumed_rank) = match input.strip_prefix(b"(..)") {
         Some(rest) => (blank(rest), true),
@@ -131,7 +131,7 @@ fn optional_coshape<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, O
     Ok((rest, Some(coshape)))
 }
 
-/// R809 coarray-spec with its square brackets.
+/// Parses R809 coarray-spec with its square brackets.
 pub fn coarray_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Coshape> {
     let (rest, ()) = symbol("[", input)?;
     let (rest, dimensions) = cx.nested(rest, |inner| comma_list(inner, |item| dimension_spec(cx, item)))?;
@@ -158,8 +158,8 @@ fn dimension_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Dim
     }
 }
 
-/// R802 attr-spec, R738 component-attr-spec, R728 type-attr-spec, R742, R752 binding-attr, and extensions. An unknown
-/// attribute is taken to be a macro.
+/// Parses R802 attr-spec, R738 component-attr-spec, R728 type-attr-spec, R742, R752 binding-attr, and extensions. An
+/// unknown attribute is taken to be a macro.
 pub fn attribute<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Attribute> {
     let (rest, name) = identifier(cx, input)?;
     let word = &input[..input.iter().position(|byte| !is_name_byte(*byte)).unwrap_or(input.len())];
@@ -236,7 +236,7 @@ fn simple_attribute(word: &[u8]) -> Option<Attribute> {
     })
 }
 
-/// R826 intent-spec with its parentheses.
+/// Parses R826 intent-spec with its parentheses.
 pub fn intent_spec(input: Input<'_>) -> Parsed<'_, Intent> {
     let forms: [(&[u8], Intent); 4] =
         [(b"(in)", Intent::In), (b"(out)", Intent::Out), (b"(inout)", Intent::InOut), (b"(in out)", Intent::InOut)];
@@ -286,7 +286,7 @@ pub fn has_double_colon(input: Input<'_>) -> bool {
     false
 }
 
-/// R1508 generic-spec.
+/// Parses R1508 generic-spec.
 pub fn generic_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, GenericSpec> {
     if let Some(behind) = input.strip_prefix(b"operator(") {
         let length = behind.iter().position(|&byte| byte == b')').unwrap_or(0);

@@ -4,7 +4,7 @@ use super::lexical::{Input, ParseContext, Parsed, fail, symbol};
 use super::literal::quoted_length;
 use crate::syntax::ast::statement::StatementKind;
 
-/// R1301 format-stmt, after the keyword.
+/// Parses R1301 format-stmt, after the keyword.
 pub fn format<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (inner, ()) = symbol("(", input)?;
     let Some(length) = closing_bracket(inner) else {

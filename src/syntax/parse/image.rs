@@ -6,7 +6,8 @@ use super::reference::argument_list;
 use crate::syntax::ast::expression::{ArgumentValue, ExpressionKind, LiteralKind};
 use crate::syntax::ast::statement::StatementKind;
 
-/// Defines the parsers of image control statements, each from its keywords and whether a parenthesised list follows.
+/// Defines the parsers of image control statements. Each entry gives the function's name, the statement's keywords, and
+/// whether a parenthesised list follows them.
 macro_rules! image_control {
     ($($(#[$doc:meta])* $name:ident = $keywords:literal, $list:expr;)*) => {
         $($(#[$doc])*
@@ -17,29 +18,29 @@ macro_rules! image_control {
 }
 
 image_control! {
-    /// R1164 sync-all-stmt, after the keywords.
+    /// Parses R1164 sync-all-stmt, after the keywords.
     sync_all = "sync all", ListPresence::Optional;
-    /// R1166 sync-images-stmt.
+    /// Parses R1166 sync-images-stmt.
     sync_images = "sync images", ListPresence::Required;
-    /// R1168 sync-memory-stmt.
+    /// Parses R1168 sync-memory-stmt.
     sync_memory = "sync memory", ListPresence::Optional;
-    /// R1169 sync-team-stmt.
+    /// Parses R1169 sync-team-stmt.
     sync_team = "sync team", ListPresence::Required;
-    /// R1170 event-post-stmt.
+    /// Parses R1170 event-post-stmt.
     event_post = "event post", ListPresence::Required;
-    /// R1172 event-wait-stmt.
+    /// Parses R1172 event-wait-stmt.
     event_wait = "event wait", ListPresence::Required;
-    /// F2023 R1179 notify-wait-stmt.
+    /// Parses F2023 R1179 notify-wait-stmt.
     notify_wait = "notify wait", ListPresence::Required;
-    /// R1175 form-team-stmt.
+    /// Parses R1175 form-team-stmt.
     form_team = "form team", ListPresence::Required;
-    /// R1163 fail-image-stmt.
+    /// Parses R1163 fail-image-stmt.
     fail_image = "fail image", ListPresence::None;
-    /// R1179 lock-stmt.
+    /// Parses R1179 lock-stmt.
     lock = "lock", ListPresence::Required;
 }
 
-/// Whether a list follows the keywords.
+/// Whether a parenthesised list follows the keywords of an image control statement.
 enum ListPresence {
     None,
     Optional,
@@ -68,8 +69,8 @@ fn image_control<'i>(
     Ok((rest, StatementKind::ImageControl { keywords, arguments: Some(arguments) }))
 }
 
-/// R1181 unlock-stmt, or the DEC statement that unlocks an I/O unit. The DEC form has no parentheses, or has a number
-/// or `unit=` in them.
+/// Parses R1181 unlock-stmt, or the DEC statement that unlocks an I/O unit. The DEC form has no parentheses, or has a
+/// number or `unit=` in them.
 pub fn unlock<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     if input.first() != Some(&b'(') || input.starts_with(b"(unit=") {
         return unlock_file(cx, input);

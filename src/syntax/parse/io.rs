@@ -25,56 +25,56 @@ macro_rules! input_output {
 }
 
 input_output! {
-    /// R1210 read-stmt, after the keyword.
+    /// Parses R1210 read-stmt, after the keyword.
     read = Read, list_or_format;
-    /// R1211 write-stmt.
+    /// Parses R1211 write-stmt.
     write = Write, list_with_items;
-    /// R1212 print-stmt.
+    /// Parses R1212 print-stmt.
     print = Print, format_with_items;
-    /// The DEC statement TYPE, which works like PRINT.
+    /// Parses the DEC statement TYPE, which works like PRINT.
     type_output = Type, format_with_items;
-    /// The DEC statement ACCEPT, which reads from the terminal.
+    /// Parses the DEC statement ACCEPT, which reads from the terminal.
     accept = Accept, list_or_format;
-    /// R1204 open-stmt.
+    /// Parses R1204 open-stmt.
     open = Open, list_only;
-    /// R1208 close-stmt.
+    /// Parses R1208 close-stmt.
     close = Close, list_only;
-    /// R1230 inquire-stmt; `inquire (iolength=n)` also has an item list.
+    /// Parses R1230 inquire-stmt; `inquire (iolength=n)` also has an item list.
     inquire = Inquire, list_with_items;
-    /// R1226 rewind-stmt.
+    /// Parses R1226 rewind-stmt.
     rewind = Rewind, list_or_unit;
-    /// R1224 backspace-stmt.
+    /// Parses R1224 backspace-stmt.
     backspace = Backspace, list_or_unit;
-    /// R1225 endfile-stmt.
+    /// Parses R1225 endfile-stmt.
     endfile = EndFile, list_or_unit;
-    /// R1228 flush-stmt.
+    /// Parses R1228 flush-stmt.
     flush = Flush, list_or_unit;
-    /// R1222 wait-stmt.
+    /// Parses R1222 wait-stmt.
     wait = Wait, list_only;
-    /// DEC ENCODE: length, format, buffer, then the items.
+    /// Parses the DEC statement ENCODE: `encode (length, format, buffer) items`.
     encode = Encode, list_with_items;
-    /// DEC DECODE.
+    /// Parses the DEC statement DECODE.
     decode = Decode, list_with_items;
-    /// DEC REWRITE.
+    /// Parses the DEC statement REWRITE.
     rewrite = Rewrite, list_with_items;
-    /// DEC DELETE.
+    /// Parses the DEC statement DELETE.
     delete = Delete, list_only;
-    /// DEC FIND.
+    /// Parses the DEC statement FIND.
     find = Find, list_only;
-    /// Cray BUFFER IN: the first and last variable are in parentheses of their own.
+    /// Parses the Cray statement BUFFER IN: `buffer in (unit, mode) (first, last)`.
     buffer_in = BufferIn, list_with_range;
-    /// Cray BUFFER OUT.
+    /// Parses the Cray statement BUFFER OUT.
     buffer_out = BufferOut, list_with_range;
-    /// DEC UNLOCK of a unit.
+    /// Parses the DEC statement UNLOCK, which applies to an I/O unit.
     unlock_file = UnlockFile, list_or_unit;
 }
 
-/// Builds a statement whose control list is in parentheses.
+/// Builds an I/O statement whose control list is in parentheses.
 fn statement(operation: IoOperation, control: Vec<IoControl>, items: Vec<Expression>) -> StatementKind {
     StatementKind::InputOutput(Box::new(InputOutput { operation, bracketed: true, control, items }))
 }
 
-/// Builds a statement with one control item and no parentheses.
+/// Builds an I/O statement with one control item and no parentheses, such as `print *, x` or `rewind 10`.
 fn bare_statement(operation: IoOperation, value: Expression, items: Vec<Expression>) -> StatementKind {
     let control = vec![IoControl { keyword: None, value: Some(value) }];
     StatementKind::InputOutput(Box::new(InputOutput { operation, bracketed: false, control, items }))
@@ -86,13 +86,13 @@ pub fn type_output_of(group: Identifier) -> StatementKind {
     bare_statement(IoOperation::Type, Expression { kind, span: group.span }, Vec::new())
 }
 
-/// `(control list)`.
+/// Parses an I/O statement that has only a parenthesised control list, such as OPEN.
 fn list_only<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
     let (rest, control) = control_list(cx, input, operation)?;
     Ok((rest, statement(operation, control, Vec::new())))
 }
 
-/// `(control list) items`; many compilers allow a comma before the items.
+/// Parses `(control list) items`. A comma before the items is accepted, as in many compilers.
 fn list_with_items<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
     let (rest, control) = control_list(cx, input, operation)?;
     let rest = match rest {
@@ -103,14 +103,15 @@ fn list_with_items<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOpe
     Ok((rest, statement(operation, control, items)))
 }
 
-/// `(control list) (items)`.
+/// Parses `(control list) (items)`, as in BUFFER IN.
 fn list_with_range<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
     let (rest, control) = control_list(cx, input, operation)?;
     let (rest, items) = parenthesised(cx, rest, |inner| items(cx, inner))?;
     Ok((rest, statement(operation, control, items)))
 }
 
-/// `(control list) items` or `format [, items]`, where the format may be `('(')//'i5)'`.
+/// Parses `(control list) items` or `format [, items]`. A leading parenthesised group that is followed by `//` is part
+/// of a format expression, and not a control list.
 fn list_or_format<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
     let begins_format = || behind_brackets(input, 0).is_some_and(|at| input[at..].starts_with(b"//"));
     if input.first() == Some(&b'(') && !begins_format() {
@@ -120,7 +121,7 @@ fn list_or_format<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOper
     }
 }
 
-/// `format [, items]`: the format is `*`, a label, a character expression or a namelist group.
+/// Parses `format [, items]`, as in PRINT. The format is `*`, a label, a character expression or a namelist group.
 fn format_with_items<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
     let (rest, format) = star_or_expression(cx, input)?;
     let (rest, items) = match rest {
@@ -207,7 +208,7 @@ fn keyword_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expr
     }
 }
 
-/// Returns whether a name makes up a whole item: `readonly`, `shared`.
+/// Returns whether the next item of a control list is a keyword without a value, such as `readonly` or `shared`.
 fn is_lone_name(input: Input<'_>) -> bool {
     let length = word_length(input);
     input.first().is_some_and(u8::is_ascii_alphabetic) && matches!(input.get(length), Some(b',' | b')'))

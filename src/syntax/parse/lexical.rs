@@ -38,7 +38,7 @@ impl<'a> ParseError<Input<'a>> for ParserError {
         other
     }
 
-    /// Returns the error of the alternative that got further, because it explains more.
+    /// Returns the error of the alternative that got further, because that error is more informative.
     fn or(self, other: Self) -> Self {
         if other.remaining < self.remaining { other } else { self }
     }
@@ -49,7 +49,7 @@ pub fn fail<'i, T>(input: Input<'i>, expected: &'static str) -> Parsed<'i, T> {
     Err(Err::Error(ParserError { remaining: input.len(), expected }))
 }
 
-/// A choice of the statements to parse.
+/// The statements that the parser processes: all of them, or only the declarations.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ParsedStatements {
     /// All statements.
@@ -66,7 +66,7 @@ pub struct ParseContext<'a> {
     pub names: RefCell<NameTable>,
     /// A cache of recent names, indexed by a cheap hash of their text. Most names recur soon.
     recent: Vec<Cell<Option<Name>>>,
-    /// A cache of recent short names, whose bytes are packed into a number for fast comparison.
+    /// A cache of recent short names. The bytes of each name are packed into a `u64` for fast comparison.
     recent_short: Vec<Cell<ShortName>>,
     /// Which statements are parsed.
     parsed_statements: ParsedStatements,
@@ -103,13 +103,13 @@ impl<'a> ParseContext<'a> {
         self.parsed_statements == ParsedStatements::Declarations
     }
 
-    /// Begins a statement, which ends at this offset of the cooked text.
+    /// Prepares the context for parsing a statement that ends at offset `end` of the cooked text.
     pub fn begin_statement(&self, end: u32) {
         self.statement_end.set(end);
         self.depth.set(0);
     }
 
-    /// Begins a statement of the prescanned file.
+    /// Prepares the context for parsing a statement of the prescanned file.
     pub fn begin_logical_statement(&self, statement: &LogicalStatement) {
         self.begin_statement(statement.end);
         self.form.set(statement.form);
@@ -132,7 +132,7 @@ impl<'a> ParseContext<'a> {
         self.source.is_preprocessed
     }
 
-    /// Returns the cooked offset at which `input` begins.
+    /// Returns the offset in the cooked text at which `input` begins.
     pub fn offset(&self, input: Input<'_>) -> u32 {
         self.statement_end.get() - input.len() as u32
     }
@@ -166,7 +166,7 @@ impl<'a> ParseContext<'a> {
         name
     }
 
-    /// Interns a short text. `text` holds the same bytes as `bytes`, packed into a number.
+    /// Interns a name of at most eight bytes. `text` holds the same bytes as `bytes`, packed into a `u64`.
     fn intern_short(&self, text: u64, bytes: &[u8]) -> Name {
         let slot = text.wrapping_mul(SPREAD) >> (u64::BITS - RECENT_NAMES.ilog2());
         let recent = &self.recent_short[slot as usize];
@@ -188,8 +188,8 @@ impl<'a> ParseContext<'a> {
         }
     }
 
-    /// Runs a parser one nesting level deeper, or fails when that is too deep. Levels that the parser entered by
-    /// [`ParseContext::descend`] are left again.
+    /// Runs a parser one nesting level deeper, or fails if the nesting limit is exceeded. Afterwards restores the
+    /// depth, which also undoes the parser's calls of [`ParseContext::descend`].
     pub fn nested<'i, T>(&self, input: Input<'i>, parser: impl FnOnce(Input<'i>) -> Parsed<'i, T>) -> Parsed<'i, T> {
         let depth = self.depth.get();
         self.descend(input)?;
@@ -198,7 +198,8 @@ impl<'a> ParseContext<'a> {
         result
     }
 
-    /// Enters one nesting level, or fails when that is too deep. The next enclosing [`ParseContext::nested`] leaves it.
+    /// Increases the nesting depth by one, or fails if the limit is exceeded. The enclosing call of
+    /// [`ParseContext::nested`] restores the depth.
     pub fn descend(&self, input: Input<'_>) -> Result<(), Err<ParserError>> {
         if self.depth.get() >= NESTING_LIMIT {
             return Err(Err::Failure(ParserError {
@@ -210,7 +211,7 @@ impl<'a> ParseContext<'a> {
         Ok(())
     }
 
-    /// Leaves levels that were entered by [`ParseContext::descend`].
+    /// Decreases the nesting depth by `levels`, undoing that many calls of [`ParseContext::descend`].
     pub fn ascend(&self, levels: u32) {
         self.depth.set(self.depth.get().saturating_sub(levels));
     }
@@ -242,13 +243,13 @@ fn cheap_hash(bytes: &[u8]) -> usize {
     bytes.iter().fold(0, |hash: usize, &byte| hash.wrapping_mul(31).wrapping_add(usize::from(byte)))
 }
 
-/// Skips the blank that free form keeps between two names.
+/// Skips the single blank, if any, that separates two names in cooked free-form text.
 pub fn blank(input: Input<'_>) -> Input<'_> {
     input.strip_prefix(b" ").unwrap_or(input)
 }
 
-/// Consumes a keyword of one or more words, `keyword(cx, "end if", input)`: a blank in `words` is an optional blank in
-/// the text. In free form the last word must end there (no name byte may follow); a blank after it is consumed too.
+/// Consumes a keyword of one or more words, such as `end if`, and a blank after it. The blanks between the words are
+/// optional in the input. In free form, the keyword must not be followed directly by a name character.
 pub fn keyword<'i>(cx: &ParseContext<'_>, words: &'static str, input: Input<'i>) -> Parsed<'i, ()> {
     let mut rest = input;
     for &byte in words.as_bytes() {
@@ -316,7 +317,7 @@ pub fn digits(input: Input<'_>) -> Parsed<'_, u64> {
     Ok((blank(&input[length..]), value))
 }
 
-/// R611 label.
+/// Parses R611 label.
 pub fn label(input: Input<'_>) -> Parsed<'_, u32> {
     let (rest, value) = digits(input)?;
     Ok((rest, u32::try_from(value).unwrap_or(u32::MAX)))

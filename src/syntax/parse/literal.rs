@@ -30,8 +30,8 @@ fn kind_suffix(input: Input<'_>) -> Input<'_> {
     }
 }
 
-/// R708 int-literal-constant, R714 real-literal-constant, a Hollerith constant, or a character constant whose kind is a
-/// number. `input` begins with a digit, or with a point and a digit.
+/// Parses R708 int-literal-constant, R714 real-literal-constant, a Hollerith constant, or a character constant whose
+/// kind is a number. `input` begins with a digit, or with a point and a digit.
 pub fn number<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     let count = digit_count(input);
     let behind = &input[count..];
@@ -83,7 +83,7 @@ fn exponent(input: Input<'_>) -> Input<'_> {
     }
 }
 
-/// Parses a Hollerith constant, whose digits give its number of characters.
+/// Parses a Hollerith constant such as `3habc`, in which the leading digits give the number of characters.
 fn hollerith<'i>(cx: &ParseContext<'_>, input: Input<'i>, digits: usize, text: Input<'i>) -> Parsed<'i, Expression> {
     let length = std::str::from_utf8(&input[..digits]).ok().and_then(|digits| digits.parse::<usize>().ok());
     match length {
@@ -92,7 +92,7 @@ fn hollerith<'i>(cx: &ParseContext<'_>, input: Input<'i>, digits: usize, text: I
     }
 }
 
-/// R724 char-literal-constant without a kind prefix. It also accepts the suffixed forms `'0101'b` and `'text'c`.
+/// Parses R724 char-literal-constant without a kind prefix. It also accepts the suffixed forms `'0101'b` and `'text'c`.
 pub fn character<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     match input.first() {
         Some(&quote @ (b'\'' | b'"')) => character_behind(cx, input, input, quote),
@@ -124,8 +124,8 @@ fn character_behind<'i>(
     }
 }
 
-/// Returns the length of a quoted text, both quotes included; a doubled quote does not end it. `None` when it is not
-/// closed.
+/// Returns the length of a quoted string including both quotes, or `None` if the string is not closed. A doubled quote
+/// does not close the string.
 pub fn quoted_length(quoted: Input<'_>, quote: u8) -> Option<usize> {
     let mut at = 1;
     loop {

@@ -1,11 +1,11 @@
 //! Statements that begin with an undefined macro, which the build system or a missing file would define. They are
-//! declarations (`KPP_REAL X, Y(N)`, `MYREAL*8 q`, `PetscScalar :: x`), subprograms (`DEVICE subroutine s`, `MYREAL
-//! FUNCTION f(x)`) and interfaces (`MY_ABSTRACT interface`).
+//! declarations (`KPP_REAL X, Y(N)`, `MYREAL*8 q`, `PetscScalar :: x`), subprograms (`DEVICE subroutine s`,
+//! `MYREAL FUNCTION f(x)`) and interfaces (`MY_ABSTRACT interface`).
 //!
 //! In valid Fortran a name never follows a name that is not a keyword, so only a typing error such as `cal foo(x)` can
 //! be misread. A word that is almost a keyword is therefore not taken for a macro. A lower-case word is taken for a
-//! type only if it has an underscore or the file is preprocessed. The block builder rejects such a declaration where no
-//! declaration is allowed.
+//! type only if it has an underscore or the file is preprocessed. The block builder rejects a declaration with a macro
+//! type if it follows executable statements.
 
 use super::entity::{attributes_and_colons, entity, has_double_colon};
 use super::lexical::{Input, ParseContext, Parsed, blank, comma_list, digits, end_of_statement, keyword, word_length};
@@ -64,8 +64,8 @@ pub fn declaration_of_named_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) ->
     }
 }
 
-/// Like [`macro_led`], for a fixed-form statement that begins with a keyword only because blanks are insignificant:
-/// `REAL_T X` does not declare `_TX`.
+/// Like [`macro_led`], for a fixed-form statement whose macro name starts with a keyword. For example, `REAL_T X`
+/// declares `X` with the type `REAL_T`, and not a REAL variable `_TX`.
 pub fn macro_led_by_keyword<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
@@ -85,7 +85,7 @@ fn behind_length(input: Input<'_>) -> Input<'_> {
     input.strip_prefix(b"*").and_then(|length| digits(length).ok()).map_or(input, |(rest, _)| rest)
 }
 
-/// Returns whether a word that is not a keyword may be a type, given the text that follows it.
+/// Returns whether a word that is not a keyword may be a macro for a type, given the text after the word.
 fn may_be_type(cx: &ParseContext<'_>, word: Identifier, behind: Input<'_>) -> bool {
     let written = cx.source.texts.bytes(word.span);
     let entities = behind_length(behind);
@@ -103,7 +103,7 @@ fn may_be_type(cx: &ParseContext<'_>, word: Identifier, behind: Input<'_>) -> bo
     has_capitals(cx, word) || written.contains(&b'_') || cx.preprocessed() && (marked || !is_call())
 }
 
-/// Returns whether a word is a type with a letter before it, in capitals, such as `WREAL` or `ZCOMPLEX`.
+/// Returns whether a word is in capitals and consists of one letter and a type keyword, such as `WREAL` or `ZCOMPLEX`.
 fn is_prefixed_type(written: &[u8]) -> bool {
     matches!(written.get(1..), Some(b"REAL" | b"INTEGER" | b"COMPLEX" | b"LOGICAL"))
 }

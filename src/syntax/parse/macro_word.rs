@@ -3,8 +3,8 @@
 use super::lexical::{Input, ParseContext, blank, identifier, word_length};
 use crate::syntax::ast::names::Identifier;
 
-/// Returns the name at the start of a statement and the remaining text, if another name or a length follows. In fixed
-/// form, the name ends at the first blank in the source.
+/// Returns the name at the start of a statement and the remaining text, if another name or a length such as `*8`
+/// follows. In fixed form, the name ends at the first blank in the source.
 pub fn macro_word<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Identifier, Input<'i>)> {
     let length = word_length(input);
     let end = match input.get(length) {
@@ -18,7 +18,8 @@ pub fn macro_word<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Identi
     Some((Identifier { name, span: cx.span(input, behind) }, blank(behind)))
 }
 
-/// Returns the position of the first source blank inside the name that begins a fixed-form statement.
+/// Returns the offset at which the source has a blank inside the first name of a fixed-form statement. The cooked text
+/// has lost that blank: `KPP_REAL X` becomes one name.
 pub fn gap_in_name(cx: &ParseContext<'_>, input: Input<'_>, length: usize) -> Option<usize> {
     if !cx.fixed_form() {
         return None;

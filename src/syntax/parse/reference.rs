@@ -14,8 +14,8 @@ use crate::syntax::ast::expression::{
 };
 use crate::syntax::ast::names::Identifier;
 
-/// R901 designator, R911 data-ref, R1520 function-reference, R1522 procedure-designator: parts joined by `%` or by `.`
-/// (a DEC extension).
+/// Parses R901 designator, R911 data-ref, R1520 function-reference, R1522 procedure-designator: parts joined by `%` or
+/// by `.` (a DEC extension).
 pub fn reference<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Reference> {
     let (mut rest, first) = part(cx, input)?;
     let mut parts = smallvec![first];
@@ -31,7 +31,7 @@ pub fn reference<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Refe
     }
 }
 
-/// R912 part-ref: a name, followed by optional parenthesised lists and an image selector.
+/// Parses R912 part-ref: a name, followed by optional parenthesised lists and an image selector.
 fn part<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Part> {
     let (mut rest, mut name) = identifier(cx, input)?;
     if let Some(behind) = behind_instantiation(cx, rest) {
@@ -89,7 +89,7 @@ fn component_behind_point(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     }
 }
 
-/// R924 image-selector.
+/// Parses R924 image-selector.
 pub fn image_selector<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ArgumentList> {
     list_between(cx, input, "[", "]")
 }
@@ -132,7 +132,7 @@ fn arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ThinVec<
     Ok((rest, exact))
 }
 
-/// R1523 actual-arg-spec, R919 section-subscript.
+/// Parses R1523 actual-arg-spec, R919 section-subscript.
 pub fn argument<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Argument> {
     // Most arguments are a single name, which needs no operator parsing.
     if input.first().is_some_and(u8::is_ascii_alphabetic) && matches!(input.get(word_length(input)), Some(b',' | b')'))
@@ -190,7 +190,7 @@ fn argument_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Arg
     }
 }
 
-/// Parses a lone `*`: a format, a unit, an assumed length.
+/// Parses a lone `*`, which stands for a list-directed format, the default unit or an assumed length.
 pub fn star<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     let (rest, ()) = symbol("*", input)?;
     match rest.first() {
@@ -201,13 +201,13 @@ pub fn star<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expressio
     }
 }
 
-/// R921 subscript-triplet or R910 substring-range. Everything except the first colon is optional.
+/// Parses R921 subscript-triplet or R910 substring-range. Everything except the first colon is optional.
 pub fn section<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Section> {
     let (rest, lower) = bound(cx, input)?;
     section_behind(cx, rest, lower)
 }
 
-/// Parses the rest of a section, from its first colon on.
+/// Parses the rest of a subscript triplet or substring range, starting at its first colon.
 fn section_behind<'i>(cx: &ParseContext<'_>, input: Input<'i>, lower: Option<Box<Expression>>) -> Parsed<'i, Section> {
     let (rest, ()) = symbol(":", input)?;
     let (rest, upper) = bound(cx, rest)?;

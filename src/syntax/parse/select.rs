@@ -1,4 +1,5 @@
-//! SELECT CASE, SELECT TYPE, SELECT RANK (clauses 11.1.9 to 11.1.11 of the standard): their headers.
+//! The opening and case statements of SELECT CASE, SELECT TYPE and SELECT RANK (clauses 11.1.9 to 11.1.11 of the
+//! standard).
 
 use super::assignment::{bare_type_spec, optional_name};
 use super::expression::expression;
@@ -8,13 +9,13 @@ use super::lexical::{
 
 use crate::syntax::ast::statement::{CaseRange, RankCase, Selector, StatementKind, TypeGuard};
 
-/// R1141 select-case-stmt, after the keywords.
+/// Parses R1141 select-case-stmt, after the keywords.
 pub fn select_case<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, selector) = parenthesised(cx, input, |inner| expression(cx, inner))?;
     Ok((rest, StatementKind::SelectCase(selector)))
 }
 
-/// R1142 case-stmt with R1145 case-selector.
+/// Parses R1142 case-stmt with R1145 case-selector.
 pub fn case<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ranges) = match input.first() {
         Some(b'(') => parenthesised(cx, input, |inner| comma_list(inner, |item| case_range(cx, item)))?,
@@ -27,7 +28,7 @@ pub fn case<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Statement
     Ok((rest, StatementKind::Case { ranges, name }))
 }
 
-/// R1146 case-value-range.
+/// Parses R1146 case-value-range.
 fn case_range<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, CaseRange> {
     if let Some(behind) = input.strip_prefix(b":") {
         let (rest, upper) = expression(cx, behind)?;
@@ -42,19 +43,19 @@ fn case_range<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, CaseRan
     Ok((rest, CaseRange::Range(Some(lower), Some(upper))))
 }
 
-/// R1153 select-type-stmt.
+/// Parses R1153 select-type-stmt.
 pub fn select_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, selector) = selector(cx, input)?;
     Ok((rest, StatementKind::SelectType(Box::new(selector))))
 }
 
-/// R1149 select-rank-stmt.
+/// Parses R1149 select-rank-stmt.
 pub fn select_rank<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, selector) = selector(cx, input)?;
     Ok((rest, StatementKind::SelectRank(Box::new(selector))))
 }
 
-/// `([name =>] selector)`.
+/// Parses `([name =>] selector)` after SELECT TYPE or SELECT RANK.
 fn selector<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Selector> {
     parenthesised(cx, input, |inner| {
         let length = word_length(inner);
@@ -70,19 +71,19 @@ fn selector<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Selector>
     })
 }
 
-/// R1154 type-guard-stmt `type is (…)`.
+/// Parses R1154 type-guard-stmt `type is (…)`.
 pub fn type_is<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, guard) = parenthesised(cx, input, |inner| bare_type_spec(cx, inner))?;
     guarded(cx, rest, TypeGuard::TypeIs(guard))
 }
 
-/// R1154 type-guard-stmt `class is (…)`.
+/// Parses R1154 type-guard-stmt `class is (…)`.
 pub fn class_is<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, guard) = parenthesised(cx, input, |inner| bare_type_spec(cx, inner))?;
     guarded(cx, rest, TypeGuard::ClassIs(guard))
 }
 
-/// R1154 type-guard-stmt `class default`.
+/// Parses R1154 type-guard-stmt `class default`.
 pub fn class_default<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     guarded(cx, input, TypeGuard::Default)
 }
@@ -92,7 +93,7 @@ fn guarded<'i>(cx: &ParseContext<'_>, input: Input<'i>, guard: TypeGuard) -> Par
     Ok((rest, StatementKind::TypeGuard(guard, name)))
 }
 
-/// R1150 select-rank-case-stmt.
+/// Parses R1150 select-rank-case-stmt.
 pub fn rank<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, case) = if input.starts_with(b"(*)") {
         (super::lexical::blank(&input[3..]), RankCase::Star)

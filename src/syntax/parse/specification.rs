@@ -17,7 +17,7 @@ use crate::syntax::ast::expression::Expression;
 use crate::syntax::ast::names::Identifier;
 use crate::syntax::ast::statement::{ImplicitRule, StatementKind};
 
-/// R851 parameter-stmt, or the DEC form without parentheses.
+/// Parses R851 parameter-stmt, or the DEC form without parentheses.
 pub fn parameter<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "parameter", input)?;
     let list = |inner| comma_list(inner, |item| named_constant(cx, item));
@@ -28,7 +28,7 @@ pub fn parameter<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stat
     Ok((rest, StatementKind::Parameter(constants)))
 }
 
-/// R852 named-constant-def.
+/// Parses R852 named-constant-def.
 fn named_constant<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Identifier, Expression)> {
     let (rest, name) = identifier(cx, input)?;
     let (rest, ()) = symbol("=", rest)?;
@@ -36,7 +36,7 @@ fn named_constant<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Id
     Ok((rest, (name, value)))
 }
 
-/// R837 data-stmt.
+/// Parses R837 data-stmt.
 pub fn data<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (mut rest, ()) = keyword(cx, "data", input)?;
     let mut sets = Vec::new();
@@ -50,21 +50,21 @@ pub fn data<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Statement
     }
 }
 
-/// R838 data-stmt-set. Its objects are single operands, because the slash after them is not a division.
+/// Parses R838 data-stmt-set. Its objects are single operands, because the slash after them is not a division.
 fn data_set<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, DataSet> {
     let (rest, objects) = comma_list(input, |item| operand(cx, item))?;
     let (rest, values) = slashed_values(cx, rest)?;
     Ok((rest, DataSet { objects, values }))
 }
 
-/// R873 common-stmt.
+/// Parses R873 common-stmt.
 pub fn common<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "common", input)?;
     let (rest, groups) = named_groups(cx, rest)?;
     Ok((rest, StatementKind::Common(groups)))
 }
 
-/// R868 namelist-stmt.
+/// Parses R868 namelist-stmt.
 pub fn namelist<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "namelist", input)?;
     let (rest, groups) = named_groups(cx, rest)?;
@@ -106,19 +106,19 @@ fn group_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<
     Ok((rest, Some(name)))
 }
 
-/// R870 equivalence-stmt.
+/// Parses R870 equivalence-stmt.
 pub fn equivalence<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "equivalence", input)?;
     let (rest, sets) = comma_list(rest, |set| equivalence_set(cx, set))?;
     Ok((rest, StatementKind::Equivalence(sets)))
 }
 
-/// R871 equivalence-set.
+/// Parses R871 equivalence-set.
 fn equivalence_set<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, EquivalenceSet> {
     parenthesised(cx, input, |inner| comma_list(inner, |item| reference(cx, item)))
 }
 
-/// R863 implicit-stmt. The older `implicit undefined (a-z)` means the same as IMPLICIT NONE.
+/// Parses R863 implicit-stmt. The older `implicit undefined (a-z)` means the same as IMPLICIT NONE.
 pub fn implicit<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "implicit", input)?;
     if let Ok((rest, ())) = keyword(cx, "none", rest) {
@@ -137,7 +137,7 @@ pub fn implicit<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, State
     Ok((rest, StatementKind::Implicit(ImplicitRule::Types(types))))
 }
 
-/// R864 implicit-spec.
+/// Parses R864 implicit-spec.
 fn implicit_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (TypeSpec, Vec<(u8, u8)>)> {
     let (rest, type_spec) = implicit_type_spec(cx, input)?;
     let (rest, letters) = letter_ranges(cx, rest)?;
@@ -148,7 +148,7 @@ fn letter_ranges<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<
     parenthesised(cx, input, |inner| comma_list(inner, letter_range))
 }
 
-/// R865 letter-spec.
+/// Parses R865 letter-spec.
 fn letter_range(input: Input<'_>) -> Parsed<'_, (u8, u8)> {
     let is_letter = |byte: u8| byte.is_ascii_lowercase() || matches!(byte, b'$' | b'_');
     match *input {
@@ -158,7 +158,7 @@ fn letter_range(input: Input<'_>) -> Parsed<'_, (u8, u8)> {
     }
 }
 
-/// R1409 use-stmt.
+/// Parses R1409 use-stmt.
 pub fn use_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "use", input)?;
     let (rest, nature) = match rest.strip_prefix(b",") {
@@ -182,7 +182,7 @@ pub fn use_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
     Ok((rest, StatementKind::Use { nature, module, only, items }))
 }
 
-/// R1411 rename, R1412 only.
+/// Parses R1411 rename, R1412 only.
 fn use_item<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, UseItem> {
     let (rest, local) = generic_spec(cx, input)?;
     let Some(behind) = rest.strip_prefix(b"=>") else { return Ok((rest, UseItem { local, remote: None })) };
@@ -190,7 +190,7 @@ fn use_item<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, UseItem> 
     Ok((rest, UseItem { local, remote: Some(remote) }))
 }
 
-/// R867 import-stmt.
+/// Parses R867 import-stmt.
 pub fn import<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "import", input)?;
     let Some(behind) = rest.strip_prefix(b",") else {
@@ -209,7 +209,7 @@ pub fn import<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stateme
     Ok((rest, StatementKind::Import { mode: Some(mode), names }))
 }
 
-/// Cray `pointer (p, x), (q, y(10))`, from the first parenthesis on.
+/// Parses the pairs of a Cray POINTER statement, `pointer (p, x), (q, y(10))`, starting at the first parenthesis.
 pub fn cray_pointers<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, pointers) = comma_list(input, |item| parenthesised(cx, item, |inner| cray_pointer(cx, inner)))?;
     Ok((rest, StatementKind::CrayPointer(pointers)))

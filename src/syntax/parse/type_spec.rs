@@ -24,7 +24,7 @@ const INTRINSIC_TYPES: &[(&str, IntrinsicType)] = &[
     ("byte", IntrinsicType::Byte),
 ];
 
-/// R702 type-spec, R703 declaration-type-spec.
+/// Parses R702 type-spec, R703 declaration-type-spec.
 pub fn type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
     if let Some(generic) = generic_type(cx, input) {
         return Ok(generic);
@@ -36,8 +36,8 @@ pub fn type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Type
     Ok((rest, TypeSpec { kind, span: cx.span(input, rest) }))
 }
 
-/// Parses the type of R864 implicit-spec. Parentheses belong to the type only if another pair follows, so `(a-h)` is
-/// not a kind.
+/// Parses the type in an IMPLICIT statement (R864). Parentheses belong to the type only if another pair follows, so
+/// `(a-h)` in `real (a-h)` is not taken for a kind.
 pub fn implicit_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
     match intrinsic_keyword(cx, input) {
         Some((rest, base)) if rest.first() == Some(&b'(') && !bracket_behind_bracket(rest) => {
@@ -51,7 +51,7 @@ pub fn implicit_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed
     }
 }
 
-/// Parses a macro, perhaps with a length, before the parenthesis with the letters: `implicit MYREAL (a-h)`,
+/// Parses a macro that is used as the type in an IMPLICIT statement, perhaps with a length: `implicit MYREAL (a-h)`,
 /// `implicit MYREAL*8 (a-h)`.
 fn implicit_macro_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Input<'i>, TypeSpec)> {
     let (rest, name) = identifier(cx, input).ok()?;
@@ -82,7 +82,7 @@ pub fn name_with_arguments<'i>(
     Ok((rest, (name, Some(arguments))))
 }
 
-/// Returns whether the text is a type keyword followed by a selector, a closing parenthesis or the end. This
+/// Returns whether the text begins with a type, and not merely with a name that starts with a type keyword. This
 /// distinguishes `procedure(real)` from `procedure(realise)`.
 pub fn type_spec_ahead(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     let begins = |words| keyword(cx, words, input).is_ok_and(|(rest, ())| rest.first() == Some(&b'('));
@@ -113,7 +113,7 @@ fn bracket_behind_bracket(input: Input<'_>) -> bool {
     false
 }
 
-/// R704 intrinsic-type-spec after its keyword.
+/// Parses R704 intrinsic-type-spec after its keyword.
 fn intrinsic_behind<'i>(cx: &ParseContext<'_>, input: Input<'i>, base: IntrinsicType) -> Parsed<'i, TypeSpecKind> {
     if base == IntrinsicType::Character {
         let (rest, (length, kind)) = char_selector(cx, input)?;
@@ -142,14 +142,14 @@ fn byte_count<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, i64> {
     Ok((rest, i64::try_from(bytes).unwrap_or(i64::MAX)))
 }
 
-/// R706 kind-selector without its parentheses.
+/// Parses R706 kind-selector without its parentheses.
 fn kind_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, KindSelector> {
     let rest = input.strip_prefix(b"kind=").unwrap_or(input);
     let (rest, kind) = expression(cx, rest)?;
     Ok((rest, KindSelector::Kind(Box::new(kind))))
 }
 
-/// R721 char-selector, R722 length-selector.
+/// Parses R721 char-selector, R722 length-selector.
 fn char_selector<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Option<Length>, Option<KindSelector>)> {
     match input.first() {
         Some(b'*') => {
@@ -161,7 +161,8 @@ fn char_selector<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Opt
     }
 }
 
-/// Parses the items between the parentheses of R721: `len=`, `kind=`, or by position the length, then the kind.
+/// Parses the length and kind in `character(…)` (R721). They are identified by `len=` and `kind=`, or else by position,
+/// with the length first.
 fn char_selector_items<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
@@ -185,7 +186,7 @@ fn char_selector_items<'i>(
     }
 }
 
-/// R723 char-length: digits, or `( type-param-value )`.
+/// Parses R723 char-length: digits, or `( type-param-value )`.
 pub fn char_length<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Length> {
     match input.first() {
         Some(b'(') => parenthesised(cx, input, |inner| type_param_value(cx, inner)),
@@ -197,7 +198,7 @@ pub fn char_length<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Le
     }
 }
 
-/// Parses the digits of `character*8`: digits only, because `*8e` in `character*8e` is followed by the name `e`.
+/// Parses the digits of `character*8`. No exponent is accepted, because `character*8e` declares the name `e`.
 fn integer_constant<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     let (rest, value) = digits(input)?;
     let length = input.iter().take_while(|byte| byte.is_ascii_digit()).count();
@@ -205,7 +206,7 @@ fn integer_constant<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, E
     Ok((rest, Expression { kind: ExpressionKind::Literal(literal), span: cx.span(input, &input[length..]) }))
 }
 
-/// R701 type-param-value.
+/// Parses R701 type-param-value.
 fn type_param_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Length> {
     match input {
         [b'*', b')' | b',', ..] => Ok((&input[1..], Length::Assumed)),

@@ -29,7 +29,7 @@ const PREFIXES: &[(&str, Prefix)] = &[
     ("simple", Prefix::Simple),
 ];
 
-/// R1402 program-stmt. A list of files after the name (a CDC extension) is ignored.
+/// Parses R1402 program-stmt. A list of files after the name (a CDC extension) is ignored.
 pub fn program<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "program", input)?;
     let (rest, name) = identifier(cx, rest)?;
@@ -60,7 +60,7 @@ pub fn module<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stateme
     Ok((rest, StatementKind::Module(name)))
 }
 
-/// R1417 submodule-stmt.
+/// Parses R1417 submodule-stmt.
 pub fn submodule<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "submodule", input)?;
     let (rest, (ancestor, parent)) = parenthesised(cx, rest, |inner| {
@@ -73,7 +73,7 @@ pub fn submodule<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stat
     Ok((rest, StatementKind::Submodule { name, ancestor, parent }))
 }
 
-/// R1421 block-data-stmt.
+/// Parses R1421 block-data-stmt.
 pub fn block_data<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "block data", input)?;
     if rest.is_empty() {
@@ -83,7 +83,7 @@ pub fn block_data<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Sta
     Ok((rest, StatementKind::BlockData(Some(name))))
 }
 
-/// R1503 interface-stmt.
+/// Parses R1503 interface-stmt.
 pub fn interface<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     if let Ok((rest, ())) = keyword(cx, "abstract interface", input) {
         return Ok((rest, StatementKind::Interface { is_abstract: true, generic: None }));
@@ -96,13 +96,13 @@ pub fn interface<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stat
     Ok((rest, StatementKind::Interface { is_abstract: false, generic: Some(generic) }))
 }
 
-/// R1543 contains-stmt.
+/// Parses R1543 contains-stmt.
 pub fn contains<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "contains", input)?;
     Ok((rest, StatementKind::Contains))
 }
 
-/// R1541 entry-stmt.
+/// Parses R1541 entry-stmt.
 pub fn entry<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "entry", input)?;
     let (rest, name) = identifier(cx, rest)?;
@@ -111,7 +111,7 @@ pub fn entry<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Statemen
     Ok((rest, StatementKind::Entry { name, dummies, suffix }))
 }
 
-/// R1530 function-stmt, R1535 subroutine-stmt, from the first prefix on.
+/// Parses R1530 function-stmt, R1535 subroutine-stmt, from the first prefix on.
 pub fn header<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, (prefixes, result_type)) = prefixes(cx, input)?;
     let (rest, is_function) = match (keyword(cx, "function", rest), keyword(cx, "subroutine", rest)) {
@@ -140,7 +140,7 @@ fn deferred_arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i,
     Ok((symbol("}", rest)?.0, names))
 }
 
-/// R1526 prefix: keywords, at most one type, and macros, in any order.
+/// Parses R1526 prefix: keywords, at most one type, and macros, in any order.
 fn prefixes<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Vec<Prefix>, Option<TypeSpec>)> {
     let (mut prefixes, mut result_type) = (Vec::new(), None);
     let mut rest = input;
@@ -172,8 +172,8 @@ fn prefixes<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Vec<Pref
     Ok((rest, (prefixes, result_type)))
 }
 
-/// Returns whether the text after a first prefix is the rest of a subprogram header: further prefixes, perhaps a type,
-/// and FUNCTION or SUBROUTINE with a name.
+/// Returns whether the text after a prefix such as PURE is the rest of a subprogram header: further prefixes, perhaps a
+/// type, and FUNCTION or SUBROUTINE with a name.
 pub fn header_behind_prefix(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     let rest = behind_prefixes(cx, input);
     // A module's name is a plain name, so there is no need to look for a type in it.
@@ -236,7 +236,7 @@ fn dummy_arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Ve
     }
 }
 
-/// R1536 dummy-arg; an alternate return is `*`, or `&` as a DEC extension.
+/// Parses R1536 dummy-arg; an alternate return is `*`, or `&` as a DEC extension.
 fn dummy_argument<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, DummyArgument> {
     match input {
         [b'*' | b'&', ..] => Ok((&input[1..], DummyArgument::Star)),
@@ -244,7 +244,7 @@ fn dummy_argument<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Dum
     }
 }
 
-/// R1532 suffix, R1528 proc-language-binding-spec: RESULT and BIND in any order.
+/// Parses R1532 suffix, R1528 proc-language-binding-spec: RESULT and BIND in any order.
 fn suffix<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Suffix> {
     let mut suffix = Suffix::default();
     let mut rest = input;

@@ -26,13 +26,13 @@ impl Writer<'_> {
         }
     }
 
-    /// Prints a keyword and a value in parentheses.
+    /// Prints a keyword followed by an expression in parentheses, as in `if (x)`.
     pub(super) fn condition(&mut self, keyword: &str, condition: &Expression) {
         self.put(keyword);
         self.bracketed([condition], Self::expression);
     }
 
-    /// Prints a macro's name in capitals, so that it parses as a macro again.
+    /// Prints a statement that consists of a macro use. The name is in capitals, so that it is parsed as a macro again.
     pub(super) fn macro_statement(&mut self, call: &Reference) {
         let start = self.out.len();
         self.reference(call);
@@ -42,7 +42,7 @@ impl Writer<'_> {
         }
     }
 
-    /// R1160 stop-stmt, R1161 error-stop-stmt.
+    /// Prints R1160 stop-stmt, R1161 error-stop-stmt.
     pub(super) fn stop(&mut self, error: bool, code: Option<&Expression>, quiet: Option<&Expression>) {
         self.with_value(if error { "error stop" } else { "stop" }, code);
         if let Some(quiet) = quiet {
@@ -51,7 +51,7 @@ impl Writer<'_> {
         }
     }
 
-    /// R1158 computed-goto-stmt.
+    /// Prints R1158 computed-goto-stmt.
     pub(super) fn computed_go_to(&mut self, labels: &[u32], selector: &Expression) {
         self.put("go to ");
         self.labels(labels);
@@ -79,14 +79,14 @@ impl Writer<'_> {
         self.separated(labels, |writer, label| writer.number(label));
     }
 
-    /// Prints a header and the statement that it governs.
+    /// Prints `keyword (condition) action`, as in a one-line IF.
     pub(super) fn governed(&mut self, keyword: &str, condition: &Expression, action: &Statement) {
         self.condition(keyword, condition);
         self.put(" ");
         self.statement(&action.kind);
     }
 
-    /// R927 allocate-stmt, R941 deallocate-stmt.
+    /// Prints R927 allocate-stmt, R941 deallocate-stmt.
     pub(super) fn allocation(
         &mut self,
         keyword: &str,
@@ -121,7 +121,7 @@ impl Writer<'_> {
         self.trailing_name(name);
     }
 
-    /// R1112 change-team-stmt.
+    /// Prints R1112 change-team-stmt.
     pub(super) fn change_team(
         &mut self,
         team: &Expression,
@@ -145,7 +145,7 @@ impl Writer<'_> {
         self.expression(&association.selector);
     }
 
-    /// R1142 case-stmt.
+    /// Prints R1142 case-stmt.
     pub(super) fn case(&mut self, ranges: &[CaseRange], name: &Option<Identifier>) {
         self.put("case ");
         match ranges.is_empty() {
@@ -155,7 +155,7 @@ impl Writer<'_> {
         self.trailing_name(name);
     }
 
-    /// R1154 type-guard-stmt.
+    /// Prints R1154 type-guard-stmt.
     pub(super) fn type_guard(&mut self, guard: &TypeGuard, name: &Option<Identifier>) {
         match guard {
             TypeGuard::TypeIs(spec) => {
@@ -171,7 +171,7 @@ impl Writer<'_> {
         self.trailing_name(name);
     }
 
-    /// R1150 select-rank-case-stmt.
+    /// Prints R1150 select-rank-case-stmt.
     pub(super) fn rank_case(&mut self, case: &RankCase, name: &Option<Identifier>) {
         match case {
             RankCase::Rank(rank) => self.condition("rank ", rank),
@@ -203,7 +203,7 @@ impl Writer<'_> {
         }
     }
 
-    /// R1120 do-stmt.
+    /// Prints R1120 do-stmt.
     pub(super) fn do_statement(&mut self, label: Option<u32>, control: &DoControl) {
         self.put("do");
         if let Some(label) = label {
@@ -227,7 +227,7 @@ impl Writer<'_> {
         }
     }
 
-    /// R1125 concurrent-header.
+    /// Prints R1125 concurrent-header.
     pub(super) fn concurrent_header(&mut self, header: &ConcurrentHeader) {
         self.put("(");
         if let Some(type_spec) = &header.type_spec {
@@ -252,7 +252,7 @@ impl Writer<'_> {
         self.put(")");
     }
 
-    /// R1130 locality-spec.
+    /// Prints R1130 locality-spec.
     fn locality(&mut self, locality: &Locality) {
         self.put(" ");
         self.identifier(&locality.keyword);

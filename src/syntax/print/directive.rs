@@ -5,7 +5,8 @@ use crate::syntax::ast::names::NameTable;
 use crate::syntax::ast::tree::{StatementId, Tree};
 use crate::syntax::directives::{Clause, DirectiveFault, DirectiveId, Directives};
 
-/// Returns a directive on one line, followed by its fault or by the lines of the statements that it governs.
+/// Formats a directive on one line, followed by its parse error or by the line numbers of the statements that it
+/// governs.
 pub(super) fn directive_text(tree: &Tree, directives: &Directives, id: DirectiveId) -> String {
     let directive = &directives.all[id];
     let mut words = vec![directive.api.sentinel().to_owned()];

@@ -19,7 +19,8 @@ impl Writer<'_> {
         }
     }
 
-    /// R802 attr-spec. The shape is empty, and is omitted, in a DIMENSION or CODIMENSION statement.
+    /// Prints an attribute (R802 attr-spec). The attribute of a DIMENSION or CODIMENSION statement has an empty shape,
+    /// so only its keyword is printed.
     pub(super) fn attribute(&mut self, attribute: &Attribute) {
         match attribute {
             Attribute::Abstract => self.put("abstract"),
@@ -126,7 +127,7 @@ impl Writer<'_> {
         self.separated(entities, Self::entity);
     }
 
-    /// R803 entity-decl.
+    /// Prints R803 entity-decl.
     pub(super) fn entity(&mut self, entity: &Entity) {
         self.identifier(&entity.name);
         entity.shape.iter().for_each(|shape| self.shape(shape));
@@ -148,7 +149,7 @@ impl Writer<'_> {
         }
     }
 
-    /// `*` and R723 char-length: a number, or anything in parentheses.
+    /// Prints `*` and a character length (R723). A length other than an integer literal is put in parentheses.
     pub(super) fn char_length(&mut self, length: &Length) {
         self.put("*");
         match length {
@@ -157,14 +158,14 @@ impl Writer<'_> {
         }
     }
 
-    /// `/ data-stmt-value-list /`.
+    /// Prints a list of values between slashes, as in a DATA statement.
     pub(super) fn values(&mut self, values: &[Expression]) {
         self.put(" / ");
         self.expressions(values);
         self.put(" /");
     }
 
-    /// R1508 generic-spec.
+    /// Prints R1508 generic-spec.
     pub(super) fn generic_spec(&mut self, spec: &GenericSpec) {
         match spec {
             GenericSpec::Name(name) => self.identifier(name),

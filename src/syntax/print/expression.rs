@@ -8,7 +8,7 @@ impl Writer<'_> {
         self.separated(expressions, Self::expression);
     }
 
-    /// R1022 expr.
+    /// Prints R1022 expr.
     pub(super) fn expression(&mut self, expression: &Expression) {
         match &expression.kind {
             ExpressionKind::Literal(literal) => self.literal(literal),
@@ -83,8 +83,8 @@ impl Writer<'_> {
         self.name(literal.text);
     }
 
-    /// R1001 `( expr )`. The bracketed style prints these source parentheses as `<…>`, to distinguish them from the
-    /// parentheses that it adds.
+    /// Prints R1001 `( expr )`. The bracketed style prints these source parentheses as `<…>`, to distinguish them from
+    /// the parentheses that it adds.
     fn parenthesised(&mut self, inner: &Expression) {
         let (open, close) = match self.style {
             Style::Fortran => ("(", ")"),
@@ -143,7 +143,7 @@ impl Writer<'_> {
         self.put(text);
     }
 
-    /// R774 ac-implied-do and the other implied DO forms.
+    /// Prints R774 ac-implied-do and the other implied DO forms.
     fn implied_do(&mut self, implied: &ImpliedDo) {
         self.put("(");
         self.expressions(&implied.items);
@@ -158,7 +158,7 @@ impl Writer<'_> {
         self.put(")");
     }
 
-    /// R901 designator.
+    /// Prints R901 designator.
     pub(super) fn reference(&mut self, reference: &Reference) {
         for (at, part) in reference.parts.iter().enumerate() {
             if at > 0 {
@@ -178,12 +178,12 @@ impl Writer<'_> {
         self.bracketed(&list.items, Self::argument);
     }
 
-    /// Prints a list, if there is one.
+    /// Prints a parenthesised argument list, if there is one.
     pub(super) fn optional_arguments(&mut self, list: &Option<ArgumentList>) {
         list.iter().for_each(|list| self.argument_list(list));
     }
 
-    /// R1523 actual-arg-spec, R919 section-subscript.
+    /// Prints R1523 actual-arg-spec, R919 section-subscript.
     fn argument(&mut self, argument: &Argument) {
         if let Some(keyword) = &argument.keyword {
             self.identifier(keyword);
@@ -208,7 +208,7 @@ impl Writer<'_> {
         }
     }
 
-    /// R921 subscript-triplet.
+    /// Prints R921 subscript-triplet.
     fn section(&mut self, section: &Section) {
         section.lower.iter().for_each(|lower| self.expression(lower));
         self.put(":");

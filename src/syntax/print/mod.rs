@@ -42,8 +42,8 @@ const MAX_DEPTH: usize = 40;
 pub enum Style {
     /// Ordinary Fortran.
     Fortran,
-    /// A form that shows the structure. Each operation is in parentheses, the source's parentheses become `<…>`, and a
-    /// literal shows its kind if its text does not.
+    /// A debugging style that shows the structure of expressions. Each operation is in parentheses, the source's
+    /// parentheses become `<…>`, and a literal shows its kind if its text does not.
     Bracketed,
 }
 
@@ -184,7 +184,7 @@ impl<'a> Writer<'a> {
         self.put("/");
     }
 
-    /// Prints a blank and a name, if there is one.
+    /// Prints a blank followed by the name, or nothing if the name is absent.
     fn trailing_name(&mut self, name: &Option<Identifier>) {
         if let Some(name) = name {
             self.put(" ");

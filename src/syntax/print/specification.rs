@@ -7,7 +7,7 @@ use crate::syntax::ast::names::Identifier;
 use crate::syntax::ast::statement::{ImplicitRule, TypeDeclaration};
 
 impl Writer<'_> {
-    /// R801 type-declaration-stmt.
+    /// Prints R801 type-declaration-stmt.
     pub(super) fn type_declaration(&mut self, declaration: &TypeDeclaration) {
         self.type_spec(&declaration.type_spec);
         match declaration.type_spec.is_record() {
@@ -46,7 +46,7 @@ impl Writer<'_> {
         self.separated(generics, Self::generic_spec);
     }
 
-    /// R851 parameter-stmt.
+    /// Prints R851 parameter-stmt.
     pub(super) fn parameters(&mut self, constants: &[(Identifier, Expression)]) {
         self.put("parameter ");
         self.bracketed(constants, |writer, (name, value)| {
@@ -56,7 +56,7 @@ impl Writer<'_> {
         });
     }
 
-    /// R837 data-stmt.
+    /// Prints R837 data-stmt.
     pub(super) fn data(&mut self, sets: &[DataSet]) {
         self.put("data ");
         self.separated(sets, |writer, set| {
@@ -76,7 +76,7 @@ impl Writer<'_> {
         });
     }
 
-    /// R1409 use-stmt.
+    /// Prints R1409 use-stmt.
     pub(super) fn use_statement(
         &mut self,
         nature: &Option<Identifier>,
@@ -108,7 +108,7 @@ impl Writer<'_> {
         });
     }
 
-    /// R867 import-stmt.
+    /// Prints R867 import-stmt.
     pub(super) fn import(&mut self, mode: &Option<Identifier>, names: &[Identifier]) {
         self.put("import");
         if let Some(mode) = mode {
@@ -123,7 +123,7 @@ impl Writer<'_> {
         self.identifiers(names);
     }
 
-    /// R863 implicit-stmt.
+    /// Prints R863 implicit-stmt.
     pub(super) fn implicit(&mut self, rule: &ImplicitRule) {
         match rule {
             ImplicitRule::None(restricted) => {
@@ -151,7 +151,7 @@ impl Writer<'_> {
         }
     }
 
-    /// R873 common-stmt, R868 namelist-stmt.
+    /// Prints R873 common-stmt, R868 namelist-stmt.
     pub(super) fn groups(&mut self, keyword: &str, groups: &[NamedGroup]) {
         self.put(keyword);
         for group in groups {

@@ -47,7 +47,7 @@ pub fn tree_text(tree: &Tree) -> String {
     text
 }
 
-/// Returns the name of the variant, by formatting only the first word of its debug text.
+/// Returns the name of a statement's `StatementKind` variant. Only the first word of its `Debug` output is formatted.
 pub fn form_name(kind: &StatementKind) -> String {
     struct FirstWord(String);
     impl Write for FirstWord {

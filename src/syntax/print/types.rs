@@ -7,7 +7,7 @@ use crate::syntax::ast::names::{Identifier, Name};
 use crate::syntax::ast::statement::TypeSpecOrName;
 
 impl Writer<'_> {
-    /// R703 declaration-type-spec.
+    /// Prints R703 declaration-type-spec.
     pub(super) fn type_spec(&mut self, spec: &TypeSpec) {
         match &spec.kind {
             TypeSpecKind::Intrinsic { base, kind, length } => self.intrinsic(*base, kind.as_ref(), length.as_ref()),
@@ -45,7 +45,7 @@ impl Writer<'_> {
         self.name(text);
     }
 
-    /// R702 type-spec, in which a derived type is written without `type(…)`.
+    /// Prints R702 type-spec, in which a derived type is written without `type(…)`.
     pub(super) fn bare_type_spec(&mut self, spec: &TypeSpec) {
         match &spec.kind {
             TypeSpecKind::Derived(name, list) => {
@@ -73,14 +73,14 @@ impl Writer<'_> {
         self.put(")");
     }
 
-    /// Prints the name between slashes of DEC RECORD.
+    /// Prints the `/name/` of a DEC RECORD statement.
     pub(super) fn structure_name(&mut self, spec: &TypeSpec) {
         if let TypeSpecKind::Record(name) = &spec.kind {
             self.slashed(name);
         }
     }
 
-    /// R704 intrinsic-type-spec.
+    /// Prints R704 intrinsic-type-spec.
     fn intrinsic(&mut self, base: IntrinsicType, kind: Option<&KindSelector>, length: Option<&Length>) {
         self.put(base.keyword());
         match (length, kind) {
@@ -104,7 +104,7 @@ impl Writer<'_> {
         }
     }
 
-    /// R701 type-param-value.
+    /// Prints R701 type-param-value.
     pub(super) fn length(&mut self, length: &Length) {
         match length {
             Length::Expression(value) => self.expression(value),
@@ -113,7 +113,7 @@ impl Writer<'_> {
         }
     }
 
-    /// R727 derived-type-stmt.
+    /// Prints R727 derived-type-stmt.
     pub(super) fn derived_type(&mut self, attributes: &[Attribute], name: &Identifier, parameters: &[Identifier]) {
         self.head("type", attributes);
         self.identifier(name);
@@ -122,7 +122,7 @@ impl Writer<'_> {
         }
     }
 
-    /// R1512 procedure-declaration-stmt, R741 proc-component-def-stmt.
+    /// Prints R1512 procedure-declaration-stmt, R741 proc-component-def-stmt.
     pub(super) fn procedure_declaration(
         &mut self,
         interface: &Option<TypeSpecOrName>,
@@ -139,7 +139,7 @@ impl Writer<'_> {
         self.entities(entities);
     }
 
-    /// R749 type-bound-procedure-stmt.
+    /// Prints R749 type-bound-procedure-stmt.
     pub(super) fn type_bound_procedure(
         &mut self,
         interface: &Option<Identifier>,
@@ -154,7 +154,7 @@ impl Writer<'_> {
         self.separated(bindings, Self::binding);
     }
 
-    /// R751 type-bound-generic-stmt, R1510 generic-stmt.
+    /// Prints R751 type-bound-generic-stmt, R1510 generic-stmt.
     pub(super) fn generic(&mut self, attributes: &[Attribute], spec: &GenericSpec, targets: &[Identifier]) {
         self.head("generic", attributes);
         self.generic_spec(spec);
@@ -162,7 +162,7 @@ impl Writer<'_> {
         self.identifiers(targets);
     }
 
-    /// R760 enum-def-stmt.
+    /// Prints R760 enum-def-stmt.
     pub(super) fn enumeration(&mut self, attributes: &[Attribute], name: &Option<Identifier>) {
         match name {
             None => {
@@ -176,7 +176,7 @@ impl Writer<'_> {
         }
     }
 
-    /// DEC STRUCTURE.
+    /// Prints the DEC statement STRUCTURE.
     pub(super) fn structure(&mut self, name: &Option<Identifier>, entities: &[Entity]) {
         self.put("structure");
         if let Some(name) = name {

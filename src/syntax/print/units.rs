@@ -8,7 +8,7 @@ use crate::syntax::ast::statement::{EndOf, Subprogram, Suffix};
 use crate::syntax::nesting::unbalanced::end_text;
 
 impl Writer<'_> {
-    /// R1417 submodule-stmt.
+    /// Prints R1417 submodule-stmt.
     pub(super) fn submodule(&mut self, name: &Identifier, ancestor: &Identifier, parent: &Option<Identifier>) {
         self.put("submodule (");
         self.identifier(ancestor);
@@ -19,7 +19,7 @@ impl Writer<'_> {
         self.named(")", name);
     }
 
-    /// R1503 interface-stmt.
+    /// Prints R1503 interface-stmt.
     pub(super) fn interface(&mut self, is_abstract: bool, generic: &Option<GenericSpec>) {
         self.put(if is_abstract { "abstract interface" } else { "interface" });
         if let Some(generic) = generic {
@@ -28,7 +28,7 @@ impl Writer<'_> {
         }
     }
 
-    /// R1541 entry-stmt.
+    /// Prints R1541 entry-stmt.
     pub(super) fn entry(&mut self, name: &Identifier, dummies: &[DummyArgument], suffix: &Suffix) {
         self.named("entry", name);
         self.dummies(dummies);
@@ -44,7 +44,7 @@ impl Writer<'_> {
         self.trailing_name(name);
     }
 
-    /// R1530 function-stmt, R1535 subroutine-stmt.
+    /// Prints R1530 function-stmt, R1535 subroutine-stmt.
     pub(super) fn subprogram(&mut self, keyword: &str, subprogram: &Subprogram) {
         for prefix in &subprogram.prefixes {
             self.prefix(prefix);
@@ -67,7 +67,7 @@ impl Writer<'_> {
         self.suffix(&subprogram.suffix);
     }
 
-    /// R1527 prefix-spec.
+    /// Prints R1527 prefix-spec.
     fn prefix(&mut self, prefix: &Prefix) {
         match prefix {
             Prefix::Elemental => self.put("elemental"),
@@ -92,7 +92,7 @@ impl Writer<'_> {
         });
     }
 
-    /// R1532 suffix.
+    /// Prints R1532 suffix.
     fn suffix(&mut self, suffix: &Suffix) {
         if let Some(result) = &suffix.result {
             self.put(" result");

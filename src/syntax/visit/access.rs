@@ -16,11 +16,11 @@ pub enum Access {
     Assigned,
     /// The pointer on the left side of a pointer assignment (R1033).
     PointerAssigned,
-    /// R940: an object of NULLIFY.
+    /// An object of a NULLIFY statement (R940).
     Nullified,
-    /// R932: an object of ALLOCATE.
+    /// An object of an ALLOCATE statement (R932).
     Allocated,
-    /// R932: an object of DEALLOCATE.
+    /// An object of a DEALLOCATE statement (R932).
     Deallocated,
     /// An input item (R1216). The variable of an enclosing implied DO is defined.
     Input,
@@ -35,10 +35,11 @@ pub enum Access {
     Specifier,
     /// The unit of a WRITE statement (R1201 io-unit). An internal file is defined, whereas a unit number is read.
     OutputUnit,
-    /// R1171 event-variable, R1180 lock-variable, R1176 team-variable, F2023 notify-variable: read and defined.
+    /// A variable that an image control statement both reads and defines: an event (R1171), lock (R1180), team (R1176)
+    /// or notify variable.
     Synchronized,
-    /// R1524 actual-arg of a CALL or of an undefined macro, or a specifier of unknown meaning. It may be read, defined
-    /// or both.
+    /// An actual argument (R1524) of a CALL or of an undefined macro, or the value of a specifier of unknown meaning.
+    /// It may be read, defined or both.
     Argument,
     /// R1521 procedure-designator of a CALL, or the name of an undefined macro.
     Called,
@@ -48,11 +49,12 @@ pub enum Access {
     Initialized,
     /// An object in an EQUIVALENCE statement (R871), which shares its storage with other objects.
     Equivalenced,
-    /// R869 namelist-group-object, R1130 locality: a variable that is mentioned without being used here.
+    /// A variable that is listed but not used: a member of a namelist group (R869), or a name in a locality
+    /// specification (R1130).
     Listed,
     /// An associate name (R1104), which is local to its construct (19.4).
     Bound,
-    /// R803 entity-decl, or any other name that a declaration, a heading or a USE introduces.
+    /// R803 entity-decl, or any other name that a declaration, a procedure header or a USE introduces.
     Declared,
     /// The name of something other than a data object: a type, a module, an interface, a construct or a type-bound
     /// procedure.
@@ -88,8 +90,8 @@ impl Access {
         }
     }
 
-    /// Returns whether this access is to a data object or a called procedure, whose name has a meaning even if it is
-    /// undeclared.
+    /// Returns whether this access is to a data object or a called procedure. The names of those entities are valid
+    /// even without a declaration.
     pub fn is_of_object(self) -> bool {
         match self {
             Access::Bound | Access::Declared | Access::Named => false,

@@ -1,5 +1,5 @@
-//! The accesses of input/output statements, image control statements, and the headers of loops and constructs (clauses
-//! 9, 11 and 12).
+//! Visits the names and expressions in input/output statements, image control statements, and the headers of loops and
+//! constructs (clauses 9, 11 and 12).
 
 use super::access::Access;
 use super::declaration::{walk_dimensions, walk_names};
@@ -15,7 +15,8 @@ pub(super) fn walk_objects<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, referen
     references.iter().for_each(|reference| visitor.reference(reference, access));
 }
 
-/// Visits R928 alloc-opt and similar options. STAT= and ERRMSG= are defined, and SOURCE= and MOLD= are read.
+/// Visits the options of ALLOCATE (R928) and similar statements. STAT= and ERRMSG= are defined, and SOURCE= and MOLD=
+/// are read.
 pub(super) fn walk_options<'t, V: StatementVisitor<'t> + ?Sized>(
     visitor: &mut V,
     options: &'t [(Identifier, Expression)],

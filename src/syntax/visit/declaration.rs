@@ -1,4 +1,5 @@
-//! The accesses of specification statements, types, attributes and declared entities (clauses 7, 8, 14 and 15).
+//! Visits the names and expressions in specification statements, types, attributes and declared entities (clauses 7, 8,
+//! 14 and 15).
 
 use super::access::Access;
 use super::expression::{walk_length, walk_list, walk_type_spec};
@@ -36,7 +37,7 @@ pub(super) fn walk_subprogram<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, subp
     subprogram.length.iter().for_each(|length| walk_length(visitor, length));
 }
 
-/// Visits the name, dummy arguments, result and binding of a procedure or an ENTRY.
+/// Visits the name, dummy arguments, RESULT clause and BIND clause of a procedure or an ENTRY.
 pub(super) fn walk_heading<'t, V: Visitor<'t> + ?Sized>(
     visitor: &mut V,
     name: Identifier,

@@ -5,8 +5,8 @@ use super::visitor::Visitor;
 use crate::syntax::ast::declaration::{KindSelector, Length, TypeSpec, TypeSpecKind};
 use crate::syntax::ast::expression::*;
 
-/// Visits the direct children of an expression with this access mode. The items of an implied DO inherit the access
-/// mode of the enclosing list.
+/// Visits the direct children of an expression. `access` is the access mode of the expression itself. The items of an
+/// implied DO inherit the access mode of the enclosing list.
 pub fn walk_expression<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, expression: &'t Expression, access: Access) {
     match &expression.kind {
         ExpressionKind::Literal(_) | ExpressionKind::Star | ExpressionKind::Nil => {}
@@ -55,8 +55,8 @@ fn walk_implied_do<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, implied: &'t Im
     bounds.for_each(|bound| visitor.expression(bound, Access::Read));
 }
 
-/// Visits the subscripts and arguments of a reference with this access mode. The last list of a called procedure holds
-/// arguments, and everything else is read.
+/// Visits the subscripts and arguments of a reference whose own access mode is `access`. The actual arguments of a CALL
+/// are visited as `Access::Argument`, and everything else as `Access::Read`.
 pub fn walk_reference<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, reference: &'t Reference, access: Access) {
     let last = reference.parts.len().saturating_sub(1);
     for (at, part) in reference.parts.iter().enumerate() {
@@ -66,12 +66,13 @@ pub fn walk_reference<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, reference: &
     }
 }
 
-/// Visits the items of a list with this access mode. The bounds of sections are read.
+/// Visits the items of a parenthesised list, giving each the mode `access`. The bounds of array sections are always
+/// visited as reads.
 pub fn walk_list<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, list: &'t ArgumentList, access: Access) {
     list.items.iter().for_each(|item| walk_argument(visitor, item, access));
 }
 
-/// Visits the contents of a list item with this access mode.
+/// Visits one subscript or actual argument, giving it the mode `access`.
 pub fn walk_argument<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, argument: &'t Argument, access: Access) {
     walk_argument_value(visitor, &argument.value, access);
 }

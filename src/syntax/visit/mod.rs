@@ -1,4 +1,5 @@
-//! The one traversal of statements, declarations and expressions. It reports how each name and expression is accessed.
+//! The shared traversal of statements, declarations and expressions. It reports how each name and expression is
+//! accessed.
 //!
 //! - *access mode* ([`Access`]): whether a name or expression is read, defined, called, bound or declared;
 //! - *visitor* ([`Visitor`]): receives whole designators and expressions in source order, and calls [`walk_reference`]

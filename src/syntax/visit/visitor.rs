@@ -12,8 +12,8 @@ pub trait Visitor<'t> {
     /// Visits a name that is not part of a designator.
     fn name(&mut self, name: Identifier, access: Access);
 
-    /// Visits a whole designator, function reference or callee, and not its individual parts.
-    /// [`walk_reference`](super::walk_reference) visits its lists.
+    /// Visits a whole designator, function reference or callee, and not each name in it.
+    /// [`walk_reference`](super::walk_reference) visits its subscripts and arguments.
     fn reference(&mut self, reference: &'t Reference, access: Access);
 
     /// Visits an expression. [`walk_expression`](super::walk_expression) visits its children, and passes a designator
@@ -30,6 +30,7 @@ pub trait StatementVisitor<'t>: Visitor<'t> {
     /// visits its contents.
     fn action(&mut self, action: &'t Statement);
 
-    /// Visits a statement that could not be parsed. It may do anything to any name in its text.
+    /// Visits a statement that could not be parsed. The statement may read or change any variable that occurs in its
+    /// text.
     fn not_understood(&mut self);
 }

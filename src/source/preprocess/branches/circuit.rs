@@ -2,7 +2,7 @@
 //!
 //! The search is Goel's PODEM. All inputs start false. While a required gate is false, the search follows the cheapest
 //! path from that gate to an input and sets the input; it backtracks if no path is left. Unlike a general SAT solver,
-//! it therefore sets few inputs, and configurations stay close to the primary one.
+//! it therefore sets few inputs, so the resulting preprocessor configurations override few macros.
 
 use std::ops::Not;
 
@@ -15,7 +15,7 @@ const MAX_DECISIONS: usize = 256;
 /// The cost of a node whose value cannot be changed.
 const IMPOSSIBLE: u32 = u32::MAX;
 
-/// A node of a circuit or its negation. The lowest bit is the negation.
+/// A reference to a node of a Boolean circuit, possibly negated. The lowest bit is set if it is negated.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Gate(u32);
 
@@ -44,7 +44,7 @@ enum CircuitNode {
     And(Gate, Gate),
 }
 
-/// A circuit. Operands precede the nodes that use them, and equal nodes are shared.
+/// A Boolean circuit of AND gates and negations. Operands precede the nodes that use them, and equal nodes are shared.
 #[derive(Debug)]
 pub struct Circuit {
     nodes: Vec<CircuitNode>,
@@ -79,7 +79,7 @@ impl Circuit {
         !self.and(!left, !right)
     }
 
-    /// Returns for each node whether one of the gates depends on it.
+    /// Returns, for each node of the circuit, whether any of `gates` depends on that node.
     fn cone(&self, gates: &[Gate]) -> Vec<bool> {
         let mut is_needed = vec![false; self.nodes.len()];
         gates.iter().for_each(|gate| is_needed[gate.node()] = true);
@@ -107,7 +107,8 @@ const CLEARED: NodeState = NodeState { value: false, cost: IMPOSSIBLE };
 #[derive(Debug)]
 pub struct CircuitSearch<'c> {
     circuit: &'c Circuit,
-    /// For each node, whether the observed gates depend on it. Only these nodes are evaluated.
+    /// For each node, whether a gate that the search observes (see `new`) depends on that node. Only those nodes are
+    /// evaluated.
     is_needed: Vec<bool>,
     conjunctions: Vec<(usize, Gate, Gate)>,
     states: Vec<NodeState>,
@@ -117,7 +118,8 @@ pub struct CircuitSearch<'c> {
 }
 
 impl<'c> CircuitSearch<'c> {
-    /// Starts with all inputs false. Only the `observed` gates may be required or queried later.
+    /// Creates a search in which all inputs of the circuit are false. Only the gates in `observed` may later be passed
+    /// to `require` or `holds`.
     pub fn new(circuit: &'c Circuit, observed: &[Gate]) -> Self {
         let is_needed = circuit.cone(observed);
         let conjunctions = circuit.nodes.iter().enumerate().filter_map(|(index, node)| match *node {
@@ -131,7 +133,7 @@ impl<'c> CircuitSearch<'c> {
         search
     }
 
-    /// Forgets all requirements, and makes exactly these inputs true.
+    /// Forgets which gates must stay true, sets `inputs` to true, and sets all other inputs to false.
     pub fn restart(&mut self, inputs: &[Gate]) {
         self.required.clear();
         self.states.fill(FREE);
@@ -140,12 +142,12 @@ impl<'c> CircuitSearch<'c> {
         self.evaluate();
     }
 
-    /// Returns the current value of an input or an observed gate.
+    /// Returns the current value of an input, or of a gate that was passed to `new` as `observed`.
     pub fn holds(&self, gate: Gate) -> bool {
         self.states[gate.node()].value != (gate.0 & 1 == 1)
     }
 
-    /// Returns whether an observed gate depends on an input.
+    /// Returns whether any gate that was passed to `new` as `observed` depends on `input`.
     pub fn depends_on(&self, input: Gate) -> bool {
         self.is_needed[input.node()]
     }
@@ -210,7 +212,8 @@ impl<'c> CircuitSearch<'c> {
         }
     }
 
-    /// Returns a free input on the cheapest path to changing a gate. The gate's cost must not be `IMPOSSIBLE`.
+    /// Returns the next input to set in order to change a gate's value, following the operands that are cheapest to
+    /// change. The gate's cost must not be `IMPOSSIBLE`.
     fn cheapest_input(&self, mut gate: Gate) -> usize {
         while let CircuitNode::And(older, newer) = self.circuit.nodes[gate.node()] {
             let takes_older = match (self.holds(older), self.holds(newer)) {

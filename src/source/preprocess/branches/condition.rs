@@ -18,7 +18,7 @@ pub enum BranchCondition {
 }
 
 impl BranchCondition {
-    /// Parses the text after the name of the directive.
+    /// Parses the condition that follows `#if`, `#ifdef`, `#ifndef` or `#elif`.
     pub fn parse(directive: &[u8], text: &[u8]) -> Self {
         let defined = || BranchCondition::Defined(split_word(text).0.to_vec());
         match directive {
@@ -41,7 +41,7 @@ impl BranchCondition {
     }
 }
 
-/// Returns the names and numbers in a text.
+/// Returns the names and numbers in a condition, except the word `defined`.
 pub fn words(text: &[u8]) -> impl Iterator<Item = &[u8]> {
     text.split(|&byte| !is_word_byte(byte)).filter(|word| !word.is_empty() && *word != b"defined")
 }
@@ -62,7 +62,7 @@ fn parse_expression(text: &[u8], depth: u32) -> BranchCondition {
         .unwrap_or_else(|| BranchCondition::Integer(text.to_vec()))
 }
 
-/// Parses a text that has no binary operator outside parentheses; returns `None` for any other text.
+/// Parses a condition that has no binary operator outside parentheses. Returns `None` for any other condition.
 fn parse_operand(text: &[u8], depth: u32) -> Option<BranchCondition> {
     let text = text.trim_ascii();
     if let Some(operand) = text.strip_prefix(b"!").filter(|_| depth <= MAX_DEPTH) {
@@ -81,7 +81,7 @@ fn parse_operand(text: &[u8], depth: u32) -> Option<BranchCondition> {
     }
 }
 
-/// Returns the inside of a text that is enclosed by one pair of parentheses.
+/// Returns the text between the parentheses, if one pair of parentheses encloses all of `text`.
 fn inside_parentheses(text: &[u8]) -> Option<&[u8]> {
     let inside = text.strip_prefix(b"(")?.strip_suffix(b")")?;
     let mut depth = 0_i64;

@@ -17,7 +17,8 @@ use crate::source::preprocess::macros::{Macro, MacroTable};
 
 /// Maximum number of values that are tried for one macro, and of definitions that are tracked for it.
 const MAX_VALUES: usize = 24;
-/// Maximum number of partial combinations of definitions that are visited for one integer condition.
+/// The maximum number of partial combinations of macro values that are tried when evaluating one integer condition,
+/// such as `#if A + B > 2`.
 const MAX_COMBINATIONS: usize = 512;
 
 /// The names of some macros, each with one of its possible values.
@@ -51,7 +52,8 @@ pub struct MacroStates<'u> {
     pub inputs: Vec<(Gate, MacroOverride)>,
     /// The macros' values in the primary configuration at the start of the file.
     predefined: FxHashMap<&'u [u8], MacroValue>,
-    /// The macros that integer conditions may read, with the values that are worth trying.
+    /// The macros that integer conditions such as `#if ORDER == 4` may read, each with the values that are worth
+    /// trying.
     candidates: FxHashMap<&'u [u8], Vec<MacroSetting>>,
     options: FxHashMap<&'u [u8], Vec<(PathBuf, u32)>>,
     /// The macros that are never overridden.
@@ -87,7 +89,8 @@ impl<'u> MacroStates<'u> {
         }
     }
 
-    /// Applies a `#define` or `#undef` that is reached under a condition.
+    /// Applies a `#define` or `#undef` to the macro states. `is_reached` is the condition under which the directive is
+    /// active.
     pub fn apply(&mut self, directive: &MacroDirective, is_in_header: bool, is_reached: Gate) {
         let is_overridden = self.state(&directive.name).is_overridden;
         let is_skipped = if directive.is_option && is_in_header { is_overridden } else { Gate::FALSE };
@@ -104,7 +107,7 @@ impl<'u> MacroStates<'u> {
         }
     }
 
-    /// Returns the gate that is true if a condition holds at the current point.
+    /// Returns a gate that is true when an `#if` condition holds, given the current macro states.
     pub fn condition(&mut self, condition: &BranchCondition) -> Gate {
         match condition {
             BranchCondition::Defined(name) => self.state(name).is_defined,
@@ -161,7 +164,8 @@ impl<'u> MacroStates<'u> {
         &self.states[name]
     }
 
-    /// Creates the inputs that override a macro, and returns its state at the start of the file.
+    /// Creates a circuit input for each possible override of a macro, and returns the macro's state at the start of the
+    /// file.
     fn initial_state(&mut self, name: &[u8]) -> SymbolicMacro {
         let predefined = self.predefined.get(name).cloned();
         let (candidates, options) = (self.candidates.get(name), self.options.get(name));
@@ -201,7 +205,7 @@ impl<'u> MacroStates<'u> {
     }
 }
 
-/// Gives a macro a value under a condition. The macro keeps its other values where the condition does not hold.
+/// Records that a macro has `value` when the gate `applies` is true. Otherwise the macro keeps its earlier values.
 fn assign(circuit: &mut Circuit, values: &mut Vec<(Gate, MacroValue)>, applies: Gate, value: MacroValue) {
     values.iter_mut().for_each(|(gate, _)| *gate = circuit.and(*gate, !applies));
     values.retain(|(gate, _)| *gate != Gate::FALSE);
@@ -227,8 +231,8 @@ fn is_true_with(text: &[u8], values: &[(Vec<u8>, MacroValue)]) -> bool {
     evaluate(text, &mut table).is_ok_and(|value| value != 0)
 }
 
-/// Returns the macros that integer conditions read, directly or through other macros, with the settings to try: the
-/// numbers in these conditions and their neighbours.
+/// Returns the macros that integer `#if` conditions read, directly or through other macros. Each macro comes with the
+/// values to try: the numbers in those conditions and their neighbours.
 fn candidate_settings<'u>(
     unit: &'u UnitOutline,
     mut bodies: Vec<(&'u [u8], &'u [u8])>,
@@ -263,8 +267,8 @@ fn candidate_settings<'u>(
     numbers
 }
 
-/// Returns the settings without duplicate numbers, followed by neighbouring numbers as examples that satisfy other
-/// comparisons, such as `<` and `>`.
+/// Removes the settings with duplicate numbers, and appends the neighbours of the remaining numbers. The neighbours are
+/// example values that satisfy comparisons such as `<` and `>`.
 fn with_neighbours(settings: &[MacroSetting]) -> Vec<MacroSetting> {
     let number = |setting: &MacroSetting| match *setting {
         MacroSetting::Exact(number) | MacroSetting::Example(number) => number,

@@ -17,17 +17,19 @@ use crate::source::prescanned::SourceForm;
 /// The preprocessor branches that a set of configurations should activate. Each variant includes the previous variant.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum BranchScope {
-    /// The text of the file itself, and of included files that hold procedures. Headers of declarations are omitted,
-    /// since every file that includes them would otherwise be analysed again for each of their branches.
+    /// The branches in the file itself and in included files that hold procedures. Headers with only declarations are
+    /// excluded. Otherwise every file that includes such a header would be analysed again for each branch of the
+    /// header.
     Code,
-    /// Everything that can change a declaration: also headers, and the definitions of macros that the file uses.
+    /// Every branch that can change a declaration. This adds the branches in headers, and the branches that define
+    /// macros which the file uses.
     Declarations,
 }
 
-/// Consecutive lines with one presence condition.
+/// Consecutive lines that are compiled under the same preprocessor condition.
 #[derive(Debug)]
 pub(super) struct GuardedLines {
-    /// An index into [`BranchModel::paths`].
+    /// The file that contains the lines, as an index into [`BranchModel::paths`].
     pub text: usize,
     pub lines: RangeInclusive<u32>,
     pub code_lines: usize,
@@ -49,7 +51,7 @@ pub struct BranchModel {
 
 /// A conditional whose `#endif` has not been reached.
 struct OpenConditional {
-    /// The presence condition of the lines around the conditional.
+    /// The condition under which the lines around the conditional are compiled.
     outside: Gate,
     /// The condition under which the conditional is reached and none of its branches so far is taken.
     remaining: Gate,
@@ -112,7 +114,8 @@ impl BranchModel {
 }
 
 impl OpenConditional {
-    /// Returns the presence condition of the next branch. `#else` has no condition.
+    /// Returns the condition under which the next branch of the conditional is compiled. `condition` is `None` for
+    /// `#else`.
     fn next_branch(&mut self, condition: Option<&BranchCondition>, macros: &mut MacroStates<'_>) -> Gate {
         let holds = condition.map_or(Gate::TRUE, |condition| macros.condition(condition));
         let is_active = macros.circuit.and(self.remaining, holds);

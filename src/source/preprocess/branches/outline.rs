@@ -15,14 +15,14 @@ use crate::source::span::line_end;
 /// The keywords that, at the start of a line, show that an included file holds more than declarations.
 const PROCEDURE_WORDS: [&[u8]; 6] = [b"call", b"do", b"function", b"module", b"program", b"subroutine"];
 
-/// The significance of a line for the choice of configurations.
+/// The kind of a source line, as far as it matters for choosing preprocessor configurations.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LineRole {
     /// A line for the preprocessor.
     Directive,
     /// A blank line or an ordinary comment.
     Comment,
-    /// A comment that may be a specification or an OpenMP or OpenACC directive.
+    /// A comment that may be a `!=` specification or an OpenMP or OpenACC directive.
     Annotation,
     /// Fortran text.
     Code,
@@ -71,7 +71,7 @@ pub enum OutlineItem {
     Macro(MacroDirective),
     /// The operand of `#include` or of an INCLUDE line.
     Include(Vec<u8>),
-    /// `#error`, or a character constant that stops the compiler in the same way.
+    /// `#error`, or a line with only a character constant, which is meant to stop the compiler in the same way.
     Error,
     /// A run of lines with code or annotations. Only code lines are counted, so that the comments which `infer` inserts
     /// do not change the choice of configurations.
@@ -84,7 +84,7 @@ pub enum OutlineItem {
 #[derive(Debug, Default)]
 pub struct TextOutline {
     pub items: Vec<OutlineItem>,
-    /// Whether the text holds executable code, and not only declarations.
+    /// Whether the file holds executable code, and not only declarations.
     pub has_procedures: bool,
 }
 
@@ -127,7 +127,7 @@ impl TextOutline {
         outline
     }
 
-    /// Returns the macro of the `#ifndef` and `#define` with which the text protects itself from a second inclusion.
+    /// Returns the macro of the file's include guard (`#ifndef X` followed by `#define X`), if it has one.
     pub fn include_guard(&self) -> Option<&[u8]> {
         let [OutlineItem::If(BranchCondition::Not(tested)), OutlineItem::Macro(directive), rest @ ..] = &self.items[..]
         else {
@@ -182,9 +182,9 @@ impl TextOutline {
         self.items.push(item);
     }
 
-    /// Marks the directives that set build options: macros that are set once, without a value, outside any small `#if`
-    /// branch. A directive in a small branch derives one macro from another, and overriding it would give an
-    /// inconsistent configuration.
+    /// Marks the directives that set build options: macros that are set once, without a value, outside any `#if` branch
+    /// except one that covers most of the file. A directive in a smaller branch derives one macro from another, and
+    /// overriding it would give an inconsistent configuration.
     fn mark_options(&mut self) {
         let lengths = branch_lengths(&self.items);
         let mut in_main_part: Vec<usize> = Vec::new();
@@ -209,7 +209,8 @@ impl TextOutline {
     }
 }
 
-/// Returns for each item that opens a branch the distance to the item that ends the branch, and 0 for other items.
+/// Returns, for each item that opens an `#if` branch, the distance to the item that ends the branch. The distance is 0
+/// for all other items.
 fn branch_lengths(items: &[OutlineItem]) -> Vec<usize> {
     let (mut lengths, mut open) = (vec![0; items.len()], Vec::new());
     for (index, item) in items.iter().enumerate() {

@@ -16,9 +16,9 @@ const MAX_SEARCH_STEPS: usize = 100_000_000;
 const MAX_NAMED_COMBINATIONS: usize = 6;
 
 impl BranchModel {
-    /// Returns further configurations, at most `max_configurations`. Each configuration activates as many lines as
-    /// possible that are inactive in the primary configuration and in the earlier results. No configuration reaches an
-    /// `#error` that can be avoided.
+    /// Returns at most `max_configurations` preprocessor configurations to analyse in addition to the primary
+    /// configuration. Each configuration activates as many lines as possible that are inactive in the primary
+    /// configuration and in the earlier results. No configuration reaches an `#error` that can be avoided.
     pub fn further_configurations(&self, scope: BranchScope, max_configurations: usize) -> Vec<Configuration> {
         let mut unseen = self.goals(scope);
         let (mut search, constraints) = self.search(&unseen);
@@ -87,7 +87,8 @@ impl BranchModel {
         self.inputs.iter().filter(|(input, _)| search.depends_on(*input)).map(|(_, one)| one.name.clone()).collect()
     }
 
-    /// Returns the distinct presence conditions in a scope, those with the most lines of code first.
+    /// Returns the distinct conditions under which the lines in `scope` are compiled. The conditions that guard the
+    /// most lines of code come first.
     fn goals(&self, scope: BranchScope) -> Vec<Gate> {
         let mut weights: FxHashMap<Gate, usize> = FxHashMap::default();
         for run in self.runs.iter().filter(|run| run.scope <= scope) {
@@ -98,8 +99,8 @@ impl BranchModel {
         goals
     }
 
-    /// Returns a search that starts from the primary configuration, and the constraints that avoid the avoidable
-    /// `#error` lines.
+    /// Returns a circuit search that starts with no macro overridden, and the gates that must stay true to avoid
+    /// `#error` lines. An `#error` that cannot be avoided has no gate.
     fn search(&self, goals: &[Gate]) -> (CircuitSearch<'_>, Vec<Gate>) {
         let mut search = CircuitSearch::new(&self.circuit, &[goals, &self.errors].concat());
         let (mut constraints, violated): (Vec<Gate>, Vec<Gate>) =

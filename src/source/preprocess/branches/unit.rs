@@ -12,23 +12,25 @@ use crate::source::preprocess::includes::{KnownTexts, find_included};
 use crate::source::prescan::PrescanOptions;
 use crate::source::prescanned::SourceForm;
 
-/// No further file is included once the sequence has this many steps.
+/// The maximum number of steps in the outline of a translation unit. Once it is reached, no further file is included.
 const MAX_STEPS: usize = 200_000;
 /// Maximum depth of inclusion.
 const MAX_DEPTH: usize = 32;
 
-/// One step in reading a translation unit: entering an included file, an item, or leaving the file.
+/// One step in reading a translation unit: entering an included file, reading a directive or a run of lines, or leaving
+/// the file.
 #[derive(Clone, Copy, Debug)]
 pub enum UnitStep {
     /// An included file begins.
     Enter,
-    /// An item of a text: indices into [`UnitOutline::texts`] and into that text's items.
+    /// A directive or a run of lines: the index of its file in [`UnitOutline::texts`], and its index among that file's
+    /// items.
     Item(usize, usize),
     /// An included file ends.
     Leave,
 }
 
-/// The outline of a translation unit.
+/// The preprocessor directives of a file and of all the files that it may include, with the runs of lines between them.
 #[derive(Debug)]
 pub struct UnitOutline {
     /// The outline of the main file, then the outline of each included file, once.
@@ -53,7 +55,7 @@ impl UnitOutline {
         reader.unit
     }
 
-    /// Returns the items of all texts, each once, with the index of its text.
+    /// Returns each directive and run of lines of every file once, with the index of its file.
     pub fn items(&self) -> impl Iterator<Item = (usize, &OutlineItem)> {
         self.texts
             .iter()

@@ -15,7 +15,8 @@ use crate::syntax::ast::expression::{
     BinaryOperator, Expression, ExpressionKind, LiteralKind, Operations, UnaryOperator,
 };
 
-/// Precedence levels, loosest first (table 10.1). Level 5 belongs to `.not.`, which is not a binary operator.
+/// The precedence levels of operators, lowest first (table 10.1 of the standard). Level 5 belongs to `.not.`, which is
+/// not a binary operator.
 const DEFINED: u8 = 1;
 const EQUIVALENCE: u8 = 2;
 const OR: u8 = 3;
@@ -25,16 +26,16 @@ const CONCATENATION: u8 = 7;
 const ADDITION: u8 = 8;
 const MULTIPLICATION: u8 = 9;
 const POWER: u8 = 10;
-/// The level of a lone operand, which binds more tightly than any operator.
+/// The precedence level of a lone operand, which binds more tightly than any operator.
 const OPERAND: u8 = 11;
 
-/// R1022 expr.
+/// Parses R1022 expr.
 pub fn expression<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     climb(cx, input, DEFINED)
 }
 
-/// R1001 primary with an optional prefix operator and no binary operator. It is for values between slashes (R845
-/// data-stmt-constant), where `/` and `*` have other meanings.
+/// Parses a primary (R1001) with an optional prefix operator. This is used for values between slashes (R845
+/// data-stmt-constant), where `/` and `*` are not operators.
 pub fn operand<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     climb(cx, input, OPERAND)
 }
@@ -42,7 +43,7 @@ pub fn operand<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expres
 /// An operator that waits for its last operand. Each operator binds more tightly than the operator below it on the
 /// stack.
 enum PendingOperator<'i> {
-    /// A prefix operator; operators of level `floor` and above belong to its operand.
+    /// A prefix operator. Its operand extends over the following operators of precedence `floor` or higher.
     Unary { start: Input<'i>, operator: UnaryOperator, floor: u8 },
     /// A chain of binary operators of one precedence level. Only the last operator still lacks its right operand.
     Binary { start: Input<'i>, operations: Box<Operations>, operator: BinaryOperator, level: u8 },
@@ -59,8 +60,8 @@ enum Left {
 /// The pending operators, innermost last. There are rarely more than two.
 type Stack<'i> = SmallVec<[PendingOperator<'i>; 2]>;
 
-/// Parses an operand and all following operators of level `floor` and above. It uses an explicit stack, so only
-/// parentheses recurse.
+/// Parses an expression up to the first binary operator whose precedence is below `floor`. It uses an explicit stack,
+/// so only parentheses recurse.
 fn climb<'i>(cx: &ParseContext<'_>, input: Input<'i>, floor: u8) -> Parsed<'i, Expression> {
     if matches!(input.first(), Some(b'+' | b'-' | b'.')) {
         return operation(cx, input, None, floor);
@@ -131,8 +132,8 @@ struct Operand<'i> {
     rest: Input<'i>,
 }
 
-/// Applies the pending operators that bind an operand more tightly than the next operator, whose level is 0 if there is
-/// none. Returns the left operand of the next operator and its start.
+/// Applies the pending operators that bind more tightly than the next operator. At the end of the expression, the next
+/// operator's precedence counts as 0. Returns that operator's left operand and the position where the operand starts.
 fn reduce<'i>(
     cx: &ParseContext<'_>,
     waiting: &mut Stack<'i>,
@@ -171,10 +172,11 @@ fn node(cx: &ParseContext<'_>, start: Input<'_>, rest: Input<'_>, operations: Bo
 }
 
 /// Parses a prefix operator: R1003 defined-unary-op, R1010 add-op or R1020 not-op. Returns the operator, the lowest
-/// level that belongs to its operand, and the remaining input. `inner_floor` is that level for the preceding operator.
+/// precedence level that its operand may contain, and the remaining input. `inner_floor` is that level for the
+/// preceding operator.
 ///
 /// As an extension, a sign may follow another operator: `a*-b`, `x**-2`, `a + -b*c`. Its operand then includes
-/// everything that binds more tightly than the preceding operator, and at least a power.
+/// everything that binds more tightly than the preceding operator, and always any `**`.
 fn prefix_operator<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
@@ -199,7 +201,7 @@ fn starts_operand(input: Input<'_>) -> bool {
     input.first().is_some_and(|&byte| byte.is_ascii_alphanumeric() || matches!(byte, b'(' | b'[' | b'\'' | b'"' | b'_'))
 }
 
-/// R1001 primary.
+/// Parses R1001 primary.
 fn primary<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     match input.first() {
         Some(b'(') if input.starts_with(b"(/") && !input.starts_with(b"(/=") => {
@@ -224,7 +226,7 @@ fn primary<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression
     }
 }
 
-/// Takes the parsed `constant`, and parses the substring range after it if there is one (R908): `'abc'(1:2)`.
+/// Parses the substring range, if any, after the already parsed `constant`, as in `'abc'(1:2)` (R908).
 fn substring<'i>(cx: &ParseContext<'_>, input: Input<'i>, constant: Parsed<'i, Expression>) -> Parsed<'i, Expression> {
     let (rest, constant) = constant?;
     let is_text = matches!(&constant.kind, ExpressionKind::Literal(literal) if literal.kind == LiteralKind::Character);
@@ -235,8 +237,8 @@ fn substring<'i>(cx: &ParseContext<'_>, input: Input<'i>, constant: Parsed<'i, E
     Ok((rest, Expression { kind: ExpressionKind::Substring(Box::new(constant), range), span: cx.span(input, rest) }))
 }
 
-/// R901 designator, R1520 function-reference or R756 structure-constructor, as an expression. If a quote follows, the
-/// name is the prefix of a constant instead.
+/// Parses R901 designator, R1520 function-reference or R756 structure-constructor, as an expression. If a quote
+/// follows, the name is the prefix of a constant instead.
 fn designator<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     if !input.first().is_some_and(|&byte| byte.is_ascii_alphabetic() || matches!(byte, b'_' | b'$')) {
         return fail(input, "an expression");
@@ -250,7 +252,7 @@ fn designator<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Express
     Ok((rest, Expression { kind: ExpressionKind::Reference(value), span: cx.span(input, rest) }))
 }
 
-/// DEC `%val(x)` and similar functions.
+/// Parses a DEC built-in function such as `%val(x)`.
 fn percent_function<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     let (rest, name) = identifier(cx, &input[1..])?;
     let (rest, argument) = parenthesised(cx, rest, |inner| expression(cx, inner))?;
@@ -265,7 +267,8 @@ pub(super) fn dotted_name(input: Input<'_>) -> Option<(&[u8], Input<'_>)> {
     (length > 0 && inner[length] == b'.').then(|| (&inner[..length], &inner[length + 1..]))
 }
 
-/// Returns the intrinsic operator with a dotted name.
+/// Returns the precedence level and the operator for a name between dots, such as `and` in `.and.`, if the operator is
+/// intrinsic.
 pub(super) fn intrinsic_operator(name: &[u8]) -> Option<(u8, BinaryOperator)> {
     Some(match name {
         b"eq" => (RELATION, BinaryOperator::Equal),

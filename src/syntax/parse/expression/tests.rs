@@ -6,7 +6,7 @@ use crate::syntax::parse::lexical::ParserError;
 use crate::syntax::print::{Style, expression_text};
 use crate::syntax::testing::with_cooked;
 
-/// Returns the structure of a parsed expression, or the error.
+/// Parses an expression and returns text that shows its structure, or the error message.
 fn understood(text: &str) -> String {
     with_cooked(SourceForm::Free, text, |cx, input| match expression(cx, input) {
         Ok((rest, value)) => {

@@ -21,7 +21,7 @@ use crate::syntax::ast::statement::{EndOf, Statement, StatementKind};
 /// A parser of the text after a keyword.
 type StatementParser = for<'a, 'c, 'i> fn(&'a ParseContext<'c>, Input<'i>) -> Parsed<'i, StatementKind>;
 
-/// A leading keyword: its words, a test of the following text, and the parser of that text.
+/// A table entry for a leading keyword: its words, a test of the following text, and the parser of that text.
 type StatementKeyword = (&'static str, Lookahead, StatementParser);
 
 /// Returns the keywords of the executable statements that begin with `first_letter`. If one keyword is a prefix of
@@ -195,7 +195,7 @@ fn complete<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Statement
     }
 }
 
-/// Returns whether an END ends a construct whose opening statement is skipped when only declarations are parsed.
+/// Returns whether this kind of END closes an executable construct that is skipped when only declarations are parsed.
 fn ends_action(of: EndOf) -> bool {
     use EndOf::*;
     matches!(of, If | Do | Select | Where | Forall | Associate | Critical | Team)
@@ -221,8 +221,8 @@ fn construct_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> (Option<Identi
     }
 }
 
-/// Returns whether the statement begins with a name that cannot be a keyword because it has an underscore and is not
-/// NON_RECURSIVE.
+/// Returns whether the statement begins with a name that contains an underscore, and so cannot be a keyword.
+/// NON_RECURSIVE is the one exception.
 fn has_macro_name(input: Input<'_>) -> bool {
     let name = &input[..word_length(input)];
     name.contains(&b'_') && name != b"non_recursive"
