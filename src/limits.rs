@@ -31,7 +31,8 @@ macro_rules! exceeds {
 
 pub(crate) use {exceeds, reached, report};
 
-/// Emits the event. All limits share this function, so each use of a macro adds only a call to the program.
+/// Emits the log event for a limit that was reached. All limits share this function, so each use of the macros compiles
+/// to a single call.
 #[cold]
 pub(crate) fn log(module: &str, name: &str, value: &dyn std::fmt::Display) {
     tracing::debug!("limit reached: {module}::{name} = {value}");

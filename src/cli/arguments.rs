@@ -1,4 +1,4 @@
-//! Command-line arguments that several commands share, and those of the small commands.
+//! Command-line arguments that several commands share, and the arguments of the small commands.
 
 use std::path::{Path, PathBuf};
 
@@ -170,7 +170,7 @@ pub enum FormArgument {
 }
 
 impl FormArgument {
-    /// Returns the corresponding option of the prescanner.
+    /// Converts this value of `--form` to the source form option of the prescanner.
     pub fn choice(self) -> FormChoice {
         match self {
             FormArgument::Auto => FormChoice::Auto,

@@ -1,4 +1,4 @@
-//! Finds the build description of a run.
+//! Finds the build description of a run: the `fpm.toml` and `compile_commands.json` files that state compiler options.
 
 use std::path::{Path, PathBuf};
 
@@ -6,7 +6,7 @@ use super::config::MANIFEST_NAME;
 use crate::diagnostics::paths;
 use crate::workspace::{BuildDescription, SourceRoots};
 
-/// The value of `--compile-commands` that turns the search off.
+/// The value of `--compile-commands` that turns off the search for a compilation database.
 pub const NO_DATABASE: &str = "none";
 
 /// Reads the `fpm.toml` and the `compile_commands.json` of each of the `directories`. If the user named a `database`,

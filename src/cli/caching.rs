@@ -27,7 +27,7 @@ pub struct RunCache {
 
 impl RunCache {
     /// Opens the cache, and makes the settings log all files that are read. Returns `None` if the user has no cache
-    /// directory, or if external commands expand some files: their inputs are unknown.
+    /// directory, or if some files are preprocessed by an external command, whose inputs are unknown.
     pub fn open(settings: &mut Settings) -> Option<RunCache> {
         if settings.source.forms.special().iter().any(|files| files.expansion.is_some()) {
             return None;
@@ -66,7 +66,8 @@ impl RunCache {
         FileCache::new(&self.cache, project, &self.log)
     }
 
-    /// Ends the run: stores its output if it was complete. Returns a note for the user if the cache could not be used.
+    /// Ends the run: stores the run's output if all of it was recorded. Returns a note for the user if the cache could
+    /// not be used.
     pub fn close(self, exit: Exit, terminal: &mut Terminal) -> Option<String> {
         if let Some((key, transcript)) = self.output_key.zip(terminal.take_transcript())
             && exit != Exit::Failure

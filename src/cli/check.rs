@@ -1,4 +1,5 @@
-//! `camfort-rs check PATH…`, and the task that it shares with `lint`: analyse a file, narrow the findings, apply fixes.
+//! `camfort-rs check PATH…`, and the task that `check` shares with `lint`: analyse a file, remove the findings that are
+//! turned off or already known, and apply fixes.
 
 use anyhow::bail;
 use clap::Args;
@@ -20,7 +21,7 @@ use crate::diagnostics::edit;
 use crate::diagnostics::{Contents, Finding, Report, Severity};
 use crate::workspace::FileView;
 
-/// The end of the help of `check`.
+/// The examples at the end of `camfort-rs check --help`.
 pub const CHECK_EXAMPLES: &str = "\
 Examples:
   camfort-rs check src/                         check every specification
@@ -63,7 +64,7 @@ pub struct CheckArguments {
     pub output_options: OutputArguments,
 }
 
-/// The treatment of fixes.
+/// Whether fixes are applied or only reported.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum CheckMode {
     /// The fixes are only reported.
@@ -77,7 +78,7 @@ enum CheckMode {
 enum FixDestination {
     /// The change is applied and shown, and the remaining findings are reported.
     InPlace,
-    /// The change is shown.
+    /// The change is only printed, as a diff.
     Diff,
     /// The fixed text of standard input is printed, and the remaining findings are reported.
     Filter,
@@ -87,19 +88,20 @@ enum FixDestination {
 pub trait FindingCommand: Sync {
     /// The analysis that produces the findings.
     type Analysis: Analysis<Options: Clone, Outcome: Send>;
-    /// The counts for the closing sentence.
+    /// The counts that the summary at the end of a run reports.
     type Counts: Additive;
     /// Returns the options of the analysis.
     fn options(&self) -> <Self::Analysis as Analysis>::Options;
-    /// Changes the usual output settings.
+    /// Lets the command change the default output settings.
     fn adjust_output(&self, _settings: &mut OutputSettings) {}
     /// Returns the findings and the counts of a file.
     fn analyse(&self, session: &Session<'_, Self::Analysis>, view: &FileView<'_>) -> (Vec<Finding>, Self::Counts);
-    /// Prepares the findings that remain after narrowing and fixing for printing.
+    /// Prepares the findings of a file for printing. The findings that were filtered out or fixed have already been
+    /// removed.
     fn present(&self, _view: &FileView<'_>, findings: Vec<Finding>) -> Vec<Finding> {
         findings
     }
-    /// Returns the text that closes a run.
+    /// Returns the summary that is printed at the end of a run.
     fn sentence(&self, summary: &Summary<Self::Counts>, output: &OutputSettings) -> String;
 }
 
@@ -185,7 +187,7 @@ impl<C: FindingCommand> CheckTask<C> {
         result
     }
 
-    /// Fixes a file. Returns the findings in the fixed text, if these are to be reported.
+    /// Applies the fixes to a file. Returns the findings that remain in the fixed text, if they are to be reported.
     fn fix<'p>(
         &self,
         edit: FixDestination,

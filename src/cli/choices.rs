@@ -8,7 +8,7 @@ use crate::analysis::survey::render::SurveyFormat;
 use crate::diagnostics::{Format, Level};
 use crate::solve::DecisionProcedure;
 
-/// The names of the values of a type, each with its meaning.
+/// Implements clap's `ValueEnum` for library types, given the name and the help text of each value.
 macro_rules! choices {
     ($($type:ident { $($(#[$condition:meta])? $value:ident = $name:literal: $help:literal,)* })*) => {$(
         impl ValueEnum for $type {

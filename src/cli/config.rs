@@ -152,7 +152,7 @@ pub struct FilesTable {
     pub preprocess: Option<Located<String>>,
 }
 
-/// Our section of an `fpm.toml`. The rest is ignored.
+/// An `fpm.toml`, of which only the table `[extra.camfort]` is read.
 #[derive(Deserialize)]
 struct Manifest {
     extra: Option<Extra>,
@@ -166,20 +166,22 @@ struct Extra {
 /// A configuration file that was read.
 #[derive(Debug)]
 pub struct ConfigFile {
-    /// The absolute directory to which its paths are relative.
+    /// The absolute directory to which the paths in the configuration file are relative.
     pub directory: PathBuf,
     /// The file's contents.
     pub config: Config,
-    /// Whether the user named it. Its contents then count as the user's choice, unlike those of a file that was found.
+    /// Whether the user named the file with `--config`. Only then are its settings trusted like command-line options.
     pub is_named: bool,
     /// The text and name of the file.
     texts: SourceTexts,
-    /// The settings from the command line, each with its offset after the end of the file.
+    /// The settings that were passed to `--config` as `key = value`. Each has an offset beyond the end of the file, so
+    /// that a span can identify it.
     typed: Vec<(usize, String)>,
 }
 
 impl ConfigFile {
-    /// Returns whether a setting is the user's choice, rather than part of a file that was found.
+    /// Returns whether the setting at `span` comes from the user (the command line or a file passed to `--config`), and
+    /// not from a file that was found by searching.
     pub fn is_choice(&self, span: &Range<usize>) -> bool {
         self.is_named || self.typed_at(span).is_some()
     }
@@ -283,9 +285,9 @@ fn error_at(texts: &SourceTexts, span: Option<Range<usize>>, message: &str) -> a
     anyhow!("{}:{}:{}: {message}", file.path.display(), at.line, at.column)
 }
 
-/// Returns the configuration for a run over these paths. This is the named file, or else the nearest file above the
-/// paths if they all agree. Settings from the command line override it: an argument is a setting if it contains `=` and
-/// is not a file.
+/// Returns the configuration for a run over these paths. This is the file passed to `--config`, or else the nearest
+/// configuration file above the paths, which must be the same for all paths. Settings from the command line override
+/// the file: a value of `--config` is a setting if it contains `=` and is not a file.
 pub fn find(paths: &[PathBuf], named: &[String]) -> anyhow::Result<Option<ConfigFile>> {
     let is_setting = |text: &&String| text.contains('=') && !Path::new(text).is_file();
     let (settings, files): (Vec<&String>, Vec<&String>) = named.iter().partition(is_setting);
@@ -367,7 +369,8 @@ fn above(directory: &Path) -> anyhow::Result<Option<ConfigFile>> {
     Ok(None)
 }
 
-/// Returns whether a file is a symbolic link that leads out of its directory. Messages would quote its target.
+/// Returns whether a file is a symbolic link that leads out of its directory. Such a file is refused, because error
+/// messages would quote the contents of the target file.
 fn leads_out(file: &Path) -> bool {
     let Some(directory) = file.parent().and_then(|directory| directory.canonicalize().ok()) else { return false };
     file.is_symlink() && file.canonicalize().is_ok_and(|real| real.is_file() && !real.starts_with(directory))
@@ -381,7 +384,7 @@ fn shown(path: &Path) -> PathBuf {
     }
 }
 
-/// Parses a configuration file. Returns `None` for a manifest without our section.
+/// Parses a configuration file. Returns `None` for an `fpm.toml` without the table `[extra.camfort]`.
 fn read(path: &Path, bytes: io::Result<Vec<u8>>, is_manifest: bool) -> anyhow::Result<Option<ConfigFile>> {
     let name = shown(path);
     let bytes = bytes.map_err(|error| anyhow!("cannot read '{}': {}", name.display(), discovery::reason(&error)))?;

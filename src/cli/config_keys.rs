@@ -35,7 +35,7 @@ fn known_keys<T: DeserializeOwned>() -> &'static [&'static str] {
     keys
 }
 
-/// A deserialiser that records the requested keys.
+/// A deserialiser that only records the field names that a struct asks for.
 struct KeyRecorder<'k>(&'k mut &'static [&'static str]);
 
 impl<'de> Deserializer<'de> for KeyRecorder<'_> {

@@ -53,7 +53,8 @@ impl JsonSchema for LineLength {
     }
 }
 
-/// Rules by code or name, in any letter case; editors complete them as they are in the table.
+/// Returns the JSON Schema of a `rules` table. It accepts rule codes and names in any letter case, and editors offer
+/// the standard spellings as completions.
 pub fn rules_schema(generator: &mut SchemaGenerator) -> Schema {
     let level = EnumValue::<Level>::json_schema(generator);
     let mut names = RULES.words();
@@ -74,7 +75,7 @@ fn the_documented_schema_of_the_configuration_is_that_of_its_types() {
     assert_made_from("camfort.schema.json", &(text + "\n"));
 }
 
-/// Every key, with a valid value.
+/// A configuration that sets every key to a valid value.
 const RIGHT: &str = r#"
 form = "fixed"
 fixed-line-length = 132
@@ -124,7 +125,7 @@ assume = ["halo >= 1"]
 "10=grades.txt" = "src/grades.f90"
 "#;
 
-/// Lines that are each wrong in one way.
+/// Configuration lines that each contain one mistake.
 const WRONG: [&str; 22] = [
     "frm = \"fixed\"",
     "form = \"fix\"",

@@ -96,12 +96,12 @@ pub fn list<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct EnumValue<T>(pub T);
 
-/// Returns the names of the values.
+/// Returns the names of all values of `T`, as they are written on the command line.
 pub fn names<T: ValueEnum>() -> Vec<String> {
     T::value_variants().iter().map(name).collect()
 }
 
-/// Returns the name of a value.
+/// Returns the name of an option value, as it is written on the command line.
 pub fn name<T: ValueEnum>(value: &T) -> String {
     value.to_possible_value().map_or_else(String::new, |value| value.get_name().to_owned())
 }
@@ -128,14 +128,14 @@ impl<'de, T: ValueEnum> Deserialize<'de> for EnumValue<T> {
     }
 }
 
-/// Returns the known word that is similar enough to be the intended one.
+/// Returns the known word of which `unknown` is probably a misspelling.
 pub fn nearest<'k>(unknown: &str, known: &[&'k str]) -> Option<&'k str> {
     let distance = |word: &str| strsim::damerau_levenshtein(&unknown.to_lowercase(), &word.to_lowercase());
     let word = known.iter().min_by_key(|word| distance(word))?;
     (distance(word) <= 1 + word.len() / 4).then_some(word)
 }
 
-/// Suggests the most likely word, or lists all words if none is similar.
+/// Returns a hint for an unknown word: the most similar known word, or all known words if none is similar.
 pub fn hint(unknown: &str, known: &[&str]) -> String {
     match nearest(unknown, known) {
         Some(word) => format!("did you mean '{word}'?"),
@@ -143,7 +143,7 @@ pub fn hint(unknown: &str, known: &[&str]) -> String {
     }
 }
 
-/// A number of columns, `auto` or `none`.
+/// A fixed-form line length in the configuration: a number of columns, `auto` or `none`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct LineLength(pub FixedLineLength);
 
@@ -169,7 +169,7 @@ impl<'de> Deserialize<'de> for LineLength {
     }
 }
 
-/// The URL of a rule's page, with `{code}` as a placeholder. It is sent to terminals, so only URL characters are
+/// The URL of a rule's page, with `{code}` as a placeholder. The URL is sent to terminals, so only URL characters are
 /// allowed.
 #[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
 #[serde(try_from = "String")]

@@ -51,7 +51,7 @@ fn print(phase: Phase, arguments: &FileArguments, terminal: &mut Terminal) -> an
     Ok(Exit::Clean)
 }
 
-/// Returns the text of a phase for a file of a project.
+/// Runs the analysis of a file up to `phase`, and returns the result of that phase as text.
 fn dump(phase: Phase, project: &Project, path: &Path, bytes: Vec<u8>, settings: &Settings) -> Vec<u8> {
     let view = project.view(path, bytes);
     let (tree, resolved) = (view.tree(), view.names());

@@ -8,7 +8,7 @@ use crate::diagnostics::{Finding, Severity, Suggestion};
 use crate::source::{SourceForm, SourceText};
 use crate::workspace::FileView;
 
-/// The changes that are applied.
+/// The kinds of fixes that are applied.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FixScope {
     /// Safe changes to comments.
@@ -111,8 +111,8 @@ fn automatic_repair(finding: &Finding) -> Option<&Suggestion> {
 /// A range of columns, counted in characters from 1, and its replacement.
 type Repair = (u32, u32, String);
 
-/// Returns the repairs of the named file by line. Only unique, single-line repairs that do not touch each other are
-/// included.
+/// Returns the code repairs for the file in `view`, by line number. A repair is included only if it is the finding's
+/// only suggestion, lies within one line, and does not touch another repair.
 fn repairs(view: &FileView<'_>, findings: &[Finding]) -> BTreeMap<u32, BTreeSet<Repair>> {
     let mut lines: BTreeMap<u32, BTreeSet<Repair>> = BTreeMap::new();
     for Suggestion { location, replacement } in findings.iter().filter_map(automatic_repair) {

@@ -28,7 +28,7 @@ use crate::workspace::discovery::{self, Exclusions};
 use crate::workspace::program::{Program, Versions};
 use crate::workspace::{Driver, Project, files};
 
-/// The end of the help of `guard`.
+/// The examples at the end of `camfort-rs guard --help`.
 pub const GUARD_EXAMPLES: &str = "\
 Examples:
   camfort-rs guard --base main src/         find array uses that this branch forgot to update
@@ -164,7 +164,7 @@ fn save(
     Ok(Exit::Clean)
 }
 
-/// Records programs, with a progress bar for the given number of file visits.
+/// Runs `record` with a `ProgramRecorder`, and shows a progress bar for `looks` file visits.
 fn with_recorder<T>(
     driver: &Driver,
     settings: &Settings,
@@ -179,7 +179,7 @@ fn with_recorder<T>(
     recorded
 }
 
-/// Compares the program with its base, and reports the findings.
+/// Compares the program with the older version that `--base` names, and reports the findings.
 fn compare(
     driver: &Driver,
     arguments: &GuardArguments,
@@ -291,7 +291,7 @@ fn edit_line(files: usize, only_show: bool) -> String {
     }
 }
 
-/// Prints the findings array by array.
+/// Prints the findings, grouped by array.
 fn report(
     groups: Vec<ArrayFindings>,
     comments: Vec<Finding>,

@@ -28,7 +28,7 @@ use crate::diagnostics::render::quotation::{self, printable};
 use crate::diagnostics::{Contents, Entry, Format, Report};
 use crate::workspace::{Driver, FileView, Project};
 
-/// The end of the help of `infer`.
+/// The examples at the end of `camfort-rs infer --help`.
 pub const INFER_EXAMPLES: &str = "\
 Examples:
   camfort-rs infer --report src/           count the specifications of each file (--list shows them)
@@ -103,7 +103,7 @@ fn lines(text: &str) -> Result<RangeInclusive<u32>, String> {
     }
 }
 
-/// The treatment of inferred specifications.
+/// What `infer` does with the inferred specifications.
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum InferMode {
     /// The specifications are inserted into the files.
@@ -112,7 +112,7 @@ enum InferMode {
     Diff,
     /// The specifications are listed.
     Report,
-    /// Changed copies are written below a directory.
+    /// Annotated copies of the files are written below this directory.
     Copy(PathBuf),
     /// The changed text of standard input is printed.
     Filter,
@@ -134,7 +134,7 @@ struct InferTask {
     asks: bool,
     /// The insertions into included files, which are applied after all including files have been analysed.
     included: Mutex<Vec<IncludedInsertions>>,
-    /// Whether the table begins with the share of fully specified computations.
+    /// Whether the table of `--statistics` begins with the percentage of fully specified computations.
     has_shares: bool,
 }
 
@@ -179,7 +179,8 @@ impl InferTask {
         self.included.lock().unwrap_or_else(PoisonError::into_inner).push(included);
     }
 
-    /// Counts the insertions into a file, and reports them if requested.
+    /// Adds the insertions into a file to the counts in `outcome`. With `--verbose`, also adds a note that names the
+    /// file.
     fn count(&self, path: &Path, insertions: &[LineInsertion], outcome: &mut FileOutcome<InferenceCounts>) {
         outcome.summary.counts.insertions += insertions.len();
         outcome.summary.changed_files += usize::from(!insertions.is_empty());
@@ -327,8 +328,8 @@ pub fn run(arguments: &InferArguments, terminal: &mut Terminal) -> anyhow::Resul
     run::run(&plan, settings, paths, output_options, arguments.why, terminal)
 }
 
-/// Returns whether to list each specification. They are listed for a single file, or if an option selects particular
-/// specifications.
+/// Returns whether the report lists every specification. It does so for a single file, or if an option selects
+/// particular specifications.
 fn lists(arguments: &InferArguments) -> bool {
     let is_narrowed = arguments.procedure.is_some() || arguments.array.is_some();
     arguments.list || arguments.why || is_narrowed || names_one_file(arguments)
@@ -368,7 +369,7 @@ fn narrowing(arguments: &InferArguments) -> anyhow::Result<InferenceFilter> {
     Ok(InferenceFilter { procedure: procedure.clone(), lines: lines.clone(), array: array.clone() })
 }
 
-/// Edits a file according to the mode.
+/// Applies the insertions to a file in the way that `InferMode` selects.
 fn act(
     plan: &InferTask,
     view: &FileView<'_>,
@@ -407,7 +408,7 @@ fn act(
     result.included.iter().try_for_each(|included| act_on_included(plan, view, included, outcome))
 }
 
-/// Edits an included file according to the mode.
+/// Applies the insertions to an included file in the way that `InferMode` selects.
 fn act_on_included(
     plan: &InferTask,
     view: &FileView<'_>,
@@ -447,7 +448,8 @@ fn edited_text(view: &FileView<'_>, insertions: &[LineInsertion]) -> anyhow::Res
     Ok(edited)
 }
 
-/// Returns the path of a file's copy: its path below the working directory, or else its whole path without `..`.
+/// Returns the path of a file's copy below `folder`. The file's path relative to the working directory is appended, or
+/// else its whole path without `..`.
 fn copy_path(folder: &Path, path: &Path) -> PathBuf {
     let here = std::env::current_dir().unwrap_or_default();
     let relative = path.strip_prefix(&here).unwrap_or(path);
@@ -463,7 +465,7 @@ fn write_copy(path: &Path, text: &[u8]) -> anyhow::Result<()> {
     edit::write_new(path, text).with_context(|| format!("'{}' could not be written", path.display()))
 }
 
-/// Fails if two files would get the same copy, or a file would be its own copy.
+/// Fails if two files would get the same copy, or if a copy would overwrite its original.
 fn refuse_clashes(folder: &Path, files: &[PathBuf]) -> anyhow::Result<()> {
     let mut taken: HashMap<PathBuf, &PathBuf> = HashMap::new();
     for file in files {

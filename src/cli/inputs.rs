@@ -1,4 +1,5 @@
-//! `camfort-rs inputs PATH…`: prints reading plans or namelist groups, or validates data files against them.
+//! `camfort-rs inputs PATH…`: prints reading plans (the input that a program reads, in order) or namelist groups, or
+//! validates data files against them.
 
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, OnceLock, PoisonError};
@@ -25,7 +26,7 @@ use crate::source::SourceTexts;
 use crate::workspace::FileView;
 use crate::workspace::files;
 
-/// The end of the help of `inputs`.
+/// The examples at the end of `camfort-rs inputs --help`.
 pub const INPUTS_EXAMPLES: &str = "\
 Examples:
   camfort-rs inputs --check run.nml                     validate a namelist file against this project
@@ -87,13 +88,14 @@ pub enum ReferenceFormat {
 /// The task that is run on each file.
 #[derive(Debug)]
 struct InputsTask {
-    /// The files of `--check`.
+    /// The data files that were passed to `--check`.
     files: Vec<InputFile>,
     reference: Option<ReferenceFormat>,
     options: InputOptions,
     is_json: bool,
     output_settings: OutputSettings,
-    /// The plans that are not printed with their source file, each with the path of that file.
+    /// The reading plans that are kept for the end of the run instead of being printed at once, each with the path of
+    /// its source file.
     plans: Mutex<Vec<(PathBuf, Plan)>>,
     coverage: OnceLock<DataCoverage>,
 }
@@ -153,7 +155,7 @@ impl Task for InputsTask {
 }
 
 impl InputsTask {
-    /// Formats a plan for printing.
+    /// Formats a program's reading plan (its READ statements and their conditions) for printing.
     fn written(&self, path: &Path, plan: &Plan) -> String {
         if self.is_json {
             return serde_json::to_string_pretty(plan).map_or(String::new(), |text| text + "\n");
@@ -162,7 +164,7 @@ impl InputsTask {
         format!("{name}{}\n{}", path.display(), plan_text(plan))
     }
 
-    /// Validates the files of `--check`.
+    /// Validates the data files that were passed to `--check`.
     fn check(&self, catalogue: &Catalogue, programs: &[(PathBuf, Plan)]) -> FileOutcome<()> {
         let plans: Vec<&Plan> = programs.iter().map(|(_, plan)| plan).collect();
         let validation = validate(Some(catalogue), &plans, &self.files);
@@ -191,7 +193,7 @@ fn reference(catalogue: &Catalogue, format: ReferenceFormat) -> String {
 /// A record of which parts of the data files were checked, so that a lack of findings is not mistaken for success.
 #[derive(Debug, Default)]
 struct DataCoverage {
-    /// One line for each namelist file, and for each other file that was checked only in part.
+    /// One line of the summary for each namelist file, and for each other data file that was checked only in part.
     lines: String,
     has_gaps: bool,
 }
@@ -206,7 +208,7 @@ impl DataCoverage {
         }
     }
 
-    /// Records the result for a file. Returns the reason if no part of the file could be checked.
+    /// Records the validation result of a data file. Returns the reason if no part of the file could be checked.
     fn add(&mut self, file: &InputFile, result: &FileValidation, is_approximate: bool) -> Option<String> {
         let path = file.path.to_string_lossy().replace(char::is_control, "?");
         self.has_gaps |= result.unchecked_from.is_some();
@@ -276,7 +278,7 @@ fn report(
     (outcome, coverage)
 }
 
-/// Describes the files that a plan reads.
+/// Returns a phrase, such as `it reads 'in.dat'`, that lists the files in a program's reading plan.
 fn known(plan: &Plan) -> String {
     let names = files(plan).into_iter().map(|(index, unit, name)| {
         let name = match &plan.files[index].expression {
@@ -330,7 +332,7 @@ pub fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyhow::Resu
     run::run(&task, settings, paths, output_options, false, terminal)
 }
 
-/// Checks data files against a saved plan.
+/// Checks data files against the reading plan that was loaded with `--plan`.
 fn run_plan(
     path: &Path,
     files: &[InputFile],

@@ -15,7 +15,7 @@ use crate::diagnostics::counts::counted;
 use crate::diagnostics::{Finding, Format, Rule, Severity, rules};
 use crate::workspace::FileView;
 
-/// The end of the help of `lint`.
+/// The examples at the end of `camfort-rs lint --help`.
 pub const LINT_EXAMPLES: &str = "\
 Examples:
   camfort-rs lint                          run every rule on the current directory
@@ -44,7 +44,7 @@ pub struct LintArguments {
 struct Linter {
     options: LintOptions,
     format: Format,
-    /// The [`rules::SYNTAX`] rules that `--select` does not name.
+    /// The [`rules::SYNTAX`] rules that `--select` does not name. Their findings are only counted in the coverage line.
     summarised_rules: Vec<&'static Rule>,
     shows_notes: bool,
 }

@@ -11,14 +11,15 @@ use super::arguments::ManArguments;
 use super::command::Arguments;
 use crate::diagnostics::edit;
 
-/// Writes a page for the program and one for each command.
+/// Writes a man page for the program and a man page for each command.
 pub fn run(arguments: &ManArguments) -> anyhow::Result<Exit> {
     let directory = &arguments.directory;
     write_pages(directory).with_context(|| format!("cannot write the man pages to '{}'", directory.display()))?;
     Ok(Exit::Clean)
 }
 
-/// Generates the pages in a temporary directory and copies them, because the generator follows every symbolic link.
+/// Generates the man pages in a temporary directory and copies them to `directory`. The generator does not write there
+/// directly, because it follows every symbolic link.
 fn write_pages(directory: &Path) -> io::Result<()> {
     edit::refuse_escaping_links(directory)?;
     fs::create_dir_all(directory)?;

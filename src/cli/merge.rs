@@ -25,7 +25,7 @@ use crate::workspace::{
     SpecialFiles,
 };
 
-/// The maximum width of a setting for which the comments after it are aligned.
+/// The maximum width of a `key = value` line that counts when the comments of `--show-settings` are aligned.
 const WIDEST: usize = 60;
 
 /// A key, its value in TOML, and the value's origin.
@@ -133,7 +133,8 @@ impl SettingsMerge<'_> {
         Ok(options)
     }
 
-    /// Parses the stated facts. `--show-settings` lists them only if the configuration file has any.
+    /// Parses the facts about sizes in the configuration's `[facts]` table. `--show-settings` lists them only if there
+    /// are any.
     pub fn facts(&mut self, config: &Config) -> anyhow::Result<Vec<StatedFact>> {
         let Some(assume) = &config.facts.assume else { return Ok(Vec::new()) };
         let texts: Vec<String> = assume.value.iter().map(|fact| string(&fact.value)).collect();
@@ -144,7 +145,8 @@ impl SettingsMerge<'_> {
         assume.value.iter().map(parse).collect()
     }
 
-    /// Merges the data files and their programs. `--show-settings` lists them only if the configuration file has any.
+    /// Returns the configured data files, each with the program that reads it. `--show-settings` lists the data files
+    /// only if the configuration file has any.
     pub fn data(&mut self, config: &Config, directory: &Path) -> Vec<DataSettings> {
         let mut found = Vec::new();
         for (typed, sources) in &config.inputs {
@@ -158,7 +160,8 @@ impl SettingsMerge<'_> {
         found
     }
 
-    /// Returns the stated axes. It is an error if a name is not a variable, or is on two axes.
+    /// Returns the array axes in the configuration's `[axes]` table. It is an error if a member of an axis is not a
+    /// variable name, or is listed for two axes.
     pub fn axes(&mut self, config: &Config) -> anyhow::Result<StatedAxes> {
         let (mut stated, mut known) = (StatedAxes::new(), Vec::new());
         for (axis, names) in &config.axes {
@@ -178,8 +181,8 @@ impl SettingsMerge<'_> {
         Ok(stated)
     }
 
-    /// Merges the line length. `--show-settings` lists it only if the configuration file sets it, because the default
-    /// is unlimited.
+    /// Merges the maximum length of inserted comment lines. `--show-settings` lists it only if the configuration file
+    /// sets it, because the default is unlimited.
     pub fn line_length(&mut self, file: &Option<Located<NonZeroUsize>>) -> Option<usize> {
         let placed = file.as_ref()?;
         let from = self.place(placed);
@@ -222,8 +225,8 @@ impl SettingsMerge<'_> {
         self.one("fixed-line-length", flag, file, FixedLineLength::Auto, line_length_text)
     }
 
-    /// Merges the include directories. Those in the configuration file are relative to that file, but are shown
-    /// relative to the working directory.
+    /// Merges the include directories. The directories in the configuration file are relative to that file, but are
+    /// shown relative to the working directory.
     pub fn include_directories(&mut self, flags: Vec<PathBuf>, config: &Config, directory: &Path) -> Vec<PathBuf> {
         let here = std::env::current_dir().unwrap_or_default();
         let from_here = |path: &PathBuf| paths::below(&here, &directory.join(path));
@@ -415,7 +418,7 @@ pub fn searched_directories(named: &[PathBuf], roots: &SourceRoots, is_isolated:
     directories
 }
 
-/// Returns the message for a word that selects no rule.
+/// Returns the error message for a word that is not a rule's code, name or code prefix.
 fn no_rule(word: &str) -> String {
     let hint = match nearest(word, &RULES.words()) {
         Some(near) => format!("did you mean '{near}'?"),
@@ -424,8 +427,8 @@ fn no_rule(word: &str) -> String {
     format!("unknown rule '{word}'; {hint}")
 }
 
-/// Turns off the ignored rules and, if any are selected, all unselected ones. A rule that is selected by its full code
-/// or name is on, whatever the configuration says.
+/// Turns off the ignored rules and, if any are selected, all rules that are not selected. A rule that is selected by
+/// its full code or name is on, whatever the configuration says.
 pub fn select(levels: &mut Levels, selected: &[String], ignored: &[String]) -> anyhow::Result<()> {
     let rules = |option: &str, words: &[String]| -> anyhow::Result<Vec<&'static Rule>> {
         let mut rules = Vec::new();

@@ -122,11 +122,11 @@ impl KnownFindings {
         FindingFilter { levels, baseline: self.baseline.as_ref(), base }
     }
 
-    /// Writes the baseline if that was requested, and returns a sentence about its use.
+    /// Writes the baseline file if that was requested, and returns a sentence for the user about the baseline.
     ///
     /// # Errors
     ///
-    /// When it cannot be written, or if `failed` is set because some file could not be read.
+    /// When the baseline cannot be written, or if `failed` is set because some file could not be read.
     pub fn close(&self, failed: bool) -> anyhow::Result<Option<String>> {
         self.baseline.as_ref().map(|baseline| baseline.close(failed)).transpose()
     }

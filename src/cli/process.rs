@@ -74,7 +74,7 @@ mod unix {
     }
 
     /// Returns the signals that the parent process has set to be ignored, as `nohup` and shells do. Bit 0 is signal 1.
-    /// Only Linux provides this without unsafe code.
+    /// Only Linux provides this set without unsafe code.
     fn ignored() -> u64 {
         let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
         let mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));

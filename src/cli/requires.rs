@@ -23,7 +23,7 @@ use crate::analysis::requires::{
 use crate::diagnostics::{Contents, Entry, Format, Level, Report};
 use crate::workspace::FileView;
 
-/// The end of the help of `requires`.
+/// The examples at the end of `camfort-rs requires --help`.
 pub const REQUIRES_EXAMPLES: &str = "\
 Examples:
   camfort-rs requires src/                              show the conditions on arguments and namelist variables

@@ -41,7 +41,8 @@ pub trait Task: Sync {
     type Counts: Additive;
     /// Returns the options of the analysis.
     fn options(&self) -> <Self::Analysis as Analysis>::Options;
-    /// Analyses a file, and acts on it. A task with [`Task::narrowing`] passes its findings through `filter`.
+    /// Analyses a file, and does the command's work on it, such as editing it. A task with [`Task::narrowing`] passes
+    /// its findings through `filter`.
     fn act(
         &self,
         session: &Session<'_, Self::Analysis>,
@@ -66,7 +67,8 @@ pub trait Task: Sync {
     fn inspect(&self, _files: &[PathBuf]) -> anyhow::Result<()> {
         Ok(())
     }
-    /// Previews the effect of the run before any work is done. An error stops the run.
+    /// Lets the task preview its effect, and ask the user for approval, before any file is processed. An error stops
+    /// the run.
     fn approve(
         &self,
         _driver: &Driver,
@@ -91,9 +93,10 @@ pub trait Task: Sync {
 /// The result for one file.
 #[derive(Debug, Default)]
 pub struct FileOutcome<C> {
-    /// Findings and, as selected, specifications and reasons.
+    /// The rendered findings of the file and, if requested, its specifications and the reasons for missing
+    /// specifications.
     pub report: Rendered,
-    /// The diff, or the edited text of standard input: bytes as they are in the file.
+    /// The diff, or the edited text of standard input. The bytes keep the encoding of the source file.
     pub data: Vec<u8>,
     /// The counts for the file, excluding the counts of findings, which are in `report`.
     pub summary: Summary<C>,
@@ -114,14 +117,15 @@ pub struct OutputSettings {
     pub contents: Contents,
     /// Whether standard output is reserved for the edited text or a diff.
     pub prints_data: bool,
-    /// Whether files are written. The run then continues even if its output is closed.
+    /// Whether the command writes files. If so, the run continues even if standard output is closed.
     pub writes_files: bool,
-    /// Whether each changed file is named.
+    /// Whether the name of each changed file is printed.
     pub verbose: bool,
 }
 
 impl OutputSettings {
-    /// Builds the output settings. It is an error if a machine-readable format would share standard output with data.
+    /// Builds the output settings. It is an error if a machine-readable format would share standard output with a diff
+    /// or with edited source text.
     pub fn new(
         options: &OutputArguments,
         settings: &Settings,
@@ -162,7 +166,8 @@ impl OutputSettings {
         Ok(OutputSettings { output, contents, prints_data, writes_files, verbose: options.verbose })
     }
 
-    /// Prints a part of the report, on standard error if standard output holds data.
+    /// Prints a part of the report. It goes to standard error if standard output is reserved for a diff or for edited
+    /// source text.
     pub fn print(&self, report: &str, terminal: &mut Terminal) -> anyhow::Result<()> {
         if self.prints_data {
             terminal.lines(report);
@@ -271,12 +276,12 @@ pub fn run<T: Task>(
 /// The files of a run, and how to find and read the rest of their project.
 struct RunSources<'s> {
     found: &'s DiscoveredFiles,
-    /// Returns the files of the project that were not named.
+    /// Returns the files of the project that were not named on the command line.
     rest: &'s dyn Fn() -> Vec<PathBuf>,
     paths: &'s PathArguments,
     exclusions: &'s Exclusions,
     options: &'s SourceOptions,
-    /// Whether the analysis needs facts from files that were not named.
+    /// Whether the analysis needs facts from files that were not named on the command line.
     needs_whole_program: bool,
     cache: Option<&'s RunCache>,
 }
@@ -319,8 +324,8 @@ pub fn report_skipped(found: &DiscoveredFiles, lists_all: bool, terminal: &mut T
     }
 }
 
-/// Warns that there is nothing to analyse. Some projects keep their sources in a build directory, so the warning names
-/// a skipped build directory.
+/// Warns that there is nothing to analyse. Some projects keep their sources in a build directory, so the warning also
+/// names a build directory if one was skipped.
 pub fn report_no_files(found: &DiscoveredFiles, terminal: &mut Terminal) {
     let skipped = found.passed_over.iter().find(|(_, reason)| *reason == PassedOver::BuildDirectory);
     let advice = skipped.map(|(path, _)| format!("; '{}' is searched only if you name it", path.display()));

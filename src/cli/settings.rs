@@ -35,7 +35,7 @@ pub struct Settings {
     pub source: SourceOptions,
     /// The options of the stencil analyses.
     pub stencils: StencilOptions,
-    /// The marker of inserted comments.
+    /// The character that marks an inserted comment as a specification, such as the `=` in `!= stencil`.
     pub marker: char,
     /// The maximum length of an inserted comment line.
     pub line_length: Option<usize>,
@@ -155,7 +155,8 @@ impl Settings {
         })
     }
 
-    /// Says which commands of the configuration file are not run, and which parts of the build description are skipped.
+    /// Warns about each command in the configuration file that is not run, and each part of the build description that
+    /// is skipped.
     pub fn report_refused(&self, terminal: &mut Terminal) {
         self.refused.iter().for_each(|sentence| terminal.note(&format!("warning: {sentence}")));
     }

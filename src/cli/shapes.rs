@@ -16,7 +16,7 @@ use crate::diagnostics::{Contents, Entry, Report, rules};
 use crate::engines::forward::VerdictCounts;
 use crate::workspace::FileView;
 
-/// The end of the help of `shapes`.
+/// The examples at the end of `camfort-rs shapes --help`.
 pub const SHAPES_EXAMPLES: &str = "\
 Examples:
   camfort-rs shapes src/                find shape mismatches and out-of-bounds subscripts

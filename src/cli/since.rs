@@ -19,12 +19,12 @@ use crate::workspace::revision::Revision;
 pub struct BaseSession<'b, A: Analysis> {
     /// The base revision.
     pub revision: &'b Revision,
-    /// The analysis of its files, with the options of the current run.
+    /// The analysis of the revision's files, with the options of the current run.
     pub session: Session<'b, A>,
 }
 
 impl<A: Analysis> BaseSession<'_, A> {
-    /// Removes the findings of a file that its version in the revision also has.
+    /// Removes each finding of a file that also occurs in the file's version in the base revision.
     pub fn retain_new(
         &self,
         view: &FileView<'_>,
@@ -57,7 +57,7 @@ impl<A: Analysis> BaseSession<'_, A> {
     }
 }
 
-/// A finding of one version that may have a counterpart in the other.
+/// A finding in the old or the new version of a file. It may have a counterpart in the other version.
 struct VersionedFinding<'f> {
     /// The fingerprint of the finding, without the ordinal that distinguishes equal findings.
     identity: u128,
@@ -74,7 +74,8 @@ impl<'f> VersionedFinding<'f> {
     }
 }
 
-/// Pairs the unpaired findings of two versions that have equal keys, one to one and in order.
+/// Pairs old and new findings that have equal keys, one to one and in order. Findings that are already paired are
+/// skipped.
 fn pair<'f, K: Hash + Eq>(
     old: &mut [VersionedFinding<'f>],
     new: &mut [VersionedFinding<'f>],
@@ -91,7 +92,7 @@ fn pair<'f, K: Hash + Eq>(
     }
 }
 
-/// Compares the two versions of a file and of each file that both include.
+/// Returns the mapping from old to new line numbers for a file, and for each included file that both versions use.
 fn line_maps(old: &SourceTexts, new: &SourceTexts) -> HashMap<PathBuf, LineMap> {
     fn lines(text: &SourceText) -> Vec<&[u8]> {
         (1..=text.line_count()).map(|line| text.line(line)).collect()

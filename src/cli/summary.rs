@@ -17,8 +17,8 @@ pub struct Summary<C> {
     pub changed_files: usize,
     /// Findings that only `--unsafe-fixes` would remove.
     pub other_fixes: usize,
-    /// The counts of findings. They are empty for a single file, because only the document knows which findings are
-    /// new.
+    /// The counts of findings. They are empty in the summary of a single file, because duplicates from different files
+    /// are removed only when the output document is assembled.
     pub findings: FindingCounts,
     /// The analysis's own counts.
     pub counts: C,
@@ -46,7 +46,8 @@ impl<C: Additive> Summary<C> {
         self.counts.add(&other.counts);
     }
 
-    /// Returns the sentence after the coverage line: the statements, the result of the analysis, and the findings.
+    /// Returns the summary that follows the coverage line: the number of statements, the text `of_analysis`, and the
+    /// numbers of findings.
     pub fn sentence(&self, of_analysis: &str) -> String {
         let text = counted(self.statements, "statement");
         match (of_analysis, self.findings.sentence().as_str()) {

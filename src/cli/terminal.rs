@@ -15,7 +15,7 @@ use crate::diagnostics::render::quotation::printable;
 /// The delay before a progress bar appears.
 const PATIENCE: Duration = Duration::from_secs(1);
 
-/// The maximum length of a transcript, in bytes. Longer output is not recorded.
+/// The maximum length in bytes of the output that is recorded for the cache. Longer output is not recorded.
 const MAX_TRANSCRIPT: usize = 32 << 20;
 
 /// Standard output and standard error. If standard output is closed early (`… | head`), further output is silently
@@ -32,7 +32,7 @@ pub struct Terminal {
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub struct Transcript {
     parts: Vec<TranscriptPart>,
-    /// The total length of the parts, in bytes.
+    /// The total length of the recorded output, in bytes.
     length: usize,
 }
 
@@ -116,7 +116,8 @@ impl Terminal {
         self.transcript = Some(Transcript::default());
     }
 
-    /// Ends the recording. Returns `None` if it is incomplete, because the output was too long or was closed.
+    /// Ends the recording of the output. Returns `None` if the recording is incomplete, because the output was too long
+    /// or standard output was closed.
     pub fn take_transcript(&mut self) -> Option<Transcript> {
         self.transcript.take().filter(|_| !self.output_closed)
     }
@@ -146,7 +147,7 @@ impl Terminal {
     }
 }
 
-/// Returns whether the user can be asked, because standard input and standard error are a terminal.
+/// Returns whether the user can be asked a question, which requires standard input and standard error to be a terminal.
 pub fn is_interactive() -> bool {
     io::stdin().is_terminal() && io::stderr().is_terminal()
 }
@@ -163,7 +164,8 @@ pub fn confirmed(question: &str) -> io::Result<bool> {
     Ok(matches!(answer.trim().to_ascii_lowercase().as_str(), "y" | "yes"))
 }
 
-/// Returns whether human-readable standard output is coloured: on request, or on a terminal that allows colour.
+/// Returns whether human-readable standard output is coloured. It is if `--color` forces colours, or if it goes to a
+/// terminal that allows them.
 pub fn coloured(choice: Color) -> bool {
     match choice {
         Color::Always => true,

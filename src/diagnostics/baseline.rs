@@ -1,8 +1,8 @@
 //! Baselines: lists of known findings that are not reported again.
 //!
 //! A baseline is a text file with one line per finding, sorted by path, code and [fingerprint](super::fingerprint).
-//! This keeps its diffs readable and lets branches merge. Paths and fingerprints are relative to its directory, so it
-//! does not depend on the working directory.
+//! This keeps its diffs readable and lets branches merge. Paths and fingerprints are relative to the baseline's
+//! directory, so the file does not depend on the working directory.
 
 use std::collections::BTreeSet;
 use std::fmt;

@@ -4,10 +4,10 @@ use serde::Serialize;
 
 use super::picture::StencilGrid;
 
-/// A suspect statement and its twin, aligned token by token.
+/// A suspect statement and its twin (a similar statement that serves as evidence), aligned token by token.
 #[derive(Clone, Debug)]
 pub struct StatementComparison {
-    /// The statement that serves as evidence.
+    /// The similar statement that shows what the suspect statement should probably look like.
     pub twin: ComparisonSide,
     /// The statement that holds the suspect token.
     pub suspect: ComparisonSide,
@@ -30,7 +30,7 @@ pub struct ComparisonSide {
 pub struct AlignedPair {
     /// Whether either statement has white space before its token.
     pub follows_blank: bool,
-    /// The token of the twin, spelt as in the source.
+    /// The token of the similar statement that serves as evidence, spelt as in the source.
     pub twin: String,
     /// The token of the suspect statement.
     pub suspect: String,

@@ -21,14 +21,14 @@ pub trait Entry {
     /// Returns the human-readable lines to print below the statement. If there are none, the entry is not listed.
     fn lines(&self, texts: &SourceTexts, palette: &Palette) -> Vec<String>;
 
-    /// Returns the same information as self-contained sentences, each with its span.
+    /// Returns the results for the statement as self-contained sentences, each with its span.
     fn sentences(&self) -> Vec<(Span, String)>;
 
     /// Returns the complete entry for JSON output.
     fn json<'e>(&'e self, texts: &'e SourceTexts) -> impl Serialize + 'e;
 }
 
-/// The entry type of an analysis that lists nothing.
+/// The entry type of an analysis that reports only findings.
 #[derive(Clone, Copy, Debug)]
 pub enum NoEntry {}
 
@@ -63,7 +63,8 @@ pub struct Report<'a, E = NoEntry> {
     pub texts: Option<&'a SourceTexts>,
     /// The findings, sorted by location.
     pub findings: Vec<Finding>,
-    /// The summary and entries of the file, if the run lists entries.
+    /// The summary of the file and its entries (per-statement results), if the run lists entries in addition to
+    /// findings.
     pub listing: Option<(FileSummary<'a>, Vec<E>)>,
 }
 

@@ -65,7 +65,8 @@ pub struct Finding {
     pub has_other_repairs: bool,
     /// A change of comment lines that removes the finding.
     pub fix: Option<Fix>,
-    /// The suspect statement beside its twin. It is computed only for the formats that show it.
+    /// The suspect statement beside a similar statement that serves as evidence. The comparison is computed only for
+    /// the output formats that show it.
     pub comparison: Option<Box<StatementComparison>>,
     /// Additional data for machine-readable output.
     pub records: Vec<DataRecord>,
@@ -102,7 +103,7 @@ impl Finding {
         self.marks.insert(position, Mark { location, label: label.into(), is_primary: true });
     }
 
-    /// Marks evidence, such as a declaration or a twin statement.
+    /// Marks evidence, such as a declaration or a similar statement.
     pub fn cite(&mut self, location: Location, label: impl Into<String>) {
         self.marks.push(Mark { location, label: label.into(), is_primary: false });
     }
@@ -112,7 +113,7 @@ impl Finding {
         self.help = Some(text.into());
     }
 
-    /// Proposes the one change of the code that removes the fault. The `help:` line shows it, editors offer it as a
+    /// Proposes the only change of the code that removes the fault. The `help:` line shows it, editors offer it as a
     /// quick fix, and `--fix-code` applies it. The location must not lie in the expansion of a macro.
     pub fn replace(&mut self, location: Location, replacement: impl Into<String>) {
         let replacement = replacement.into();
@@ -233,7 +234,7 @@ pub struct Fix {
     pub description: &'static str,
     /// The changed lines, sorted and non-overlapping.
     pub changes: Vec<LineChange>,
-    /// The changes restricted to the [safe](Rule::is_fix_safe) fixes, or `None` if this fix is unsafe.
+    /// The line changes that apply only the [safe](Rule::is_fix_safe) fixes, or `None` if this fix is unsafe.
     pub safe_changes: Option<Vec<LineChange>>,
 }
 
@@ -247,6 +248,7 @@ pub struct DataRecord {
 }
 
 impl DataRecord {
-    /// The key of an example that demonstrates the fault. Every finding has it in JSON, possibly as `null`.
+    /// The JSON key of a witness: an example that demonstrates the fault. Every finding has this key, possibly with the
+    /// value `null`.
     pub const WITNESS: &str = "witness";
 }

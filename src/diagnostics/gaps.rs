@@ -2,17 +2,18 @@
 
 use super::{Finding, Levels, Rule, Severity};
 
-/// Decides which gaps are only counted. The default reports all of them as findings.
+/// The policy for findings about gaps in the analysis, such as a missing module. They are either reported, which is the
+/// default, or only counted.
 #[derive(Clone, Debug, Default)]
 pub struct GapPolicy {
     /// The rules whose findings are only counted in the coverage line, unless the configuration gives them a level.
     pub summarised: Vec<&'static Rule>,
-    /// Whether the findings of these rules are also reported, as notes.
+    /// Whether the findings of the `summarised` rules are also reported, as notes.
     pub is_listed: bool,
 }
 
 impl GapPolicy {
-    /// Removes the summarised findings, or turns them into notes.
+    /// Removes the findings of the `summarised` rules, or turns them into notes if `is_listed` is set.
     pub fn apply(&self, levels: &Levels, findings: &mut Vec<Finding>) {
         findings.retain_mut(|finding| {
             let is_summarised =

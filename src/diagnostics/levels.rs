@@ -10,9 +10,10 @@ use super::{Finding, Level, Rule, Severity, paths};
 /// The configured levels that override the defaults of rules.
 #[derive(Clone, Debug, Default)]
 pub struct Levels {
-    /// The levels from the command line, which take precedence.
+    /// The rule levels from the command line, which take precedence over the configuration file.
     typed: BTreeMap<&'static Rule, Level>,
-    /// The levels for particular files. If several match a file, the last one that mentions the rule wins.
+    /// The rule levels for files that match a glob. If several globs match a file, the last entry that mentions the
+    /// rule wins.
     in_files: Vec<FileLevels>,
     everywhere: BTreeMap<&'static Rule, Level>,
 }
@@ -64,7 +65,7 @@ impl Levels {
         self.typed.insert(rule, Level::Off);
     }
 
-    /// Turns on a rule that is off. It gets its default level, or becomes a warning if it is off by default.
+    /// Turns on a rule that is off. The rule gets its default level, or becomes a warning if it is off by default.
     pub fn turn_on(&mut self, rule: &'static Rule) {
         let own = if rule.level == Level::Off { Level::Warning } else { rule.level };
         let of_files = self.in_files.iter_mut().filter_map(|files| files.levels.get_mut(rule));

@@ -52,12 +52,12 @@ pub fn real(path: &Path) -> PathBuf {
     resolved
 }
 
-/// Returns the nearest directory, from this one upward, that is the root of a project.
+/// Returns the nearest project root, searching from `directory` upward.
 pub fn project(directory: &Path) -> Option<&Path> {
     directory.ancestors().find(|directory| PROJECT_MARKS.iter().any(|mark| directory.join(mark).exists()))
 }
 
-/// Returns the nearest directory, from this one upward, that is the root of a git work tree.
+/// Returns the nearest root of a git work tree, searching from `directory` upward.
 pub fn work_tree(directory: &Path) -> Option<&Path> {
     directory.ancestors().find(|directory| directory.join(".git").exists())
 }

@@ -43,9 +43,9 @@ enum PictureCell {
 /// A stencil in one to three dimensions, ready to be drawn.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct StencilGrid {
-    /// The offsets that are read, each with one entry per axis. `None` stands for an absolute index.
+    /// The offsets that are read, each with one entry per dimension. `None` stands for an absolute index.
     pub points: BTreeSet<Vec<Option<i64>>>,
-    /// The name of each axis. A name must not contain characters that are special in XML.
+    /// The name of each dimension. A name must not contain characters that are special in XML.
     pub axes: Vec<String>,
     /// The offset that is highlighted.
     pub marked: Option<Vec<i64>>,
@@ -95,7 +95,7 @@ impl StencilGrid {
         Picture { width, height, drawing: svg }
     }
 
-    /// Counts the elements that are read outside these ranges.
+    /// Counts the offsets that are read but not drawn, because they lie outside `ranges` in some dimension.
     fn far(&self, ranges: [&RangeInclusive<i64>; 3]) -> usize {
         let is_far = |point: &&Vec<Option<i64>>| {
             let mut offsets = point.iter().zip(ranges);
@@ -136,7 +136,8 @@ impl StencilGrid {
         self.points.iter().map(read).max().unwrap_or(PictureCell::Unread)
     }
 
-    /// Returns the offsets to draw in a dimension: the reads, the origin and its neighbours.
+    /// Returns the range of offsets to draw in a dimension. It covers -1 to 1 and all reads up to the distance
+    /// `farthest`.
     fn range(&self, dimension: usize, farthest: i64) -> RangeInclusive<i64> {
         if dimension >= self.axes.len() {
             return 0..=0;

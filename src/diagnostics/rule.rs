@@ -1,8 +1,8 @@
 //! Rules: the kinds of findings, with their metadata and documentation.
 //!
-//! Each rule is one `static` in the folder of its analysis, and appears in that analysis's list of rules. It is the
-//! only source for `camfort-rs explain`, `docs/rules.md`, the configuration schema, the rules of a SARIF document and
-//! the test of its examples.
+//! Each rule is one `static` in the folder of its analysis, and appears in that analysis's list of rules. That `static`
+//! is the only source for `camfort-rs explain`, `docs/rules.md`, the configuration schema, the rules of a SARIF
+//! document and the test of its examples.
 
 use std::cmp::Ordering;
 
@@ -18,7 +18,7 @@ pub enum Severity {
 }
 
 impl Severity {
-    /// Returns the word that reports use.
+    /// Returns the name of the severity as reports print it.
     pub fn name(self) -> &'static str {
         Level::from(Some(self)).name()
     }
@@ -38,7 +38,7 @@ pub enum Level {
 }
 
 impl Level {
-    /// Returns the word that the configuration uses.
+    /// Returns the name of the level as it is written in the configuration.
     pub fn name(self) -> &'static str {
         match self {
             Level::Off => "off",
@@ -124,16 +124,16 @@ pub struct Rule {
     pub bad_example: Example,
     /// The corrected example.
     pub good_example: Example,
-    /// The commands that report the rule. The examples are tested with the first.
+    /// The commands that report the rule. The examples are tested with the first command.
     pub commands: &'static [&'static str],
-    /// The options that these commands need in order to report the rule.
+    /// The command-line options that the `commands` need in order to report the rule.
     pub options: &'static [&'static str],
     /// An imperative description of the automatic fix, such as `Shorten the specification`, if there is one.
     pub fix: Option<&'static str>,
     /// Whether the fix preserves the meaning of the comments, or only adds to them. An unsafe fix needs review, because
     /// the code may be at fault.
     pub is_fix_safe: bool,
-    /// Whether an `allow` comment can suppress its findings.
+    /// Whether an `allow` comment can suppress the rule's findings.
     pub is_silenceable: bool,
     /// Whether the rule reports that something is unused or missing. Such a finding is valid only if it occurs in every
     /// preprocessor configuration that compiles its line.

@@ -14,8 +14,8 @@ pub const ALL: &[&Rule] = &[
     &AMBIGUOUS_INCLUDE,
 ];
 
-/// The rules about syntax. `lint` and `shapes` summarise them in the coverage line, as all commands do with missing
-/// modules and include files.
+/// The rules about syntax. `lint` and `shapes` only count their findings in the coverage line, as all commands do for
+/// missing modules and include files.
 pub const SYNTAX: &[&Rule] = &[&STATEMENT_NOT_UNDERSTOOD, &SOURCE_FORM_GUESSED, &UNBALANCED_CONSTRUCT];
 
 /// A correct loop, which is the corrected example of several rules.

@@ -1,7 +1,7 @@
 //! Comments that suppress findings.
 //!
-//! `! camfort: allow(S011)` in the comment block above a statement covers the block and the statement. It may name any
-//! rule, by code or name. A run reports an unused comment only for the rules that it runs.
+//! `! camfort: allow(S011)` in the comment block above a statement covers the block and the statement. The comment may
+//! name any rule, by code or name. A run reports an unused comment only for the rules that it runs.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -27,7 +27,8 @@ pub struct Allowances {
 #[derive(Debug)]
 struct Allowance {
     rule: &'static Rule,
-    /// The comment block. The allowance covers it and the statement, which may be in another file.
+    /// The lines of the comment block. The allowance covers this block and the statement below it, which may be in
+    /// another file.
     block: LineRange,
     is_used: bool,
 }
@@ -53,7 +54,7 @@ impl LineRange {
 }
 
 impl Allowances {
-    /// Reads the comments of a file and of its included files.
+    /// Reads the `allow` comments of a file and of its included files.
     pub fn read(source: &Prescanned, registry: Registry) -> Self {
         let texts = &source.texts;
         let mut read = Allowances::default();
@@ -147,7 +148,8 @@ impl Allowances {
         }
     }
 
-    /// Returns F007 for each unused comment on a rule that this run checks.
+    /// Returns a finding of rule F007 for each `allow` comment that suppressed nothing, if this run checks the allowed
+    /// rule.
     pub fn unused(&self, is_judged: impl Fn(&Rule) -> bool) -> impl Iterator<Item = Finding> {
         let unused = self.allowances.iter().filter(move |(_, one)| !one.is_used && is_judged(one.rule));
         unused.map(|((location, _), Allowance { rule, .. })| {

@@ -59,7 +59,7 @@ impl<'t> EffectCollector<'t> {
         }
     }
 
-    /// Records that the object of a called type-bound procedure or procedure component may be passed and changed.
+    /// Records that a call such as `call a%f()` may pass and change its object `a`.
     fn passed_object(&mut self, procedure: &Reference) {
         let bound = self.resolved.binding_of(self.tree, self.id, procedure);
         let is_passed = bound.as_ref().is_none_or(|bound| *bound.passed != PassedObject::Nowhere);

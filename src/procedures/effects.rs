@@ -23,7 +23,7 @@ pub fn effects(tree: &Tree, resolved: &Resolved, statements: &[StatementId]) -> 
     effects_knowing(tree, resolved, statements, &known)
 }
 
-/// Like [`effects`], with additional knowledge about procedures.
+/// Like [`effects`], but also uses the facts about callees in `known`.
 pub fn effects_knowing(
     tree: &Tree,
     resolved: &Resolved,
@@ -278,7 +278,8 @@ impl<'t> EffectCollector<'t> {
         }
     }
 
-    /// Records the integers that a condition uses, because they may indicate the position in a loop.
+    /// Records the integer scalars in a condition as used, because a test such as `if (i == n)` may select an iteration
+    /// of a loop.
     fn tests(&mut self, condition: &Expression) {
         walk_subexpressions(condition, &mut |inner| {
             let Some((symbol, components)) = self.scalar(inner) else { return };
@@ -288,7 +289,7 @@ impl<'t> EffectCollector<'t> {
         });
     }
 
-    /// Records that the unit returns its results to its caller.
+    /// Records a use of the unit's result variables, because their values are returned to the caller.
     fn returns(&mut self) {
         let results = std::mem::take(&mut self.results);
         results.iter().for_each(|&symbol| self.uses((symbol, Vec::new()), true));
@@ -342,7 +343,7 @@ impl<'t> EffectCollector<'t> {
         });
     }
 
-    /// Records the scalars that flow into the value of an expression, and passes its other references to
+    /// Records the scalars that flow into the value of an expression, and passes the expression's other references to
     /// `visit_reference`.
     pub(super) fn uses_value(&mut self, value: &'t Expression, visit_reference: fn(&mut Self, &'t Reference)) {
         // The statement functions that the value refers to, directly or through others.
@@ -379,7 +380,7 @@ impl<'t> EffectCollector<'t> {
         scalar_of(self.tree, self.resolved, self.id, reference)
     }
 
-    /// Records the statement function that an expression references.
+    /// If an expression references a statement function, adds the statement that defines the function to `met`.
     fn note_statement_function(&self, expression: &Expression, met: &mut Vec<StatementId>) {
         let ExpressionKind::Reference(reference) = &expression.kind else { return };
         let Some(first) = reference.parts.first().filter(|first| !first.lists.is_empty()) else { return };
@@ -476,7 +477,7 @@ impl<'t> EffectCollector<'t> {
         }
     }
 
-    /// Records the function that an expression calls, excluding calls in its operands and arguments.
+    /// Records the function call if the expression itself is one. Calls in its operands and arguments are not recorded.
     fn note_call_in(&mut self, expression: &'t Expression) {
         if let ExpressionKind::Reference(reference) = &expression.kind {
             self.note_call(reference);

@@ -51,11 +51,12 @@ pub struct FileProcedures<'t> {
     by_symbol: FxHashMap<SymbolId, UnitId>,
     /// The external and module procedures, keyed by module and name. `None` if the file has several of that name.
     by_name: FxHashMap<(Option<Name>, Name), Option<UnitId>>,
-    /// Which functions change nothing, as far as this file shows.
+    /// A cache of whether each function is free of side effects, judged from this file alone.
     pub(super) purity: Summaries<UnitId, bool>,
     /// A cache of the non-local scalars that each unit names.
     pub(super) nonlocal_scalars: IndexVec<UnitId, OnceCell<NonlocalScalars>>,
-    /// A cache of the non-local arrays, which are needed only where a call flows into a computation.
+    /// A cache of the non-local arrays that each unit reads. They are needed only where a call's result is used in an
+    /// array computation.
     pub(super) nonlocal_arrays: IndexVec<UnitId, OnceCell<NonlocalArrays>>,
     /// A cache of the file's procedures that each unit may reference, each with the position of the reference.
     pub(super) callees: IndexVec<UnitId, OnceCell<Vec<(FlowPosition, UnitId)>>>,
@@ -137,7 +138,7 @@ impl<'t> FileProcedures<'t> {
         Some(described.collect())
     }
 
-    /// Returns the internal or module procedure of this file that a symbol of its host denotes.
+    /// Returns the unit of an internal or module procedure of this file, given the procedure's symbol in its host.
     pub fn inner(&self, symbol: SymbolId) -> Option<UnitId> {
         self.by_symbol.get(&symbol).copied()
     }
@@ -164,7 +165,7 @@ impl<'t> FileProcedures<'t> {
         self.location_in(origin.module, Some(origin.file), origin.name)
     }
 
-    /// Returns the name of the external procedure that a symbol denotes, unless it is a module procedure.
+    /// Returns the name of the external procedure that a symbol denotes, or `None` if the symbol is a module procedure.
     pub fn external_name(&self, symbol: SymbolId) -> Option<&'t str> {
         let of = self.resolved.symbol(symbol);
         let own = Some(self.tree.names.text(of.name));

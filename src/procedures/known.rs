@@ -32,7 +32,7 @@ pub type ArgumentEffects = Vec<(String, ArgumentEffect)>;
 
 /// Knowledge about a unit's callees beyond their declarations.
 pub struct KnownProcedures<'k> {
-    /// Whether a function that is not declared PURE changes nothing.
+    /// Returns whether a function that is not declared PURE is nevertheless free of side effects.
     pub changes_nothing: &'k dyn Fn(SymbolId) -> bool,
     /// The effects of a subroutine on its arguments.
     pub arguments: &'k dyn Fn(SymbolId) -> Option<ArgumentEffects>,

@@ -20,7 +20,8 @@ impl FileProcedures<'_> {
         arrays.filter_map(|(symbol, path)| Some((self.seen_as(statement, *symbol)?, path.clone()))).collect()
     }
 
-    /// Like `nonlocal_arrays`, for scalars.
+    /// Returns the non-local scalars that the given procedures and their callees in this file define and use. Only
+    /// scalars that are visible under the same names at `statement` are included.
     fn nonlocal_scalars(&self, statement: StatementId, procedures: Vec<UnitId>) -> NonlocalScalars {
         let mut all = NonlocalScalars::default();
         for unit in self.with_callees(procedures) {

@@ -25,8 +25,8 @@ impl FileProcedures<'_> {
             .get(unit, &false, references, |_, referenced| referenced.iter().all(|&unit| self.is_pure_unit(unit)))
     }
 
-    /// Returns the functions of this file on which a function's purity depends, or `None` if the function is not pure
-    /// regardless of them.
+    /// Returns the functions of this file on which a function's purity depends, or `None` if the function is impure
+    /// whatever its callees do.
     fn purity_references(&self, unit: UnitId) -> Option<Vec<UnitId>> {
         let subprogram = self.function(unit)?;
         let found = RefCell::new(Vec::new());
@@ -84,7 +84,7 @@ impl FileProcedures<'_> {
         )
     }
 
-    /// Returns the host variables that internal procedures with these effects may change.
+    /// Returns the host variables that internal procedures may change, given the effects of each internal procedure.
     pub fn changed_by_internal(&self, internal: &BTreeMap<UnitId, Effects>) -> BTreeSet<SymbolId> {
         let of_host = |unit: UnitId, symbol: SymbolId| {
             let scope = self.resolved.scope_kind(self.resolved.symbol(symbol).scope);
@@ -98,8 +98,8 @@ impl FileProcedures<'_> {
     }
 }
 
-/// Returns whether a statement changes at most the variables that its effects name. This includes the action of a
-/// one-line IF, WHERE or FORALL. A statement that stops the program changes nothing.
+/// Returns whether a statement's only side effects are changes of the variables that it names. For a one-line IF, WHERE
+/// or FORALL, the action is tested. Stopping the program does not count as a side effect.
 fn changes_named_variables_only(kind: &StatementKind) -> bool {
     use StatementKind as Kind;
     match kind {

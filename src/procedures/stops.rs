@@ -27,7 +27,7 @@ pub fn is_error_message(message: &str) -> bool {
     has_word(message, ERROR_WORDS) && !has_word(message, SUCCESS_WORDS)
 }
 
-/// The statements that report and clean up before a STOP.
+/// The statements just before a STOP that only print messages and clean up. They are called the STOP's *report*.
 #[derive(Debug)]
 pub struct StopReport {
     /// The index of the report's first statement among the statements of the unit, or of the STOP if the report is
@@ -40,7 +40,8 @@ pub struct StopReport {
 }
 
 impl StopReport {
-    /// Finds the report before a STOP. `own` holds the statements of its unit in order.
+    /// Finds the statements that print messages and clean up just before a STOP. `own` holds the statements of the
+    /// STOP's unit in order.
     pub fn new(tree: &Tree, own: &[StatementId], stop: StatementId) -> Self {
         let end = own.partition_point(|&other| other < stop);
         let start = start_of_report(tree, own, end);
@@ -52,7 +53,7 @@ impl StopReport {
         StopReport { start, message: printed(tree, &own[start..end]), is_exceptional }
     }
 
-    /// Returns whether the STOP follows an error message, under a condition or in a subprogram.
+    /// Returns whether the STOP follows an error message and is also either conditional or in a subprogram.
     pub fn is_failure(&self) -> bool {
         self.is_exceptional && is_error_message(&self.message)
     }

@@ -40,14 +40,14 @@ struct PendingKey<K> {
     place: usize,
     /// The lowest index that is reachable from the key (Tarjan's lowlink).
     first: usize,
-    /// Whether the key is in a cycle.
+    /// Whether the key is in a dependency cycle.
     is_in_ring: bool,
 }
 
 impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
     /// Returns the summary of a key. `references` returns all keys on which a summary may depend. `summarise` computes
-    /// the summary from the key and those dependencies. It may request their summaries, which are already known by
-    /// then.
+    /// the summary from the key and those dependencies. It may request the summaries of the dependencies, which are
+    /// already known by then.
     pub fn get(
         &self,
         key: K,

@@ -28,7 +28,8 @@ pub struct FileGraph {
 /// A procedure with its distinct callees.
 #[derive(Debug, Default, Serialize, Deserialize)]
 struct ProcedureCallees {
-    /// The qualified name; it is empty for the untimed procedure.
+    /// The procedure's qualified name, such as `grid::refine`. It is empty for the placeholder that holds the code that
+    /// may run at any time.
     path: String,
     callees: Vec<CalleeId>,
 }
@@ -80,7 +81,8 @@ impl CallTargets {
 /// A procedure in the graph.
 #[derive(Debug)]
 struct ProcedureNode {
-    /// The name without its module and hosts; it is empty for an untimed procedure.
+    /// The procedure's name without its module and hosts. It is empty for the placeholder that holds the code that may
+    /// run at any time.
     name: String,
     /// The index of the procedure's file.
     file: usize,
@@ -93,13 +95,13 @@ struct ProcedureNode {
 #[derive(Debug, Default)]
 pub struct CallGraph {
     nodes: Vec<ProcedureNode>,
-    /// The calls; node *n* is procedure *n*.
+    /// The calls between procedures. Node *n* of this graph is the procedure with index *n*.
     edges: DiGraph<(), ()>,
     components: Vec<Vec<usize>>,
     by_name: FxHashMap<String, Vec<usize>>,
     by_path: FxHashMap<String, Vec<usize>>,
     aliases: FxHashMap<String, Vec<String>>,
-    /// The targets of the distinct callees of the program.
+    /// For each distinct called name in the program, the procedures that it may invoke.
     targets: Vec<CallTargets>,
     /// For each file, the index in `targets` of each of its callees.
     callees: Vec<Vec<usize>>,
@@ -169,7 +171,7 @@ impl CallGraph {
         targets
     }
 
-    /// Returns a name and all names for which it may stand, directly or indirectly.
+    /// Returns a name and all procedure names for which it may stand through generic interfaces, bindings and renames.
     pub fn meanings<'n>(&'n self, name: &'n str) -> Vec<&'n str> {
         let (mut names, mut next) = (vec![name], 0);
         let mut seen = FxHashSet::default();
@@ -201,17 +203,17 @@ impl CallGraph {
         self.named("")
     }
 
-    /// Returns whether a procedure is the untimed procedure of its file.
+    /// Returns whether a procedure is its file's placeholder for code that may run at any time.
     pub fn is_untimed(&self, procedure: usize) -> bool {
         self.name(procedure).is_empty()
     }
 
-    /// Returns the possible targets of `callee`, which is an id in the file that contains `procedure`.
+    /// Returns the procedures that `callee` may invoke. The id `callee` belongs to the file that contains `procedure`.
     pub fn targets(&self, procedure: usize, callee: CalleeId) -> &CallTargets {
         &self.targets[self.callees[self.nodes[procedure].file][callee.index()]]
     }
 
-    /// Returns the names that are called other than through a procedure variable, as they are written.
+    /// Returns all called names as they are written, except for the names of procedure pointers and dummy procedures.
     pub fn called_names(&self) -> FxHashSet<&str> {
         self.targets.iter().filter(|it| it.form != CalleeForm::Indirect).map(|it| it.name.as_str()).collect()
     }

@@ -18,7 +18,7 @@ pub struct ActionContext<'s> {
     pub path: &'s Path,
     pub places: &'s PositionMap<'s>,
     pub outcome: &'s AssistOutcome,
-    /// The findings of the background thread for this version of the document.
+    /// The findings that the background thread computed for this version of the document.
     pub background: &'s [Finding],
 }
 

@@ -92,7 +92,7 @@ impl WaitingDocuments {
 pub struct Board {
     sender: Sender<Message>,
     published: Mutex<HashMap<PathBuf, Published>>,
-    /// The array axes that the background thread inferred last.
+    /// The array axes (groups of dimensions with the same meaning) from the most recent background analysis.
     axes: Mutex<Arc<ProgramAxes>>,
     /// The namelist groups of the project.
     pub namelists: NamelistIndex,
@@ -193,7 +193,7 @@ pub struct Look<'l> {
     pub documents: &'l Documents,
     pub board: &'l Board,
     pub queue: &'l JobQueue,
-    /// The log for messages about the comparison.
+    /// The log for messages about the `guard` comparison.
     pub log: &'l (dyn Fn(String) + Sync),
 }
 
@@ -239,8 +239,8 @@ impl Look<'_> {
         findings
     }
 
-    /// Builds the catalogue if a document needs it and the sources have changed. The worker then checks all data files
-    /// again.
+    /// Rebuilds the catalogue of namelist groups if a document needs it and the sources have changed. The worker then
+    /// checks all data files again.
     fn update_catalogue(&self, path: &Path, document: &OpenDocument, cache: &FileCache<'_>) {
         let file = InputFile::with_text(None, path.to_path_buf(), Arc::clone(&document.text));
         let build = || Catalogue::new(&mut Collector::new(self.project).with_cache(Some(cache)), &self.inputs.failures);

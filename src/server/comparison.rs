@@ -28,7 +28,7 @@ impl ProjectComparison<'_> {
     ///
     /// # Errors
     ///
-    /// If the base cannot be read.
+    /// If the older version cannot be read.
     pub fn findings(&self, path: &Path, options: &SourceOptions) -> anyhow::Result<Vec<Finding>> {
         let GuardSettings { exclusions, paper, levels } = self.settings;
         let (base, program) = base::open(self.base, self.roots, self.paths.to_vec(), options, exclusions)?;

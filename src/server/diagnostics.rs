@@ -12,7 +12,8 @@ use crate::diagnostics::counts::capitalised;
 use crate::diagnostics::{Finding, Severity, rules};
 use crate::workspace::changes::LineMap;
 
-/// Converts the findings that are located in a document. Findings in included files are published with those files.
+/// Converts the findings that are located in a document to protocol diagnostics. Findings in included files are
+/// published with those files.
 pub fn diagnostics(findings: &[Finding], path: &Path, uri: &Uri, places: &PositionMap<'_>) -> Vec<Diagnostic> {
     let here = findings.iter().filter(|finding| finding.location.path == path);
     here.map(|finding| diagnostic(finding, path, uri, places)).collect()

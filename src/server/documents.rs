@@ -65,7 +65,8 @@ impl Documents {
 }
 
 /// Returns whether a document is Fortran, given the editor's lower-case name for its language. Users often set the
-/// language of a namelist file to Fortran to get colours, so the extension and the text take priority.
+/// language of a namelist file to Fortran to get colours, so the file's extension and contents take priority over that
+/// name.
 pub fn is_fortran(path: &Path, language: &str, text: &str) -> bool {
     let first_line = text.lines().map(str::trim).find(|line| !line.is_empty() && !line.starts_with(['!', '#']));
     let is_namelist = language.contains("namelist")

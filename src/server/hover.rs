@@ -33,7 +33,8 @@ pub fn hover(
     (!texts.is_empty()).then(|| Hover { contents, range: Some(places.range(location)) })
 }
 
-/// Returns the reference, specification or computation at a position, in this order of preference, with its arrays.
+/// Returns the location and the arrays of the item under the cursor. An array reference is preferred to a
+/// specification, and a specification to a whole computation.
 fn subject<'o>(
     outcome: &'o AssistOutcome,
     path: &Path,
@@ -56,7 +57,7 @@ fn subject<'o>(
     Some((&computation.location, computation.arrays.iter().collect()))
 }
 
-/// Describes an array with a sentence, a picture and its specification.
+/// Describes the reads of an array with a sentence, a picture of the stencil and the array's specification.
 fn array_text(array: &AssistedArray) -> String {
     let mut text = format!("{}\n", words(array));
     if let Some(picture) = picture(array.reads.iter().map(|read| read.offsets.as_slice())) {
@@ -71,7 +72,7 @@ fn array_text(array: &AssistedArray) -> String {
     text
 }
 
-/// Returns a list of the axes of an array's dimensions.
+/// Returns a list that names the inferred axis of each dimension of an array.
 fn axes_text(array: &ArrayAxes) -> String {
     let mut text = format!("Axes of **{}**:\n\n", array.array);
     for (axis, number) in array.axes.iter().zip(1..) {

@@ -162,7 +162,7 @@ impl Listener<'_> {
         }
     }
 
-    /// Handles a notification. Unknown and malformed ones are ignored.
+    /// Handles a notification. Unknown and malformed notifications are ignored.
     fn notification(&self, notification: Notification) {
         let method = notification.method.clone();
         match method.as_str() {
@@ -220,7 +220,7 @@ impl Listener<'_> {
         }
     }
 
-    /// Schedules the work for files that changed on disk. These may include new files and the configuration file.
+    /// Schedules the work for files that changed on disk. These files may include new files and the configuration file.
     fn refresh(&self, paths: impl IntoIterator<Item = PathBuf>) {
         let paths: BTreeSet<PathBuf> = paths.into_iter().collect();
         let is_configuration =

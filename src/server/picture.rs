@@ -3,13 +3,14 @@
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
-/// The maximum width and height of a picture in cells, and its maximum number of layers.
+/// The maximum width and height of a stencil picture in cells, and the maximum number of grids for a third dimension.
 const WIDEST: i64 = 21;
 const MAX_LAYERS: i64 = 5;
 
 /// The reads of an array, restricted to the dimensions in which they differ from the element that is written.
 struct Reads {
-    /// The dimensions, from 1. They are drawn to the right, upwards, and as layers, in this order.
+    /// The numbers of the drawn dimensions, counted from 1. The first runs to the right, the second upwards, and the
+    /// third from grid to grid.
     dimensions: Vec<usize>,
     offsets: BTreeSet<Vec<i64>>,
 }

@@ -63,7 +63,7 @@ impl JobQueue {
         self.changed.notify_one();
     }
 
-    /// Puts a job that was taken but not run back into the queue.
+    /// Returns a job to the queue after it was taken but not run.
     pub fn put_back(&self, job: Job) {
         let mut state = self.lock();
         match job {

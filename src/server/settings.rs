@@ -30,7 +30,7 @@ pub struct ServerSettings {
     pub inputs: InputOptions,
     /// Data files, and the programs that read them.
     pub data: Vec<DataSettings>,
-    /// The settings of `guard`. Without them, nothing is compared.
+    /// The settings of `guard`. If they are `None`, the server does not compare the project with an older version.
     pub guard: Option<GuardSettings>,
 }
 

@@ -24,7 +24,7 @@ fn symbol(places: &PositionMap<'_>, location: &Location, name: String, kind: Sym
     DocumentSymbol { name, detail, kind, tags, deprecated, range, selection_range: range, children }
 }
 
-/// Returns inlay hints with the inferred specifications of unannotated computations, placed after their statements.
+/// Returns inlay hints with the inferred specifications of unannotated computations, each placed after its statement.
 pub fn hints(outcome: &AssistOutcome, places: &PositionMap<'_>, first: Position, last: Position) -> Vec<InlayHint> {
     let (first, last) = (places.line_column(first).line, places.line_column(last).line);
     let is_shown = |computation: &&AssistedComputation| {

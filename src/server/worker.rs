@@ -27,7 +27,8 @@ use crate::diagnostics::Finding;
 use crate::names::ModuleSummary;
 use crate::workspace::{Driver, ModuleSearch, Project, SourceOptions};
 
-/// The maximum number of analyses per session. It limits the growth of the solver's cache.
+/// The maximum number of jobs that the worker runs before it starts a new analysis session. The limit bounds the growth
+/// of the solver's cache.
 const MAX_SESSION_LENGTH: usize = 500;
 
 /// The state of the thread that analyses documents and answers requests.
@@ -55,7 +56,7 @@ enum Next {
     Stop,
 }
 
-/// The state that outlives a session.
+/// The state that the worker keeps from one analysis session to the next.
 #[derive(Default)]
 struct WorkerState {
     /// The files of the project, and the modules of each.
@@ -151,7 +152,7 @@ impl Worker<'_> {
         self.documents.paths().into_iter().for_each(|path| self.queue.add(Job::Check(path)));
     }
 
-    /// Runs jobs until the session must end.
+    /// Runs jobs until the analysis session must end, for example because its cached results may be out of date.
     fn serve(&self, session: &Session<'_, Assist>, state: &mut WorkerState, waiting: &WaitingDocuments) -> Next {
         let search = ModuleSearch::new(session.project().options());
         // The document that was edited during this session. The session's record of its exports may be out of date.
@@ -220,7 +221,7 @@ impl Worker<'_> {
         is_new.contains(&true)
     }
 
-    /// Answers a request about a document that is not open.
+    /// Sends an error response to a request about a document that is not open.
     fn refuse(&self, job: Job) {
         if let Job::Answer(request, _) = job {
             self.queue.end_request();
@@ -254,7 +255,8 @@ impl Worker<'_> {
         })
     }
 
-    /// Returns the findings in the namelist groups of a document, or none while there is no catalogue.
+    /// Returns the findings in the namelist groups of a document, or none until the catalogue of the project's groups
+    /// has been built.
     fn check_namelist(&self, path: &Path, document: &OpenDocument) -> Vec<Finding> {
         let Some(catalogue) = self.board.namelists.catalogue() else { return Vec::new() };
         let files = [InputFile::with_text(None, path.to_path_buf(), Arc::clone(&document.text))];

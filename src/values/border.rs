@@ -1,4 +1,4 @@
-//! The interior values of periodic and clamped indices (docs/semantics.md, section 6).
+//! The values that periodic and clamped indices have away from the edges of an array (docs/semantics.md, section 6).
 //!
 //! `mod(i - 2 + n, n) + 1` is *i - 1* except where it wraps around, and `min(i + 1, n)` is *i + 1* except at the edge.
 
@@ -8,12 +8,13 @@ use crate::intrinsics::{Evaluation, Intrinsic};
 use crate::names::SymbolId;
 use crate::syntax::{Argument, ArgumentList, Expression};
 
-/// The smallest period for which neighbours are distinguishable. With a shorter one, two steps forward equal one or two
-/// steps backward.
+/// The smallest period of a periodic index that is recognised. With a shorter period, two steps forward reach the same
+/// element as one or two steps backward.
 const SMALLEST_RING: i64 = 6;
 
 impl Evaluator<'_, '_> {
-    /// Returns the interior values of a periodic or clamping intrinsic, or `None` for any other function.
+    /// Returns the values that a periodic or clamped index has away from the array's edges: `i + 1` for
+    /// `min(i + 1, n)`. Returns `None` if the intrinsic is not periodic or clamping.
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other function is opaque")]
     pub(super) fn border_function(&self, function: &Intrinsic, list: &ArgumentList) -> Option<Vec<Index>> {
         let argument = |keyword: &str| function.argument(keyword, list, &self.context.tree.names);
@@ -42,7 +43,7 @@ impl Evaluator<'_, '_> {
         }
     }
 
-    /// Evaluates a remainder as a periodic index, by dropping multiples of the modulus.
+    /// Evaluates MOD or MODULO as a periodic index, by dropping multiples of the modulus.
     fn remainder(&self, dividend: &Expression, modulus: &Expression) -> Option<Vec<Index>> {
         let modulus = self.evaluate(modulus);
         let [modulus] = modulus.as_slice() else { return None };
@@ -85,7 +86,8 @@ impl Evaluator<'_, '_> {
         Some(computed(chosen, at_border))
     }
 
-    /// Returns whether a variable is the counter of an enclosing loop, or may be a counter of the caller.
+    /// Returns whether a variable is the counter of an enclosing loop, or is a dummy argument that may receive a loop
+    /// counter from the caller.
     pub fn counts(&self, symbol: SymbolId) -> bool {
         self.values.is_counted(self.position, symbol) || self.values.is_fixed_dummy(symbol)
     }

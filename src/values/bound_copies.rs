@@ -8,21 +8,21 @@ use crate::names::{Resolved, SymbolId};
 use crate::syntax::visit::{Access, walk_references};
 use crate::syntax::{Expression, ExpressionKind, Reference, StatementKind, Tree};
 
-/// A scalar variable, or an array element with its constant subscript.
+/// A variable that may hold a copy of a lower bound: a scalar, or an array element with its constant subscript.
 type Holder = (SymbolId, Option<i64>);
 
 /// The integer variables of a file that hold copies of lower bounds.
 #[derive(Debug, Default)]
 pub(super) struct BoundCopies {
-    /// For each holder, the array whose lower bounds it holds, and the dimension if there is only one. The entry is
-    /// `None` if the holder is also assigned other values.
+    /// For each variable or element, the array whose lower bounds it holds, and the dimension if it holds only one
+    /// bound. The entry is `None` if the variable is also assigned other values.
     copies: FxHashMap<Holder, Option<(Bounded, Option<usize>)>>,
     /// For each variable, the number of its definitions, and how many of them assign a lower bound.
     changes: FxHashMap<SymbolId, (usize, usize)>,
 }
 
 impl BoundCopies {
-    /// Collects the copies in a file.
+    /// Finds the variables of a file that are assigned lower bounds, as in `lb = lbound(b)`.
     pub(super) fn new(tree: &Tree, resolved: &Resolved) -> Self {
         let mut found = BoundCopies::default();
         if !tree.statements.iter().any(|statement| matches!(statement.kind, StatementKind::Allocate { .. })) {
@@ -60,7 +60,8 @@ impl BoundCopies {
         }
     }
 
-    /// Returns the array and dimension whose lower bound an expression holds.
+    /// Returns the array and dimension whose lower bound a variable holds: `b` and its first dimension for `lb` after
+    /// `lb = lbound(b, 1)`.
     pub(super) fn copied_bound(
         &self,
         context: ExpressionContext<'_>,

@@ -1,4 +1,4 @@
-//! Identifies an array by the source of its bounds.
+//! Identifies arrays, so that their lower bounds can be tracked.
 
 use super::array::ArrayKey;
 use super::expression::ExpressionContext;
@@ -32,7 +32,7 @@ impl BoundedKey {
     }
 }
 
-/// An array in a unit.
+/// An array or array component whose lower bounds are tracked.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Bounded {
     /// The key under which the array's bounds are tracked.

@@ -23,7 +23,7 @@ const COPIES: usize = 8;
 /// The known value or identity of a lower bound.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum LowerBound {
-    /// Every statement that sets the bounds of the array gives this value.
+    /// Every statement that sets the bounds of the array gives it this lower bound.
     Known(i64),
     /// The bound is not a constant. Bounds with the same name are equal.
     Named {
@@ -35,7 +35,7 @@ pub enum LowerBound {
 }
 
 impl LowerBound {
-    /// Returns the bound as an index.
+    /// Converts the bound to an `Index`: a constant, or an opaque atom with the bound's name.
     pub fn index(&self) -> Index {
         match self {
             LowerBound::Known(lower) => Index::constant(*lower),
@@ -49,7 +49,7 @@ impl LowerBound {
 pub struct LowerBounds<'t> {
     /// The bounds from ALLOCATE statements and pointer targets, for each array.
     allocated: FxHashMap<BoundedKey, Vec<Vec<GivenBound>>>,
-    /// The arrays that also get unknown bounds, from a source or a target.
+    /// The arrays that may also get unknown bounds, from SOURCE= in ALLOCATE or from a pointer target.
     otherwise: FxHashSet<BoundedKey>,
     /// The bounds from assignments to allocatable variables.
     assigned: FxHashMap<BoundedKey, Vec<Vec<GivenBound>>>,
@@ -192,14 +192,15 @@ impl<'t> LowerBounds<'t> {
         }
     }
 
-    /// Returns the expression that declares the lower bound of one dimension of an array, and the statement.
+    /// Returns the expression that declares the lower bound of one dimension of an array, and the statement that
+    /// contains it.
     pub fn declared(&self, symbol: SymbolId, dimension: usize) -> Option<(StatementId, &'t Expression)> {
         let (statement, spec) = self.declared.get(&symbol)?;
         Some((*statement, written_lower(spec.dimensions.get(dimension)?)?))
     }
 }
 
-/// Returns the written lower bound of a declared dimension.
+/// Returns the lower bound expression of a declared dimension, such as `m` in `a(m:n)`, if there is one.
 fn written_lower(dimension: &DimensionSpec) -> Option<&Expression> {
     match dimension {
         DimensionSpec::Explicit(lower, _) | DimensionSpec::Colon(lower) | DimensionSpec::Star(lower) => lower.as_ref(),
@@ -221,7 +222,7 @@ fn bounds_of(context: ExpressionContext<'_>, copies: &BoundCopies, array: &Refer
     Some(bounds.collect())
 }
 
-/// Returns a lower bound that is written in a statement that allocates.
+/// Evaluates an explicit lower bound, such as `m` in `allocate (a(m:n))`.
 fn written_bound(context: ExpressionContext<'_>, copies: &BoundCopies, lower: &Expression) -> GivenBound {
     if let Some(lower) = context.constant(lower) {
         return GivenBound::Known(lower);
@@ -241,8 +242,8 @@ fn bounds_of_source(context: ExpressionContext<'_>, options: &[(Identifier, Expr
     bounds_of_value(context, source)
 }
 
-/// Returns the lower bounds that an unallocated array gets by assignment: those of a whole array, or else 1. Returns
-/// `None` for a scalar or an unknown value.
+/// Returns the lower bounds that an unallocated array gets when `value` is assigned to it: the bounds of `value` if it
+/// is a whole array, and otherwise 1. Returns `None` for a scalar or an unknown value.
 fn bounds_of_value(context: ExpressionContext<'_>, value: &Expression) -> Option<Vec<GivenBound>> {
     let rank = usize::from(context.resolved.rank(context.tree, context.statement, value)?);
     if rank == 0 {
@@ -254,7 +255,8 @@ fn bounds_of_value(context: ExpressionContext<'_>, value: &Expression) -> Option
     }
 }
 
-/// Returns a lower bound of a whole array.
+/// Returns the lower bound in one dimension of the whole array `value`: its declared constant, or else a reference to
+/// that array's bound.
 fn bound_of_whole(context: ExpressionContext<'_>, value: &Expression, array: &Bounded, dimension: usize) -> GivenBound {
     let ExpressionKind::Reference(reference) = &value.kind else { return GivenBound::Known(1) };
     let shapes = context.resolved.shapes(context.tree, context.statement, reference);

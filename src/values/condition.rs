@@ -15,7 +15,8 @@ use crate::syntax::{
 };
 
 impl ValueContext<'_> {
-    /// Classifies the condition under which execution passes through `position` on its path to `used`.
+    /// Returns the kind of condition (none, a test of a loop counter, or a test of data) under which execution passes
+    /// through `position` on its path to `used`.
     pub fn selection(&self, position: FlowPosition, used: FlowPosition) -> IndexSelection {
         let (id, used) = (self.flow.statements[position], self.flow.statements[used]);
         let mut selection = self.selects_by(id, &[]);
@@ -33,8 +34,8 @@ impl ValueContext<'_> {
         over.map(|jump| self.selects_by(jump.from, &[])).fold(selection, IndexSelection::max)
     }
 
-    /// Classifies the condition of a branching statement. If the statement opens a branch, `headers` are the statements
-    /// that open all branches of its construct.
+    /// Returns whether a branching statement tests a loop counter, data, or nothing. If the statement opens a branch,
+    /// `headers` are the statements that open all branches of its construct.
     fn selects_by(&self, statement: StatementId, headers: &[StatementId]) -> IndexSelection {
         let place = |value: &Expression| {
             let evaluator = self.flow.position(statement).map(|position| Evaluator::new(self, position));
@@ -89,21 +90,21 @@ impl ValueContext<'_> {
         }
     }
 
-    /// Classifies the conditions that lead to a statement of a construct: that of its branch and those of the earlier
-    /// branches.
+    /// Returns whether a loop counter or data decides that a statement of a construct is reached. The conditions of the
+    /// statement's branch and of all earlier branches count.
     fn branch(&self, construct: ConstructId, statement: StatementId) -> IndexSelection {
         let headers = &self.tree.constructs[construct].headers;
         let before = headers.iter().filter(|&&header| header <= statement);
         before.map(|&header| self.selects_by(header, headers)).max().unwrap_or_default()
     }
 
-    /// Classifies a condition.
+    /// Returns whether a condition in `statement` tests only the position in a loop, or depends on data.
     fn selects(&self, statement: StatementId, condition: &Expression) -> IndexSelection {
         let evaluator = self.flow.position(statement).map(|position| Evaluator::new(self, position));
         evaluator.map_or(IndexSelection::Data, |evaluator| evaluator.selects(condition))
     }
 
-    /// Classifies the selection of a SELECT CASE.
+    /// Returns whether a SELECT CASE chooses its branch by the position in a loop, or by data.
     fn selects_case(&self, statement: StatementId, selector: &Expression, headers: &[StatementId]) -> IndexSelection {
         let is_constant =
             |case: StatementId, value: &Expression| self.statement_context(case).constant(value).is_some();
@@ -123,7 +124,8 @@ impl ValueContext<'_> {
 }
 
 impl Evaluator<'_, '_> {
-    /// Classifies a condition. It selects a border if each part compares an induction variable with a loop invariant.
+    /// Returns `Border` if each part of a condition compares an induction variable with a loop invariant, as in
+    /// `i == n`. Returns `Data` otherwise.
     pub(super) fn selects(&self, condition: &Expression) -> IndexSelection {
         if self.is_of_border(condition) { IndexSelection::Border } else { IndexSelection::Data }
     }

@@ -21,9 +21,10 @@ pub struct ValueContext<'t> {
     pub paper: bool,
     /// Variables of this unit or its hosts that an internal procedure may change.
     pub changed_by_internal: &'t BTreeSet<SymbolId>,
-    /// The lower bounds that are not constants.
+    /// The lower bounds of the file's arrays that are not declared as constants.
     pub bounds: &'t LowerBounds<'t>,
-    /// Whether the unit is being summarised, so that its dummy arguments stand for the caller's counters.
+    /// Whether the unit is analysed to summarise it for its callers. Its dummy arguments then stand for the caller's
+    /// loop counters.
     pub summarises: bool,
     /// The cached values of the unit's scalars.
     pub memo: ScalarMemo,
@@ -40,19 +41,20 @@ impl<'t> ValueContext<'t> {
         ExpressionContext { tree: self.tree, resolved: self.resolved, statement, paper: self.paper }
     }
 
-    /// Returns the assignment at a position, unless it is a statement function.
+    /// Returns the left and right sides of the assignment at a position, unless the statement defines a statement
+    /// function.
     pub fn assignment(&self, position: FlowPosition) -> Option<(&'t Reference, &'t Expression)> {
         let id = *self.flow.statements.get(position)?;
         let (target, value, _) = assignment_of(&self.tree.statements[id].kind)?;
         (!is_statement_function(self.resolved, id, target)).then_some((target, value))
     }
 
-    /// Returns the definitions that reach a use.
+    /// Returns the definitions that reach the variable use with this index.
     pub fn definitions_of(&self, index: usize) -> Vec<Reaching> {
         self.definitions_at_most(index, usize::MAX).unwrap_or_default()
     }
 
-    /// Returns the definitions that reach a use, or `None` if there are more than `most`.
+    /// Returns the definitions that reach the variable use with this index, or `None` if there are more than `most`.
     pub(super) fn definitions_at_most(&self, index: usize, most: usize) -> Option<Vec<Reaching>> {
         self.flow.reaching_at_most(index, most)
     }

@@ -15,7 +15,7 @@ impl<'t> ValueContext<'t> {
         self.flow.loops.common(self.flow.loops.innermost(left), self.flow.loops.innermost(right))
     }
 
-    /// Returns the distance from a definition to its use.
+    /// Returns the number of iterations of each loop between a definition and the use with this index.
     pub fn distance(&self, index: usize, reaching: Reaching) -> Distance {
         if self.paper {
             return Distance::new();

@@ -18,7 +18,8 @@ use crate::source::Span;
 use crate::syntax::visit::walk_subexpressions;
 use crate::syntax::{BinaryOperator, Expression, ExpressionKind, Reference, UnaryOperator};
 
-/// The maximum length of the text that replaces a variable in an opaque atom.
+/// The maximum length of the text that is substituted for a variable inside a non-linear part of an index (an opaque
+/// atom).
 const MAX_LENGTH: usize = 512;
 
 /// The values of the dummy arguments of a statement function or procedure.
@@ -48,7 +49,8 @@ impl<'a, 't> Evaluator<'a, 't> {
         self.linear(expression).filter(|values| !values.is_empty()).unwrap_or_else(|| self.opaque(expression))
     }
 
-    /// Returns the linear forms of an expression, or `None` if a number overflows or there are too many forms.
+    /// Returns the possible values of an expression as linear sums, or `None` if an integer overflows or there are too
+    /// many values.
     fn linear(&self, expression: &Expression) -> Option<Vec<Index>> {
         match &expression.kind {
             ExpressionKind::Parenthesised(inner) => self.linear(inner),
@@ -81,7 +83,7 @@ impl<'a, 't> Evaluator<'a, 't> {
         }
     }
 
-    /// Returns the values of all the alternatives, one of which a condition selects.
+    /// Returns the possible values of all `cases`, which are alternative expressions of which a condition selects one.
     pub(super) fn one_of<'e>(
         &self,
         cases: impl Iterator<Item = (&'e Expression, IndexSelection)>,
@@ -99,7 +101,7 @@ impl<'a, 't> Evaluator<'a, 't> {
         (found.len() <= VALUES).then_some(found)
     }
 
-    /// Returns a constant, or an opaque atom.
+    /// Returns the value of an expression if it is constant, and otherwise the whole expression as one opaque atom.
     pub(super) fn folded(&self, expression: &Expression) -> Vec<Index> {
         match self.context.constant(expression) {
             Some(value) => vec![Index::constant(value)],
@@ -178,7 +180,8 @@ impl<'a, 't> Evaluator<'a, 't> {
         Some(self.meant(self.context.resolved.symbol_at(self.context.statement, name)?))
     }
 
-    /// Returns the variable that a name denotes.
+    /// Returns the variable that a symbol denotes. An associate name of a whole variable is replaced by that variable,
+    /// except in `paper` mode.
     fn meant(&self, symbol: SymbolId) -> SymbolId {
         if self.context.paper { symbol } else { canonical(self.context.resolved, symbol) }
     }
@@ -191,7 +194,7 @@ impl<'a, 't> Evaluator<'a, 't> {
         Some(self.values.scalar_values(self.position, symbol)?.to_vec())
     }
 
-    /// Returns an expression as one opaque atom.
+    /// Returns an expression as a single opaque atom, which is identified by its text and not analysed further.
     pub(super) fn opaque(&self, expression: &Expression) -> Vec<Index> {
         let mut text = self.context.text(expression.span);
         let mut inside = OpaqueDependencies::default();

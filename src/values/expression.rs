@@ -16,7 +16,7 @@ pub struct ExpressionContext<'t> {
     pub resolved: &'t Resolved,
     /// The statement.
     pub statement: StatementId,
-    /// Whether results are to be compared with those of CamFort.
+    /// Whether to reproduce the behaviour of the original CamFort tool, so that results can be compared.
     pub paper: bool,
 }
 

@@ -42,7 +42,7 @@ pub struct Index {
     pub form: IndexSum,
     /// The variables, arrays and calls inside the opaque atoms of `form`.
     pub inside: OpaqueDependencies,
-    /// The derivation of the value.
+    /// How the value was derived from the subscript in the source.
     pub derivation: Derivation,
 }
 
@@ -51,11 +51,11 @@ pub struct Index {
 pub struct OpaqueDependencies {
     /// The scalar variables.
     pub variables: BTreeSet<SymbolId>,
-    /// Whether there is a reference to an array or to a function of the program.
+    /// Whether the atoms contain a reference to an array or to a function of the program.
     pub indirect: bool,
     /// The first symbol of each array reference: `a` for `a%b(i)`.
     pub arrays: BTreeSet<SymbolId>,
-    /// Whether there is a reference to a non-intrinsic function or to an unknown name.
+    /// Whether the atoms contain a reference to a non-intrinsic function or to an unknown name.
     pub calls: bool,
     /// Whether the atoms contain a section or the variable of an implied DO, which take several values.
     pub runs_over: bool,
@@ -69,23 +69,25 @@ pub struct Derivation {
     pub is_computed: bool,
     /// Whether this is the value that a periodic or clamped index has away from the edges of the array.
     pub at_border: bool,
-    /// Whether a scalar was shifted by a named amount, as a periodic index is at the ends: `im = im + n`.
+    /// Whether a scalar was shifted by a variable or a named constant, as in `im = im + n`, which wraps a periodic
+    /// index around at the array's edges.
     pub wraps: bool,
     /// The kind of condition that selects this value.
     pub selection: IndexSelection,
-    /// The block in which a scalar got this value, if another block may have given it a different one.
+    /// The basic block in which a scalar got this value, if another basic block may have given the scalar a different
+    /// value.
     pub origin: Option<BlockId>,
 }
 
 /// The kind of condition that selects a value of an index.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub enum IndexSelection {
-    /// No condition: the value applies unless another one overrides it.
+    /// No condition: the value applies unless a conditional assignment overrides it.
     #[default]
     Always,
     /// A test of a loop counter, such as `if (i == n)`.
     Border,
-    /// A test of data or of a switch. Both alternative values then count as read.
+    /// A test of data or of a switch. The elements at both alternative indices then count as read.
     Data,
 }
 
@@ -103,12 +105,12 @@ impl Derivation {
 }
 
 impl Index {
-    /// Returns a constant.
+    /// Creates an index with a constant value.
     pub fn constant(value: i64) -> Self {
         Index { form: Affine::constant(value), ..Index::default() }
     }
 
-    /// Returns a scalar variable.
+    /// Creates an index that is a single scalar variable.
     pub fn variable(symbol: SymbolId) -> Self {
         Index { form: Affine::atom(IndexAtom::Variable(symbol)), ..Index::default() }
     }
@@ -153,8 +155,8 @@ impl OpaqueDependencies {
     }
 }
 
-/// Returns all sums of a left value and `factor` times a right value. If both sides have several values, these must
-/// come from the same blocks, and are paired by block.
+/// Returns all sums of a left value and `factor` times a right value. If both sides have several values, the values
+/// must originate in the same basic blocks, and only values from the same block are added.
 pub fn combined(left: &[Index], right: &[Index], factor: i64) -> Option<Vec<Index>> {
     if let ([one], [other]) = (left, right) {
         return Some(vec![one.plus(other, factor)?]);
@@ -175,7 +177,7 @@ pub fn combined(left: &[Index], right: &[Index], factor: i64) -> Option<Vec<Inde
     (!limits::exceeds!(found.len(), VALUES)).then_some(found)
 }
 
-/// Returns whether the values of two indices can be paired by the block in which they originate. The result is
+/// Returns whether the values of two indices can be paired by the basic block in which they originate. The result is
 /// `Some(false)` if an index has a single value, and `None` if the origins differ, so that the pairing is unknown.
 pub fn are_paired(left: &[Option<BlockId>], right: &[Option<BlockId>]) -> Option<bool> {
     if left.len() <= 1 || right.len() <= 1 {
@@ -186,7 +188,8 @@ pub fn are_paired(left: &[Option<BlockId>], right: &[Option<BlockId>]) -> Option
     (ours == theirs && ours.len() == left.len() && ours.len() == right.len()).then_some(true)
 }
 
-/// Marks values as computed.
+/// Marks index values as derived, which means that they differ from the source text. `at_border` also marks them as
+/// values of a periodic or clamped index.
 pub fn computed(mut values: Vec<Index>, at_border: bool) -> Vec<Index> {
     for value in &mut values {
         value.derivation =

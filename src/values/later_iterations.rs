@@ -15,7 +15,7 @@ use crate::syntax::{
 
 impl ValueContext<'_> {
     /// Returns the loops in which no value of an earlier iteration reaches a use, because one of the use's reaching
-    /// `definitions` overwrites it.
+    /// `definitions` overwrites that value.
     pub fn overwriting_loops(&self, used: FlowPosition, definitions: &[Reaching]) -> Vec<LoopId> {
         let overwrites = |reaching: &Reaching| {
             let definition = self.flow.effects.definitions[reaching.definition];
@@ -33,7 +33,8 @@ impl ValueContext<'_> {
     }
 
     /// Returns the last statement up to which an assignment has certainly been executed, in every iteration of its loop
-    /// after the first. Returns `None` unless a condition distinguishes these iterations.
+    /// after the first. Returns `None` unless the assignment is under a condition such as `k > 1` that holds in those
+    /// iterations.
     fn executed_until(&self, id: LoopId, position: FlowPosition) -> Option<StatementId> {
         let assignment = self.flow.statements[position];
         let kind = &self.tree.statements[assignment].kind;
@@ -63,7 +64,8 @@ impl ValueContext<'_> {
         after.take_while(|&at| self.tree.statements[at].label.is_none()).last()
     }
 
-    /// Returns whether the branch that a statement opens is taken after the first iteration, if that never varies.
+    /// Returns whether the condition of an IF, ELSE IF or ELSE holds in the iterations of a loop after the first.
+    /// Returns `None` if that is unknown or differs between those iterations.
     fn is_taken(&self, id: LoopId, statement: StatementId) -> Option<bool> {
         let kind = &self.tree.statements[statement].kind;
         let (StatementKind::If { condition, .. }
@@ -109,7 +111,8 @@ impl Evaluator<'_, '_> {
         (now != later.reverse() && accepts(now) == accepts(later)).then_some(accepts(later))
     }
 
-    /// Returns `left - right` in the second iteration of a loop and its change per iteration, if both are constants.
+    /// Returns `left - right` in the second iteration of a loop and the change of that difference per iteration, if
+    /// both are constants.
     fn difference_in_second_iteration(&self, id: LoopId, left: &Expression, right: &Expression) -> Option<(i64, i64)> {
         let [variable] = self.values.flow.loops.loops[id].variables.as_slice() else { return None };
         let [difference] = &combined(&self.evaluate(left), &self.evaluate(right), -1)?[..] else { return None };

@@ -21,16 +21,17 @@ pub struct ScalarMemo {
     pub(super) known: RefCell<FxHashMap<ScalarAtPosition, Option<Rc<[Index]>>>>,
     /// The queries in progress.
     pub(super) under_way: RefCell<FxHashSet<ScalarAtPosition>>,
-    /// Whether a path without a definition leads from one position to another in a loop.
+    /// For a loop, a variable and two positions: whether a path within one iteration connects the positions without
+    /// certainly defining the variable.
     pub(super) ways: RefCell<FxHashMap<(LoopId, VariableId, FlowPosition, FlowPosition), bool>>,
-    /// The divisors by which a loop divides its own variable.
+    /// For a loop and its counter, the divisors of the expressions that contain the counter, such as `n` in `i / n`.
     pub(super) divisors: RefCell<FxHashMap<(LoopId, SymbolId), Vec<IndexSum>>>,
     /// For a conditional assignment, the last statement up to which it has certainly been executed in every iteration
     /// after the first.
     pub(super) executed_until: RefCell<FxHashMap<FlowPosition, Option<StatementId>>>,
     /// The conditional jumps forward.
     pub(super) jumps: OnceCell<Vec<Jump>>,
-    /// The number of queries so far.
+    /// The number of queries for scalar values so far.
     pub(super) asked: Cell<usize>,
     /// The subqueries of the current query that were abandoned before they had a result.
     pub(super) cut: RefCell<Vec<ScalarAtPosition>>,

@@ -15,7 +15,8 @@ use crate::syntax::{
 };
 
 impl Evaluator<'_, '_> {
-    /// Returns whether the enclosing loop over a variable provably covers at most one period of this size.
+    /// Returns whether the enclosing loop with the counter `symbol` provably covers at most one period of length
+    /// `size`, so that `mod(i, size)` is a periodic index.
     pub(super) fn goes_round_once(&self, symbol: SymbolId, size: &Index) -> bool {
         let values = self.values;
         let Some(id) = values.loop_of(self.position, symbol) else { return false };
@@ -68,7 +69,7 @@ impl ValueContext<'_> {
         Some((&control.lower, &control.upper))
     }
 
-    /// Returns whether the loop divides an expression of its variable by `by`.
+    /// Returns whether a loop divides an expression that contains its counter by `by`, as in `(i - 1) / n`.
     fn is_divided(&self, id: LoopId, symbol: SymbolId, by: &IndexSum) -> bool {
         if !self.memo.divisors.borrow().contains_key(&(id, symbol)) {
             // A recursive query finds no divisors.
@@ -79,7 +80,7 @@ impl ValueContext<'_> {
         self.memo.divisors.borrow().get(&(id, symbol)).is_some_and(|divisors| divisors.contains(by))
     }
 
-    /// Returns the divisors of the expressions in a loop that contain its variable.
+    /// Returns the divisors of the expressions in a loop that contain the loop's counter, such as `n` in `(i - 1) / n`.
     fn divisors(&self, id: LoopId, symbol: SymbolId) -> Vec<IndexSum> {
         let mut found = Vec::new();
         let positions = self.flow.positions_of(id);

@@ -17,9 +17,10 @@ use crate::syntax::{Expression, ExpressionKind, Intent, StatementKind};
 
 /// The maximum length of a chain of assignments that is followed.
 const DEPTH: usize = 64;
-/// The maximum number of queries in one unit. Beyond it, scalars stay symbolic.
+/// The maximum number of queries for scalar values in one unit. Beyond this limit, scalars stay symbolic.
 const QUESTIONS: usize = 1 << 16;
-/// The smallest shift of a scalar that counts as a periodic wrap-around.
+/// The smallest difference between two values of a scalar for which one value counts as a periodic wrap-around of the
+/// other.
 const SMALLEST_TURN: i64 = 4;
 
 /// The part of the program in which a variable must be invariant to stay symbolic.
@@ -48,7 +49,8 @@ impl ValueContext<'_> {
         self.resolved.symbol(symbol).type_.is_some_and(|type_| type_.is_integer())
     }
 
-    /// Returns whether the unit is being summarised and the variable is a dummy argument that the unit never changes.
+    /// Returns whether the unit is being summarised for its callers and the variable is a dummy argument that the unit
+    /// never changes.
     pub fn is_fixed_dummy(&self, symbol: SymbolId) -> bool {
         self.summarises && self.resolved.symbol(symbol).is_dummy && !self.changes(LoopOrUnit::Unit, symbol)
     }
@@ -119,7 +121,8 @@ impl ValueContext<'_> {
         found
     }
 
-    /// Returns the value of an associate name for an expression, evaluated at the start of its construct.
+    /// Returns the values of an associate name whose selector is an expression. The selector is evaluated at the start
+    /// of the construct.
     fn selected(&self, used: FlowPosition, symbol: SymbolId) -> Option<Vec<Index>> {
         let (statement, selector) = selector_of(self.tree, self.resolved, symbol)?;
         let position = self.flow.position(statement)?;
@@ -238,7 +241,8 @@ impl ValueContext<'_> {
         !value.inside.calls && !named.any(|symbol| self.changes(extent, symbol))
     }
 
-    /// Shifts a value that comes from an earlier iteration of a loop.
+    /// Rewrites a value that was computed some `iterations` earlier in terms of the current loop counter: with step 1,
+    /// `i` from the previous iteration becomes `i - 1`.
     fn shift(&self, value: &mut Index, id: LoopId, iterations: Option<i64>) -> Option<()> {
         for variable in &self.flow.loops.loops[id].variables {
             if value.inside.variables.contains(&variable.symbol) {
@@ -254,7 +258,8 @@ impl ValueContext<'_> {
         Some(())
     }
 
-    /// Returns whether an assignment shifts a scalar by a named amount, as in a periodic wrap-around: `im = im + n`.
+    /// Returns whether an assignment shifts a scalar by a variable or a named constant, as in a periodic wrap-around:
+    /// `im = im + n`.
     fn moves_itself(&self, position: FlowPosition, symbol: SymbolId, value: &Expression) -> bool {
         let statement = self.flow.statements[position];
         let ExpressionKind::Binary(..) = value.kind else { return false };
@@ -328,7 +333,8 @@ impl ValueContext<'_> {
     }
 }
 
-/// Drops the wrapped-around values of a periodic index, and keeps the values with the smaller constant offset.
+/// Drops the values that a periodic index has only after wrapping around, and keeps the values with the smaller
+/// constant offset.
 fn without_wraps(mut values: Vec<Index>) -> Vec<Index> {
     let distance = |value: &Index| value.form.constant_term().unsigned_abs();
     let nearest = |wraps: bool| values.iter().filter(move |value| value.derivation.wraps == wraps).map(distance);

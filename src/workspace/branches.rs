@@ -21,7 +21,8 @@ const MAX_CONFIRMATIONS: usize = 32;
 const MAX_SEARCHES_FOR_A_CAUSE: usize = 10;
 
 /// Analyses every configuration of a file. Returns the outcome of the primary configuration, which holds the merged
-/// findings of all, and the outcomes of the further configurations in the order of [`FileView::configurations`].
+/// findings of all configurations, and the outcomes of the further configurations in the order of
+/// [`FileView::configurations`].
 pub fn analyse_branches<O>(
     view: &FileView<'_>,
     analyse: &dyn Fn(&FileView<'_>) -> O,
@@ -42,7 +43,8 @@ pub fn findings_in_all_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<
     analyse_branches(view, analyse, |findings| findings).0
 }
 
-/// The identity of a finding across configurations. Its message may differ, for example in the value of a bound.
+/// The identity of a finding across preprocessor configurations. It excludes the message, which may differ, for example
+/// in the value of a bound.
 #[derive(Clone, PartialEq, Eq, Hash)]
 enum FindingIdentity {
     Cause(&'static str, String),
@@ -140,14 +142,15 @@ struct FindingConfirmation<'c> {
     view: &'c FileView<'c>,
     analyse: &'c dyn Fn(&FileView<'_>) -> Vec<Finding>,
     analysed: Vec<(Configuration, FindingGroups)>,
-    /// The front end's findings in each configuration tried so far. Confirming them needs only parsing and name
-    /// resolution, which cost much less than the analysis.
+    /// The findings of parsing and name resolution in each preprocessor configuration tried so far. Confirming these
+    /// findings needs only parsing and name resolution, which cost much less than the analysis.
     parsed: Vec<(Configuration, FindingGroups)>,
 }
 
 impl FindingConfirmation<'_> {
-    /// Confirms a group of findings from a further configuration, and returns them with the macro settings under which
-    /// they occur. Returns `None` if they need a combination of macros that no single `#if` branch requires.
+    /// Checks that findings from a non-primary preprocessor configuration also occur with only the macros that one
+    /// branch needs, and returns them with the macro settings under which they occur. Returns `None` if they need a
+    /// combination of macros that no single `#if` branch requires.
     fn confirm(&mut self, further: &FileView<'_>, group: &[Finding]) -> Option<Vec<Finding>> {
         let finding = group.first()?;
         let marks = finding.marks.iter().map(|mark| &mark.location);

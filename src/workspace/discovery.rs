@@ -125,7 +125,8 @@ impl Exclusions {
             || self.is_excluded_below(path)
     }
 
-    /// Returns whether a search from `root` would skip a file at the relative path `below`. The file need not exist.
+    /// Returns whether a search for source files from `root` would skip a file at the relative path `below`. The file
+    /// need not exist.
     pub fn passes_over(&self, root: &Path, below: &Path) -> bool {
         let mut path = root.to_path_buf();
         let names: Vec<_> = below.iter().collect();
@@ -211,7 +212,7 @@ pub(super) fn files_of_any_kind(root: &Path, exclusions: &Exclusions) -> Vec<Pat
     entries.filter(is_readable).map(DirEntry::into_path).collect()
 }
 
-/// A resolver of symbolic links, with a cache for each directory.
+/// A resolver of symbolic links that caches the result for each directory.
 #[derive(Debug, Default)]
 pub(super) struct RealPaths {
     directories: HashMap<PathBuf, PathBuf>,

@@ -81,7 +81,8 @@ impl Driver {
     }
 
     /// Processes all items in parallel, and passes the results to `take` in item order on the calling thread, which
-    /// must not be one of the driver's. If `take` breaks, no further item is started and its value is returned.
+    /// must not be one of the driver's threads. If `take` returns `Break`, no further item is started and the break
+    /// value is returned.
     pub fn each<T: Sync, R: Send, B: Send>(
         &self,
         items: &[T],

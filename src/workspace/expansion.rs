@@ -83,7 +83,7 @@ pub(super) struct ExpandedText {
 /// A line of the expanded text.
 #[derive(Clone, Copy, Debug)]
 struct ExpandedLine {
-    /// Offset in the expanded text.
+    /// The offset at which the line starts in the expanded text.
     start: u32,
     /// The line of the original file that produced this line.
     original: Span,
@@ -98,7 +98,8 @@ struct ExpandedLine {
 }
 
 impl ExpandedText {
-    /// Reads the line markers in the expanded `text`. Returns `None` if it has no markers and differs from `original`.
+    /// Reads the line markers in the expanded `text`. Returns `None` if the text has no markers and differs from
+    /// `original`.
     fn new(original: &[u8], text: Vec<u8>) -> Option<ExpandedText> {
         let originals = lines(original);
         let mut expanded = Vec::new();
@@ -144,7 +145,7 @@ impl ExpandedText {
         Some(ExpandedText { text, original: original.to_vec(), lines })
     }
 
-    /// Maps the spans of a prescanned expansion back to the original file.
+    /// Maps the spans in the prescanned output of the preprocessor command back to the original file.
     pub fn in_file(&self, mut source: Prescanned) -> Prescanned {
         let mut texts = SourceTexts::new(&source.texts.root().path, self.original.clone());
         for text in source.texts.all().iter().skip(1) {
@@ -186,7 +187,7 @@ impl ExpandedText {
         self.lines.partition_point(|line| line.start <= offset).max(1) - 1
     }
 
-    /// Returns whether all lines of a span are unchanged and occur only once.
+    /// Returns whether the preprocessor command left all lines of a span unchanged and did not repeat them.
     fn keeps(&self, span: Span) -> bool {
         if span.start as usize > self.text.len() {
             return true;
@@ -226,7 +227,7 @@ impl ExpandedText {
     }
 }
 
-/// Builds the note that a file could not be expanded.
+/// Builds the note that the preprocessor command failed on a file.
 pub(super) fn not_expanded(reason: String) -> (Span, SourceNote) {
     (Span::default(), SourceNote::Preprocessor { reason })
 }

@@ -108,7 +108,7 @@ impl<W: Write> Write for LimitedWriter<W> {
 pub struct Files(ReadFile);
 
 impl Files {
-    /// Creates a file source from a function.
+    /// Creates a provider that gets the contents of files from the function `read`.
     pub fn new(read: impl Fn(&Path) -> io::Result<Vec<u8>> + Send + Sync + 'static) -> Self {
         Files(Arc::new(read))
     }
@@ -146,7 +146,7 @@ impl Files {
         (self.0)(path)
     }
 
-    /// Returns the reader as a plain function.
+    /// Returns the function that reads files, for code that does not know this type.
     pub(super) fn function(&self) -> ReadFile {
         self.0.clone()
     }

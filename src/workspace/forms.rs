@@ -33,9 +33,9 @@ pub struct SpecialFiles {
     pub fixed_line_length: Option<FixedLineLength>,
     /// Macros that are defined outside the files and expand to types.
     pub types: Vec<String>,
-    /// Macros that are defined from the start, as `NAME` or `NAME=VALUE`.
+    /// Macros that are defined before the file is read, as `NAME` or `NAME=VALUE`.
     pub defines: Vec<String>,
-    /// The command that expands the files before they are read.
+    /// The external command that preprocesses the files before they are read.
     pub expansion: Option<ExpansionCommand>,
 }
 
@@ -72,8 +72,8 @@ pub struct FileForms {
 }
 
 impl FileForms {
-    /// Compiles the globs, which are relative to the absolute path `base`. If several match a file, the later one wins
-    /// and lists are concatenated. The error is the first invalid glob, with its index.
+    /// Compiles the globs, which are relative to the absolute path `base`. If several globs match a file, later
+    /// settings override earlier ones, and lists are concatenated. The error is the first invalid glob, with its index.
     pub fn new(base: PathBuf, special: Vec<SpecialFiles>) -> Result<Self, (usize, globset::Error)> {
         let mut globs = GlobSetBuilder::new();
         for (number, files) in special.iter().enumerate() {

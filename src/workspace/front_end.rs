@@ -9,7 +9,7 @@ use crate::names::{NameNote, Resolved};
 use crate::source::{SourceForm, SourceNote, Span};
 use crate::syntax::Tree;
 
-/// The maximum number of findings of one rule in one file. One more finding counts the rest.
+/// The maximum number of findings of one rule in one file. One additional finding states how many were omitted.
 const MAX_OF_A_RULE: usize = 20;
 /// The maximum number of alternative files that a finding about an ambiguous include lists.
 const MAX_RIVALS: usize = 3;
@@ -43,7 +43,7 @@ pub fn findings(tree: &Tree, resolved: &Resolved, project: &Project) -> Vec<Find
     summarised(tree, found)
 }
 
-/// A finding whose location has not been resolved yet.
+/// A finding whose span has not been converted to a path, line and column yet.
 struct UnplacedFinding {
     rule: &'static Rule,
     span: Span,

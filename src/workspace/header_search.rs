@@ -68,13 +68,13 @@ impl HeaderSearch {
         self.0.as_ref().map(moved).unwrap_or_default()
     }
 
-    /// Returns whether the project has files of this name with different contents. A build may use any of them, even if
-    /// one is in the directory of the including file.
+    /// Returns whether the project has files of this name with different contents. A build may use any of these files,
+    /// even if one of them is in the directory of the including file.
     pub fn has_versions(&self, name: &str) -> bool {
         self.0.as_ref().is_some_and(|index| index.candidates(name).windows(2).any(|pair| pair[0].1 != pair[1].1))
     }
 
-    /// Returns the names that were searched for so far, sorted.
+    /// Returns the include file names that were searched for so far, sorted.
     pub(super) fn searched_names(&self) -> Vec<String> {
         let Some(index) = &self.0 else { return Vec::new() };
         let mut names: Vec<String> =

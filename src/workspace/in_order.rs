@@ -6,8 +6,8 @@ use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 
-/// The maximum number of items per thread that are in progress or waiting to be taken. It keeps all threads busy during
-/// a slow item without letting results pile up.
+/// The maximum number of items per thread that are in progress or waiting to be taken. This limit keeps all threads
+/// busy during a slow item without letting results pile up.
 const ITEMS_PER_THREAD: usize = 64;
 
 /// The number of results that the consumer waits for at a time. Waking it for each result would cost more than reading
@@ -15,7 +15,8 @@ const ITEMS_PER_THREAD: usize = 64;
 const RESULTS_AT_ONCE: usize = 16;
 
 /// Processes all items on the threads, and passes the results to `take` in item order as they become ready. The calling
-/// thread must not be one of the workers. If `take` breaks, no further item is started and its value is returned.
+/// thread must not be one of the workers. If `take` returns `Break`, no further item is started and the break value is
+/// returned.
 ///
 /// # Panics
 ///
@@ -63,7 +64,7 @@ struct ResultQueue<R> {
 }
 
 struct OrderState<R> {
-    /// The number of results taken.
+    /// The number of results that the consumer has taken from the queue.
     taken: usize,
     /// The results, starting at the item with index `taken`. An item in progress has `None`.
     results: VecDeque<Option<thread::Result<R>>>,

@@ -21,12 +21,12 @@ use crate::syntax::{StatementKind, Tree};
 /// The module dependencies of a file.
 #[derive(Debug, Default)]
 pub struct FileModules {
-    /// The modules and external functions of the file. If further configurations change any of them, the
-    /// [merged](ModuleSummary::is_merged) summaries follow.
+    /// The modules and external functions of the file. If any of them differs in another preprocessor configuration,
+    /// the [merged](ModuleSummary::is_merged) summaries follow.
     pub modules: Vec<ModuleSummary>,
     /// The names of the modules that the file uses, according to a quick scan of its text and included files.
     pub used: HashSet<String>,
-    /// The files that the file includes directly or indirectly, according to the same scan.
+    /// The files that the file includes directly or indirectly, according to a quick scan of its text.
     pub included: HashSet<PathBuf>,
     /// A hash of the statements from which `modules` were derived. It ignores most executable statements.
     pub declarations: u128,
@@ -41,7 +41,8 @@ struct IncludingSource<'s> {
 /// A search for the modules of a project's files, with a cache of included files.
 pub struct ModuleSearch<'o> {
     options: &'o SourceOptions,
-    /// The scan result for each included file, by path. `None` if a file cannot or may not be read.
+    /// The result of the quick scan of each included file, by path. It is `None` if the file is unreadable or lies
+    /// outside the permitted directories.
     included: Mutex<HashMap<PathBuf, Option<Arc<Openings>>>>,
     /// Whether each included file may contain the word MODULE.
     may_bring: Mutex<HashMap<PathBuf, bool>>,

@@ -24,7 +24,7 @@ pub struct Openings {
     pub included: Vec<Option<String>>,
     /// The lower-case names of the modules in USE statements and of the ancestors of submodules. Duplicates are kept.
     pub used: Vec<String>,
-    /// Whether the file's macros use token pasting.
+    /// Whether the file's macros use token pasting (`##`).
     pub pastes: bool,
 }
 

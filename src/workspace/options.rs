@@ -25,11 +25,12 @@ pub struct SourceOptions {
     pub forms: FileForms,
     /// The directories that INCLUDE and `#include` search, after the directory of the including file.
     pub include_directories: Vec<PathBuf>,
-    /// Preprocessor macros that are defined from the start, as `NAME` or `NAME=VALUE`.
+    /// Preprocessor macros that are defined before a file is read, as `NAME` or `NAME=VALUE`.
     pub defines: Vec<String>,
     /// The names of macros that start undefined, even if another option defines them.
     pub undefines: Vec<String>,
-    /// The options of the build for each file. The fields above take precedence.
+    /// The compiler options that the project's build uses for each file. The other fields of this struct take
+    /// precedence.
     pub build: Arc<BuildDescription>,
     /// The search for included files that are in none of the include directories.
     pub headers: HeaderSearch,

@@ -25,7 +25,7 @@ pub struct Order(Mutex<HashMap<PathBuf, SccId>>);
 struct SearchPath {
     /// The index of each file in `open`.
     numbers: HashMap<PathBuf, usize>,
-    /// The files whose component is not complete, in the order of discovery.
+    /// The files whose strongly connected component is not complete, in the order of discovery.
     open: Vec<PathBuf>,
 }
 
@@ -33,19 +33,20 @@ struct SearchPath {
 struct Exploration<'e> {
     project: &'e Project,
     asks: FileDependencies<'e>,
-    /// Receives each file that is a component by itself, after all its dependencies.
+    /// The callback for each file that is not in a dependency cycle. It is called after all dependencies of the file
+    /// have been visited.
     alone: &'e dyn Fn(&FileView<'_>, SccId),
 }
 
 impl Order {
-    /// Returns the component of a file that has been visited.
+    /// Returns the strongly connected component of a file, if the search has completed that component.
     pub fn ring_of(&self, file: &Path) -> Option<SccId> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).get(file).copied()
     }
 
     /// Finds the strongly connected components of a file and of all its dependencies. The caller may pass the file's
-    /// view if it already has one. Each single-file component goes to the callback after its dependencies, unless
-    /// another thread has reached it first.
+    /// view if it already has one. `alone` is called for each file that is not in a cycle, after the file's
+    /// dependencies, unless another thread has reached the file first.
     pub fn explore(
         &self,
         project: &Project,
@@ -57,8 +58,8 @@ impl Order {
         self.visit(&Exploration { project, asks, alone }, file, view, &mut SearchPath::default());
     }
 
-    /// Visits a file in Tarjan's algorithm. Returns the lowest index of an open file that it depends on, or `None` if
-    /// its component is complete.
+    /// Visits a file in Tarjan's algorithm. Returns the lowest stack index of an unfinished file that this file depends
+    /// on, or `None` if the file's strongly connected component is complete.
     fn visit(
         &self,
         exploration: &Exploration<'_>,
@@ -94,7 +95,7 @@ impl Order {
         None
     }
 
-    /// Records `files` as a complete component, unless another thread has already done so.
+    /// Records `files` as a complete strongly connected component, unless another thread has already done so.
     fn close(&self, files: Vec<PathBuf>) -> Option<SccId> {
         let mut rings = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let ring = SccId(rings.len());

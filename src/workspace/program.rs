@@ -57,7 +57,7 @@ impl Program {
         self.files.iter().map(|file| file.path.clone()).collect()
     }
 
-    /// Returns whether a file of this program has the same bytes as its counterpart in the compared program.
+    /// Returns whether a file of this program is unchanged in the other version, where its contents are `bytes`.
     pub fn is_same_file(&self, file: &SourceFile, bytes: &[u8]) -> bool {
         match &self.different {
             Some(different) => !different.contains_key(&file.path),

@@ -27,7 +27,7 @@ pub struct Project {
     merged_index: Option<ModuleIndex>,
     /// The files of the modules whose declarations depend on the configuration.
     varying_files: FxHashSet<PathBuf>,
-    /// The macros on which these files depend, computed on first use.
+    /// The macros on which `varying_files` depend, computed on first use.
     module_switches: OnceLock<FxHashSet<String>>,
     /// The macros on which each file depends, computed on first use.
     switches: Mutex<FxHashMap<PathBuf, Arc<FxHashSet<String>>>>,
@@ -162,7 +162,7 @@ impl Project {
         self.merged_index.as_ref().filter(|_| !configuration.is_primary()).unwrap_or(&self.index)
     }
 
-    /// Returns whether the macro overrides in `configuration`, which belongs to another file, may change the code or
+    /// Returns whether the macro overrides with which another file is analysed (`configuration`) may change the code or
     /// declarations of `file`. If so, facts from the primary configuration of `file` must not be used in
     /// `configuration`.
     pub fn is_affected(&self, file: &Path, configuration: &Configuration) -> bool {
@@ -178,7 +178,7 @@ impl Project {
         configuration.overrides.iter().any(|one| own.contains(&one.name) || of_modules.contains(&one.name))
     }
 
-    /// Returns the macros that the conditionals of a file and of its included files test.
+    /// Returns the macros that are tested by the preprocessor conditionals in a file and in its included files.
     fn switches(&self, file: &Path) -> Arc<FxHashSet<String>> {
         let lock = || self.switches.lock().unwrap_or_else(PoisonError::into_inner);
         let known = lock().get(file).cloned();

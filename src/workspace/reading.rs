@@ -44,12 +44,13 @@ pub(super) fn parse_in(path: &Path, bytes: &[u8], options: &SourceOptions, confi
     reading.parse_from(reading.first_prescan())
 }
 
-/// Parses the declarations of a file. Executable statements are omitted if the layout is clear without them.
+/// Parses the declarations of a file. Executable statements are omitted if the source form and line length can be
+/// determined without them.
 pub fn parse_declarations(path: &Path, bytes: &[u8], options: &SourceOptions) -> Tree {
     parse_declarations_in(path, bytes, options, &Configuration::default())
 }
 
-/// Does the same as [`parse_declarations`] in a configuration.
+/// Like [`parse_declarations`], but in the given preprocessor configuration.
 pub(super) fn parse_declarations_in(
     path: &Path,
     bytes: &[u8],
@@ -107,7 +108,7 @@ struct PendingFile<'f> {
     special: SpecialFile<'f>,
     /// The macros that the build defines.
     build_defines: &'f [String],
-    /// The result of the user's expansion command, if one applies to the file.
+    /// The result of the user's preprocessor command, if one applies to the file.
     expansion: Option<Result<ExpandedText, String>>,
     /// The requested form and line length.
     form: FormChoice,
@@ -128,7 +129,8 @@ impl<'f> PendingFile<'f> {
         PendingFile { path, bytes, options, configuration, special, build_defines, expansion, form, length }
     }
 
-    /// Returns the text to parse: the expansion command's output if there is any, or else the file's contents.
+    /// Returns the text to parse: the output of the user's preprocessor command if there is any, or else the file's
+    /// contents.
     fn text(&self) -> &[u8] {
         match &self.expansion {
             Some(Ok(expansion)) => &expansion.text,
@@ -136,7 +138,7 @@ impl<'f> PendingFile<'f> {
         }
     }
 
-    /// Returns the layout that is tried first.
+    /// Returns the source form and line length that are tried first.
     fn first_layout(&self) -> LineLayout {
         let columns = match self.length {
             FixedLineLength::Auto => Some(STANDARD_COLUMNS),
@@ -197,7 +199,8 @@ impl<'f> PendingFile<'f> {
         is_better.then(|| with_note(free, self.path, layout))
     }
 
-    /// Parses a file that was prescanned in the first layout, trying other layouts if necessary.
+    /// Parses a file that was prescanned with the first guess at its source form and line length. Tries other guesses
+    /// if necessary.
     fn parse_from(&self, source: Prescanned) -> Tree {
         let tree = nesting::parse(source);
         let failed = failures(&tree);
@@ -225,7 +228,8 @@ impl<'f> PendingFile<'f> {
     }
 }
 
-/// Adds notes to a tree if `layout` differs from the layout that the file's name suggests.
+/// Adds notes to a tree if the source form or line length in `layout` differs from the one that the file's name
+/// suggests.
 fn with_note(mut tree: Tree, path: &Path, layout: LineLayout) -> Tree {
     let used = tree.source.form;
     let notes = &mut tree.source.notes;
@@ -239,12 +243,13 @@ fn with_note(mut tree: Tree, path: &Path, layout: LineLayout) -> Tree {
     tree
 }
 
-/// The minimum number of unparsed statements that justifies switching to a source form that no line requires. One
-/// typing error is not enough evidence.
+/// The minimum number of unparsed statements that justifies switching to the other source form when no line clearly
+/// belongs to that form. One typing error is not enough evidence.
 const FAILURES_WITHOUT_EVIDENCE: usize = 3;
 
-/// Returns whether `other`, a parse of the file in another layout, may replace `tree`. If the source form changes, the
-/// lines must be valid in the new form, no loop or END may be lost, and no text after column 72 may become code.
+/// Returns whether `other`, a parse of the file with another source form or line length, may replace `tree`. If the
+/// source form changes, the lines must be valid in the new form, no loop or END may be lost, and no text after column
+/// 72 may become code.
 fn may_replace(bytes: &[u8], other: &Tree, tree: &Tree) -> bool {
     let form = other.source.form;
     if form == tree.source.form {
@@ -286,7 +291,7 @@ fn has_long_lines(bytes: &[u8]) -> bool {
     bytes.split(|&byte| matches!(byte, b'\n' | b'\r')).any(|line| line.len() > shortest && is_long(line))
 }
 
-/// Returns the other possible layouts of a file.
+/// Returns the other combinations of source form and line length in which a file could be read.
 fn alternatives(bytes: &[u8], tree: &Tree, form: FormChoice, length: FixedLineLength) -> Vec<LineLayout> {
     let is_fixed = tree.source.form == SourceForm::Fixed;
     let may_be_wide = length == FixedLineLength::Auto && has_long_lines(bytes);

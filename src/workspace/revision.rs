@@ -16,12 +16,13 @@ use super::git::{GitQuery, Repository, path_from_bytes};
 use super::{Files, SourceOptions, files};
 use crate::diagnostics::paths;
 
-/// The maximum size of a source file.
+/// The maximum size of a source file that is read from a revision, in bytes.
 const MAX_BYTES: u64 = 64 << 20;
-/// The maximum size of an included file.
+/// The maximum size of an included file that is read from a revision, in bytes.
 pub(super) const MAX_INCLUDE: u64 = 4 << 20;
 
-/// For each file that differs in the work tree, its contents in the revision, or `None` if it was added later.
+/// The files that differ between a revision and the work tree, each with its contents in the revision, or `None` if the
+/// file was added later.
 pub(super) type DifferentFiles = HashMap<PathBuf, Option<Vec<u8>>>;
 
 /// The contents of a revision.
@@ -31,7 +32,7 @@ pub struct Revision {
     pub root: PathBuf,
     /// The revision's files, as sorted paths in the work tree.
     files: Vec<PathBuf>,
-    /// The files that differ in the work tree.
+    /// The files that differ between this revision and the work tree.
     pub(super) different: Arc<DifferentFiles>,
 }
 

@@ -17,7 +17,7 @@ pub struct SourceRoots(Option<Arc<Directories>>);
 
 #[derive(Clone, Debug)]
 struct Directories {
-    /// The directories whose symbolic links are not trusted, with links resolved.
+    /// The root directories, with symbolic links resolved. Links inside these directories are not trusted.
     real: Vec<PathBuf>,
     /// The directories in `real` that are the project roots of the paths on the command line.
     projects: Vec<PathBuf>,
@@ -78,7 +78,7 @@ impl SourceRoots {
         directories.real.iter().any(|root| path.starts_with(root))
     }
 
-    /// Returns `enclose` as a plain function.
+    /// Returns a closure that tests whether a file lies under one of the roots.
     pub(super) fn function(&self) -> MayInclude {
         let roots = self.clone();
         Arc::new(move |path| roots.enclose(path))

@@ -64,7 +64,8 @@ impl<T> PerFile<T> {
 #[derive(Debug)]
 pub struct FileSummaries<S> {
     limited: SharedTable<(PathBuf, u8), Limited<S>>,
-    /// The summaries without a depth limit. Each is computed once, and other threads wait for it.
+    /// The summaries that were computed without a limit on the lookup depth. Each summary is computed once, and other
+    /// threads wait for it.
     whole: Mutex<HashMap<PathBuf, Arc<OnceLock<StampedSummary<S>>>>>,
     order: Order,
 }
@@ -104,7 +105,7 @@ pub struct SummaryLookup<'s, S> {
     configuration: Option<&'s Configuration>,
     /// The requesting file's strongly connected component in the dependency graph, once it is known.
     ring: Option<SccId>,
-    /// The remaining lookup depth within the requesting file's cycle.
+    /// The number of further cross-file lookups that may be nested within the requesting file's dependency cycle.
     files: u8,
     /// The lookup depth used so far, or `None` if the limit was reached.
     depth: Cell<Option<u8>>,
@@ -141,8 +142,8 @@ impl<'s, S> SummaryLookup<'s, S> {
         SummaryLookup { configuration: None, ring, files, depth: Cell::new(Some(0)), ..*self }
     }
 
-    /// Returns the summary of a file. Returns `None` if the file is unreadable, if the configuration affects it, or if
-    /// too many summaries are already in progress.
+    /// Returns the summary of a file. Returns `None` if the file is unreadable, if the requesting file's macro
+    /// overrides may change it, or if too many summaries are already in progress.
     pub fn of_file(&self, file: &Path) -> Option<Arc<S>> {
         if self.configuration.is_some_and(|configuration| self.project.is_affected(file, configuration)) {
             return None;
@@ -179,7 +180,8 @@ impl<'s, S> SummaryLookup<'s, S> {
         Arc::new((self.summarise)(view, &self.inner(ring, MAX_SUMMARY_DEPTH)))
     }
 
-    /// Summarises a file and all its dependencies that are not in a cycle.
+    /// Finds the direct and indirect dependencies of a file. Summarises each visited file that is not in a dependency
+    /// cycle.
     fn explore(&self, asks: FileDependencies<'_>, file: &Path, view: Option<&FileView<'_>>) {
         self.known.order.explore(self.project, asks, file, view, &|view, ring| {
             self.whole(view.path(), ring, Some(view));

@@ -12,13 +12,13 @@ use crate::diagnostics::{Rule, rules};
 use crate::source::{Span, is_name_byte};
 use crate::syntax::{StatementId, StatementKind, Tree, UnitId, UnitKind};
 
-/// The number of unparsed statements from which a file is probably not Fortran, provided that they are at least a third
-/// of its statements.
+/// The minimum number of unparsed statements for which a file is assumed not to be Fortran. They must also be at least
+/// a third of the file's statements.
 const MANY_UNPARSED: usize = 10;
-/// The maximum number of unparsed statements in a file for which deliberate errors are looked for. The limit exists
-/// because each test reads the whole file.
+/// The maximum number of unparsed statements that a file may have if they are to be tested for being deliberate errors.
+/// The limit exists because each test reads the whole file.
 const MAX_DELIBERATE: usize = 100;
-/// The number of consecutive words that marks a line as English prose. Few statements have that many.
+/// The number of consecutive words that marks a line as English prose. Few statements have that many words in a row.
 const WORDS_OF_A_SENTENCE: usize = 4;
 
 /// A statement that cannot be parsed, or that leaves a construct unbalanced.

@@ -100,8 +100,8 @@ impl<'p> FileView<'p> {
         &self.tree().source.texts
     }
 
-    /// Returns this view, followed by the views of the file's further configurations. A view of a further
-    /// configuration returns only itself, and so does every view if only primary configurations are analysed.
+    /// Returns this view, followed by a view for each non-primary preprocessor configuration of the file. Returns only
+    /// this view if it is itself non-primary, or if only primary configurations are analysed.
     pub fn configurations(&self) -> Vec<FileView<'p>> {
         let further = self.data.further.get_or_init(|| {
             let limit = self.project.options().max_configurations;

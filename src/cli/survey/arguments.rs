@@ -7,7 +7,7 @@ use clap::{Args, Subcommand};
 use crate::analysis::survey::render::SurveyFormat;
 use crate::cli::arguments::{ExcludeArguments, SourceArguments};
 
-/// The end of the help of `survey`.
+/// The examples at the end of `camfort-rs survey --help`.
 pub const SURVEY_EXAMPLES: &str = "\
 Examples:
   camfort-rs survey src/                           print the tables for one package

@@ -208,7 +208,8 @@ struct SurveyRun {
     driver: Driver,
     share: Option<Share>,
     rows: Option<Box<dyn Rows + Send>>,
-    /// Whether the individual computations are needed, for rows or locations. Otherwise only their counts are kept.
+    /// Whether the individual computations are needed, to write one row for each or to list their locations. Otherwise
+    /// only their counts are kept.
     keeps: bool,
     places: FirstOccurrences,
     results: Mutex<Results>,
@@ -278,7 +279,7 @@ impl SurveyRun {
     }
 }
 
-/// Returns the message for a file that could not be classified.
+/// Returns the error message for a file whose computations could not be classified.
 fn sentence(failure: &FileFailure, path: &Path) -> String {
     match failure {
         FileFailure::Unreadable(reason) => format!("Cannot read '{}': {reason}", path.display()),
@@ -286,8 +287,8 @@ fn sentence(failure: &FileFailure, path: &Path) -> String {
     }
 }
 
-/// Classifies the computations of a file that has no result yet, and saves the result at once. Returns the result if it
-/// is needed later. An `Err` concerns the partial results file, not the source file.
+/// Classifies the computations of a file that has no result yet, and saves the result at once. Returns the result if
+/// `keeps` is set. An `Err` concerns the partial results file, not the source file.
 fn survey(
     results: &Mutex<Results>,
     session: &Session<'_, Survey>,

@@ -18,7 +18,7 @@ pub enum Lost {
     Attribute(OsString),
 }
 
-/// Copies the metadata of `old` to `new`. Returns the first item that the system does not permit to copy.
+/// Copies the metadata of `old` to `new`. Returns the first item that the system refuses to copy.
 ///
 /// # Errors
 ///

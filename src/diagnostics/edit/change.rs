@@ -64,8 +64,8 @@ pub fn change(original: &[u8], changes: &[LineChange]) -> Vec<u8> {
     result
 }
 
-/// Returns whether `edited` differs from `original` by exactly these changes. It is implemented independently of
-/// [`change`], so that it can verify its result.
+/// Returns whether `edited` differs from `original` by exactly these changes. This function is implemented
+/// independently of [`change`], so it can verify the result of `change`.
 pub fn is_change_of(edited: &[u8], original: &[u8], changes: &[LineChange]) -> bool {
     let (old_mark, old) = split_byte_order_mark(original);
     let (new_mark, new) = split_byte_order_mark(edited);

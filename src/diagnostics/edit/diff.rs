@@ -14,7 +14,8 @@ const CONTEXT: usize = 3;
 
 /// Returns the operations that turn one sequence into another.
 ///
-/// The items are numbered first. The diff algorithms are large, and would otherwise be compiled for each type of item.
+/// The items are first replaced by integers. The diff algorithms are large, and would otherwise be compiled for each
+/// type of item.
 pub fn differences<T: Eq + Hash>(algorithm: Algorithm, old: &[T], new: &[T]) -> Vec<DiffOp> {
     let mut numbers = FxHashMap::default();
     let mut number = |item| {

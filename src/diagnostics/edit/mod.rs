@@ -37,8 +37,8 @@ pub struct LineInsertion {
     pub text: Vec<u8>,
 }
 
-/// Returns the text with the lines inserted. Insertions above the same line keep their order, and get that line's line
-/// end. All other bytes are preserved.
+/// Returns the text with the lines inserted. Insertions above the same line keep their order. Each inserted line ends
+/// like the line below it (LF, CRLF or CR). All other bytes are preserved.
 pub fn apply(original: &[u8], insertions: &[LineInsertion]) -> Vec<u8> {
     let (_, text) = split_byte_order_mark(original);
     if text.is_empty() {
@@ -83,8 +83,8 @@ fn in_order(insertions: &[LineInsertion], line_count: usize) -> Vec<(usize, &Lin
     ordered
 }
 
-/// Returns the line end for an insertion above the line at `index`. If that is the last line and has no line end, the
-/// line before it decides.
+/// Returns the line terminator for a line that is inserted above the line at `index`. It is copied from that line, or
+/// from the preceding line if the last line has no terminator.
 fn line_end_at<'text>(lines: &[&'text [u8]], index: usize, line_end: u8) -> &'text [u8] {
     let ends = [Some(index), index.checked_sub(1)];
     ends.into_iter()

@@ -70,7 +70,7 @@ impl Write for Temporary {
     }
 }
 
-/// An entry of [`EXISTING`], as long as the file exists under that name.
+/// An entry in [`EXISTING`]. It lives as long as the temporary file exists under that path.
 #[derive(Debug)]
 struct Registration(PathBuf);
 

@@ -34,7 +34,8 @@ fn wrap(insertion: LineInsertion, columns: usize) -> Vec<LineInsertion> {
     lines.into_iter().map(line).collect()
 }
 
-/// Returns the last break position with at most `room` characters before it, or else the first break position.
+/// Returns the last position at which `text` can be wrapped with at most `room` characters before it. If there is none,
+/// returns the first position at which it can be wrapped.
 fn break_before(text: &str, room: usize) -> Option<usize> {
     let breaks = text.char_indices().filter(|(at, sign)| matches!(sign, ' ' | '*' | '+') && *at + 1 < text.len());
     let ends = breaks.map(|(at, sign)| (at + sign.len_utf8(), text[..=at].trim_end().chars().count()));

@@ -190,8 +190,8 @@ fn usual_permissions() -> Option<fs::Permissions> {
     None
 }
 
-/// Checks that the file is writable, because a rename would bypass its permissions. The mode is tested first, so that
-/// it also stops the superuser.
+/// Checks that the file is writable, because a rename would bypass its permissions. The permission bits are tested
+/// first, so that a read-only file is protected even from the superuser.
 fn refuse_read_only(path: &Path, real: &Path, metadata: &Metadata) -> Result<(), WriteError> {
     let read_only = || WriteError::ReadOnly(path.to_path_buf());
     if metadata.permissions().readonly() {

@@ -15,7 +15,7 @@ use crate::source::{LineColumn, SourceText, SourceTexts};
 
 /// The maximum number of lines shown of a long statement.
 const MAX_EXCERPT_LENGTH: u32 = 6;
-/// The number of lines around a mark that may be shown when another mark is nearby.
+/// The number of lines around a marked location that may be shown when another marked location is nearby.
 const CONTEXT: u32 = 3;
 /// The maximum number of characters shown of a line. Generated code can have lines of megabytes.
 const MAX_LINE_LENGTH: usize = 400;
@@ -93,7 +93,7 @@ fn render_finding(finding: &Finding, texts: Option<&SourceTexts>, palette: &Pale
 
 /// Some source lines, with their marked ranges.
 struct Excerpt {
-    /// The file, unless it is the file of the finding.
+    /// The path of the excerpt's file, or `None` if it is the file of the finding.
     path: Option<String>,
     first_line: u32,
     text: String,
@@ -113,8 +113,8 @@ fn annotation(mark: &MarkedRange) -> Annotation<'_> {
     if mark.label.is_empty() { annotation } else { annotation.label(mark.label.as_str()) }
 }
 
-/// Returns the excerpts of a finding, one per file, starting with its own file. The finding's own location is added as
-/// a mark if no mark is in its file or no mark is primary.
+/// Returns the excerpts of a finding, one per file, starting with the file of the finding. The finding's own location
+/// is added as a mark if no mark is in its file or no mark is primary.
 fn excerpts(texts: &SourceTexts, finding: &Finding) -> Vec<Excerpt> {
     let is_primary = !finding.marks.iter().any(|mark| mark.is_primary);
     let own = Mark { location: finding.location.clone(), label: String::new(), is_primary };

@@ -22,8 +22,8 @@ use crate::source::{LineColumn, SourceForm, SourceTexts, Span};
 /// The version of the format.
 pub const VERSION: u32 = 1;
 
-/// The JSON document, with one record per line so that it works with `diff` and `grep`. Its first list is printed as it
-/// grows, and the others are buffered until the end.
+/// The JSON document, with one record per line so that it works with `diff` and `grep`. The document's first array is
+/// printed as it grows, and the other arrays are buffered until the end.
 #[derive(Debug)]
 pub struct JsonDocument {
     contents: Contents,
@@ -89,7 +89,7 @@ impl JsonDocument {
 #[derive(Debug, Default)]
 struct JsonList {
     has_elements: bool,
-    /// The buffer for this list, if other lists precede it.
+    /// The buffer that holds this array's records until the end of the run, if other arrays precede it in the document.
     waiting: Option<Spool>,
 }
 
@@ -129,7 +129,7 @@ pub(super) fn text<T: Serialize>(value: &T) -> String {
 pub struct Records {
     /// The record of the file itself, if files are listed.
     pub file: Option<String>,
-    /// The entries, in source order.
+    /// The JSON records of the file's entries (per-statement results), in source order.
     pub entries: Vec<String>,
     /// The findings of the file.
     pub findings: Vec<Piece>,
@@ -204,7 +204,7 @@ pub struct SpanRecord {
 }
 
 impl SpanRecord {
-    /// Converts a span to its JSON record. `texts` belongs to the file that the record describes.
+    /// Converts a span to its JSON record. `texts` holds the source of the file that the record describes.
     pub fn new(texts: &SourceTexts, span: Span) -> Self {
         SpanRecord::within(&texts.root().path, &Location::from_span(texts, span))
     }
@@ -398,7 +398,7 @@ struct ChangeRecord<'f> {
 }
 
 impl<'f> FixRecord<'f> {
-    /// Returns `None` if the lines are not valid Unicode, which JSON requires.
+    /// Converts a fix to its JSON record. Returns `None` if the new lines are not valid Unicode, which JSON requires.
     fn new(fix: &'f Fix) -> Option<Self> {
         let changes = fix.changes.iter().map(ChangeRecord::new).collect::<Option<_>>()?;
         Some(FixRecord { description: fix.description, is_safe: fix.safe_changes.is_some(), changes })

@@ -17,7 +17,7 @@ pub fn head() -> String {
     Tags::Type.line("version", &Version { version: VERSION })
 }
 
-/// Returns the lines of one file: the file, its entries, its findings.
+/// Returns the JSON lines for one source file: its own record, then its entries, then its findings.
 pub fn render<E: Entry>(report: &Report<'_, E>) -> Vec<Piece> {
     let Records { file, entries, findings } = Records::new(report, Tags::Type);
     let listing = file.into_iter().chain(entries).collect();

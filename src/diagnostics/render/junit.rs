@@ -8,12 +8,12 @@ use super::concise;
 use super::quotation::printable;
 use crate::diagnostics::{Finding, Severity, paths};
 
-/// Returns the name of the suite of a file.
+/// Returns the name of the JUnit test suite for a source file.
 pub fn name(root: &Path, path: &Path) -> String {
     xml(&printable(&paths::relative_text(root, path)))
 }
 
-/// Returns the suite of one file.
+/// Returns the JUnit test suite for one source file.
 pub fn suite(name: &str, cases: Vec<TestCase>) -> TestSuite {
     let mut suite = TestSuite::new(name);
     if cases.is_empty() {

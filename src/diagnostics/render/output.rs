@@ -68,7 +68,7 @@ pub struct Output {
     pub registry: Registry,
     /// The configured levels of the rules.
     pub levels: Levels,
-    /// The policy for findings that are only counted in the coverage line.
+    /// The policy that decides which gaps in the analysis, such as missing modules, are only counted and not reported.
     pub gaps: GapPolicy,
     /// The lowest severity that is shown. JSON ignores it and contains every finding.
     pub lowest_severity: Severity,
@@ -79,15 +79,15 @@ pub struct Output {
     pub rule_url: Option<String>,
     /// The working directory. CI services expect paths to be relative to this directory.
     pub root: PathBuf,
-    /// The external causes reported so far.
+    /// The external causes of findings, such as missing modules, that were reported so far.
     pub causes: Causes,
 }
 
 /// The external cause of a finding: its rule, and the name of the missing item.
 type Cause = (&'static Rule, String);
 
-/// The external causes reported so far, each with its count and its first message. Rendering threads read it to skip
-/// repeated findings. Only the document writes to it.
+/// The external causes of findings, such as missing modules, that were reported so far, each with its count and first
+/// message. Rendering threads read this table to skip repeated findings. Only the `Document` writes to it.
 #[derive(Clone, Debug, Default)]
 pub struct Causes(Arc<Mutex<BTreeMap<Cause, (usize, String)>>>);
 
@@ -101,7 +101,7 @@ impl Causes {
         cause(finding).is_some_and(|cause| self.with_lock(|reported| reported.contains_key(&cause)))
     }
 
-    /// Counts a finding with this cause, and returns whether it is the first.
+    /// Counts a finding with the given external cause, and returns whether it is the first finding with that cause.
     fn is_first(&self, cause: Cause, message: String) -> bool {
         self.with_lock(|reported| {
             let (count, _) = reported.entry(cause).or_insert((0, message));
@@ -110,7 +110,7 @@ impl Causes {
         })
     }
 
-    /// Lists the causes that occurred more than once, most frequent first.
+    /// Lists the external causes, such as missing modules, that occurred more than once, most frequent first.
     fn render(&self) -> String {
         let mut again: Vec<(usize, String)> =
             self.with_lock(|reported| reported.values().filter(|(count, _)| *count > 1).cloned().collect());
@@ -137,9 +137,10 @@ fn cause(finding: &Finding) -> Option<Cause> {
 /// The contribution of one file to a document.
 #[derive(Debug, Default)]
 pub struct Rendered {
-    /// All findings of the file. The content refers to them by index.
+    /// All findings of the file. The rendered content refers to them by index.
     findings: Vec<Reported>,
-    /// The index, cause and message of each finding whose cause is reported only once.
+    /// The index, cause and message of each finding whose external cause, such as a missing module, is reported only
+    /// once per run.
     causes: Vec<(usize, Cause, String)>,
     content: DocumentContent,
 }
@@ -236,10 +237,10 @@ pub struct Document {
     records: json::JsonDocument,
     suites: Vec<TestSuite>,
     has_pieces: bool,
-    /// The identities of the findings so far.
+    /// The hashes of the findings emitted so far, which are used to drop duplicates.
     emitted: HashSet<u128>,
     causes: Causes,
-    /// The rules of the findings so far.
+    /// The rules of the findings emitted so far.
     rules: BTreeSet<&'static Rule>,
     /// The closing sentences of the run.
     closing: String,

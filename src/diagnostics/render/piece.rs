@@ -24,7 +24,7 @@ impl Piece {
         Piece { finding: Some(number), text }
     }
 
-    /// Creates a piece about the file and its entries.
+    /// Creates a piece of output that describes the file or its entries, and not a finding.
     pub fn of_listing(text: String) -> Self {
         Piece { finding: None, text }
     }

@@ -16,7 +16,7 @@ use crate::source::{LineColumn, SourceText, SourceTexts};
 
 /// The URL of the SARIF schema.
 const SCHEMA: &str = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/os/schemas/sarif-schema-2.1.0.json";
-/// The name and version of our fingerprint (3.27.17).
+/// The name and version of this tool's fingerprint scheme (SARIF section 3.27.17).
 const FINGERPRINT: &str = "lineText/v1";
 
 /// The text after the results.
@@ -202,7 +202,7 @@ pub fn result(
     })
 }
 
-/// Returns SARIF's name for a level. Only the name for `off` differs from ours.
+/// Returns SARIF's name for a rule level. It differs from the name in the configuration only for `off`.
 fn level(level: Level) -> &'static str {
     if level == Level::Off { "none" } else { level.name() }
 }

@@ -1,4 +1,4 @@
-//! The call sites of a file before they are linked with the rest of the program.
+//! The call sites of a file, resolved only as far as the declarations in scope allow.
 
 use super::designation::{DesignatedSite, Designation, SiteFinder};
 use crate::procedures::{FileProcedures, ProcedureLocation};

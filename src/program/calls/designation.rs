@@ -32,7 +32,7 @@ pub(super) enum Designation<'t> {
     Unknown,
 }
 
-/// A call site that is not linked yet, with the procedures that it may invoke.
+/// A call site whose external names and procedure variables are not resolved yet, with the procedures that it names.
 pub(super) type DesignatedSite<'t> = (CallSite<'t>, Vec<Designation<'t>>);
 
 /// A specific procedure of a generic interface, or a specific binding with the bindings that override it.
@@ -151,7 +151,8 @@ impl<'f, 't> SiteFinder<'f, 't> {
         self.select(types, site, overloads, Some(&object), true)
     }
 
-    /// Adds the defined operations of one expression, without those inside its operands.
+    /// Adds a call site for each user-defined operator at the top level of an expression. The operands are not
+    /// searched.
     fn operations(
         &mut self,
         types: StatementTypes<'t>,
@@ -318,7 +319,7 @@ pub(super) fn designate<'t>(procedures: &FileProcedures<'t>, id: SymbolId) -> De
     location.map_or(Designation::Unknown, Designation::Defined)
 }
 
-/// Returns the procedure that a generic interface or a binding lists.
+/// Returns the specific procedure that an entry of a generic interface or a type-bound binding names.
 pub(super) fn designate_specific<'t>(
     procedures: &FileProcedures<'t>,
     specific: SpecificProcedure<'t>,
@@ -401,7 +402,7 @@ fn structure_type(types: StatementTypes<'_>, mut expression: &Expression) -> Opt
     types.reference_type(reference).filter(is_structure)
 }
 
-/// The name of the generic interface that may define an operation.
+/// The name of the generic interface that may overload an operator.
 #[derive(Clone, Copy)]
 enum OperatorName {
     /// The spellings of an intrinsic operator.

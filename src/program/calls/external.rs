@@ -76,17 +76,17 @@ impl ExternalProcedures {
         shared.next().is_some_and(|first| shared.any(|other| other != first))
     }
 
-    /// Returns the files that define the procedure to which `name` may refer in the file `user`. There is only one
-    /// file, unless different procedures are equally near in the directory tree.
+    /// Returns the files that define the procedure to which `name` may refer in the file `user`. The result has several
+    /// files only if different procedures of that name are equally near to `user` in the directory tree.
     pub fn files(&self, name: &str, user: &Tree) -> Vec<&Path> {
         self.nearest(name, user, &|_| true).into_iter().map(|(file, _)| file.as_path()).collect()
     }
 
-    /// Chooses among the definitions of a name that are `suitable`.
+    /// Chooses among the external procedures of a given name, considering only the definitions that `suitable` accepts.
     ///
     /// A procedure in the same file as a main program belongs to that program, so it is chosen last, and never for
-    /// another program. Among the others, the nearest in the directory tree is chosen, as for modules. Copies count as
-    /// one.
+    /// another program. Among the others, the nearest in the directory tree is chosen, as for modules. Identical copies
+    /// count as one procedure.
     pub(super) fn nearest(
         &self,
         name: &str,

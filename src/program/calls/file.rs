@@ -18,7 +18,8 @@ use crate::procedures::{FileProcedures, ProcedureLocation};
 use crate::syntax::{Reference, StatementId, UnitId};
 use crate::workspace::FileView;
 
-/// The maximum number of candidates for a call of an external name. With more candidates, the callee is unknown.
+/// The maximum number of external procedures with the same name that a call may resolve to. With more, the callee is
+/// unknown.
 const MAX_NAMESAKES: usize = 4;
 
 /// The name of LAPACK's error handler. Programs replace it at link time, so the nearest definition may not be the one
@@ -82,8 +83,8 @@ impl<'t> FileCalls<'t> {
         }
     }
 
-    /// Returns the procedures whose summaries describe a call. The list is empty if the call may also invoke some other
-    /// procedure.
+    /// Returns the possible callees of a call, whose summaries together describe its effects. The list is empty if the
+    /// call may also invoke an unknown procedure.
     ///
     /// The list is also empty if the callee is chosen at run time among procedures of other files. Such files usually
     /// use this file, so their summaries would join many files into one dependency cycle, and would yield only the
@@ -99,7 +100,7 @@ impl<'t> FileCalls<'t> {
         locations.collect::<Option<_>>().unwrap_or_default()
     }
 
-    /// Returns the files whose summaries describe the calls of this file, in order.
+    /// Returns the files that define the callees whose summaries this file needs, in order.
     pub fn dependencies(&self) -> Vec<PathBuf> {
         let mut files: Vec<PathBuf> = Vec::new();
         for location in self.sites.iter().flat_map(|site| self.summarised(site)) {
@@ -155,7 +156,7 @@ impl<'t> FileCalls<'t> {
         &self.procedures.tree.source.texts.root().path
     }
 
-    /// Completes a call site with the facts of the whole program.
+    /// Finishes resolving a call site: looks up its external names and procedure variables in the whole program.
     fn link(&self, mut site: CallSite<'t>, designations: &[Designation<'t>]) -> CallSite<'t> {
         if site.resolution == CallResolution::Intrinsic {
             return site;
@@ -200,7 +201,8 @@ impl<'t> FileCalls<'t> {
         listed.or(is_in_c.then_some(LibraryProcedure::ChangesArguments))
     }
 
-    /// Returns the procedures that an external name may mean in a call. An ENTRY counts as unknown.
+    /// Returns the procedures that a call of an external name may invoke. An ENTRY is returned as `None`, which stands
+    /// for an unknown procedure.
     fn external(&self, name: &'t str, is_function: bool) -> Vec<Option<ProcedureLocation<'t>>> {
         if let Some(own) = self.procedures.own_external(name) {
             return vec![own.map(ProcedureLocation::Here)];

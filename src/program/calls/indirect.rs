@@ -40,7 +40,7 @@ pub(super) enum ProcedureId {
 /// The identity of a procedure variable in the whole program.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub(super) enum ProcedureVariable {
-    /// The dummy procedure at a position.
+    /// The dummy procedure at this position in the argument list of this procedure.
     Dummy(ProcedureId, usize),
     /// A procedure pointer, and the unit that declares it.
     Pointer { file: PathBuf, unit: String, name: String },
@@ -58,7 +58,8 @@ enum ProcedureValue {
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(super) struct ProcedureFlows {
     flows: Vec<(ProcedureValue, ProcedureVariable)>,
-    /// The positions at which a procedure may receive an argument that is not in `flows`, as a set of bits.
+    /// For each procedure, a bit set of the argument positions at which it may receive a value that `flows` does not
+    /// list.
     untracked: Vec<(ProcedureId, u64)>,
 }
 
@@ -121,7 +122,8 @@ impl FlowCollector<'_, '_> {
         }
     }
 
-    /// Records that a procedure is called through a binding, where its arguments are not tracked.
+    /// Records that a procedure is the target of a type-bound binding. The arguments of calls through the binding are
+    /// not tracked.
     fn bind(&mut self, id: StatementId, binding: &Binding) {
         let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
         let name = tree.names.text(binding.target.unwrap_or(binding.name).name);
@@ -190,7 +192,7 @@ impl FlowCollector<'_, '_> {
         }
     }
 
-    /// Records a flow, if the symbol is a procedure pointer.
+    /// Records that `value` is assigned to `symbol`, if the symbol is a procedure pointer.
     fn flow_into(&mut self, symbol: SymbolId, value: ProcedureValue) {
         if self.procedures.resolved.symbol(symbol).is_pointer && is_procedure(self.procedures, symbol) {
             self.found.flows.extend(variable(self.procedures, symbol).map(|pointer| (value, pointer)));
@@ -266,7 +268,8 @@ pub(super) fn variable(procedures: &FileProcedures<'_>, id: SymbolId) -> Option<
     Some(ProcedureVariable::Dummy(id_of_unit(procedures, unit)?, position))
 }
 
-/// The targets of the procedure variables for which all targets are known.
+/// The procedures that each procedure pointer or dummy procedure may denote. A variable is listed only if all its
+/// targets are known.
 #[derive(Debug, Default)]
 pub(super) struct IndirectTargets(FxHashMap<ProcedureVariable, Vec<ProcedureId>>);
 
@@ -288,16 +291,17 @@ impl IndirectTargets {
         IndirectTargets(known.collect())
     }
 
-    /// Returns the targets of a variable, if all are known.
+    /// Returns the procedures that a procedure pointer or dummy procedure may denote, if all of them are known.
     pub(super) fn get(&self, variable: &ProcedureVariable) -> Option<&[ProcedureId]> {
         self.0.get(variable).map(Vec::as_slice)
     }
 }
 
-/// The maximum number of variables through which the targets of one variable are searched.
+/// The maximum number of procedure variables that are visited in the search for the targets of one variable.
 const MAX_VARIABLES: usize = 256;
 
-/// Follows the flows backward from a variable. Returns `None` if an unknown value can reach it.
+/// Returns the procedures that may reach a procedure variable through pointer assignments and argument passing. Returns
+/// `None` if an unknown value can reach the variable.
 fn targets(
     variable: &ProcedureVariable,
     sources: &FxHashMap<&ProcedureVariable, Vec<&ProcedureValue>>,

@@ -18,7 +18,8 @@ pub struct FileLinkage {
 }
 
 impl FileLinkage {
-    /// Extracts the external procedures of a file, and the procedures that it assigns and passes.
+    /// Extracts the external procedures of a file, and the procedures that the file assigns to pointers or passes as
+    /// arguments.
     pub(in crate::program) fn collect(calls: &DesignatedCalls<'_>) -> Self {
         FileLinkage { externals: definitions(calls.procedures.tree), flows: ProcedureFlows::collect(calls) }
     }

@@ -31,7 +31,7 @@ pub(super) struct StatementTypes<'t> {
 }
 
 impl StatementTypes<'_> {
-    /// Compares arguments with an interface.
+    /// Returns how well actual arguments match an interface in type, kind and rank.
     pub(super) fn fit(self, arguments: &[SiteArgument<'_>], interface: &ProcedureInterface) -> ArgumentFit {
         let names: Vec<&str> = interface.dummies.iter().map(|dummy| dummy.name.as_str()).collect();
         let positions = associate(arguments, &names);

@@ -38,7 +38,7 @@ pub enum CallResolution<'t> {
     Library(LibraryProcedure),
     /// An intrinsic subroutine. References to intrinsic functions are not call sites.
     Intrinsic,
-    /// Any procedure.
+    /// The callee is unknown, so the call may invoke any procedure.
     Unknown,
 }
 
@@ -100,12 +100,12 @@ impl<'t> CallSite<'t> {
         associate(&self.arguments, &dummies.collect::<Vec<_>>())
     }
 
-    /// Like `associate`, with the dummy arguments of [`Self::interface`].
+    /// Returns, for each actual argument, the position of the corresponding dummy argument in [`Self::interface`].
     pub fn positions(&self) -> Vec<Option<usize>> {
         self.associate(self.interface.iter().flat_map(|it| &it.dummies).map(|dummy| dummy.name.as_str()))
     }
 
-    /// Returns the passed object.
+    /// Returns the passed object of a type-bound call: `a` in `call a%f(x)`.
     pub fn object(&self) -> Option<&Reference> {
         self.arguments.last().filter(|argument| argument.is_object)?.reference()
     }
@@ -137,7 +137,7 @@ impl<'t> CallSite<'t> {
     }
 }
 
-/// See [`CallSite::associate`].
+/// Returns, for each actual argument, the position of the corresponding dummy argument. See [`CallSite::associate`].
 pub(super) fn associate(arguments: &[SiteArgument<'_>], dummies: &[&str]) -> Vec<Option<usize>> {
     let named = |keyword: &str| dummies.iter().position(|dummy| *dummy == keyword);
     // The passed object uses up one dummy argument, so the positions of the other arguments skip it.

@@ -14,7 +14,7 @@ use crate::syntax::{
     ArgumentValue, ArraySpec, DimensionSpec, Expression, ExpressionKind, Reference, StatementId, UnitKind,
 };
 
-/// Evaluates the actual arguments of the calls in one file.
+/// Evaluates the values and extents of the actual arguments of the calls in one file.
 pub struct ActualEvaluator<'e, 't> {
     pub sums: &'e SumEvaluator<'t>,
     specs: FxHashMap<SymbolId, (StatementId, &'t ArraySpec)>,
@@ -36,7 +36,8 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
         ActualEvaluator { sums, specs, extents: FxHashMap::default() }
     }
 
-    /// Returns the sizes that a call passes, or `None` unless its interface may have an assumed-shape dummy argument.
+    /// Returns the integer values and array extents that a call passes. Returns `None` if the callee's interface cannot
+    /// have an assumed-shape dummy argument.
     pub fn actuals(&mut self, id: StatementId, call: &Reference) -> Option<ActualSizes> {
         let sums = self.sums;
         let symbol = sums.scan.symbol(id, call).filter(|_| call.parts.len() == 1)?;
@@ -112,7 +113,8 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
         (!is_scalar).then_some(found)
     }
 
-    /// Returns the extents of a whole array that is a component of the same object as `target`.
+    /// Returns the extents of a whole array that is a component of the same object as `target`, such as `g%b` for the
+    /// target `g%a`.
     fn sibling_extents(&self, id: StatementId, target: &Reference, array: &Reference) -> Option<KnownExtents> {
         let sums = self.sums;
         let (DataClass::Allocatable(name) | DataClass::Pointer(name)) = sums.class(id, array) else { return None };
@@ -196,8 +198,8 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
         Some(spec.dimensions.iter().enumerate().map(extent).collect())
     }
 
-    /// Returns the extents of a local array that has one ALLOCATE statement and can otherwise get only the bounds of
-    /// `original`.
+    /// Returns the extents in the only ALLOCATE statement of a local array. Other statements may give the array only
+    /// the bounds of the array `original`.
     fn allocated_extents(&mut self, symbol: SymbolId, original: Option<SymbolId>) -> Option<KnownExtents> {
         let sums = self.sums;
         let variable = sums.resolved.symbol(symbol);

@@ -8,8 +8,8 @@ use super::record::ActualSizes;
 use super::size::{SizeOperand, SizeSum, replace_operands, solve_for};
 use crate::program::effects::ProgramEffects;
 
-/// Adds the facts that follow from all calls of each procedure. `has_main` indicates whether the project contains all
-/// callers of its public procedures.
+/// Adds the extents of assumed-shape dummy arguments that hold in all calls of their procedure. `has_main` indicates
+/// whether the project contains all callers of its public procedures.
 pub fn add_caller_facts(program: &DataProcedures<'_>, effects: &ProgramEffects, has_main: bool, facts: &mut DataFacts) {
     let graph = program.graph;
     let has_known_calls = |&node: &usize| {
@@ -69,7 +69,8 @@ impl CallerSolver<'_, '_> {
         found
     }
 
-    /// Replaces the array extents in a caller's sum with their known values, and checks that no operand can change.
+    /// Replaces the array extents in a caller's size expression with their known values. Returns `None` if an extent is
+    /// unknown, or if a module variable in the expression may change during the caller.
     fn resolved(&self, caller: usize, sum: &SizeSum) -> Option<SizeSum> {
         let name = self.program.graph.name(caller);
         let sum = replace_operands(sum, &mut |operand| match operand {
@@ -99,7 +100,7 @@ impl CallerSolver<'_, '_> {
         }
     }
 
-    /// Rewrites a caller's sum in terms of the callee's dummy arguments and module variables.
+    /// Rewrites a caller's size expression in terms of the callee's dummy arguments and module variables.
     fn in_callee(&self, caller: usize, call: &ActualSizes, sum: &SizeSum) -> Option<SizeSum> {
         replace_operands(&self.resolved(caller, sum)?, &mut |operand| {
             let scalar = call
@@ -117,7 +118,7 @@ impl CallerSolver<'_, '_> {
         })
     }
 
-    /// Rewrites a callee's sum in terms of the actual arguments of a call.
+    /// Rewrites a callee's size expression in terms of the actual arguments of a call.
     fn in_caller(&self, caller: usize, call: &ActualSizes, sum: &SizeSum) -> Option<SizeSum> {
         let sum = replace_operands(sum, &mut |operand| match operand {
             SizeOperand::Local(dummy, None) => Some(call.scalars.iter().find(|(name, _)| name == dummy)?.1.clone()),
@@ -133,7 +134,8 @@ impl CallerSolver<'_, '_> {
     }
 }
 
-/// Returns whether a sum has an array element. A precondition about array elements is not checked at calls.
+/// Returns whether a size expression contains an array element. A precondition about array elements is not checked at
+/// calls.
 fn uses_elements(sum: &SizeSum) -> bool {
     sum.atoms().any(|operand| matches!(operand, SizeOperand::Local(_, Some(_))))
 }

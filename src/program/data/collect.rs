@@ -1,4 +1,5 @@
-//! The *collect* phase: lists the definitions and the calls of one file.
+//! The *collect* phase: lists the calls of one file, and its statements that may change an integer scalar or the bounds
+//! of an array.
 
 use rustc_hash::FxHashSet;
 
@@ -49,7 +50,7 @@ fn declared_procedure(scan: &FileScan<'_>, id: UnitId) -> ProcedureData {
     ProcedureData { line: line_of(tree, unit.first), is_main, is_private, ..ProcedureData::default() }
 }
 
-/// The definitions that may happen at any time, each listed once.
+/// The changes to sizes and array bounds that may happen at any time, each listed once.
 #[derive(Default)]
 struct UntimedDefinitions {
     procedure: ProcedureData,
@@ -76,7 +77,7 @@ impl UntimedDefinitions {
     }
 }
 
-/// Converts the writes of a file to definitions.
+/// Converts the variable writes of a file to `DataDefinition`s, which describe changes to sizes and array bounds.
 struct DefinitionCollector<'c, 't> {
     sums: &'c SumEvaluator<'t>,
     arrays: ActualEvaluator<'c, 't>,
@@ -123,7 +124,7 @@ impl DefinitionCollector<'_, '_> {
     }
 
     /// Records a change of a whole structure by input or by a procedure outside the project. An assignment is not
-    /// recorded, because it copies a structure that already satisfies the facts.
+    /// recorded, because it copies a structure whose components already satisfy all derived facts.
     fn write_structure(&mut self, write: &VariableWrite<'_>) {
         let text = self.sums.scan.text;
         let change = match &write.kind {
@@ -172,7 +173,8 @@ fn size_change(sums: &SumEvaluator<'_>, write: &VariableWrite<'_>, is_direct: bo
     })
 }
 
-/// Returns the effect of a write on the bounds of a deferred array, if it has any.
+/// Returns the effect of a write on the bounds of an ALLOCATABLE or POINTER array, or `None` if the bounds cannot
+/// change.
 fn array_change(
     arrays: &mut ActualEvaluator<'_, '_>,
     write: &VariableWrite<'_>,

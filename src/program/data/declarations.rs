@@ -16,7 +16,7 @@ pub fn line_of(tree: &Tree, id: StatementId) -> DataLine {
     DataLine { included: (path != texts.root().path).then(|| path.to_path_buf()), number: start.line }
 }
 
-/// Returns the declarations in the modules of a file.
+/// Returns the declarations of integer scalars and of ALLOCATABLE or POINTER arrays in the modules of a file.
 pub fn declarations(scan: &FileScan<'_>) -> Vec<DataDeclaration> {
     let (tree, resolved) = (scan.tree, scan.resolved);
     let mut found: Vec<DataDeclaration> = Vec::new();
@@ -71,8 +71,9 @@ fn tracked_variable(tree: &Tree, resolved: &Resolved, id: StatementId, name: Nam
     }
 }
 
-/// Returns the data name of a component that may be a size or a deferred array. The components of SEQUENCE and BIND(C)
-/// types are omitted, because code that declares its own copy of the type can change them.
+/// Returns the data name (such as `grid::field%h`) of a component that may be an integer scalar or an ALLOCATABLE or
+/// POINTER array. The components of SEQUENCE and BIND(C) types are omitted, because code that declares its own copy of
+/// the type can change them.
 fn tracked_component(
     tree: &Tree,
     module: Name,

@@ -32,7 +32,7 @@ impl fmt::Display for FactOrigin {
 pub struct DataFact {
     /// The content of the fact.
     pub kind: DataFactKind,
-    /// The first statement that defines the data, or the declaration if no statement does.
+    /// The first statement that sets the variable or component, or its declaration if no statement sets it.
     pub origin: FactOrigin,
 }
 
@@ -40,11 +40,11 @@ pub struct DataFact {
 /// object.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum DataFactKind {
-    /// The size always has this initial value.
+    /// The integer scalar always keeps this initial value.
     Initial(i64),
-    /// The size is assigned only constants, between this minimum and this maximum.
+    /// The integer scalar is assigned only constants, between this minimum and this maximum.
     Range(i64, i64),
-    /// Whenever the size is defined, it equals this sum of other sizes.
+    /// Whenever the integer scalar is defined, it equals this linear sum of other integer scalars.
     Relation(SizeSum),
     /// Whenever the array is allocated, it has these lower and upper bounds. `None` is an unknown bound.
     Bounds(Vec<Option<SizeSum>>),
@@ -63,11 +63,12 @@ pub struct CallerFact {
     pub origin: FactOrigin,
 }
 
-/// The facts about the data of a program. The default value has no facts.
+/// The facts about the module variables, components and dummy arrays of a program. The default value has no facts.
 #[derive(Debug, Default)]
 pub struct DataFacts {
     pub(super) facts: FxHashMap<String, DataFact>,
-    /// The facts that follow from callers, keyed by the procedure's name, which is unique.
+    /// The extents of dummy arrays that were derived from the calls of each procedure, keyed by the procedure's unique
+    /// name.
     pub(super) from_callers: FxHashMap<String, Vec<CallerFact>>,
 }
 
@@ -77,13 +78,14 @@ impl DataFacts {
         self.facts.get(name)
     }
 
-    /// Returns the extent of a deferred array in a dimension, if both its bounds are known.
+    /// Returns the extent of an ALLOCATABLE or POINTER array in a dimension, if both bounds of that dimension are
+    /// known.
     pub(super) fn extent(&self, array: &str, dimension: usize) -> Option<SizeSum> {
         let DataFactKind::Bounds(bounds) = &self.fact(array)?.kind else { return None };
         bounds_distance(bounds.get(2 * dimension)?.as_ref()?, bounds.get(2 * dimension + 1)?.as_ref()?)
     }
 
-    /// Returns the facts that hold at all calls of a procedure.
+    /// Returns the extents that the assumed-shape dummy arguments of a procedure have in every call.
     pub fn caller_facts(&self, procedure: &str) -> &[CallerFact] {
         self.from_callers.get(procedure).map_or(&[], Vec::as_slice)
     }

@@ -31,7 +31,7 @@ pub fn last_name(name: &str) -> &str {
     &name[start.unwrap_or(0)..]
 }
 
-/// Returns the name of the type in the data name of a component.
+/// Returns the type name in the data name of a component: `field` for `grid::field%h`.
 pub fn type_name(name: &str) -> Option<&str> {
     Some(name.split_once("::")?.1.split_once('%')?.0)
 }
@@ -64,7 +64,8 @@ pub fn data_class(tree: &Tree, resolved: &Resolved, symbol: SymbolId, components
     }
 }
 
-/// Returns the `DataClass` constructor for a declaration, or `None` if such data is not tracked.
+/// Returns the `DataClass` constructor for an integer scalar, an ALLOCATABLE array or a POINTER array. Returns `None`
+/// for any other declaration.
 fn class(
     type_: Option<SymbolType>,
     shape: Option<&Shape>,

@@ -18,15 +18,17 @@ use super::position::ControlPosition;
 use super::procedures::DataProcedures;
 use super::record::{DataChange, DataDefinition, DataFormula};
 
-/// A definition with the index of its procedure.
+/// A statement that may change a size or array bounds, with the index of the procedure that contains it.
 pub type PlacedDefinition<'f> = (usize, &'f DataDefinition);
 
-/// All definitions of one size or array. Changes to its support (the sizes in its formula) are checked against them.
+/// All statements that set one size or the bounds of one array, such as `allocate (x(n))`. Each change to an operand of
+/// these formulas, here `n`, is checked against them.
 pub struct FormulaSites<'g, 'f> {
     program: &'g DataProcedures<'f>,
     definitions: &'g [PlacedDefinition<'f>],
     formulas: Vec<(PlacedDefinition<'f>, &'f DataFormula)>,
-    /// The procedures that evaluate one of the formulas every time they are called.
+    /// The procedures that execute one of the defining statements, such as `allocate (x(n))`, every time they are
+    /// called.
     always_evaluating: OnceCell<FixedBitSet>,
 }
 
@@ -41,7 +43,8 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
         FormulaSites { program, definitions, formulas, always_evaluating: OnceCell::new() }
     }
 
-    /// Returns whether the formulas still hold after a definition changes a size that they use.
+    /// Returns whether the formulas, such as the bounds in `allocate (x(n))`, still hold after a statement changes
+    /// their operand `n`.
     pub fn survive(&self, (node, definition): PlacedDefinition<'_>) -> bool {
         if self.is_repaired(node, definition) {
             return true;
@@ -57,8 +60,8 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
                 && self.is_evaluated_after(node, &definition.position, &mut FxHashSet::default())
     }
 
-    /// Returns whether the same procedure evaluates the formula again or releases the array (case 1 in the module
-    /// comment).
+    /// Returns whether the procedure that changes an operand of the formula goes on to evaluate the formula again, or
+    /// also releases the array (case 1 in the module comment).
     fn is_repaired(&self, node: usize, definition: &DataDefinition) -> bool {
         let position = &definition.position;
         let mut own = self.definitions.iter().filter(|(other, _)| *other == node).map(|&(_, other)| other);
@@ -89,7 +92,8 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
         self.formulas.iter().any(|((node, _), _)| self.program.ancestors(*node)[procedure])
     }
 
-    /// Returns whether a formula may have been evaluated when a statement of a procedure is executed.
+    /// Returns whether one of the defining statements, such as `allocate (x(n))`, may already have been executed when
+    /// control reaches `start` in `procedure`.
     fn may_be_evaluated_before(&self, procedure: usize, start: &ControlPosition) -> bool {
         let program = self.program;
         let (mut pending, mut visited) = (vec![(procedure, start, true)], FxHashSet::default());
@@ -115,7 +119,8 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
         false
     }
 
-    /// Returns whether every execution of a statement is followed by the evaluation of a formula.
+    /// Returns whether every execution of the statement at `position` is followed by one of the defining statements,
+    /// such as `allocate (x(n))`.
     fn is_evaluated_after(&self, node: usize, position: &ControlPosition, visited: &mut FxHashSet<usize>) -> bool {
         let program = self.program;
         let evaluating = self.always_evaluating.get_or_init(|| {

@@ -21,7 +21,7 @@ pub struct ControlPosition {
 }
 
 impl ControlPosition {
-    /// Returns whether this statement may be executed before another one in the same call of their procedure.
+    /// Returns whether this statement may be executed before `other` in the same call of their procedure.
     pub fn may_precede(&self, other: &ControlPosition) -> bool {
         if let (Some(own), Some(others)) = (&self.repeated, &other.repeated)
             && own.start < others.end
@@ -49,7 +49,7 @@ impl ControlPosition {
     }
 }
 
-/// Computes the positions of the statements of a file.
+/// Computes the position of each statement of a file in the loops and branches of its procedure.
 pub struct ControlPositions<'t> {
     tree: &'t Tree,
     /// For each unit with labels and jumps, the statements from the first label to the last jump.

@@ -8,7 +8,7 @@ use super::position::ControlPosition;
 use super::size::SizeSum;
 use crate::program::scan::{CalleeId, PassedArgument};
 
-/// The declarations, definitions and calls of one file.
+/// The declarations of sizes and arrays in one file, the statements that may change them, and the file's calls.
 #[derive(Clone, Default, Debug, Serialize, Deserialize)]
 pub struct FileData {
     pub(super) declarations: Vec<DataDeclaration>,
@@ -29,17 +29,17 @@ pub struct DataLine {
     pub number: u32,
 }
 
-/// The declaration of a size or a deferred array that cannot change through an alias.
+/// The declaration of an integer scalar, or of an ALLOCATABLE or POINTER array, that cannot change through an alias.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct DataDeclaration {
     pub name: String,
     pub initial: InitialData,
-    /// Whether the data is accessible only in its own module.
+    /// Whether the variable or component is accessible only in its own module.
     pub is_private: bool,
     pub line: DataLine,
 }
 
-/// The initial value of a size, or the initial target of a pointer.
+/// The initial value of an integer scalar, or the initial target of a pointer.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum InitialData {
     Undefined,
@@ -66,11 +66,11 @@ pub type KnownExtents = Vec<Option<SizeSum>>;
 pub struct DataCall {
     pub callee: CalleeId,
     pub position: ControlPosition,
-    /// The sizes of the actual arguments, if the callee may have assumed-shape dummy arguments.
+    /// The values and extents of the actual arguments, if the callee may have assumed-shape dummy arguments.
     pub actuals: Option<ActualSizes>,
 }
 
-/// The sizes that a call passes, by the names of the dummy arguments.
+/// The integer values and array extents that a call passes, keyed by the names of the dummy arguments.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub struct ActualSizes {
     pub line: DataLine,
@@ -81,7 +81,7 @@ pub struct ActualSizes {
     pub arrays: Vec<(String, KnownExtents)>,
 }
 
-/// A statement that may change data.
+/// A statement that may change the value of an integer scalar or the bounds of an array.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub struct DataDefinition {
     pub subject: DataSubject,
@@ -91,10 +91,10 @@ pub struct DataDefinition {
     pub object: String,
 }
 
-/// The data that a definition may change.
+/// The variables or components that a statement may change.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub enum DataSubject {
-    /// The data with this data name.
+    /// The variable or component with this data name, such as `grid::nx`.
     Exact(String),
     /// All data whose name ends in this variable or component name, such as `nx` or `%nx`.
     LastName(String),
@@ -102,7 +102,7 @@ pub enum DataSubject {
     Components(String),
 }
 
-/// The effect of a definition.
+/// The effect of a statement on a size (an integer scalar) or on an ALLOCATABLE or POINTER array.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub enum DataChange {
     /// The statement assigns a size or allocates an array.
@@ -113,7 +113,7 @@ pub enum DataChange {
     ShapeOf(Vec<KnownExtents>),
     /// The statement deallocates or nullifies an array.
     Release,
-    /// The statement passes the data to a procedure.
+    /// The statement passes the variable or component to a procedure.
     Passed(PassedArgument),
     /// The statement may change the value or the bounds in any way.
     Unknown,
@@ -123,13 +123,13 @@ pub enum DataChange {
 /// object.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub struct DataFormula {
-    /// One sum for a size; the lower and the upper bound of each dimension for an array.
+    /// The value of an integer scalar as one sum, or the lower and upper bound of each dimension of an array.
     pub sums: Vec<Option<SizeSum>>,
-    /// The first statement that reads a size used in the formula. It may precede the definition, if it copies the size
-    /// to a local variable.
+    /// The first statement that reads an operand of the formula. That statement may precede the defining statement, as
+    /// `m = n` precedes `allocate (x(m))`.
     pub since: ControlPosition,
-    /// The indices of the assignments, such as `f%n = n`, that store a local variable of the formula in a size that the
-    /// formula uses.
+    /// The indices of the assignments through which a local variable was replaced in the formula. For example,
+    /// `f%n = n` lets the formula use `f%n` in place of `n`.
     pub stores: Vec<u32>,
     pub line: DataLine,
 }

@@ -1,4 +1,4 @@
-//! Linear sums of sizes, as plain data.
+//! Linear sums of integer variables and array extents, such as `nx + 2`, as plain data.
 
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -19,7 +19,7 @@ pub enum SizeOperand {
     Extent(Box<SizeOperand>, usize),
 }
 
-/// A linear sum of sizes.
+/// A linear sum of integer variables and array extents, such as `nx + 2`.
 pub type SizeSum = Affine<SizeOperand>;
 
 impl Serialize for SizeSum {
@@ -65,7 +65,7 @@ pub fn linear_sum(expression: &Expression, leaf: &mut dyn FnMut(&Expression) -> 
     Some(sum)
 }
 
-/// Replaces every operand of a sum. Returns `None` if `replace` does, or on overflow.
+/// Replaces every operand of a sum. Returns `None` if `replace` returns `None`, or on overflow.
 pub fn replace_operands(sum: &SizeSum, replace: &mut dyn FnMut(&SizeOperand) -> Option<SizeSum>) -> Option<SizeSum> {
     let mut result = SizeSum::constant(sum.constant_term());
     for (operand, factor) in sum.terms() {

@@ -1,4 +1,4 @@
-//! The *solve* phase: derives facts from the definitions in all files.
+//! The *solve* phase: derives facts about sizes and array bounds from the statements that set them in all files.
 
 use std::path::Path;
 
@@ -16,7 +16,8 @@ use crate::program::effects::{LinkedArgument, ProgramEffects};
 /// The maximum number of relations between sizes that are substituted in turn to compare two extents.
 const MAX_RELATIONS: usize = 6;
 
-/// Derives the facts about the data of a program. Its files must be in the same order as in the call graph.
+/// Derives the facts about the sizes and array bounds of a program. `files` must be in the same order as in the call
+/// graph.
 pub fn solve(files: &[(&Path, &FileData)], effects: &ProgramEffects) -> DataFacts {
     let procedures = DataProcedures::new(&effects.graph, files);
     let program = DataProgram::new(files, &procedures, effects);
@@ -38,28 +39,29 @@ pub fn solve(files: &[(&Path, &FileData)], effects: &ProgramEffects) -> DataFact
     facts
 }
 
-/// The declarations and definitions of one data name. Modules with the same name share their data names.
+/// The declarations of one module variable or component, and the statements that may change it. Variables of the same
+/// name in modules of the same name count as one.
 #[derive(Default)]
 struct DataHistory<'f> {
     declarations: Vec<(&'f Path, &'f DataDeclaration)>,
-    /// The definitions that are relevant if the data is a size.
+    /// The statements that may change the value, which matter if the variable or component is an integer scalar.
     of_value: Vec<PlacedDefinition<'f>>,
-    /// The definitions that are relevant if the data is an array.
+    /// The statements that may change the bounds, which matter if the variable or component is an array.
     of_bounds: Vec<PlacedDefinition<'f>>,
-    /// Whether a structure constructor may set the data.
+    /// Whether a structure constructor may set the component.
     is_constructed: bool,
 }
 
 impl DataHistory<'_> {
-    /// Returns whether a size gets its values at known statements. A size that the project neither initialises nor
-    /// defines must be set by other code, at an unknown time.
+    /// Returns whether the project initialises or assigns this integer scalar. Otherwise other code must set it, at an
+    /// unknown time.
     fn is_set_in_project(&self) -> bool {
         let is_initialised = self.declarations.iter().all(|(_, it)| it.initial != InitialData::Undefined);
         !self.is_constructed && (is_initialised || !self.of_value.is_empty())
     }
 }
 
-/// The definitions of the whole program, by data name.
+/// The statements of the whole program that may change each module variable or component.
 struct DataProgram<'g, 'f> {
     procedures: &'g DataProcedures<'f>,
     data: FxHashMap<&'f str, DataHistory<'f>>,
@@ -123,8 +125,8 @@ impl<'g, 'f> DataProgram<'g, 'f> {
         DataProgram { procedures, data }
     }
 
-    /// Returns the formulas of the given definitions and the origin of the first. Returns `None` if a definition has an
-    /// unknown effect, or if there is no formula.
+    /// Returns the values or bounds that the given statements set, and the location of the first such statement.
+    /// Returns `None` if a statement has an unknown effect, or if none sets a value or bounds.
     fn formulas(&self, definitions: &[PlacedDefinition<'f>]) -> Option<(Vec<&'f DataFormula>, FactOrigin)> {
         let (mut formulas, mut origin) = (Vec::new(), None);
         for &(node, definition) in definitions {
@@ -145,7 +147,8 @@ impl<'g, 'f> DataProgram<'g, 'f> {
         Some((formulas, origin?))
     }
 
-    /// Returns the sums on which all definitions agree, keeping only sums whose operands do not change afterwards.
+    /// Returns the value or the bounds that all `definitions` set alike. A sum is `None` if the definitions disagree
+    /// about it, or if its operands may change afterwards.
     fn lasting_sums(
         &self,
         name: &str,
@@ -199,7 +202,7 @@ impl<'g, 'f> DataProgram<'g, 'f> {
         Some(DataFact { kind: DataFactKind::Relation(sum), origin })
     }
 
-    /// Returns the fact about a size whose initial value and assigned values are all constant.
+    /// Returns the fact about an integer scalar whose initial value and assigned values are all constants.
     fn range(&self, data: &DataHistory<'f>) -> Option<DataFact> {
         let mut values = Vec::new();
         for (_, declaration) in &data.declarations {

@@ -16,10 +16,11 @@ use crate::syntax::visit::walk_subexpressions;
 use crate::syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Name, Reference, StatementId, Tree, UnitId};
 use crate::values::ExpressionContext;
 
-/// The maximum length of a chain of copies between local variables, as in `m = n; k = m`, that is substituted.
+/// The maximum number of copies between local variables, as in `m = n; k = m`, that are traced back to evaluate a
+/// variable.
 const MAX_COPIES: usize = 4;
 
-/// Evaluates the expressions of one file.
+/// Evaluates the integer expressions of one file as linear sums of sizes.
 pub struct SumEvaluator<'t> {
     pub scan: &'t FileScan<'t>,
     pub tree: &'t Tree,
@@ -29,7 +30,7 @@ pub struct SumEvaluator<'t> {
     stores: FxHashMap<Option<UnitId>, Vec<(String, &'t VariableWrite<'t>)>>,
 }
 
-/// The state of the evaluation of one formula.
+/// The state while the value in one assignment, or the bounds in one ALLOCATE, are evaluated.
 struct SumContext<'c> {
     /// The source text of the object that the formula describes: `g` in `allocate (g%x(g%n))`.
     object: &'c str,
@@ -58,7 +59,8 @@ impl<'t> SumEvaluator<'t> {
         ExpressionContext { tree: self.tree, resolved: self.resolved, statement, paper: false }
     }
 
-    /// Classifies a designator.
+    /// Returns whether a designator is a tracked integer scalar, ALLOCATABLE array or POINTER array, with its data
+    /// name.
     pub fn class(&self, statement: StatementId, reference: &Reference) -> DataClass {
         let Some(symbol) = self.scan.symbol(statement, reference) else { return DataClass::Unresolved };
         let components: Vec<Name> = reference.parts[1..].iter().map(|part| part.name.name).collect();
@@ -162,7 +164,8 @@ impl<'t> SumEvaluator<'t> {
         Some(sum)
     }
 
-    /// Returns the formula of a write from the expressions that it evaluates. `None` stands for the lower bound 1.
+    /// Evaluates the value or the bounds that a write sets. An entry `None` in `expressions` is an omitted lower bound,
+    /// which is 1.
     pub fn formula(&self, write: &VariableWrite<'_>, expressions: &[Option<&Expression>]) -> DataFormula {
         let id = write.statement;
         let object = self.object(id, &write.reference);
@@ -212,7 +215,7 @@ impl<'t> SumEvaluator<'t> {
     }
 }
 
-/// Returns whether an expression may name a local operand. The test is much cheaper than an evaluation.
+/// Returns whether an expression may mention the local variable `local`. The test is much cheaper than an evaluation.
 fn mentions(tree: &Tree, expression: &Expression, local: &SizeOperand) -> bool {
     let SizeOperand::Local(text, _) = local else { return false };
     let mut found = false;

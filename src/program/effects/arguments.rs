@@ -45,7 +45,7 @@ pub struct DummyEffects {
 }
 
 impl DummyEffects {
-    /// Propagates changes from callees to their callers.
+    /// Computes which dummy arguments each procedure may change, by propagating changes from callees to their callers.
     pub(super) fn solve(graph: &CallGraph, own: &[&OwnEffects]) -> Self {
         let without_passed =
             |dummy: &DummyEffect| DummyEffect { name: dummy.name.clone(), passed: Vec::new(), ..*dummy };
@@ -84,8 +84,8 @@ impl DummyEffects {
         self.procedures[procedure].1.iter().flatten().any(|dummy| dummy.name == name && !dummy.is_changed)
     }
 
-    /// Returns whether a call may change an argument. `is_integer` rules out callees whose dummy argument has another
-    /// type.
+    /// Returns whether a call may change an argument. If `is_integer` is set, a callee of a generic name or binding is
+    /// ignored if its dummy argument is not an integer.
     pub fn may_change(&self, argument: LinkedArgument<'_>, is_integer: bool) -> bool {
         let CallTargets { name, form, .. } = argument.targets;
         let is_changed = |procedure: &str, dummy: &DummyEffect| {

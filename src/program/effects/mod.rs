@@ -2,7 +2,7 @@
 //!
 //! A summary lists the dummy arguments (`arguments`) and the module variables (`summary`) that a procedure may change.
 //! It ignores the order of statements, and it exists for all procedures, whatever the form of their calls. The engines
-//! use it where they have no contract of their own for a callee, or where that contract allows any change.
+//! use it where they have no more precise description of a callee, or where that description allows any change.
 //!
 //! Code outside the project may change every public variable. It can change a PRIVATE or PROTECTED variable only
 //! through a procedure of that variable's module, and it is assumed to know only the procedures that the project passes

@@ -117,8 +117,9 @@ fn unresolved_change(write: &UnresolvedWrite) -> Option<VariableChange> {
     (!write.name.starts_with('%')).then(|| VariableChange { variable: write.name.clone(), passed })
 }
 
-/// Returns the call argument in which a write passes a variable, if the callee determines whether the variable changes.
-/// Data arrays simply count as changed: they make up most of a program's arguments, and few conditions depend on them.
+/// If a write passes a variable to a procedure, returns that argument, so that the callee's effects can decide whether
+/// the variable changes. Returns `None` for CHARACTER, REAL and COMPLEX arrays, which always count as changed: they
+/// make up most of a program's arguments, and few conditions depend on them.
 fn followed_argument<'w>(variable: &Symbol, write: &'w VariableWrite<'_>) -> Option<&'w PassedArgument> {
     let WriteKind::Passed(argument, _) = &write.kind else { return None };
     (variable.shape.is_none() || variable.type_.is_none_or(|type_| !type_.base.is_data())).then_some(argument)

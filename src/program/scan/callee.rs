@@ -16,7 +16,7 @@ pub enum CalleeForm {
     ArrayOrFunction,
 }
 
-/// The procedures that a call names.
+/// The name in a call, and the procedures to which it resolves.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub struct CalleeName {
     /// The name as it is written, in lower case.
@@ -52,7 +52,7 @@ pub struct CalleeTable {
 }
 
 impl CalleeTable {
-    /// Returns the id of a callee, which is added if it is new.
+    /// Returns the id of a callee, after adding the callee to the table if it is new.
     pub fn intern(&mut self, callee: CalleeName) -> CalleeId {
         *self.ids.entry(callee).or_insert_with_key(|callee| {
             self.names.push(callee.clone());

@@ -23,8 +23,8 @@ pub fn is_null(tree: &Tree, expression: &Expression) -> bool {
     matches!(reference.parts.as_slice(), [part] if tree.names.text(part.name.name) == "null" && !part.lists.is_empty())
 }
 
-/// Returns the variables of a DATA set with their values. The result is empty unless each object is a name that has
-/// one value.
+/// Returns the variables in one `objects /values/` pair of a DATA statement, with their values. The result is empty
+/// unless each object is a plain name with one value.
 pub fn data_values(set: &DataSet) -> Vec<(Identifier, &Expression)> {
     let name = |object: &Expression| match &object.kind {
         ExpressionKind::Reference(reference) => reference.as_name(),

@@ -25,7 +25,7 @@ pub struct ScannedText<'t> {
 }
 
 impl<'t> ScannedText<'t> {
-    /// Scans the file whose calls are given.
+    /// Scans a file for writes and procedure references. `calls` holds the file's call sites.
     pub fn new(calls: &DesignatedCalls<'t>) -> Self {
         let (tree, resolved) = (calls.procedures.tree, calls.procedures.resolved);
         let mut callees = CalleeTable::default();
@@ -123,7 +123,8 @@ impl<'t> FileScan<'t> {
         self.symbol(statement, reference)
     }
 
-    /// Returns the designator that an associate name stands for, with its statement, or else the reference itself.
+    /// Returns the designator that an associate name stands for, with the statement that contains that designator. Any
+    /// other reference is returned unchanged.
     pub fn selector<'r>(&self, statement: StatementId, reference: &'r Reference) -> (StatementId, &'r Reference)
     where
         't: 'r,

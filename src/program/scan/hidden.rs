@@ -31,7 +31,7 @@ pub enum UnresolvedChange {
 }
 
 impl UnresolvedWrite {
-    /// Describes a write by its names alone.
+    /// Describes a write only by the names in its designator, without resolving them.
     pub fn new(tree: &Tree, reference: &Reference, kind: &WriteKind<'_>) -> Option<Self> {
         let last = reference.parts.last()?;
         let is_whole = last.lists.is_empty();
@@ -55,7 +55,8 @@ impl UnresolvedWrite {
 pub struct HiddenAccesses {
     /// The writes, each listed once.
     pub writes: Vec<UnresolvedWrite>,
-    /// The names that may be called. They include the procedures that are called without being named, or at an ENTRY.
+    /// The names that may be called. They include procedures that are called implicitly, such as final procedures, or
+    /// through an ENTRY.
     pub callees: Vec<CalleeId>,
 }
 

@@ -68,20 +68,21 @@ impl<'d> NamelistDocument<'d> {
         found
     }
 
-    /// Returns the range and the path of the name at a position. The path begins with the name of the group.
+    /// Returns the range of the name at a position, and the names that lead to it: `["run", "grid", "nx"]` for
+    /// `grid%nx` in the group `run`.
     fn name_at(&self, position: Position) -> Option<(Range, Vec<String>)> {
         let lines = LineIndex::new(self.text);
         let name = name_at(self.text.as_bytes(), lines.offset(position))?;
         Some((Range { start: lines.position(name.range.start), end: lines.position(name.range.end) }, name.path))
     }
 
-    /// Returns the groups that the first name of a path may denote.
+    /// Returns the namelist groups whose name is the first element of `path`.
     fn groups(&self, path: &[String]) -> &'d [NamelistGroup] {
         path.first().map_or(&[], |name| self.catalogue.named(name))
     }
 
-    /// Returns the entities that a path may denote. There can be several, because different procedures may declare
-    /// groups of the same name.
+    /// Returns the groups, variables or components that a list of names such as `["run", "grid", "nx"]` may denote.
+    /// There can be several, because different procedures may declare groups of the same name.
     fn entities(&self, path: &[String]) -> Vec<NamelistEntity<'d>> {
         self.groups(path).iter().filter_map(|group| NamelistEntity::find(group, &path[1..])).collect()
     }
@@ -117,7 +118,7 @@ impl<'c> NamelistEntity<'c> {
         }
     }
 
-    /// Returns the completion that replaces a range with this name.
+    /// Returns the completion item that replaces `range` with the name of this group, variable or component.
     fn completion(self, range: Range) -> CompletionItem {
         let (kind, detail) = match self {
             NamelistEntity::Group(_) => (CompletionItemKind::Module, None),

@@ -43,7 +43,7 @@ pub fn name_at(text: &[u8], offset: usize) -> Option<CursorName> {
     (is_separated && !is_value).then_some(CursorName { range, path })
 }
 
-/// Returns the cursor positions between the name of a group and its terminator.
+/// Returns the byte offsets between the name of a namelist group and the group's terminator, such as `/`.
 fn body(group: &OutlineGroup) -> Range<usize> {
     let last = group.terminator.as_ref().map_or(group.range.end, |terminator| terminator.start);
     group.name.range.end + 1..last + 1
@@ -62,7 +62,7 @@ fn without_subscripts(text: &[u8]) -> &[u8] {
     opening.map_or(text, |at| &text[..at])
 }
 
-/// Returns whether the first part of a line ends inside a string or a comment.
+/// Returns whether `line`, the text of a line up to the cursor, ends inside a string or a comment.
 fn is_in_string_or_comment(line: &[u8]) -> bool {
     let mut quote = None;
     for &byte in line {

@@ -10,7 +10,8 @@ pub fn group_text(group: &NamelistGroup) -> String {
     format!("Namelist group **{}** with {variables}, read at {}", escaped(&group.name), reads.join(", "))
 }
 
-/// Describes a variable or a component: its type and default as a declaration, its comment and its conditions.
+/// Describes a namelist variable or component: a declaration with its type and default, its comment, and the conditions
+/// that its value must satisfy.
 pub fn member_text(member: &GroupMember) -> String {
     let default = member.default.as_ref().map(|value| format!(" = {value}")).unwrap_or_default();
     let mut paragraphs = vec![format!("```fortran\n{} :: {}{default}\n```", member.full_type(), member.spelling)];

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use crate::analysis::inputs::namelists::Catalogue;
 
-/// The latest catalogue of a project.
+/// The most recently built catalogue of a project's namelist groups.
 ///
 /// Building the catalogue reads every source file. The background thread therefore does so only while a namelist file
 /// is open, and only after a source file has changed on disk. Until the build has finished, the previous catalogue
@@ -17,7 +17,7 @@ pub struct NamelistIndex {
 }
 
 impl NamelistIndex {
-    /// Returns the latest catalogue, or `None` until the first one is built.
+    /// Returns the latest catalogue of namelist groups, or `None` until the first catalogue is built.
     pub fn catalogue(&self) -> Option<Arc<Catalogue>> {
         self.catalogue.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }

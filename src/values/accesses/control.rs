@@ -1,4 +1,4 @@
-//! The guard of the current point of a forward pass: branches, loops and jumps.
+//! Tracks the guard (the path condition) through branches, loops and jumps during a forward pass over a unit.
 
 use std::ops::RangeInclusive;
 
@@ -12,7 +12,7 @@ use crate::names::SymbolId;
 use crate::symbolic::{Condition, Term};
 use crate::syntax::{ArgumentValue, ExpressionKind, LiteralKind, StatementId, StatementKind, Tree};
 
-/// The maximum number of comparisons in a guard. A larger guard is replaced by an unknown condition.
+/// The maximum number of comparisons in a guard (a path condition). A larger guard is replaced by an unknown condition.
 const MAX_GUARD_SIZE: usize = 48;
 
 /// The counter of a loop that is about to begin.
@@ -24,10 +24,10 @@ pub(super) struct CounterStart {
     pub step: Option<i64>,
 }
 
-/// A construct that has begun and not ended.
+/// An IF, loop or other construct that the forward pass has entered and not yet left.
 struct ControlFrame {
     last: StatementId,
-    /// The guard of the first statement of the construct.
+    /// The path condition at the first statement of the construct.
     guard: Condition,
     mark: ChangeMark,
     kind: ControlFrameKind,
@@ -41,20 +41,20 @@ enum ControlFrameKind {
         completes: Option<Condition>,
     },
     Branches {
-        /// The guard of the path on which no branch has been taken so far.
+        /// The path condition under which none of the branches so far is taken.
         remaining: Condition,
-        /// The guard at the start of the current branch.
+        /// The path condition at the start of the current branch.
         start: Condition,
-        /// The guards at the ends of the finished branches.
+        /// The path conditions at the ends of the finished branches.
         ends: Vec<Condition>,
         /// Whether a jump leaves or enters a branch.
         has_jump: bool,
     },
 }
 
-/// A jump that has not reached its target yet.
+/// A forward jump whose target the pass over the statements has not reached yet.
 struct ForwardJump {
-    /// The statement before which control arrives.
+    /// The statement at which execution continues after the jump.
     target: StatementId,
     guard: Condition,
     mark: ChangeMark,
@@ -62,7 +62,7 @@ struct ForwardJump {
     scope: Option<AccessLoopId>,
 }
 
-/// The values of scalars together with the flow of control.
+/// The values of scalars, the path condition and the open constructs at the current point of a forward pass.
 pub(super) struct ControlState<'a, 't> {
     pub scalars: ScalarState<'a, 't>,
     pub guard: Condition,
@@ -81,7 +81,7 @@ impl<'a, 't> ControlState<'a, 't> {
         if limits::exceeds!(guard.size(), MAX_GUARD_SIZE) { self.scalars.unknown_condition() } else { guard }
     }
 
-    /// Adds a condition to the guard.
+    /// Adds a condition to the current path condition.
     pub fn assume(&mut self, condition: Condition) {
         self.guard = self.bounded(Condition::all([self.guard.clone(), condition]));
     }
@@ -194,7 +194,7 @@ impl<'a, 't> ControlState<'a, 't> {
         }
     }
 
-    /// Ends the current path with a CYCLE, or an EXIT if `is_exit` is set, of the loop with this header.
+    /// Ends the current path with a CYCLE of the loop that starts at `header`, or with an EXIT if `is_exit` is set.
     pub fn leave_iteration(&mut self, header: StatementId, is_exit: bool) {
         self.guard = Condition::False;
         let current = self.scalars.scope;

@@ -1,4 +1,5 @@
-//! The accesses of all units of a file, each computed once, and the summaries that connect them.
+//! The variable accesses of all units of a file, each computed once, and the procedure summaries that are applied at
+//! calls.
 
 use std::cell::OnceCell;
 use std::rc::Rc;
@@ -18,7 +19,7 @@ use crate::syntax::{
     DimensionSpec, DummyArgument, Expression, Identifier, Intent, StatementId, Tree, UnitId, UnitKind,
 };
 
-/// The maximum depth of the constructs in a unit that is analysed. The work grows with its square.
+/// The maximum nesting depth of constructs in a unit that is analysed. The work grows with the square of the depth.
 const MAX_DEPTH: usize = 100;
 
 /// The accesses of the units of a file.
@@ -89,7 +90,8 @@ impl<'t> FileAccesses<'t> {
         &self.contained[id]
     }
 
-    /// Returns the variables that the internal procedures of a unit may change, judged without summaries.
+    /// Returns the variables that the internal procedures of a unit may change, determined without the summaries of
+    /// callees.
     pub fn changed_inside(&self, id: UnitId) -> FxHashSet<SymbolId> {
         let mut changed = FxHashSet::default();
         for &inner in &self.contained[id] {

@@ -3,18 +3,19 @@
 //! - *access*: one read, write or allocation of a variable or of some of its elements ([`DataAccess`]);
 //! - *guard*: the condition under which an iteration of the enclosing loops reaches an access;
 //! - *scope* of a symbolic variable: the innermost loop whose iterations may give it different values;
-//! - *section*: a box of elements with symbolic bounds, such as `is-1:ie, k` ([`AccessSection`]).
+//! - *section*: a rectangular set of elements with symbolic bounds, such as `is-1:ie, k` ([`AccessSection`]).
 //!
 //! Entry point: [`FileAccesses::unit`]; result: [`UnitAccesses`].
 //!
 //! One forward pass over a unit expresses each integer and logical scalar in terms of the values on entry and the loop
 //! counters. Any other value becomes a symbolic variable of its own, and equal expressions over unchanged variables
-//! share one. Terms and conditions are therefore exact, but two variables may be related in a way that they do not
-//! show. A condition that cannot hold is a proof. A condition that can hold is evidence only as far as the
-//! [origins](ValueOrigin) of its variables are independent.
+//! share one. Terms and conditions are therefore exact, but they may not show that two symbolic variables are related.
+//! An unsatisfiable condition is certainly false. A satisfiable condition is evidence that the program can reach such a
+//! state only if the [origins](ValueOrigin) of its variables are independent.
 //!
-//! A call accesses what the summary of the callee says if the callee is in the same file, else what its INTENT allows,
-//! else anything in its arguments. Accesses of a callee to module and COMMON variables are not listed.
+//! The accesses of a call come from the callee's summary if the callee is in the same file, or else from the INTENT of
+//! its dummy arguments. Without either, the call may access any part of its arguments. Accesses of a callee to module
+//! and COMMON variables are not listed.
 
 mod control;
 mod file;

@@ -97,7 +97,7 @@ pub struct DataAccess {
     pub is_masked: bool,
     /// Whether a called procedure performs the access.
     pub is_by_callee: bool,
-    /// The reference in the callee, if the access is a read that the callee certainly performs.
+    /// The location of the reference inside the callee, if this access is a read that the callee certainly performs.
     pub callee_read: Option<Span>,
     /// Whether the reference is a name alone, without subscripts or components.
     pub is_whole: bool,
@@ -114,13 +114,13 @@ pub struct AccessLoop {
     pub parent: Option<AccessLoopId>,
     /// The counter, or `None` for DO WHILE and for a DO without loop control.
     pub counter: Option<LoopCounter>,
-    /// The guard of the header.
+    /// The condition under which the loop's header is executed.
     pub guard: Condition,
     /// Whether a jump, RETURN or STOP may end the loop before its last iteration.
     pub is_left_early: bool,
 }
 
-/// The context in which a statement starts.
+/// The enclosing loop and the path condition at the start of a statement.
 #[derive(Clone, Debug)]
 pub struct StatementPoint {
     /// The statement.
@@ -134,7 +134,7 @@ pub struct StatementPoint {
 /// The counter of a loop.
 #[derive(Clone, Debug)]
 pub struct LoopCounter {
-    /// The variable in the program.
+    /// The Fortran variable that counts the iterations.
     pub symbol: SymbolId,
     /// The symbolic variable for the counter's value in an iteration.
     pub variable: SymbolicVariable,
@@ -152,8 +152,8 @@ impl LoopCounter {
         Some(if self.step? > 0 { (&self.first, &self.limit) } else { (&self.limit, &self.first) })
     }
 
-    /// Returns the condition that the counter has a value that the loop assigns to it. Returns `None` if the step is
-    /// not constant.
+    /// Returns the condition that the counter has one of the values that it takes in the loop. Returns `None` if the
+    /// step is not constant.
     pub fn range(&self) -> Option<Condition> {
         let ((lower, upper), value) = (self.bounds()?, place_term(self.variable));
         let on_grid = match self.step?.checked_abs()? {
@@ -171,7 +171,7 @@ pub enum ValueOrigin {
     Counter,
     /// The value of a scalar variable on entry to the unit.
     Entry(ArrayKey),
-    /// The value of a scalar variable after a change that is not modelled, or where different values join.
+    /// The value of a scalar variable after a change that is not modelled, or where paths with different values join.
     Changed,
     /// The value of an expression that is not modelled, such as an array element or a comparison of reals.
     Expression,
@@ -182,13 +182,13 @@ pub enum ValueOrigin {
 /// The description of a symbolic variable.
 #[derive(Clone, Debug)]
 pub struct ValueInfo {
-    /// The source-level value that the variable stands for.
+    /// The source-level value that the symbolic variable stands for.
     pub origin: ValueOrigin,
     /// The innermost loop in which the symbolic variable may have a different value in each iteration.
     pub scope: Option<AccessLoopId>,
-    /// Fortran text for messages, in lower case.
+    /// The value as lower-case Fortran text, for messages.
     pub text: String,
-    /// The variables of the program that the text names.
+    /// The Fortran variables that occur in `text`.
     pub operands: Vec<ArrayKey>,
 }
 
@@ -207,7 +207,8 @@ pub struct UnitAccesses {
     /// The disjoint ranges of statements that a backward jump may repeat. These ranges are not modelled as loops, so a
     /// symbolic variable may change between passes although its scope does not show that.
     pub cycles: Vec<RangeInclusive<StatementId>>,
-    /// The last statement and guard of each branch that ends with a CALL or with output, as error handlers do.
+    /// The last statement and the path condition of each branch that ends with a CALL or with output. Such a branch may
+    /// be an error handler that stops the program.
     pub possible_stops: Vec<(StatementId, Condition)>,
     /// Whether the unit has an ENTRY statement.
     pub has_entry: bool,
@@ -222,7 +223,8 @@ impl UnitAccesses {
         &from_first[..from_first.partition_point(|one| one.statement <= *statements.end())]
     }
 
-    /// Returns the context of a statement. For a one-line IF or FORALL, the context of its action follows.
+    /// Returns the enclosing loop and the path condition of a statement. A one-line IF or FORALL has a further entry
+    /// for its action.
     pub fn points(&self, statement: StatementId) -> &[StatementPoint] {
         let from_first = &self.points[self.points.partition_point(|point| point.statement < statement)..];
         &from_first[..from_first.partition_point(|point| point.statement == statement)]
@@ -246,17 +248,18 @@ impl UnitAccesses {
         self.chain(left).find(|&id| self.is_inside(right, Some(id)))
     }
 
-    /// Returns the range of repeated statements that contains a statement.
+    /// Returns the range of statements around `statement` that a backward jump may repeat, if there is one.
     pub fn cycle_around(&self, statement: StatementId) -> Option<&RangeInclusive<StatementId>> {
         self.cycles.iter().find(|cycle| cycle.contains(&statement))
     }
 
-    /// Returns the description of a symbolic variable or of its [twin](Self::twin).
+    /// Returns the description of a symbolic variable. A [twin](Self::twin) has the same description as its original.
     pub fn value(&self, variable: SymbolicVariable) -> &ValueInfo {
         &self.values[variable.0 as usize % self.values.len()]
     }
 
-    /// Tests whether a symbolic variable has one value throughout an iteration of a loop, or throughout the unit.
+    /// Tests whether a symbolic variable has one value throughout an iteration of the loop `iteration`, or throughout
+    /// the unit if `iteration` is `None`.
     pub fn is_fixed_in(&self, variable: SymbolicVariable, iteration: Option<AccessLoopId>) -> bool {
         self.is_inside(iteration, self.value(variable).scope)
     }
@@ -266,18 +269,20 @@ impl UnitAccesses {
         condition.any_place(&mut |variable| self.value(variable).operands.iter().any(|key| key.symbol == symbol))
     }
 
-    /// Returns a second copy of a symbolic variable, which stands for its value in another iteration.
+    /// Returns a second copy of a symbolic variable. The copy stands for the variable's value in another iteration.
     pub fn twin(&self, variable: SymbolicVariable) -> SymbolicVariable {
         SymbolicVariable(variable.0 + self.values.len() as u32)
     }
 
-    /// Returns a substitution that moves a term or condition to another execution within the same iteration of
-    /// `shared`. It replaces each variable that is not [fixed](Self::is_fixed_in) there by its twin.
+    /// Returns a substitution that rewrites a term or condition for a second execution of its statement within the same
+    /// iteration of the loop `shared`. Each variable that is not [fixed](Self::is_fixed_in) in that iteration is
+    /// replaced by its second copy (`twin`).
     pub fn other_execution(&self, shared: Option<AccessLoopId>) -> impl Fn(SymbolicVariable) -> Option<Term> + '_ {
         move |variable| (!self.is_fixed_in(variable, shared)).then(|| place_term(self.twin(variable)))
     }
 
-    /// Returns the condition under which an access is executed: its guard and the known ranges of its loop counters.
+    /// Returns the condition under which an access is executed: its path condition and the known ranges of its loop
+    /// counters.
     pub fn domain(&self, access: &DataAccess) -> Condition {
         let ranges = self.chain(access.innermost).filter_map(|id| self.loops[id].counter.as_ref()?.range());
         Condition::all(ranges.chain([access.guard.clone()]))

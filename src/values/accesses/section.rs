@@ -8,20 +8,22 @@ use crate::symbolic::{Atom, Condition, SymbolicVariable, Term, any_place, place_
 pub struct AccessSection {
     /// The range of each dimension.
     pub ranges: Vec<SymbolicRange>,
-    /// Whether every element of the section is certainly accessed, provided that no loop is empty. A missing bound is
-    /// then the bound of the array. For a write, an exact section lists elements that the loop nest must write.
+    /// Whether every element of the section is certainly accessed, provided that no loop is empty. In that case a
+    /// missing bound is the bound of the array. For a write, an exact section lists elements that the loop nest must
+    /// write.
     pub is_exact: bool,
 }
 
 impl UnitAccesses {
     /// Returns the elements that an access touches during one iteration of the enclosing loop `outer`, or during the
-    /// whole unit.
+    /// whole unit if `outer` is `None`.
     pub fn section(&self, access: &DataAccess, outer: Option<AccessLoopId>) -> AccessSection {
         let ranges = access.subscripts.iter().map(|subscript| self.hull(subscript, outer)).collect();
         AccessSection { ranges, is_exact: self.fills_section(access, outer) }
     }
 
-    /// Returns a range that contains a subscript during one iteration of `outer`, or during the whole unit.
+    /// Returns a range that contains all values of a subscript during one iteration of `outer`, or during the whole
+    /// unit if `outer` is `None`.
     pub fn hull(&self, subscript: &AccessSubscript, outer: Option<AccessLoopId>) -> SymbolicRange {
         let (lower, upper) = match subscript {
             AccessSubscript::Index(index) => (Some(index), Some(index)),
@@ -59,7 +61,8 @@ impl UnitAccesses {
         })
     }
 
-    /// Tests whether a term has one value throughout an iteration of a loop, or throughout the unit.
+    /// Tests whether a term has one value throughout an iteration of the loop `iteration`, or throughout the unit if
+    /// `iteration` is `None`.
     pub fn is_fixed_term(&self, term: &Term, iteration: Option<AccessLoopId>) -> bool {
         !any_place(term, &mut |variable| !self.is_fixed_in(variable, iteration))
     }

@@ -44,7 +44,7 @@ impl<'t> AccessRecorder<'t> {
         self.bounds.insert(symbol, ranges);
     }
 
-    /// Records the accesses of one use.
+    /// Evaluates the subscripts of one use of a variable, and records the resulting accesses.
     pub fn record(&mut self, state: &mut ScalarState<'_, '_>, guard: &Condition, used: &VariableUse<'t>) {
         let summarised =
             used.callee.as_ref().filter(|_| used.kind == AccessKind::Read).and_then(SummarisedCall::sections);
@@ -119,7 +119,8 @@ impl<'t> AccessRecorder<'t> {
         }
     }
 
-    /// Returns one access for each section that the callee accesses, if all of them can be translated.
+    /// Returns one access for each array section that a callee accesses through an actual argument. Returns `None`
+    /// unless all sections can be expressed in the caller's terms.
     fn through_callee(
         &self,
         state: &mut ScalarState<'_, '_>,
@@ -156,7 +157,7 @@ impl<'t> AccessRecorder<'t> {
         (!accesses.is_empty()).then_some(accesses)
     }
 
-    /// Returns the value that an integer variable of a callee has on entry.
+    /// Returns the value that an integer variable has on entry to the callee, expressed in the caller's terms.
     fn input(&self, state: &mut ScalarState<'_, '_>, call: &SummarisedCall<'t>, key: &ArrayKey) -> Option<Term> {
         let (dummies, names) = (&call.summary.dummies, &self.tree.names);
         let Some(dummy) = dummies.iter().position(|one| one.as_ref().is_some_and(|one| one.symbol == key.symbol))

@@ -26,7 +26,8 @@ pub(super) struct AccessSummary {
 pub(super) struct SummarisedDummy {
     pub name: Name,
     pub symbol: SymbolId,
-    /// The accesses, unless the procedure may access the argument in a way that its statements do not show.
+    /// The sections that the procedure reads and writes, or `None` if it may access the argument in a way that its
+    /// statements do not show.
     pub accesses: Option<DummySections>,
 }
 
@@ -36,7 +37,7 @@ pub(super) struct DummySections {
     /// The declared bounds. The list is empty for a scalar.
     pub bounds: Vec<SymbolicRange>,
     pub is_assumed_shape: bool,
-    /// Sections that the procedure certainly reads before it writes any element, each with its reference.
+    /// Sections that the procedure certainly reads before it writes any element, each with the location of the read.
     pub reads: Vec<(AccessSection, Span)>,
     /// Whether the procedure may read the dummy argument at all.
     pub may_read: bool,

@@ -10,8 +10,8 @@ use crate::syntax::{Expression, StatementKind, Tree, UnitId};
 const MAX_TRACED: usize = 16;
 
 impl FileAccesses<'_> {
-    /// Tests whether a local scalar of a unit only contributes to local scalars that nothing else uses. An array counts
-    /// as a result.
+    /// Tests whether a local scalar of a unit only contributes to local scalars that nothing else uses. A value that is
+    /// stored in an array counts as used.
     pub fn is_unused(&self, id: UnitId, variable: SymbolId) -> bool {
         let unit = self.unit(id);
         let (mut traced, mut next) = (vec![variable], 0);
@@ -30,7 +30,8 @@ impl FileAccesses<'_> {
         true
     }
 
-    /// Tests whether only the visible statements of a unit can read a scalar variable.
+    /// Tests whether a scalar variable can be read only by the analysed statements of its own unit, and not through an
+    /// alias or by another procedure.
     fn is_confined(&self, id: UnitId, symbol: SymbolId) -> bool {
         let (variable, bounds) = (self.procedures.resolved.symbol(symbol), &self.procedures.tree.units[id]);
         let is_shared = variable.in_common || variable.equivalenced || variable.is_pointer || variable.is_target;
@@ -46,8 +47,8 @@ impl FileAccesses<'_> {
 }
 
 impl UnitAccesses {
-    /// Returns the target and the value of the assignment in which a read is an operand. A subscript or an argument of
-    /// a procedure is not an operand.
+    /// Returns the write and the right side of the assignment in which `read` is an operand. A subscript or an argument
+    /// of a procedure is not an operand.
     pub fn assignment_of<'t>(&self, tree: &'t Tree, read: &DataAccess) -> Option<(&DataAccess, &'t Expression)> {
         let StatementKind::Assignment { value, .. } = tree.statements[read.statement].kind.executed() else {
             return None;

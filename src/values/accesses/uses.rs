@@ -46,7 +46,7 @@ pub(super) struct SummarisedCall<'t> {
 }
 
 impl SummarisedCall<'_> {
-    /// Returns the accesses to the dummy argument.
+    /// Returns the sections of the corresponding dummy argument that the callee reads and writes, if they are known.
     pub fn sections(&self) -> Option<&DummySections> {
         self.summary.dummies.get(self.dummy)?.as_ref()?.accesses.as_ref()
     }
@@ -64,7 +64,7 @@ pub(super) struct UnitUses<'t> {
 /// Returns the summary of the procedure that a symbol stands for, if there is one.
 pub(super) type AccessSummaryLookup<'a> = &'a dyn Fn(SymbolId) -> Option<Rc<AccessSummary>>;
 
-/// Collects the uses of a unit.
+/// Collects the references of a unit that access variables.
 pub(super) fn collect<'t>(
     procedures: &FileProcedures<'t>,
     unit: UnitId,
@@ -232,7 +232,8 @@ impl<'t> VariableUseCollector<'_, 't> {
         }
     }
 
-    /// Returns a use if the name is a variable.
+    /// Creates a `VariableUse` for a name, or returns `None` if the name is not a variable or is the index of an
+    /// implied DO.
     fn new_use(&mut self, name: Identifier, parts: &'t [Part], kind: AccessKind) -> Option<VariableUse<'t>> {
         let resolved = self.procedures.resolved;
         let symbol = canonical(resolved, resolved.symbol_at(self.id, name.name)?);
@@ -329,8 +330,8 @@ impl<'t> VariableUseCollector<'_, 't> {
         }
     }
 
-    /// Returns the use of an actual argument that is a variable. Also records the reads in the subscripts of the
-    /// variable, or in the operands of any other argument.
+    /// If an actual argument is a variable, records the reads in its subscripts and returns its use. For any other
+    /// argument, records the reads of its operands and returns `None`.
     fn passed_variable(&mut self, argument: &'t Argument) -> Option<VariableUse<'t>> {
         let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
         if let Some(Expression { kind: ExpressionKind::Reference(reference), .. }) = argument.expression() {
@@ -416,7 +417,7 @@ impl<'t> VariableUseCollector<'_, 't> {
     }
 }
 
-/// Tests whether the value of an expression may not depend on all of its operands.
+/// Tests whether the value of an expression may be independent of some of its operands.
 fn may_skip_operands(expression: &Expression) -> bool {
     let is_logical = |(operator, _): &(BinaryOperator, _)| matches!(operator, BinaryOperator::And | BinaryOperator::Or);
     matches!(&expression.kind, ExpressionKind::Binary(operations) if operations.rest.iter().any(is_logical))

@@ -33,7 +33,7 @@ pub enum OuterConstants {
     Symbolic,
 }
 
-/// The known value of a version.
+/// The symbolic value of a variable after one change (one *version* of the variable).
 #[derive(Clone)]
 pub(super) enum KnownValue {
     Unknown,
@@ -43,7 +43,7 @@ pub(super) enum KnownValue {
     Counter(SymbolicVariable),
 }
 
-/// A point in the history of changes.
+/// A point in the history of changes to variables, to which the state can be restored.
 #[derive(Clone, Copy)]
 pub(super) struct ChangeMark {
     trail: usize,
@@ -62,11 +62,12 @@ pub(super) struct ScalarState<'a, 't> {
     /// The innermost loop around the current point.
     pub scope: Option<AccessLoopId>,
     pub values: Vec<ValueInfo>,
-    /// The scope and value of each version. Version 0 is the value on entry.
+    /// The innermost loop and the value of each version. Every change of a variable creates a version, and version 0 is
+    /// the value on entry.
     versions: Vec<(Option<AccessLoopId>, KnownValue)>,
     current: FxHashMap<ChangedStorage, usize>,
     trail: Vec<(ChangedStorage, usize)>,
-    /// All changes so far, including those that were undone.
+    /// All changes of variables so far, including the changes that were undone.
     log: Vec<ChangedStorage>,
     /// The position in `log` of the last change of each variable.
     last_changes: FxHashMap<ChangedStorage, usize>,
@@ -160,7 +161,8 @@ impl<'a, 't> ScalarState<'a, 't> {
         self.current.get(&storage).copied().unwrap_or(0)
     }
 
-    /// Returns the latest version that may have changed a variable.
+    /// Returns the number of the latest change that may have affected a variable, including changes by calls and
+    /// through aliases.
     fn version(&self, symbol: SymbolId) -> usize {
         let (own, variable) = (self.own_version(Some(symbol)), self.procedures.resolved.symbol(symbol));
         let is_shared = !self.procedures.is_local(self.unit, variable)
@@ -188,7 +190,7 @@ impl<'a, 't> ScalarState<'a, 't> {
         SymbolicVariable(self.values.len() as u32 - 1)
     }
 
-    /// Names a value, for messages, after a variable that holds it: `ie` after `ie = grid%iec`.
+    /// Makes messages call a symbolic value by the name of a variable that holds it: `ie` after `ie = grid%iec`.
     pub fn rename(&mut self, term: &Term, symbol: SymbolId) {
         if let Some((&Atom::SymbolicVariable(variable), 1)) = term.single_term()
             && term.constant_term() == 0
@@ -429,7 +431,8 @@ impl<'a, 't> ScalarState<'a, 't> {
         }
     }
 
-    /// Reduces each comparison to `<` or `==`, so that a test of reals and its opposite share one variable.
+    /// Converts a comparison to a condition. It is expressed with `<` or `==`, so that a comparison of reals and its
+    /// negation share one symbolic variable.
     fn comparison(&mut self, left: &Expression, operator: BinaryOperator, right: &Expression) -> Option<Condition> {
         use BinaryOperator::{Equal, Greater, Less, LessEqual, NotEqual};
         if !operator.is_relational() {

@@ -1,4 +1,4 @@
-//! The second pass over a unit, which follows its statements in order and records the accesses of each.
+//! The second pass over a unit, which visits the statements in order and records the accesses of each statement.
 
 use std::ops::RangeInclusive;
 
@@ -75,7 +75,7 @@ struct AccessWalker<'a, 't> {
     tree: &'t Tree,
     resolved: &'t Resolved,
     uses: &'a UnitUses<'t>,
-    /// The number of uses that may change each variable.
+    /// For each variable, the number of references that may change it.
     change_counts: FxHashMap<SymbolId, u32>,
     labels: UnitLabels,
     control: ControlState<'a, 't>,
@@ -138,7 +138,8 @@ impl<'a, 't> AccessWalker<'a, 't> {
         self.control.scalars.forget(&changed);
     }
 
-    /// Prepares for the arrival of a backward jump.
+    /// Prepares for a statement that is the target of a backward jump, by forgetting the values that the repeated
+    /// statements may change.
     fn begin_repetition(&mut self, id: StatementId) {
         let Some(cycle) = self.labels.cycles.iter().find(|cycle| cycle.contains(&id)).cloned() else { return };
         // Every pass comes through the first statement, unless another jump leads into the cycle.

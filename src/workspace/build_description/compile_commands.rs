@@ -46,7 +46,7 @@ pub fn find(project: &Path) -> Option<PathBuf> {
     directories.into_iter().map(|directory| directory.join(FILE_NAME)).find(|file| file.is_file())
 }
 
-/// Returns the real path and the options of each entry, in order.
+/// Returns the source file (with symbolic links resolved) and the compiler options of each database entry, in order.
 ///
 /// # Errors
 ///

@@ -119,7 +119,8 @@ impl BuildTargets for BuildDescription {
     }
 }
 
-/// Returns the directory that holds the objects of one target. CMake calls it `TARGET.dir` and Meson `TARGET.p`.
+/// Returns the directory that holds the object files of one build target. CMake calls it `TARGET.dir` and Meson
+/// `TARGET.p`.
 fn target_directory(object: &Path) -> Option<PathBuf> {
     let is_target = |directory: &&Path| directory.extension().is_some_and(|suffix| suffix == "dir" || suffix == "p");
     object.ancestors().skip(1).find(is_target).or(object.parent()).map(Path::to_path_buf)

@@ -20,13 +20,14 @@ pub struct FileCache<'c>(FileStore<'c>);
 
 #[derive(Debug)]
 enum FileStore<'c> {
-    /// `environment` is a hash of the project's declarations, and of the included files that were read to find them.
+    /// Entries in the on-disk cache. `environment` is a hash of the project's declarations, and of the included files
+    /// that were read to find them.
     Disk { cache: &'c Cache, environment: u128 },
     /// The serialised entries in memory. They are valid for one project only.
     Memory(Mutex<FxHashMap<u128, Vec<u8>>>),
 }
 
-/// The hashes of the texts from which a result was computed: the file itself, and each file that it includes.
+/// The hashes of the source files from which a result was computed: the file itself, and each file that it includes.
 type SourceDigests = (u128, Vec<(PathBuf, TextDigest)>);
 
 impl<'c> FileCache<'c> {

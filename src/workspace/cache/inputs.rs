@@ -70,7 +70,7 @@ impl InputLog {
 }
 
 impl InputRecord {
-    /// Returns whether reading the inputs with these options gives the same results as before.
+    /// Returns whether all recorded input files are unchanged when they are read again with these options.
     pub fn is_current(&self, options: &SourceOptions) -> bool {
         // Start a new search, because a logged search must not reuse the results of an earlier run.
         let headers = options.headers.below(options.headers.directories());

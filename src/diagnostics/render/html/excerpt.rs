@@ -11,7 +11,7 @@ use crate::source::{LineColumn, SourceText, SourceTexts};
 
 /// Lines shown before and after a mark.
 const CONTEXT_LINES: u32 = 2;
-/// The maximum number of lines shown of one mark.
+/// The maximum number of source lines that are shown for one marked location.
 const MAX_MARKED_LINES: u32 = 12;
 /// The maximum number of characters shown of a line. Generated code can have lines of megabytes.
 const MAX_LINE_LENGTH: usize = 400;
@@ -21,7 +21,7 @@ const MAX_REPEATS_SHOWN: usize = 10;
 /// The source lines that are shown from one file.
 #[derive(Serialize)]
 pub struct FileExcerpt {
-    /// The file, unless it is the file of the finding.
+    /// The path of the excerpt's file, or `None` if it is the file of the finding.
     path: Option<String>,
     lines: Vec<ExcerptLine>,
 }
@@ -29,7 +29,7 @@ pub struct FileExcerpt {
 #[derive(Serialize)]
 struct ExcerptLine {
     number: u32,
-    /// Whether lines before this one are omitted.
+    /// Whether source lines are omitted directly before this line.
     follows_gap: bool,
     segments: Vec<StyledText>,
     /// The labels of the marks that start in this line, indented to their columns.
@@ -47,7 +47,7 @@ fn class(mark: &Mark) -> &'static str {
     if mark.is_primary { "suspect" } else { "evidence" }
 }
 
-/// Returns the excerpts of a finding, starting with its own file.
+/// Returns the source excerpts of a finding, one per file, starting with the file of the finding.
 pub fn excerpts(root: &Path, texts: &SourceTexts, finding: &Finding) -> Vec<FileExcerpt> {
     let unlabelled = |location: &Location| Mark { location: location.clone(), label: String::new(), is_primary: true };
     let mut marks = finding.marks.clone();

@@ -1,8 +1,8 @@
 //! One self-contained page for a browser: the findings with their source, searchable and grouped by file or rule.
 //!
 //! The page is printed as the run proceeds: `head.html`, then `finding.html` for each finding, then `tail.html`. The
-//! script in the tail builds the lists of rules and files from the findings. The page can be read without it. The
-//! templates escape all text that comes from the source, and the page's security policy forbids any network access.
+//! script in the tail builds the lists of rules and files from the findings. The page can be read without the script.
+//! The templates escape all text that comes from the source, and the page's security policy forbids any network access.
 
 mod excerpt;
 
