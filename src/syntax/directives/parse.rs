@@ -162,7 +162,18 @@ fn arguments<'i>(cx: &ParseContext<'_>, syntax: ClauseSyntax, input: Input<'i>, 
         rest = &input[colon + 1..];
     }
     let lists_variables = clause.lists_variables;
-    let (rest, items) = comma_list(rest, |input| list_item(cx, lists_variables, input))?;
+    let list = |input| comma_list(input, |input| list_item(cx, lists_variables, input));
+    // OpenMP 4.5 encloses the list of a LINEAR clause in its modifier, as in `linear(ref(a, b))`.
+    let modifier = ["ref", "uval", "val"].into_iter().filter(|_| clause.name == "linear").find_map(|modifier| {
+        Some((modifier, blank(rest.strip_prefix(modifier.as_bytes())?))).filter(|(_, after)| after.starts_with(b"("))
+    });
+    let (rest, items) = match modifier {
+        Some((modifier, after)) => {
+            modifier.clone_into(&mut clause.modifiers);
+            parenthesised(cx, after, list)?
+        }
+        None => list(rest)?,
+    };
     for item in items {
         match item {
             ClauseItem::Block(name) => clause.blocks.push(name),

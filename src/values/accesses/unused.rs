@@ -3,21 +3,22 @@
 use super::file::FileAccesses;
 use super::model::{AccessKind, DataAccess, UnitAccesses};
 use crate::limits;
-use crate::names::SymbolId;
+use crate::names::{SymbolId, SymbolKind};
 use crate::syntax::{Expression, StatementKind, Tree, UnitId};
 
 /// The maximum number of variables through which one value is traced.
 const MAX_TRACED: usize = 16;
 
 impl FileAccesses<'_> {
-    /// Tests whether a local scalar of a unit only contributes to local scalars that nothing else uses. A value that is
-    /// stored in an array counts as used.
+    /// Tests whether a local variable of a unit only contributes to itself and to local scalars that nothing else uses.
+    /// A value that is stored in another array counts as used.
     pub fn is_unused(&self, id: UnitId, variable: SymbolId) -> bool {
         let unit = self.unit(id);
         let (mut traced, mut next) = (vec![variable], 0);
         while let Some(&symbol) = traced.get(next) {
             next += 1;
-            if !self.is_confined(id, symbol) || limits::exceeds!(next, MAX_TRACED) {
+            let is_result = symbol != variable && !self.procedures.resolved.symbol(symbol).is_scalar_variable();
+            if is_result || !self.is_confined(id, symbol) || limits::exceeds!(next, MAX_TRACED) {
                 return false;
             }
             for read in unit.accesses.iter().filter(|one| one.variable.symbol == symbol && one.kind.may_read()) {
@@ -30,13 +31,13 @@ impl FileAccesses<'_> {
         true
     }
 
-    /// Tests whether a scalar variable can be read only by the analysed statements of its own unit, and not through an
+    /// Tests whether a variable can be read only by the analysed statements of its own unit, and not through an
     /// alias or by another procedure.
     fn is_confined(&self, id: UnitId, symbol: SymbolId) -> bool {
         let (variable, bounds) = (self.procedures.resolved.symbol(symbol), &self.procedures.tree.units[id]);
         let is_shared = variable.in_common || variable.equivalenced || variable.is_pointer || variable.is_target;
         let mut inner = self.contained(id).iter().flat_map(|&inner| &self.unit(inner).accesses);
-        variable.is_scalar_variable()
+        matches!(variable.kind, SymbolKind::Variable)
             && self.procedures.is_local(id, variable)
             && variable.type_.is_some_and(|type_| type_.derived().is_none())
             && !(is_shared || variable.is_volatile || variable.is_dummy || variable.is_result)
