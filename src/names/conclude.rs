@@ -21,6 +21,21 @@ impl Resolution<'_> {
             self.conclude_symbol(id);
         }
         self.share_undeclared_arrays();
+        self.apply_save_without_list();
+    }
+
+    /// Gives the SAVE attribute to the local variables of each scope that has a SAVE statement without a list. That
+    /// statement does not apply to dummy arguments, results and automatic arrays (Fortran 2023, 8.6.14).
+    fn apply_save_without_list(&mut self) {
+        let is_automatic = |shape: &Shape| {
+            shape.is_explicit && shape.bounds.iter().any(|bounds| bounds.lower.is_none() || bounds.upper.is_none())
+        };
+        for symbol in &mut self.resolved.symbols {
+            symbol.is_saved |= self.resolved.scopes.get(symbol.scope).saves_all
+                && matches!(symbol.kind, SymbolKind::Variable)
+                && !(symbol.is_dummy || symbol.is_result || symbol.in_common || symbol.use_associated)
+                && !symbol.shape.as_ref().is_some_and(is_automatic);
+        }
     }
 
     /// Treats an undeclared `x(…)` as an array if another unit of the file assigns to `x(…)` or takes a section of `x`.

@@ -74,7 +74,10 @@ impl DeclarationCollector<'_> {
             Kind::ProcedureDeclaration { interface, attributes, entities } => {
                 self.procedure_declaration(scope, interface.as_ref(), attributes, entities);
             }
-            Kind::AttributeStatement { attribute, entities, generics, .. } => {
+            Kind::AttributeStatement { attribute, entities, generics, blocks, .. } => {
+                if *attribute == Attribute::Save && entities.is_empty() && blocks.is_empty() {
+                    self.scopes.get_mut(scope).saves_all = true;
+                }
                 self.attribute_statement(scope, attribute, entities, generics);
             }
             Kind::Parameter(values) => self.parameters(scope, values),

@@ -45,6 +45,8 @@ pub struct Scope {
     pub statement_functions: Vec<StatementId>,
     /// Whether the first executable statement has been passed.
     pub in_execution: bool,
+    /// Whether the scope has a SAVE statement without a list.
+    pub saves_all: bool,
     /// Type-bound procedures of a derived type.
     pub bindings: Vec<DeclaredBinding<Name>>,
 }
@@ -118,6 +120,7 @@ impl Scope {
             unseen: Vec::new(),
             statement_functions: Vec::new(),
             in_execution: false,
+            saves_all: false,
             bindings: Vec::new(),
         }
     }

@@ -445,7 +445,7 @@ impl<'t> EffectCollector<'t> {
         }
     }
 
-    /// Records the definition of a whole scalar variable.
+    /// Records a definition of a variable as a whole. `kills` says whether it certainly replaces the earlier value.
     pub(super) fn define_symbol(&mut self, symbol: SymbolId, kind: DefinitionKind, kills: bool) {
         let symbol = canonical(self.resolved, symbol);
         let variable = self.effects.variables.intern(symbol, Vec::new());

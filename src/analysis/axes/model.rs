@@ -225,7 +225,8 @@ impl ProgramAxes {
         variables.iter().all(|&variable| self.variables[variable].constant.is_some())
     }
 
-    /// Tests whether any of the variables occurs in one dimension of an array that has `axis` in another dimension.
+    /// Tests whether some array has one of `variables` in the subscript or bounds of one dimension, and a variable of
+    /// `axis` in another. This suggests that the first variable is not on `axis`.
     pub(super) fn crosses(&self, variables: &[usize], axis: usize) -> bool {
         variables.iter().any(|&variable| self.neighbours.contains(&(variable, axis)))
     }

@@ -53,6 +53,10 @@ pub fn repeated_bounds(file: &AxisFile<'_>) -> Vec<Finding> {
             upper(first).is_some() && upper(first) == upper(second) && (is_untested(first) || is_untested(second))
         };
         let Some((first, second)) = pairs(tuple).find(is_repeat) else { continue };
+        // Two repeated axes, as in `a(nx,ny,nx,ny)`, make a matrix that maps one field to another.
+        if pairs(tuple).filter(is_repeat).any(|(other, _)| upper(other) != upper(first)) {
+            continue;
+        }
         let (suspect, other) = if is_untested(second) { (second, first) } else { (first, second) };
         let set = tuple.indices[suspect].set;
         let is_unusual = !file.has_missing(set)
@@ -115,7 +119,7 @@ pub fn repeated_subscripts(file: &AxisFile<'_>) -> Vec<Finding> {
         let (start, end) = (tuple.indices[first].span.start, tuple.indices[second].span.end);
         finding.blame(file.location(Span::new(start, end.max(start))), "on the diagonal");
         finding.cite(file.location(omitted.span), "this loop variable is missing from the reference");
-        finding.remark(format!("Elsewhere, these subscripts of '{array}' run in two directions, such as x and y"));
+        finding.remark(format!("Elsewhere, '{array}' has two different loop variables in these subscripts"));
         findings.push(finding);
     }
     findings

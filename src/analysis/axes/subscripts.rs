@@ -72,7 +72,7 @@ pub fn cite_dimension(file: &AxisFile<'_>, finding: &mut Finding, wrong: &IndexU
         count => format!("{count} other loops or statements"),
     };
     let evidence = match (expected.basis, expected.agreeing) {
-        (AxisBasis::Bounds, 0) => "its bounds; no other subscript confirms them".to_owned(),
+        (AxisBasis::Bounds, 0) => "its bounds alone".to_owned(),
         (AxisBasis::Bounds, _) => format!("its bounds and {others}"),
         (AxisBasis::Subscripts | AxisBasis::SubscriptsAgainstBounds, _) => others,
     };

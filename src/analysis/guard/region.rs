@@ -56,9 +56,9 @@ fn without_names(specification: &Specification) -> String {
     text.split(" :: ").next().unwrap_or_default().to_owned()
 }
 
-/// Returns whether the new specification equals the old specification with its dimensions mapped by `layout`, or `None`
-/// if that is unknown. `shift` is the increase of the offsets in each current dimension. A new dimension may be
-/// `pointed` or unconstrained.
+/// Returns whether `new` is what `old` becomes when the array's dimensions are rearranged by `layout` and the offsets
+/// are shifted, or `None` if that cannot be decided. `shift[d]` is added to the offsets in dimension `d` of the changed
+/// array. In a dimension that was added, `new` must be `pointed` or unconstrained.
 pub fn follows(old: &Specified, new: &Specified, layout: &Layout, shift: &[i64]) -> Option<bool> {
     let is_exact = |one: &Specified| matches!(one.regions.as_slice(), [(Approximation::Exact, _)]);
     // A bound is the nearest expressible set, which depends on the position of the origin.

@@ -61,6 +61,15 @@ pub fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
             sums[index - 1].is_strong = false;
         }
     }
+    // A general formula that is written out for a special case, such as equal spacing, has many trivial operations.
+    for of_statement in duplicates.chunk_by_mut(|one, next| one.statement == next.statement) {
+        let is_trivial =
+            |one: &&mut Duplicate<'_>| matches!(one.kind, DuplicateKind::Difference | DuplicateKind::Quotient);
+        let trivial: Vec<_> = of_statement.iter_mut().filter(is_trivial).collect();
+        if trivial.len() > 2 {
+            trivial.into_iter().for_each(|one| one.is_strong = false);
+        }
+    }
     duplicates.iter().map(|duplicate| finding(file, duplicate)).collect()
 }
 

@@ -6,7 +6,7 @@ use crate::diagnostics::{Finding, Location, Rule, Severity};
 use crate::names::{BaseType, Resolved, Symbol, SymbolId, SymbolKind};
 use crate::source::Span;
 use crate::symbolic::Condition;
-use crate::syntax::{Attribute, Identifier, Intent, StatementKind, Tree, UnitId};
+use crate::syntax::{Identifier, Intent, Tree, UnitId};
 use crate::values::accesses::{AccessKind, DataAccess, FileAccesses, UnitAccesses};
 
 /// A variable with its accesses in one unit.
@@ -35,11 +35,6 @@ pub fn own_variables<'a>(file: &'a FileAccesses<'_>, id: UnitId) -> Vec<TrackedV
         return Vec::new();
     }
     let changed_inside = file.changed_inside(id);
-    let saves_all = file.procedures.statements(id).iter().any(|&statement| {
-        matches!(&tree.statements[statement].kind,
-            StatementKind::AttributeStatement { attribute: Attribute::Save, entities, blocks, .. }
-                if entities.is_empty() && blocks.is_empty())
-    });
     let track = |symbol_id: SymbolId| {
         let symbol = resolved.symbol(symbol_id);
         let is_own = file.procedures.is_local(id, symbol)
@@ -47,8 +42,7 @@ pub fn own_variables<'a>(file: &'a FileAccesses<'_>, id: UnitId) -> Vec<TrackedV
             && !unit.escaped.contains(&symbol_id)
             && !changed_inside.contains(&symbol_id)
             && !file.hidden.may_hide(symbol.name, tree.units[id].first, tree.units[id].last);
-        let is_undefined_on_entry =
-            if symbol.is_dummy { symbol.intent == Some(Intent::Out) } else { !(symbol.is_saved || saves_all) };
+        let is_undefined_on_entry = if symbol.is_dummy { symbol.intent == Some(Intent::Out) } else { !symbol.is_saved };
         (is_own && (is_undefined_on_entry || symbol.is_allocatable))
             .then(|| TrackedVariable { is_undefined_on_entry, ..TrackedVariable::new(file, id, symbol_id) })
     };

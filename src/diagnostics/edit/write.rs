@@ -85,7 +85,7 @@ pub fn write_atomically(path: &Path, original: &[u8], new: &[u8]) -> Result<(), 
 /// `/dev/null` is written directly.
 #[derive(Debug)]
 pub struct NewFile {
-    /// The destination, with symbolic links resolved.
+    /// The destination. If it is an existing regular file, symbolic links are resolved.
     path: PathBuf,
     output: BufWriter<Sink>,
 }

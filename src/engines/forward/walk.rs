@@ -10,7 +10,7 @@ use rustc_hash::FxHashMap;
 use crate::flow::{BlockId, FlowPosition};
 use crate::limits;
 use crate::symbolic::{Condition, constant, places_of};
-use crate::syntax::{Attribute, DoControl, Expression, StatementId, StatementKind};
+use crate::syntax::{DoControl, Expression, StatementId, StatementKind};
 use crate::values::ArrayKey;
 
 use super::point::Point;
@@ -52,10 +52,6 @@ impl<'t> SymbolicUnit<'t> {
     fn state_on_entry(&mut self) -> SymbolicState {
         let mut state = SymbolicState::default();
         self.code.assign_unchanged_locals(&mut state);
-        let saves_all = |id: &StatementId| matches!(&self.code.tree.statements[*id].kind, StatementKind::AttributeStatement { attribute: Attribute::Save, entities, .. } if entities.is_empty());
-        if self.code.flow.statements.iter().any(saves_all) {
-            return state;
-        }
         let keys: Vec<ArrayKey> = self.code.mentioned.values().flatten().cloned().collect();
         for key in keys.into_iter().filter(|key| key.components.is_empty()) {
             let of = self.code.resolved.symbol(key.symbol);

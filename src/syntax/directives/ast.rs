@@ -191,6 +191,6 @@ pub struct DirectiveRegion {
     pub statements: Range<StatementId>,
     /// The index of the innermost enclosing region of the same kind (OpenMP or OpenACC).
     pub parent: Option<usize>,
-    /// False if this region or an enclosing one is not properly nested, or has a directive that could not be parsed.
+    /// False if any region of the same nest is not properly nested, or has a directive that could not be parsed.
     pub is_understood: bool,
 }

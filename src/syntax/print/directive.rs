@@ -24,7 +24,9 @@ pub(super) fn directive_text(tree: &Tree, directives: &Directives, id: Directive
         (Some(DirectiveFault::UnknownName(word)), _) => format!("Not understood: Unknown directive '{word}'"),
         (Some(DirectiveFault::UnknownClause(word, _)), _) => format!("Not understood: Unknown clause '{word}'"),
         (Some(DirectiveFault::Syntax(reason)), _) => format!("Not understood: {reason}"),
-        (None, Some(region)) if !region.is_understood => "Its region is not understood".to_owned(),
+        (None, Some(region)) if !region.is_understood => {
+            "Not analysed: these nested regions overlap, or contain a faulty directive".to_owned()
+        }
         (None, Some(region)) if !region.statements.is_empty() => {
             let line = |id: StatementId| tree.source.texts.locate(tree.statements[id].span).1.line;
             format!("Governs lines {} to {}", line(region.statements.start), line(region.statements.end - 1))

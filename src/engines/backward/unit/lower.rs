@@ -29,7 +29,7 @@ use crate::syntax::{
     StatementId, Tree, UnaryOperator,
 };
 
-/// The maximum nesting depth of associate names. No real program exceeds it.
+/// The maximum depth to which associate names and named constants are replaced by their definitions.
 const MAX_ASSOCIATIONS: u8 = 16;
 
 /// Intrinsic functions whose results depend on the kind of an integer. Integer constants in formulas have no kind.

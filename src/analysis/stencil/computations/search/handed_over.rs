@@ -78,11 +78,11 @@ impl FlowSearch<'_, '_> {
         self.missed.as_deref().unwrap_or_default()
     }
 
-    /// Returns the nodes in `outer` and all nodes that flow into them, restricted to the loops around a root.
+    /// Returns the nodes in `outer` and the nodes whose values flow into them. Nodes inside a loop that does not contain
+    /// `root` are skipped. Marks `root` as incomplete if the work limit is reached.
     ///
-    /// A node is reached from its own loop and from the enclosing ones. The loops are therefore processed from the
-    /// inside out, and each value is visited once: an inner node has already found everything that an outer one would
-    /// find through it.
+    /// A node can use values from its own loop and from the enclosing ones. The loops are therefore searched from the
+    /// inside out, so that no value has to be visited twice.
     fn flowing_into(&mut self, root: &mut Root, mut outer: Vec<FlowNodeId>) -> FixedBitSet {
         let flow = self.unit.values.flow;
         let mut found = FixedBitSet::with_capacity(self.nodes.count());
