@@ -112,9 +112,7 @@ impl SymbolicUnit<'_> {
         let positions = repeated_positions(self.code.flow, &self.store.regions[region]).into_iter();
         let places: Vec<Execution<'_>> =
             positions.map(|position| Execution { position, chain: around, reached: &reached }).collect();
-        for at in &places {
-            self.havoc_at(before, state, at);
-        }
+        self.havoc_at(before, state, &places);
         self.havoc_assigned(before, state, &places);
     }
 }

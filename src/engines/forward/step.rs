@@ -81,7 +81,7 @@ impl<'t> SymbolicUnit<'t> {
             }
         }
         self.define_what_unknown_may(state, at, id, kind);
-        self.havoc_defined(before, state, at, &known);
+        self.havoc_defined(before, state, at, &known, &mut BTreeSet::new());
         if let StatementKind::Call { procedure } = kind {
             self.move_allocation(before, state, id, procedure);
             self.allocate_by_callee(before, state, at, id);
@@ -215,13 +215,21 @@ impl<'t> SymbolicUnit<'t> {
     }
 
     /// Assigns fresh values to all variables that the statement may define, except those whose new value is known.
+    /// `renewed` holds the variables that already have fresh values. Renewing a large structure for each of its
+    /// references would take quadratic memory.
     fn havoc_defined(
         &mut self,
         before: &SymbolicState,
         state: &mut SymbolicState,
         at: &Execution<'_>,
         known: &BTreeSet<ArrayKey>,
+        renewed: &mut BTreeSet<ArrayKey>,
     ) {
+        let mut renew = |unit: &mut Self, state: &mut SymbolicState, key: &ArrayKey| {
+            if renewed.insert(key.clone()) {
+                unit.havoc_variable(state, key, at);
+            }
+        };
         let id = self.code.flow.statements[at.position];
         let calls = self.code.flow.effects.calls.binary_search(&at.position).is_ok();
         let definitions = &self.code.flow.effects.definitions;
@@ -243,7 +251,7 @@ impl<'t> SymbolicUnit<'t> {
         let StatementCalls { kept, shared_changes: changed, reshaped, objects, .. } = &*called;
         for key in defined.into_iter().chain(objects.iter().cloned()) {
             for alias in self.code.associated_with(&key).iter().filter(|_| !kept.contains(&key)) {
-                self.havoc_variable(state, alias, at);
+                renew(self, state, alias);
             }
             // An assignment to a component counts as a definition of the structure, but changes no other component.
             let is_assigned = known.iter().any(|assigned| {
@@ -251,7 +259,7 @@ impl<'t> SymbolicUnit<'t> {
                     || !calls && assigned.symbol == key.symbol && assigned.components.starts_with(&key.components)
             });
             if !is_assigned && !kept.contains(&key) && !self.is_constant_in(key.symbol, at) {
-                self.havoc_variable(state, &key, at);
+                renew(self, state, &key);
                 if calls {
                     self.note_what_calls_read(before, state, at, &key);
                 }
@@ -267,7 +275,7 @@ impl<'t> SymbolicUnit<'t> {
             };
             let shared: Vec<SymbolId> = self.code.mentioned.keys().copied().filter(is_changed).collect();
             for symbol in shared {
-                self.havoc_variable(state, &ArrayKey { symbol, components: Vec::new() }, at);
+                renew(self, state, &ArrayKey { symbol, components: Vec::new() });
                 self.havoc_arrays(before, state, symbol, at);
             }
         }
@@ -317,17 +325,19 @@ impl<'t> SymbolicUnit<'t> {
         self.store.places.add_reads(place, reads);
     }
 
-    /// Assigns fresh values to everything that the statement at a position may change. Arrays that are assigned as a
-    /// whole keep their shapes here, because `havoc_assigned` handles them.
-    pub fn havoc_at(&mut self, before: &SymbolicState, state: &mut SymbolicState, at: &Execution<'_>) {
-        let id = self.code.flow.statements[at.position];
-        self.havoc_defined(before, state, at, &BTreeSet::new());
-        let kind = self.code.tree.statements[id].kind.executed();
-        if self.code.assigned_array(id, kind).is_some() {
-            return;
-        }
-        for reference in self.code.reshaped_by(id, kind) {
-            self.havoc_shape(before, state, at, reference);
+    /// Assigns fresh values to everything that the statements may change. They must have the same enclosing loops.
+    /// Arrays that are assigned as a whole keep their shapes here, because `havoc_assigned` handles them.
+    pub fn havoc_at(&mut self, before: &SymbolicState, state: &mut SymbolicState, statements: &[Execution<'_>]) {
+        let mut renewed = BTreeSet::new();
+        for at in statements {
+            let id = self.code.flow.statements[at.position];
+            self.havoc_defined(before, state, at, &BTreeSet::new(), &mut renewed);
+            let kind = self.code.tree.statements[id].kind.executed();
+            if self.code.assigned_array(id, kind).is_none() {
+                for reference in self.code.reshaped_by(id, kind) {
+                    self.havoc_shape(before, state, at, reference);
+                }
+            }
         }
     }
 

@@ -104,7 +104,7 @@ impl BlockWalk<'_, '_> {
                 around.last().is_some_and(|&it| unit.store.regions[it].first == position && unit.is_counted(it));
             let outer = &around[..around.len() - usize::from(is_header)];
             if code.flow.effects.calls.binary_search(&position).is_ok() && code.changes_in_condition(id) {
-                unit.havoc_at(&state.clone(), &mut state, &Execution { position, chain: outer, reached: &reached });
+                unit.havoc_at(&state.clone(), &mut state, &[Execution { position, chain: outer, reached: &reached }]);
             }
             visitor.statement(&mut unit.point_at(&state, id, outer, &reached));
             // The header of a loop ends its block.
@@ -137,10 +137,11 @@ impl BlockWalk<'_, '_> {
                 continue;
             }
             of.entered = Some(reached.clone());
-            if self.unit.is_counted(region) {
+            let around = &around[..=depth];
+            if self.unit.is_counted(region) || self.is_skipped(region, around, state) {
                 continue;
             }
-            let (before, around) = (state.clone(), &around[..=depth]);
+            let before = state.clone();
             for target in self.unit.store.regions[region].reentries.clone() {
                 let edge = self.way_back(&before, reached, region, around);
                 self.pending.entry(target).or_default().push(edge);
@@ -148,6 +149,17 @@ impl BlockWalk<'_, '_> {
             self.unit.begin_region(state, region, around);
             self.unit.count_while_loop(around, &before, state);
         }
+    }
+
+    /// Returns whether a region is a DO WHILE loop whose condition is false on entry, so that the loop changes nothing.
+    fn is_skipped(&mut self, region: LoopRegionId, around: &[LoopRegionId], state: &SymbolicState) -> bool {
+        let (code, of) = (self.unit.code, &self.unit.store.regions[region]);
+        let Some(header) = of.of_loop.map(|id| code.flow.loops.loops[id].header) else { return false };
+        let StatementKind::Do { control: DoControl::While(test), .. } = &code.tree.statements[header].kind else {
+            return false;
+        };
+        of.reentries.is_empty()
+            && self.unit.point_at(state, header, around, &Condition::True).condition(test) == Condition::False
     }
 
     /// Propagates the state from the header of a counted loop into its body and past its end.
