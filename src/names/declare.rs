@@ -40,6 +40,7 @@ pub fn declare(tree: &Tree) -> Declarations {
         collector.statement(id);
     }
     collector.mark_missing_includes();
+    collector.mark_missing_host();
     collector.finish_types();
     collector.type_implicitly();
     attach_interfaces(tree, &mut collector.scopes);
@@ -47,6 +48,23 @@ pub fn declare(tree: &Tree) -> Declarations {
 }
 
 impl DeclarationCollector<'_> {
+    /// Marks the procedures of a file that starts with statements outside any program unit. Such a file is a part of a
+    /// module, and its procedures may use any name of that module.
+    fn mark_missing_host(&mut self) {
+        let tree = self.tree;
+        let is_fragment = |unit: &Unit| {
+            unit.opening.is_none() && !matches!(tree.statements[unit.last].kind, StatementKind::End { .. })
+        };
+        if !tree.units.first().is_some_and(is_fragment) {
+            return;
+        }
+        for (id, unit) in tree.units.iter_enumerated() {
+            if unit.parent.is_none() && matches!(unit.kind, UnitKind::Subroutine | UnitKind::Function) {
+                self.scopes.get_mut(Scopes::of_unit(id)).note_unseen(Unseen::Anything);
+            }
+        }
+    }
+
     fn statement(&mut self, id: StatementId) {
         let tree = self.tree;
         let statement = &tree.statements[id];

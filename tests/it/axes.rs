@@ -36,6 +36,15 @@ fn a_deviation_that_recurs_is_a_convention() {
 }
 
 #[test]
+fn a_matrix_that_maps_one_field_to_another_may_repeat_its_axes() {
+    let findings = |bounds: &str| {
+        let unit = format!("subroutine respond()\n  use plate\n  real :: response({bounds})\nend subroutine\n");
+        lint(&[("a.f90", &(plate(&["t(i,j)"; 40]) + &unit))]).matches("X001").count()
+    };
+    assert_eq!((findings("nx,ny,nx"), findings("nx,ny,nx,ny")), (1, 0));
+}
+
+#[test]
 fn the_fix_puts_the_index_of_the_right_axis() {
     let folder = Folder::with(&[("a.f90", &plate(&["t(i,j)", "t(i,j)", "t(i,j)", "t(i,i)", "t(i,j)"]))]);
     folder.run(&["lint", "--select", "X", "--fix", "--fix-code"]);

@@ -44,8 +44,7 @@ impl DemandCollector {
                 if arguments.expression("dim").is_some() {
                     return Some(Vec::new());
                 }
-                let rank = arguments.first_shape()?.len();
-                Some(vec![constant(rank as i64)])
+                index_vector(arguments.first_shape()?)
             }
             ResultShape::Shifted => self.shifted(point, &arguments, span),
             ResultShape::Transposed => {
@@ -134,7 +133,7 @@ impl DemandCollector {
             if arguments.function.shape == ResultShape::Reduction {
                 return Some(Vec::new());
             }
-            return array.map(|array| vec![constant(array.len() as i64)]);
+            return index_vector(&array?);
         };
         let mut array = array?;
         let at = self.dimension(point, dim, array.len(), span)?;
@@ -339,4 +338,10 @@ impl<'a> IntrinsicArguments<'a> {
             pair => pair,
         }
     }
+}
+
+/// Returns the extents of a vector that has one index for each dimension of an array. An argument without extents is an
+/// array whose declaration was not found.
+fn index_vector(array: &[Term]) -> Extents {
+    (!array.is_empty()).then(|| vec![constant(array.len() as i64)])
 }

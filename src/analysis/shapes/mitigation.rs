@@ -284,15 +284,20 @@ fn untracked_test(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, demand
 }
 
 /// Returns whether code that works only if an extent equals 1 may be written that way on purpose. It is taken to be a
-/// mistake if the extent is a dummy argument and the 1 does not come from a named constant.
+/// mistake if the extent is a dummy argument, the 1 does not come from a named constant, and the statement is not one of
+/// several cases that another argument selects.
 fn may_be_one_by_design(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, equality: &Equality) -> bool {
     let is_argument = |place: SymbolicVariable| {
         let PlaceOrigin::Entry(entry) = &unit.store.places.info(place).origin else { return false };
         matches!((&entry.root, entry.aspect), (EntryVariable::Dummy(_), Aspect::Value))
     };
     let is_one = |extent: &Option<Term>| extent.as_ref().and_then(Term::as_constant) == Some(1);
+    let selects_case = |test: &Condition| {
+        matches!(test, Condition::Compare(Relation::Zero, _)) && !test.any_place(&mut |place| !is_argument(place))
+    };
     equality.right.is_none()
-        && (any_place(&equality.left.1, &mut |place| !is_argument(place))
+        && (judged.reached.conjuncts().iter().any(selects_case)
+            || any_place(&equality.left.1, &mut |place| !is_argument(place))
             || judged.open.iter().any(|&at| judged.demands[at].rule == &rules::ARGUMENT_TOO_SMALL)
             || judged.arrays.iter().any(|array| array.has_named_bounds && array.extents.iter().any(is_one)))
 }
