@@ -11,10 +11,14 @@ impl Resolution<'_> {
     pub(super) fn conclude(&mut self) {
         self.conclude_components();
         for id in self.resolved.symbols.indices() {
-            let symbol = self.resolved.symbol(id);
+            let (symbol, evidence) = (&mut self.resolved.symbols[id], self.evidence[id]);
+            // A CALL of an imported function shows that the build uses another module of the same name.
+            if evidence.is_imported && evidence.is_called && matches!(symbol.kind, SymbolKind::Function { .. }) {
+                symbol.kind = SymbolKind::Subroutine { interface: None };
+            }
             let is_open =
                 matches!(symbol.kind, SymbolKind::Variable | SymbolKind::Unknown | SymbolKind::AssociateName { .. });
-            let is_settled = self.evidence[id].is_imported && !matches!(symbol.kind, SymbolKind::Unknown);
+            let is_settled = evidence.is_imported && !matches!(symbol.kind, SymbolKind::Unknown);
             if symbol.shape.is_some() || !is_open || is_settled {
                 continue;
             }

@@ -10,6 +10,7 @@ use crate::diagnostics::Finding;
 use crate::flow::FlowPosition;
 use crate::intrinsics::{self, IntrinsicClass};
 use crate::names::{BaseType, PartClass, SymbolKind};
+use crate::source::Span;
 use crate::syntax::visit::{walk_expressions, walk_subexpressions};
 use crate::syntax::{
     BinaryOperator, ConstructKind, Expression, ExpressionKind, Name, Operations, Reference, StatementId, StatementKind,
@@ -232,14 +233,14 @@ impl<'t> DuplicateSearch<'_, 't> {
         [-2, -1, 1, 2].into_iter().all(|offset| subtracts_centre(self.statement.index().checked_add_signed(offset)))
     }
 
-    /// Tests whether a difference is an operand of `==` or `/=`. The test `x - x /= 0` detects NaN and infinity.
+    /// Tests whether a difference is in an operand of `==` or `/=`. The test `abs(x - x) /= 0` detects NaN and infinity.
     fn is_test_for_nan(&self, difference: &Expression) -> bool {
         let (tree, mut is_compared) = (self.file.tree, false);
         walk_expressions(&tree.names, &tree.statements[self.statement].kind, &mut |expression| {
             if let ExpressionKind::Binary(test) = &expression.kind
                 && matches!(test.rest.first(), Some((BinaryOperator::Equal | BinaryOperator::NotEqual, _)))
             {
-                is_compared |= test.operands().any(|operand| std::ptr::eq(unparenthesised(operand), difference));
+                is_compared |= test.operands().any(|operand| operand.span.encloses(difference.span));
             }
         });
         is_compared
@@ -320,12 +321,14 @@ impl<'t> DuplicateSearch<'_, 't> {
             Some(condition).filter(|_| !tree.is_from_macro(header))
         });
         let [(_, first), (index, second)] = self.repeated(conditions)?;
+        // Branches in different preprocessor conditionals may be alternatives that no build combines.
+        let between = tree.source.texts.bytes(Span::new(first.span.start, second.span.start.max(first.span.start)));
         Some(Duplicate {
             statement: construct.headers[index],
             first,
             second,
             kind: DuplicateKind::Branch,
-            is_strong: true,
+            is_strong: memchr::memmem::find(between, b"\n#").is_none(),
         })
     }
 }

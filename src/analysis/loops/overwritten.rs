@@ -20,11 +20,13 @@ pub fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
     let stores = unit.mentions.all().iter().filter(|mention| mention.access == Access::Assigned);
     let pairs: Vec<_> = stores.filter_map(|first| Some((first, overwriting_store(unit, first)?))).collect();
     let findings = pairs.iter().enumerate().filter_map(|(index, &(first, second))| {
-        let interleaves = |(other, its_second): &(&Mention<'_>, &Mention<'_>)| {
-            other.symbol == first.symbol && other.position < second.position && first.position < its_second.position
+        let first_value = |store: &Mention<'_>| plain_value(unit, store.position).map(form);
+        let is_filled_alike = |(other, its_second): &(&Mention<'_>, &Mention<'_>)| {
+            let interleaves = other.position < second.position && first.position < its_second.position;
+            other.symbol == first.symbol && interleaves && first_value(other) == first_value(first)
         };
         let mut neighbours = [index.wrapping_sub(1), index + 1].into_iter().filter_map(|other| pairs.get(other));
-        finding(unit, first, second, neighbours.any(interleaves))
+        finding(unit, first, second, neighbours.any(is_filled_alike))
     });
     findings.collect()
 }
@@ -79,19 +81,19 @@ fn overwriting_store<'u, 't>(unit: &'u LoopUnit<'_, 't>, first: &Mention<'t>) ->
     (range.start().index()..=range.end().index()).map(FlowPosition::new).all(is_transparent).then_some(second)
 }
 
-/// Reports a lost value. `is_in_list` says whether the assignments belong to two lists for the same elements, as in
-/// `a(1) = p; a(2) = q; a(1) = r; a(2) = s`.
-fn finding(unit: &LoopUnit<'_, '_>, first: &Mention<'_>, second: &Mention<'_>, is_in_list: bool) -> Option<Finding> {
+/// Reports a lost value. `is_fill` says whether the first value is a default for several elements, as `p` is in
+/// `a(1) = p; a(2) = p; a(1) = r; a(2) = s`.
+fn finding(unit: &LoopUnit<'_, '_>, first: &Mention<'_>, second: &Mention<'_>, is_fill: bool) -> Option<Finding> {
     let (file, statement) = (unit.file, unit.flow.statements[second.position]);
     let (old, new) = (plain_value(unit, first.position)?, plain_value(unit, second.position)?);
     if is_default(unit, first, old) || file.tree.is_from_macro(statement) {
         return None;
     }
-    // Authors often keep an alternative formula or list above the one in use. A list with a wrong slot, or one formula
-    // for two directions, has two values of the same structure.
+    // Authors often keep an alternative formula above the one in use. A list with a wrong slot, or one formula for two
+    // directions, has two values of the same structure.
     let is_strong = differences(old, new).is_some_and(|found| {
         let is_mirrored = found.leaves == 0 && found.subscripts > 1;
-        is_mirrored || (found.subscripts > 0 || found.leaves > 0 && !is_in_list) && has_fixed_slot(unit, first)
+        is_mirrored || found.leaves + found.subscripts > 0 && has_fixed_slot(unit, first) && !is_fill
     });
     let span = span_of(second.reference);
     let message = format!("'{}' is assigned again before its value is used", file.quote(statement, span));
