@@ -12,7 +12,7 @@ impl Resolution<'_> {
         self.conclude_components();
         for id in self.resolved.symbols.indices() {
             let (symbol, evidence) = (&mut self.resolved.symbols[id], self.evidence[id]);
-            // A CALL of an imported function shows that the build uses another module of the same name.
+            // A CALL of an imported function suggests that the build uses another module of the same name.
             if evidence.is_imported && evidence.is_called && matches!(symbol.kind, SymbolKind::Function { .. }) {
                 symbol.kind = SymbolKind::Subroutine { interface: None };
             }
@@ -28,17 +28,13 @@ impl Resolution<'_> {
         self.apply_save_without_list();
     }
 
-    /// Gives the SAVE attribute to the local variables of each scope that has a SAVE statement without a list. That
-    /// statement does not apply to dummy arguments, results and automatic arrays (Fortran 2023, 8.6.14).
+    /// Gives the SAVE attribute to the local variables of each scope that has a SAVE statement without a list (Fortran
+    /// 2023, 8.6.14). Automatic arrays get it too, because they look like arrays whose constant size is not known.
     fn apply_save_without_list(&mut self) {
-        let is_automatic = |shape: &Shape| {
-            shape.is_explicit && shape.bounds.iter().any(|bounds| bounds.lower.is_none() || bounds.upper.is_none())
-        };
         for symbol in &mut self.resolved.symbols {
             symbol.is_saved |= self.resolved.scopes.get(symbol.scope).saves_all
                 && matches!(symbol.kind, SymbolKind::Variable)
-                && !(symbol.is_dummy || symbol.is_result || symbol.in_common || symbol.use_associated)
-                && !symbol.shape.as_ref().is_some_and(is_automatic);
+                && !(symbol.is_dummy || symbol.is_result || symbol.in_common || symbol.use_associated);
         }
     }
 

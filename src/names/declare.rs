@@ -48,12 +48,15 @@ pub fn declare(tree: &Tree) -> Declarations {
 }
 
 impl DeclarationCollector<'_> {
-    /// Marks the procedures of a file that starts with statements outside any program unit. Such a file is a part of a
+    /// Marks the procedures of a file that starts with declarations outside any program unit. Such a file is a part of a
     /// module, and its procedures may use any name of that module.
     fn mark_missing_host(&mut self) {
         let tree = self.tree;
         let is_fragment = |unit: &Unit| {
-            unit.opening.is_none() && !matches!(tree.statements[unit.last].kind, StatementKind::End { .. })
+            let mut kinds = tree.statements.raw[unit.first.index()..=unit.last.index()].iter().map(|it| &it.kind);
+            unit.opening.is_none()
+                && !matches!(tree.statements[unit.last].kind, StatementKind::End { .. })
+                && kinds.any(|kind| matches!(kind, StatementKind::TypeDeclaration(_)))
         };
         if !tree.units.first().is_some_and(is_fragment) {
             return;

@@ -203,7 +203,7 @@ impl<'t> DuplicateSearch<'_, 't> {
         let [(before, first), (after, second)] = self.repeated(terms.iter().map(|&(_, term)| term))?;
         let pair = [first, second];
         if terms[before].0 != terms[after].0 {
-            if terms.len() == 2 && (self.is_test_for_nan(sum) || self.is_centre_of_table(second)) {
+            if terms.len() == 2 && (self.is_test_for_nan(sum, second) || self.is_centre_of_table(second)) {
                 return None;
             }
             // With more terms, cancellation often comes from a general formula that is written out for a special case.
@@ -233,14 +233,20 @@ impl<'t> DuplicateSearch<'_, 't> {
         [-2, -1, 1, 2].into_iter().all(|offset| subtracts_centre(self.statement.index().checked_add_signed(offset)))
     }
 
-    /// Tests whether a difference is in an operand of `==` or `/=`. The test `abs(x - x) /= 0` detects NaN and infinity.
-    fn is_test_for_nan(&self, difference: &Expression) -> bool {
+    /// Tests whether a difference is an operand of `==` or `/=`, or a real part of such an operand. Tests such as
+    /// `x - x /= 0` and `maxval(abs(x - x)) /= 0` detect NaN and infinity.
+    fn is_test_for_nan(&self, difference: &Expression, term: &Expression) -> bool {
         let (tree, mut is_compared) = (self.file.tree, false);
+        let type_ = as_reference(term).and_then(|term| self.file.resolved.type_of(tree, self.statement, term));
+        let may_be_real = type_.is_none_or(|type_| type_.base != BaseType::Integer);
         walk_expressions(&tree.names, &tree.statements[self.statement].kind, &mut |expression| {
             if let ExpressionKind::Binary(test) = &expression.kind
                 && matches!(test.rest.first(), Some((BinaryOperator::Equal | BinaryOperator::NotEqual, _)))
             {
-                is_compared |= test.operands().any(|operand| operand.span.encloses(difference.span));
+                is_compared |= test.operands().any(|operand| {
+                    std::ptr::eq(unparenthesised(operand), difference)
+                        || may_be_real && operand.span.encloses(difference.span)
+                });
             }
         });
         is_compared
@@ -328,9 +334,19 @@ impl<'t> DuplicateSearch<'_, 't> {
             first,
             second,
             kind: DuplicateKind::Branch,
-            is_strong: memchr::memmem::find(between, b"\n#").is_none(),
+            is_strong: !leaves_conditional(between),
         })
     }
+}
+
+/// Tests whether source text ends a branch of a preprocessor conditional that was open at its start.
+fn leaves_conditional(text: &[u8]) -> bool {
+    let mut depth = 0;
+    let lines = text.split(|&byte| byte == b'\n');
+    lines.filter_map(|line| line.trim_ascii_start().strip_prefix(b"#")).map(<[u8]>::trim_ascii_start).any(|directive| {
+        depth += i32::from(directive.starts_with(b"if")) - i32::from(directive.starts_with(b"endif"));
+        depth < 0 || depth == 0 && directive.starts_with(b"el")
+    })
 }
 
 /// Tests whether a term has the form `x**2` or `x*x`.

@@ -180,7 +180,7 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
                 self.ranges.push(Condition::at_most(&constant(LONG_LOOP.checked_mul(step.checked_abs()?)?), &length)?);
             }
         }
-        // A limit that each iteration computes may be the size of a block, so only the first two steps are certain.
+        // A limit that each iteration computes may be the size of a block, so at most two iterations are assumed.
         if !is_parallel && self.has_varying_value(&limit) {
             self.ranges.push(Condition::at_most(&place_term(own), &constant(1))?);
         }

@@ -52,7 +52,11 @@ impl<'t> ParallelFile<'t> {
     /// Tests whether a variable has one instance in the program, rather than one for each call.
     pub fn is_static(&self, symbol: SymbolId) -> bool {
         let variable = self.resolved.symbol(symbol);
-        variable.is_saved || variable.in_common || variable.use_associated
+        // A SAVE statement without a list does not apply to an automatic array.
+        let mut bounds = variable.shape.iter().flat_map(|shape| &shape.bounds);
+        let may_be_automatic =
+            !(variable.is_allocatable || variable.is_pointer) && bounds.any(|bounds| bounds.upper.is_none());
+        variable.is_saved && !may_be_automatic || variable.in_common || variable.use_associated
     }
 
     /// Returns the names that a clause lists, including the members of common blocks but not components.

@@ -51,7 +51,7 @@ impl Mitigation {
         finding.severity = Severity::Note;
         finding.remark(match self {
             Mitigation::Walk => {
-                "the subscript treats whole columns of the array as one long vector, which looks deliberate".into()
+                "the subscript treats several columns of the array as one long vector, which looks deliberate".into()
             }
             Mitigation::UnusedSurplus => "the called procedure is not known to access the missing elements".into(),
             Mitigation::LargerActual => {
@@ -284,8 +284,8 @@ fn untracked_test(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, demand
 }
 
 /// Returns whether code that works only if an extent equals 1 may be written that way on purpose. It is taken to be a
-/// mistake if the extent is a dummy argument, the 1 does not come from a named constant, and the statement is not one of
-/// several cases that another argument selects.
+/// mistake if the extent is a dummy argument, the 1 does not come from a named constant, and the statement is not a case
+/// that another argument selects, as in `if (rule == 2)`.
 fn may_be_one_by_design(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, equality: &Equality) -> bool {
     let is_argument = |place: SymbolicVariable| {
         let PlaceOrigin::Entry(entry) = &unit.store.places.info(place).origin else { return false };
@@ -293,7 +293,9 @@ fn may_be_one_by_design(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, equa
     };
     let is_one = |extent: &Option<Term>| extent.as_ref().and_then(Term::as_constant) == Some(1);
     let selects_case = |test: &Condition| {
-        matches!(test, Condition::Compare(Relation::Zero, _)) && !test.any_place(&mut |place| !is_argument(place))
+        let Condition::Compare(Relation::Zero, term) = test else { return false };
+        let is_selector = |place| is_argument(place) && !any_place(&equality.left.1, &mut |size| size == place);
+        term.constant_term() != 0 && term.atoms().count() == 1 && any_place(term, &mut { is_selector })
     };
     equality.right.is_none()
         && (judged.reached.conjuncts().iter().any(selects_case)

@@ -7,9 +7,7 @@ use crate::engines::forward::{
 use crate::flow::canonical;
 use crate::names::SymbolId;
 use crate::source::Span;
-use crate::symbolic::{
-    Atom, Condition, Operation, SymbolicVariable, Term, any_place, constant, difference, product, sum,
-};
+use crate::symbolic::{Atom, Condition, SymbolicVariable, Term, any_place, constant, difference, product, sum};
 use crate::syntax::{Argument, ArgumentValue, ExpressionKind, Reference};
 
 use super::collect::DemandCollector;
@@ -126,15 +124,14 @@ fn walk_fits(
     let (length, column) = (difference(&last, &own.lower)?.checked_add_constant(1)?, own.distance()?);
     let columns = column_count(&length, &column);
     let whole_rank = (2..=dimensions.len()).find(|&rank| element_count(&dimensions[..rank]).as_ref() == Some(&length));
-    let is_overrun = element_count(dimensions).is_some_and(|whole| whole != length && is_at_least(&length, &whole));
-    let has_many_columns = is_multiple(&length, &column) && !is_overrun;
-    if columns.is_none() && whole_rank.is_none() && !has_many_columns {
+    let is_partial = element_count(&dimensions[..2]).is_some_and(|plane| nearly_fills(&length, &plane));
+    if columns.is_none() && whole_rank.is_none() && !is_partial {
         return None;
     }
     let subscripts =
         following.iter().map(|item| Some(point.integer(item.expression()?))).collect::<Option<Vec<_>>>()?;
     let is_at_start = |rank: usize| dimensions[1..rank].iter().zip(&subscripts).all(|(at, value)| at.lower == *value);
-    if whole_rank.or(has_many_columns.then_some(2)).is_some_and(is_at_start) {
+    if whole_rank.or(is_partial.then_some(2)).is_some_and(is_at_start) {
         return Some(true);
     }
     // The next subscript selects the first column: it is fixed, or it advances by as many columns as the walk covers.
@@ -150,14 +147,12 @@ fn walk_fits(
     Some(next.upper.as_ref().is_none_or(|upper| is_at_least(upper, &last_column)))
 }
 
-/// Returns whether `length` grows with a product of the column's size and another size, as `nx*(ny-1) + 1` does for
-/// columns of `nx` elements.
-fn is_multiple(length: &Term, column: &Term) -> bool {
-    let is_size = |factor: &Term| factor.atoms().all(|atom| column.coefficient(atom) > 0);
-    length.terms().any(|(atom, coefficient)| {
-        matches!(atom, Atom::Applied(it) if it.operation == Operation::Product && it.operands.iter().any(is_size))
-            && coefficient > 0
-    })
+/// Returns whether `length` is the size of a plane minus a few columns or elements, as `nx*(ny-1) + 1` is for `nx*ny`.
+fn nearly_fills(length: &Term, plane: &Term) -> bool {
+    let is_linear = |term: &Term| term.atoms().all(|atom| matches!(atom, Atom::SymbolicVariable(_)));
+    let is_positive =
+        |room: &Term| room.as_constant().map_or_else(|| room.terms().all(|(_, factor)| factor > 0), |room| room > 0);
+    !is_linear(plane) && difference(plane, length).is_some_and(|room| is_linear(&room) && is_positive(&room))
 }
 
 /// Returns the number of columns that `length` consecutive elements touch, if that number is constant and the elements

@@ -99,6 +99,14 @@ impl<'a> ArrayRead<'_, 'a> {
         choices.iter().find_map(|choice| {
             let face = self.face(choice)?;
             let premise = self.premise(&face, choice[0].write);
+            // The assumed sizes must allow the write to run. They do not if it belongs to a case such as `n == 3`.
+            let unit = self.variable.unit;
+            let tests = choice[0].write.guard.conjuncts().iter();
+            let fixed =
+                Condition::all(tests.filter(|test| !test.any_place(&mut |it| !unit.is_fixed_in(it, None))).cloned());
+            if fixed != Condition::True && solver.is_impossible(&[premise.clone(), fixed]) {
+                return None;
+            }
             let is_undefined = self
                 .writes
                 .iter()

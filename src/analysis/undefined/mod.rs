@@ -26,6 +26,7 @@ use std::cell::LazyCell;
 use std::sync::Arc;
 
 use crate::diagnostics::{Finding, Severity};
+use crate::names::SymbolType;
 use crate::solve::DecisionProcedure;
 use crate::solve::conditions::{ConditionSolver, SharedAnswers};
 use crate::values::accesses::{FileAccesses, OuterConstants};
@@ -78,7 +79,10 @@ fn is_certain(finding: &Finding) -> bool {
 /// Returns the most certain finding about a variable.
 fn check(variable: &TrackedVariable<'_>, solver: &mut ConditionSolver) -> Option<Finding> {
     let not_allocated = allocation::finding(variable, solver);
-    if not_allocated.is_some() || !variable.is_undefined_on_entry {
+    // A string that is allocated with length 0 needs no value.
+    let is_deferred = |type_: SymbolType| type_.is_character() && type_.length.is_none();
+    let may_be_empty = variable.symbol.is_allocatable && variable.symbol.type_.is_some_and(is_deferred);
+    if not_allocated.is_some() || !variable.is_undefined_on_entry || may_be_empty {
         return not_allocated;
     }
     let never_defined = |selection| never::finding(variable, selection);

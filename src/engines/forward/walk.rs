@@ -159,6 +159,7 @@ impl BlockWalk<'_, '_> {
             return false;
         };
         of.reentries.is_empty()
+            && code.calls(header).all.is_empty()
             && self.unit.point_at(state, header, around, &Condition::True).condition(test) == Condition::False
     }
 

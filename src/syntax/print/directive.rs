@@ -25,7 +25,7 @@ pub(super) fn directive_text(tree: &Tree, directives: &Directives, id: Directive
         (Some(DirectiveFault::UnknownClause(word, _)), _) => format!("Not understood: Unknown clause '{word}'"),
         (Some(DirectiveFault::Syntax(reason)), _) => format!("Not understood: {reason}"),
         (None, Some(region)) if !region.is_understood => {
-            "Not analysed: these nested regions overlap, or contain a faulty directive".to_owned()
+            "Not analysed: a region of this nest is improperly nested or has a faulty directive".to_owned()
         }
         (None, Some(region)) if !region.statements.is_empty() => {
             let line = |id: StatementId| tree.source.texts.locate(tree.statements[id].span).1.line;

@@ -1,4 +1,4 @@
-//! Finds the local scalars on which no result depends, such as a counter that nothing prints any more.
+//! Finds the local variables on which no result depends, such as a counter that nothing prints any more.
 
 use super::file::FileAccesses;
 use super::model::{AccessKind, DataAccess, UnitAccesses};

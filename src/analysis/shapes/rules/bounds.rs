@@ -12,7 +12,7 @@ pub static OUT_OF_BOUNDS: Rule = Rule {
 **What it does.** Reports a subscript that is outside the bounds of its dimension in some loop iteration, for all
 values of the variables. The message gives the iteration, the value and the bounds. No upper bound is checked for the
 last dimension of an assumed-size array, or of an array declared `a(1)` in the FORTRAN 66 style (a dummy argument, an
-array in EQUIVALENCE or a Cray pointee). The finding is a note if the subscript treats whole columns as one long
+array in EQUIVALENCE or a Cray pointee). The finding is a note if the subscript treats several columns as one long
 vector (`g(i,1)` for `i = 1, nx*ny`), if the branch is probably dead, or if the array is a dummy argument and every
 call in the file passes enough elements.
 

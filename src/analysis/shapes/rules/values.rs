@@ -56,8 +56,8 @@ pub static ONLY_WHEN_ONE: Rule = Rule {
     level: Level::Warning,
     explanation: "\
 **What it does.** Reports a statement that is correct only if an extent is 1, when nothing in the code guarantees
-this. The finding is a note if the extent may be 1 by design, that is, if the extent does not come from an argument or
-if the 1 is a named constant.
+this. The finding is a note if the extent may be 1 by design: the extent does not come from an argument, the 1 is a
+named constant, or another argument selects this case, as in `if (rule == 2)`.
 
 **Why it matters.** Unlike NumPy or MATLAB, Fortran does not broadcast an extent of 1, so the program accesses
 memory beyond the shorter array. Use SPREAD or a scalar instead.",
