@@ -257,8 +257,10 @@ fn report(
 ) -> (FileOutcome<()>, DataCoverage) {
     let (mut outcome, mut coverage) = (FileOutcome::default(), DataCoverage::default());
     let (mut findings, mut texts) = (Vec::new(), None::<SourceTexts>);
+    let mut unreached = Vec::new();
     for (file, mut result) in files.iter().zip(results) {
-        outcome.failures.extend(coverage.add(file, &result, is_approximate));
+        let reasons = if result.has_plan && result.failure.is_none() { &mut unreached } else { &mut outcome.failures };
+        reasons.extend(coverage.add(file, &result, is_approximate));
         match (file.bytes.as_ref().filter(|_| !result.findings.is_empty()), &mut texts) {
             (Some(bytes), Some(texts)) => _ = texts.add(&file.path, bytes.clone()),
             (Some(bytes), None) => texts = Some(SourceTexts::new(&file.path, bytes.clone())),
@@ -274,6 +276,12 @@ fn report(
     }
     if let Some(first) = files.first() {
         outcome.report = settings.output.render(Report::of_findings(&first.path, texts.as_ref(), findings));
+    }
+    // An error in one file can make it unknown whether the program reads the next. That error is the result then.
+    if outcome.report.has_errors() {
+        coverage.lines.extend(unreached.into_iter().map(|reason| reason + "\n"));
+    } else {
+        outcome.failures.extend(unreached);
     }
     (outcome, coverage)
 }

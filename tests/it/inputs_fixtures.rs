@@ -58,6 +58,17 @@ fn data_that_no_program_reads_is_an_error() {
 }
 
 #[test]
+fn an_error_that_hides_a_later_file_is_the_result_of_the_run() {
+    let path = |name: &str| base().join("stations").join(name).display().to_string();
+    let settings = format!("--check=*={}", path("control.stdin.nml"));
+    let data = format!("--check=44={}", path("control.stations.dat"));
+    let ran = command(&["inputs", &settings, &data], &[path("stations.f90")]);
+    assert_eq!(ran.status.code(), Some(1));
+    let notes = String::from_utf8_lossy(&ran.stderr);
+    assert!(notes.contains("control.stations.dat' is not checked"), "{notes}");
+}
+
+#[test]
 fn data_that_a_saved_plan_does_not_read_is_named_with_advice() {
     let directory = tempfile::tempdir().unwrap();
     let plan = directory.path().join("plan.json");

@@ -145,6 +145,13 @@ pub struct Rendered {
     content: DocumentContent,
 }
 
+impl Rendered {
+    /// Returns whether one of the findings is an error, after applying the configuration.
+    pub fn has_errors(&self) -> bool {
+        self.findings.iter().any(|finding| finding.severity == Severity::Error)
+    }
+}
+
 /// The information about a finding that is retained after rendering.
 #[derive(Clone, Copy, Debug)]
 pub struct Reported {
