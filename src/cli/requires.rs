@@ -82,8 +82,8 @@ struct RequiresTask {
     schema: Option<SchemaPrinting>,
 }
 
-/// The state of `--schema`: the JSON schema of the entry procedure, for each file that defines a procedure of that name.
-/// Only the schema from the first of these files is printed.
+/// The state of `--schema`: the JSON schema of the entry procedure, for each file that defines a procedure of that
+/// name. Only the schema from the first of these files is printed.
 #[derive(Debug)]
 struct SchemaPrinting {
     approximate: bool,

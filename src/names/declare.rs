@@ -48,8 +48,8 @@ pub fn declare(tree: &Tree) -> Declarations {
 }
 
 impl DeclarationCollector<'_> {
-    /// Marks the procedures of a file that starts with declarations outside any program unit. Such a file is a part of a
-    /// module, and its procedures may use any name of that module.
+    /// Marks the procedures of a file that starts with declarations outside any program unit. Such a file is a part of
+    /// a module, and its procedures may use any name of that module.
     fn mark_missing_host(&mut self) {
         let tree = self.tree;
         let is_fragment = |unit: &Unit| {

@@ -69,7 +69,8 @@ pub struct Symbol {
     pub is_optional: bool,
     /// Whether the symbol has the VALUE attribute.
     pub is_value: bool,
-    /// Whether the variable has the SAVE attribute or an initial value, or its scope has a SAVE statement without a list.
+    /// Whether the variable has the SAVE attribute or an initial value, or its scope has a SAVE statement without a
+    /// list.
     pub is_saved: bool,
     /// Whether the variable is VOLATILE, ASYNCHRONOUS or BIND, so it may change without appearing in a statement.
     pub is_volatile: bool,

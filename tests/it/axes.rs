@@ -36,12 +36,13 @@ fn a_deviation_that_recurs_is_a_convention() {
 }
 
 #[test]
-fn a_matrix_that_maps_one_field_to_another_may_repeat_its_axes() {
-    let findings = |bounds: &str| {
-        let unit = format!("subroutine respond()\n  use plate\n  real :: response({bounds})\nend subroutine\n");
+fn a_repeated_axis_is_accepted_in_a_matrix_and_as_a_convention() {
+    let findings = |bounds: &str, arrays: usize| {
+        let declarations: String = (0..arrays).map(|number| format!("  real :: table{number}({bounds})\n")).collect();
+        let unit = format!("subroutine respond()\n  use plate\n{declarations}end subroutine\n");
         lint(&[("a.f90", &(plate(&["t(i,j)"; 40]) + &unit))]).matches("X001").count()
     };
-    assert_eq!((findings("nx,ny,nx"), findings("nx,ny,nx,ny")), (1, 0));
+    assert_eq!([findings("nx,ny,nx", 1), findings("nx,ny,nx,ny", 1), findings("nx,ny,nx", 6)], [1, 0, 0]);
 }
 
 #[test]

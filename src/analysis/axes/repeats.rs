@@ -17,6 +17,8 @@ use crate::source::Span;
 const MAX_NEIGHBOURS: usize = 32;
 /// The number of similar arrays that are needed as evidence for the intended shape of an array.
 const MIN_SIBLINGS: usize = 3;
+/// The number of declarations in a file that make a shape with a repeated axis a convention.
+const MIN_CONVENTION: usize = 6;
 
 /// Finds `real :: t(nx,ny,nx)` in a program that has practically no other array with that axis twice.
 ///
@@ -64,7 +66,11 @@ pub fn repeated_bounds(file: &AxisFile<'_>) -> Vec<Finding> {
                 file.model.is_never_squared(axis) && file.compared_with(tuple.unit, axis).is_empty()
             });
         let has_siblings = || siblings.get(&shape_without(tuple, suspect)).is_some_and(|&count| count >= MIN_SIBLINGS);
-        if !is_unusual || second == first + 1 && !has_siblings() {
+        let is_alike = |other: &&TupleSite| {
+            other.indices.iter().map(|index| index.set).eq(tuple.indices.iter().map(|index| index.set))
+        };
+        let is_convention = || declarations().filter(is_alike).nth(MIN_CONVENTION - 1).is_some();
+        if !is_unusual || second == first + 1 && !has_siblings() || is_convention() {
             continue;
         }
         let (array, phrase) = (file.array_name(tuple), file.axis_phrase(&file.sets[set]));

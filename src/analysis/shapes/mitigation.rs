@@ -284,8 +284,8 @@ fn untracked_test(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, demand
 }
 
 /// Returns whether code that works only if an extent equals 1 may be written that way on purpose. It is taken to be a
-/// mistake if the extent is a dummy argument, the 1 does not come from a named constant, and the statement is not a case
-/// that another argument selects, as in `if (rule == 2)`.
+/// mistake if the extent is a dummy argument, the 1 does not come from a named constant, and the statement is not a
+/// case that another argument selects, as in `if (rule == 2)`.
 fn may_be_one_by_design(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, equality: &Equality) -> bool {
     let is_argument = |place: SymbolicVariable| {
         let PlaceOrigin::Entry(entry) = &unit.store.places.info(place).origin else { return false };

@@ -78,8 +78,8 @@ impl FlowSearch<'_, '_> {
         self.missed.as_deref().unwrap_or_default()
     }
 
-    /// Returns the nodes in `outer` and the nodes whose values flow into them. Nodes inside a loop that does not contain
-    /// `root` are skipped. Marks `root` as incomplete if the work limit is reached.
+    /// Returns the nodes in `outer` and the nodes whose values flow into them. Nodes inside a loop that does not
+    /// contain `root` are skipped. Marks `root` as incomplete if the work limit is reached.
     ///
     /// A node can use values from its own loop and from the enclosing ones. The loops are therefore searched from the
     /// inside out, so that no value has to be visited twice.
