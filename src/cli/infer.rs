@@ -103,7 +103,7 @@ fn lines(text: &str) -> Result<RangeInclusive<u32>, String> {
     }
 }
 
-/// What `infer` does with the inferred specifications.
+/// The way in which `infer` writes or prints its specifications.
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum InferMode {
     /// The specifications are inserted into the files.
