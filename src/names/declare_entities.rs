@@ -23,7 +23,7 @@ impl DeclarationCollector<'_> {
     /// Records the value of a named constant, or the initial value of a variable.
     fn initial(&mut self, scope: ScopeId, entity: &Entity, is_parameter: bool) {
         let value = match &entity.initial {
-            Some(Initializer::Value(value)) if is_parameter => self.constant_value(entity.name, value),
+            Some(Initializer::Value(value)) if is_parameter => self.constant_value(value),
             Some(_) if !is_parameter => {
                 self.touch(scope, entity.name).properties.saved = true;
                 return;
@@ -34,11 +34,11 @@ impl DeclarationCollector<'_> {
         self.touch(scope, entity.name).kind = DeclaredKind::Parameter(value);
     }
 
-    /// Returns the value of a named constant. The value is unknown if the project has other versions of the header that
-    /// defines the constant: such headers typically hold array sizes for different model setups, and the build may use
-    /// any of them.
-    fn constant_value(&self, name: Identifier, value: &Expression) -> Constant<Name> {
-        if self.tree.source.is_in_ambiguous_include(name.span) {
+    /// Returns the value of a named constant. The value is unknown if it is the default of a macro, or if the project
+    /// has other versions of the header that defines the constant. Such constants typically are array sizes that each
+    /// model setup chooses for itself.
+    fn constant_value(&self, value: &Expression) -> Constant<Name> {
+        if self.tree.source.is_replaceable(value.span) {
             return Constant::Unknown;
         }
         Constant::from_expression(value, &self.tree.names)
@@ -170,7 +170,7 @@ impl DeclarationCollector<'_> {
 
     pub(super) fn parameters(&mut self, scope: ScopeId, values: &[(Identifier, Expression)]) {
         for (name, value) in values {
-            let value = self.constant_value(*name, value);
+            let value = self.constant_value(value);
             self.touch(scope, *name).kind = DeclaredKind::Parameter(value);
         }
     }

@@ -72,6 +72,11 @@ impl Resolved {
         self.scopes.all.get(scope).map_or(ScopeKind::File, |scope| scope.kind)
     }
 
+    /// Returns whether a scope has a SAVE statement without a list.
+    pub fn saves_all(&self, scope: ScopeId) -> bool {
+        self.scopes.get(scope).saves_all
+    }
+
     /// Returns the enclosing scope, whether or not its names are visible inside.
     pub fn parent_scope(&self, scope: ScopeId) -> Option<ScopeId> {
         self.scopes.all.get(scope)?.parent

@@ -253,8 +253,8 @@ impl<'t> FileProcedures<'t> {
 
     /// Returns whether a symbol is declared in a unit or one of its constructs, and cannot come from a missing module.
     pub fn is_local(&self, unit: UnitId, of: &Symbol) -> bool {
-        let ScopeKind::Unit(owner) = self.resolved.scope_kind(of.scope) else { return true };
-        owner == unit && !of.use_associated && !of.is_doubtful
+        let is_of_other_unit = matches!(self.resolved.scope_kind(of.scope), ScopeKind::Unit(owner) if owner != unit);
+        !(is_of_other_unit || of.use_associated || of.is_doubtful)
     }
 
     /// Collects the effects of a unit's own statements, with additional knowledge about its callees.

@@ -440,6 +440,7 @@ impl<'o> Prescanner<'o> {
             directives: cooker.directives,
             inactive: preprocessor.inactive,
             missing_includes: preprocessor.missing_includes,
+            defaulted_macros: preprocessor.defaulted_macros,
             notes: notes.finish(),
         }
     }

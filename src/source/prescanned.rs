@@ -201,6 +201,9 @@ pub struct Prescanned {
     /// Every include line whose file could not be read, with the name of the file. In contrast, `notes` reports each
     /// file only once.
     pub missing_includes: Vec<(Span, String)>,
+    /// The macros that have a default value from the source (`#ifndef NX`, `#define NX 36`), because the user has not
+    /// defined them.
+    pub defaulted_macros: Vec<Vec<u8>>,
     /// The problems that the prescanner and the preprocessor found, each with its span.
     pub notes: Vec<(Span, SourceNote)>,
 }
@@ -219,8 +222,15 @@ impl Prescanned {
         if statement.from_macro { None } else { inside.map(byte).collect() }
     }
 
+    /// Returns whether the real build may replace the text of a span: the text uses the default value of a macro, or it
+    /// is in an included file that has several versions.
+    pub fn is_replaceable(&self, span: Span) -> bool {
+        let uses = |name: &Vec<u8>| self.texts.bytes(span).split(|&byte| !is_name_byte(byte)).any(|word| word == name);
+        self.defaulted_macros.iter().any(uses) || self.is_in_ambiguous_include(span)
+    }
+
     /// Returns whether a span is in an included file that was chosen among different files with the same name.
-    pub fn is_in_ambiguous_include(&self, span: Span) -> bool {
+    fn is_in_ambiguous_include(&self, span: Span) -> bool {
         let path = |span: Span| &self.texts.text_at(span.start).path;
         let mut ambiguous = self.notes.iter().filter(|(_, note)| matches!(note, SourceNote::AmbiguousInclude { .. }));
         !self.texts.in_root(span) && ambiguous.any(|(start, _)| path(*start) == path(span))

@@ -34,6 +34,7 @@ pub fn cooked(form: SourceForm, text: &str) -> Prescanned {
         directives: Vec::new(),
         inactive: Vec::new(),
         missing_includes: Vec::new(),
+        defaulted_macros: Vec::new(),
         notes: Vec::new(),
     }
 }

@@ -10,7 +10,6 @@ use crate::diagnostics::Finding;
 use crate::flow::FlowPosition;
 use crate::intrinsics::{self, IntrinsicClass};
 use crate::names::{BaseType, PartClass, SymbolKind};
-use crate::source::Span;
 use crate::syntax::visit::{walk_expressions, walk_subexpressions};
 use crate::syntax::{
     BinaryOperator, ConstructKind, Expression, ExpressionKind, Name, Operations, Reference, StatementId, StatementKind,
@@ -328,25 +327,14 @@ impl<'t> DuplicateSearch<'_, 't> {
         });
         let [(_, first), (index, second)] = self.repeated(conditions)?;
         // Branches in different preprocessor conditionals may be alternatives that no build combines.
-        let between = tree.source.texts.bytes(Span::new(first.span.start, second.span.start.max(first.span.start)));
         Some(Duplicate {
             statement: construct.headers[index],
             first,
             second,
             kind: DuplicateKind::Branch,
-            is_strong: !leaves_conditional(between),
+            is_strong: !self.file.leaves_conditional(first.span, second.span),
         })
     }
-}
-
-/// Tests whether source text ends a branch of a preprocessor conditional that was open at its start.
-fn leaves_conditional(text: &[u8]) -> bool {
-    let mut depth = 0;
-    let lines = text.split(|&byte| byte == b'\n');
-    lines.filter_map(|line| line.trim_ascii_start().strip_prefix(b"#")).map(<[u8]>::trim_ascii_start).any(|directive| {
-        depth += i32::from(directive.starts_with(b"if")) - i32::from(directive.starts_with(b"endif"));
-        depth < 0 || depth == 0 && directive.starts_with(b"el")
-    })
 }
 
 /// Tests whether a term has the form `x**2` or `x*x`.

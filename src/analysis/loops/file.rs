@@ -69,6 +69,19 @@ impl<'t> LoopFile<'t> {
         String::from_utf8_lossy(&bytes).split_whitespace().collect::<Vec<_>>().join(" ")
     }
 
+    /// Tests whether the source text between two spans ends a branch of a preprocessor conditional that contains the
+    /// first span.
+    pub fn leaves_conditional(&self, first: Span, second: Span) -> bool {
+        let between = self.tree.source.texts.bytes(Span::new(first.start, second.start.max(first.start)));
+        let directives =
+            between.split(|&byte| byte == b'\n').filter_map(|line| line.trim_ascii_start().strip_prefix(b"#"));
+        let mut depth = 0;
+        directives.map(<[u8]>::trim_ascii_start).any(|directive| {
+            depth += i32::from(directive.starts_with(b"if")) - i32::from(directive.starts_with(b"endif"));
+            depth < 0 || depth == 0 && directive.starts_with(b"el")
+        })
+    }
+
     /// Returns the location of a span.
     pub fn location(&self, span: Span) -> Location {
         Location::from_span(&self.tree.source.texts, span)

@@ -58,6 +58,7 @@ fn overwriting_store<'u, 't>(unit: &'u LoopUnit<'_, 't>, first: &Mention<'t>) ->
         || !matches!(variable.kind, SymbolKind::Variable)
         || flow.control.block_of[first.position] != flow.control.block_of[second.position]
         || file.hidden.may_hide(variable.name, start, end)
+        || file.leaves_conditional(span_of(first.reference), span_of(second.reference))
     {
         return None;
     }

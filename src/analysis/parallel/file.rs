@@ -54,8 +54,9 @@ impl<'t> ParallelFile<'t> {
         let variable = self.resolved.symbol(symbol);
         // A SAVE statement without a list does not apply to an automatic array.
         let mut bounds = variable.shape.iter().flat_map(|shape| &shape.bounds);
-        let may_be_automatic =
-            !(variable.is_allocatable || variable.is_pointer) && bounds.any(|bounds| bounds.upper.is_none());
+        let may_be_automatic = self.resolved.saves_all(variable.scope)
+            && !(variable.is_allocatable || variable.is_pointer)
+            && bounds.any(|bounds| bounds.upper.is_none());
         variable.is_saved && !may_be_automatic || variable.in_common || variable.use_associated
     }
 

@@ -3,7 +3,7 @@
 use crate::engines::forward::{
     Amount, CallSubstitution, DimensionBounds, ExplicitArgument, Point, ProcedureCall, Subject,
 };
-use crate::symbolic::{Condition, Term, constant, sum};
+use crate::symbolic::{Condition, Term, constant, product, sum};
 use crate::syntax::{Expression, ExpressionKind, LiteralKind};
 
 use super::collect::DemandCollector;
@@ -21,7 +21,8 @@ impl DemandCollector {
         {
             return None;
         }
-        if has_same_layout(&dimensions.iter().map(DimensionBounds::distance).collect::<Option<Vec<_>>>()?, extents) {
+        let own = dimensions.iter().map(DimensionBounds::distance).collect::<Option<Vec<_>>>()?;
+        if has_same_layout(&own, extents) || is_reshaped(&own, extents) {
             return None;
         }
         let mut meant = Vec::new();
@@ -92,6 +93,15 @@ impl DemandCollector {
         }
         Some(())
     }
+}
+
+/// Returns whether a procedure deliberately views the storage of an array in another shape: the size of the dummy
+/// argument is that of the leading dimensions of the actual argument, or the dummy argument has only one row.
+fn is_reshaped(actual: &[Term], dummy: &[Term]) -> bool {
+    let size = |extents: &[Term]| extents.iter().try_fold(constant(1), |size, extent| product(&size, extent));
+    let [rows, _, ..] = dummy else { return false };
+    let has_size = |rank: usize| size(&actual[..rank]).is_some_and(|leading| size(dummy) == Some(leading));
+    rows.as_constant() == Some(1) || *rows != actual[0] && (1..=actual.len()).any(has_size)
 }
 
 /// Returns the constant length of a character literal or of a scalar variable that is not a dummy argument. Dummy

@@ -14,9 +14,11 @@ impl DemandCollector {
         let outer = self.guard();
         for demand in self.found.demands[first..].iter().filter(|demand| demand.regions.is_empty()) {
             let Subject::Subscript(subscript) = &demand.subject else { continue };
-            // An empty section or substring has no bounds to respect.
             let is_own = |part: &&Condition| !guards.iter().any(|guard| guard.conjuncts().contains(part));
-            let own = Condition::all(demand.guard.conjuncts().iter().filter(is_own).cloned());
+            // An empty section or substring has no bounds to respect.
+            let own = Condition::all(
+                demand.guard.conjuncts().iter().filter(is_own).chain([&subscript.is_not_empty]).cloned(),
+            );
             for guard in guards.iter().filter(|guard| guard.any_place(&mut |place| demand.condition.mentions(place))) {
                 let places = &point.unit.store.places;
                 let upper = subscript.upper.as_ref().map_or("*".to_owned(), |upper| places.text(upper));

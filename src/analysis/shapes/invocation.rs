@@ -6,6 +6,7 @@ use crate::engines::forward::{
 };
 use crate::names::{BaseType, PartClass};
 use crate::symbolic::{Condition, Term, constant, difference, product, sum};
+use crate::syntax::visit::walk_references;
 use crate::syntax::{Expression, ExpressionKind, Reference};
 
 use super::collect::DemandCollector;
@@ -100,7 +101,7 @@ fn permuted(
         extents.sort();
         extents
     };
-    if has_same_layout(&own, wanted) || sorted(&own) != sorted(wanted) {
+    if has_same_layout(&own, wanted) || sorted(&own) != sorted(wanted) || is_work_space(point, reference) {
         return None;
     }
     let same = own.iter().zip(wanted).map(|(own, wanted)| Condition::equal(own, wanted)).collect::<Option<Vec<_>>>()?;
@@ -119,6 +120,19 @@ fn permuted(
         list(&own),
         list(wanted)
     ))
+}
+
+/// Returns whether an array is a local variable that only the current statement uses, so that its layout cannot matter.
+fn is_work_space(point: &Point<'_, '_>, array: &Reference) -> bool {
+    let (code, name) = (point.unit.code, array.parts[0].name.name);
+    let is_local = |symbol| !code.is_shared(symbol) && !code.resolved.symbol(symbol).is_dummy;
+    let mut is_used = false;
+    for &id in code.flow.statements.iter().filter(|&&id| id != point.statement) {
+        walk_references(&code.tree.names, &code.tree.statements[id].kind, &mut |reference, _| {
+            is_used |= reference.parts.first().is_some_and(|part| part.name.name == name);
+        });
+    }
+    !is_used && point.symbol(array).is_some_and(is_local)
 }
 
 /// Returns the condition under which it is harmless to pass only `available` elements to a dummy argument of `size`

@@ -25,11 +25,13 @@ pub enum Mitigation {
     LargerActual,
     /// The statement is reached only if `variable` exceeds the size of `array`, and a named constant sets that size.
     ConfiguredSize { variable: String, array: String },
-    /// The sizes that the statement requires contradict each other only because a named constant sets the size of the
-    /// array with this name.
+    /// A named constant sets the size of the array with this name. Either that size is 1 and the subscript is variable,
+    /// or the sizes that the statement requires contradict each other.
     Placeholder(String),
     /// The statement is reached only if named constants of unknown value make this array empty.
     EmptyArray(String),
+    /// The actual argument has no elements whenever the call is reached.
+    EmptyArgument,
     /// A named constant sets the size of this array or argument to 0 in this build of the program.
     ZeroCapacity(String),
     /// The subscript is this module variable, which is always 0, and the statement is conditional.
@@ -67,6 +69,7 @@ impl Mitigation {
             Mitigation::EmptyArray(array) => {
                 format!("the statement is reached only if the configured size of '{array}' is not positive")
             }
+            Mitigation::EmptyArgument => "the empty argument may be a placeholder for data that is not used".to_owned(),
             Mitigation::UnusedIndex(name) => {
                 format!("'{name}' may be 0 because it belongs to an option that is never selected")
             }
@@ -112,6 +115,7 @@ pub fn mitigation(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement) -> Opt
         let found = tolerated(unit, judged, demand)
             .or_else(|| switch(unit, &reached))
             .or_else(|| empty_array(unit, demand, &reached))
+            .or_else(|| empty_argument(unit, demand, &reached))
             .or_else(|| configured_size(unit, judged, demand, &reached))
             .or_else(|| unused_option(unit, demand, &reached))
             .or_else(|| zero_capacity(unit, judged, demand));
@@ -170,6 +174,15 @@ fn empty_array(unit: &mut SymbolicUnit<'_>, demand: &Obligation, reached: &Condi
     unit.solver.is_impossible(&[question]).then(|| Mitigation::EmptyArray(array.clone()))
 }
 
+/// Recognises a call that passes an array without elements. Its size is then 0, or a negative number that serves as a
+/// flag.
+fn empty_argument(unit: &mut SymbolicUnit<'_>, demand: &Obligation, reached: &Condition) -> Option<Mitigation> {
+    let Subject::Sizes { there, .. } = &demand.subject else { return None };
+    let has_elements = Condition::at_most(&Term::constant(1), &there.number).filter(|_| there.of_elements)?;
+    let question = unit.store.with_definitions(Condition::all([reached.clone(), has_elements]));
+    unit.solver.is_impossible(&[question]).then_some(Mitigation::EmptyArgument)
+}
+
 /// Recognises a branch that is meant for a build of the program with larger arrays. An example is
 /// `if (p == 5) x = area(p)`, where `area` is declared as `area(npanel)` and `npanel` is the constant 2.
 fn configured_size(
@@ -178,14 +191,15 @@ fn configured_size(
     demand: &Obligation,
     reached: &Condition,
 ) -> Option<Mitigation> {
-    let Subject::Subscript(BoundedSubscript { array, value, upper: Some(upper), .. }) = &demand.subject else {
+    let Subject::Subscript(BoundedSubscript { array, value, lower, upper: Some(upper), .. }) = &demand.subject else {
         return None;
     };
     let is_configured = judged.arrays.iter().any(|named| named.name == *array && named.has_named_bounds);
     if !is_configured || upper.as_constant().is_none() {
         return None;
     }
-    if matches!(judged.verdict, Verdict::Contradicts(_)) {
+    let has_one_element = lower == upper && value.as_constant().is_none();
+    if has_one_element || matches!(judged.verdict, Verdict::Contradicts(_)) {
         return Some(Mitigation::Placeholder(array.clone()));
     }
     let in_subscript = unit.store.closure(&[Condition::at_most(value, upper)?]);

@@ -7,7 +7,9 @@ use crate::engines::forward::{
 use crate::flow::canonical;
 use crate::names::SymbolId;
 use crate::source::Span;
-use crate::symbolic::{Atom, Condition, SymbolicVariable, Term, any_place, constant, difference, product, sum};
+use crate::symbolic::{
+    Atom, Condition, SymbolicVariable, Term, any_place, constant, difference, place_term, product, substitute, sum,
+};
 use crate::syntax::{Argument, ArgumentValue, ExpressionKind, Reference};
 
 use super::collect::DemandCollector;
@@ -125,7 +127,8 @@ fn walk_fits(
     let columns = column_count(&length, &column);
     let whole_rank = (2..=dimensions.len()).find(|&rank| element_count(&dimensions[..rank]).as_ref() == Some(&length));
     let is_partial = element_count(&dimensions[..2]).is_some_and(|plane| nearly_fills(&length, &plane));
-    if columns.is_none() && whole_rank.is_none() && !is_partial {
+    let has_whole_columns = is_variable_multiple(&length, &column);
+    if columns.is_none() && whole_rank.is_none() && !is_partial && !has_whole_columns {
         return None;
     }
     let subscripts =
@@ -135,9 +138,12 @@ fn walk_fits(
         return Some(true);
     }
     // The next subscript selects the first column: it is fixed, or it advances by as many columns as the walk covers.
-    let (columns, start) = (columns?, subscripts.first()?);
+    let start = subscripts.first()?;
     let is_counter = |place: SymbolicVariable| {
         point.chain.iter().flat_map(|&region| &point.unit.store.regions[region].counters).any(|it| it.place == place)
+    };
+    let Some(columns) = columns else {
+        return Some(has_whole_columns && whole_rank.is_none() && !any_place(start, &mut |place| is_counter(place)));
     };
     let is_strided = |(atom, factor): (&Atom, i64)| matches!(atom, Atom::SymbolicVariable(_)) && factor % columns == 0;
     if any_place(start, &mut |place| is_counter(place)) {
@@ -153,6 +159,12 @@ fn nearly_fills(length: &Term, plane: &Term) -> bool {
     let is_positive =
         |room: &Term| room.as_constant().map_or_else(|| room.terms().all(|(_, factor)| factor > 0), |room| room > 0);
     !is_linear(plane) && difference(plane, length).is_some_and(|room| is_linear(&room) && is_positive(&room))
+}
+
+/// Returns whether `length` is the product of the variable `column` and a factor that is not constant.
+fn is_variable_multiple(length: &Term, column: &Term) -> bool {
+    let without_column = substitute(length, &|place| (place_term(place) == *column).then(|| constant(0)));
+    without_column == Some(constant(0)) && length.atoms().any(|atom| matches!(atom, Atom::Applied(_)))
 }
 
 /// Returns the number of columns that `length` consecutive elements touch, if that number is constant and the elements

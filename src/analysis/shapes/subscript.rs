@@ -118,13 +118,13 @@ impl DemandCollector {
         dimension: Option<&DimensionBounds>,
         about: &About<'_>,
     ) {
-        if let Some(DimensionBounds { lower, upper, .. }) = dimension
+        if let Some(dimension @ DimensionBounds { lower, upper, .. }) = dimension
             && point.is_integer(index)
         {
             let value = point.integer(index);
             let within = within(&value, lower, upper.as_ref());
             let walks = about.rest.is_some_and(|(dimensions, following)| is_walk(point, &value, dimensions, following));
-            let subject = about.subject(point, value, lower, upper.as_ref());
+            let subject = about.subject(point, value, dimension, Condition::True);
             self.tolerant_demand(&rules::OUT_OF_BOUNDS, about.item, within, subject, walks.then_some(Tolerance::Walk));
         }
     }
@@ -156,14 +156,14 @@ impl DemandCollector {
         let last = upper.or_else(|| dimension?.upper.clone())?;
         let extent = section_extent(&first, &last, stride)?;
         self.found.operands.push(extent.clone());
-        if let Some(DimensionBounds { lower: least, upper: most, .. }) = dimension {
+        if let Some(dimension @ DimensionBounds { lower: least, upper: most, .. }) = dimension {
             let is_not_empty =
                 if stride > 0 { Condition::at_most(&first, &last)? } else { Condition::at_most(&last, &first)? };
             let reached = if stride.abs() == 1 { Some(last.clone()) } else { last_reached(&first, &last, stride) };
             for (value, is_given) in [(Some(first.clone()), lower.is_some()), (reached, true)] {
                 let Some(value) = value.filter(|_| is_given) else { continue };
                 let within = within(&value, least, most.as_ref());
-                let subject = about.subject(point, value, least, most.as_ref());
+                let subject = about.subject(point, value, dimension, is_not_empty.clone());
                 let guard = is_not_empty.clone();
                 self.under(guard, |collector| {
                     collector.demand(&rules::SECTION_OUT_OF_BOUNDS, about.item, within, subject);
@@ -233,14 +233,21 @@ struct About<'r> {
 }
 
 impl About<'_> {
-    fn subject(&self, point: &Point<'_, '_>, value: Term, lower: &Term, upper: Option<&Term>) -> Subject {
+    fn subject(
+        &self,
+        point: &Point<'_, '_>,
+        value: Term,
+        bounds: &DimensionBounds,
+        is_not_empty: Condition,
+    ) -> Subject {
         Subject::Subscript(BoundedSubscript {
             reference: point.text(self.reference),
             array: array_name(point, self.array),
             dimension: self.dimension,
             value,
-            lower: lower.clone(),
-            upper: upper.cloned(),
+            is_not_empty,
+            lower: bounds.lower.clone(),
+            upper: bounds.upper.clone(),
         })
     }
 }

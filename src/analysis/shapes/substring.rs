@@ -34,7 +34,8 @@ impl DemandCollector {
         let length = type_.length.filter(|length| !is_open(length)).map(constant);
         let first = section.lower.as_ref().map_or(constant(1), |lower| point.integer(lower));
         let last = section.upper.as_ref().map(|upper| point.integer(upper)).or_else(|| length.clone())?;
-        self.under(Condition::at_most(&first, &last)?, |collector| {
+        let is_not_empty = Condition::at_most(&first, &last)?;
+        self.under(is_not_empty.clone(), |collector| {
             for (value, upper) in [(first.clone(), None), (last.clone(), length.as_ref())] {
                 let condition = within(&value, &constant(1), upper);
                 let subject = Subject::Subscript(BoundedSubscript {
@@ -42,6 +43,7 @@ impl DemandCollector {
                     array: array_name(point, reference),
                     dimension: (1, 1),
                     value,
+                    is_not_empty: is_not_empty.clone(),
                     lower: constant(1),
                     upper: length.clone(),
                 });

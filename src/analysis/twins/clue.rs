@@ -199,6 +199,7 @@ pub enum ClueTest {
 }
 
 impl ClueTest {
+    #[inline]
     pub fn holds(self, counts: &ClueCounts) -> bool {
         match self {
             ClueTest::AtLeast(clue, limit) => counts.0[clue as usize] >= limit,

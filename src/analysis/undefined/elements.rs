@@ -99,21 +99,19 @@ impl<'a> ArrayRead<'_, 'a> {
         choices.iter().find_map(|choice| {
             let face = self.face(choice)?;
             let premise = self.premise(&face, choice[0].write);
-            // The assumed sizes must allow the write to run. They do not if it belongs to a case such as `n == 3`.
-            let unit = self.variable.unit;
-            let tests = choice[0].write.guard.conjuncts().iter();
-            let fixed =
-                Condition::all(tests.filter(|test| !test.any_place(&mut |it| !unit.is_fixed_in(it, None))).cloned());
-            if fixed != Condition::True && solver.is_impossible(&[premise.clone(), fixed]) {
-                return None;
-            }
-            let is_undefined = self
-                .writes
-                .iter()
-                .all(|&(position, write)| self.cannot_define(&face, &premise, position, write, solver));
+            let mut writes = self.writes.iter();
+            let is_undefined = writes.all(|&(at, write)| self.cannot_define(&face, &premise, at, write, solver))
+                && self.may_run(choice[0].write, &premise, solver);
             let severity = is_undefined.then(|| self.severity(&face, &premise, solver))??;
             Some(self.report(&face, choice[0], severity))
         })
+    }
+
+    /// Returns whether the assumed sizes allow a write to run. They do not if it belongs to a case such as `n == 3`.
+    fn may_run(&self, write: &DataAccess, premise: &Condition, solver: &mut ConditionSolver) -> bool {
+        let is_fixed = |test: &&Condition| !test.any_place(&mut |place| !self.variable.unit.is_fixed_in(place, None));
+        let fixed = Condition::all(write.guard.conjuncts().iter().filter(is_fixed).cloned());
+        fixed == Condition::True || !solver.is_impossible(&[premise.clone(), fixed])
     }
 
     /// Returns, for each end of each dimension, the smallest distance by which a write falls short of the read. Returns

@@ -29,10 +29,6 @@ pub fn finding(variable: &TrackedVariable<'_>, selection: ReadSelection) -> Opti
         if !access.kind.may_read() || !variable.preceding_writes(position).all(is_harmless) {
             continue;
         }
-        // Statements after branches that all return have a guard that contradicts itself.
-        if access.guard.conjuncts().iter().any(|test| access.guard.evidently_implies(&test.not())) {
-            continue;
-        }
         if access.kind == AccessKind::Read {
             return Some(report(variable, access));
         }

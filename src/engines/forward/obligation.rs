@@ -116,6 +116,9 @@ pub struct BoundedSubscript {
     pub dimension: (usize, usize),
     /// The value of the subscript.
     pub value: Term,
+    /// The condition under which the section or substring that this subscript limits is not empty. It is true for a
+    /// scalar subscript.
+    pub is_not_empty: Condition,
     /// The lower bound.
     pub lower: Term,
     /// The upper bound, if there is one.

@@ -2,6 +2,7 @@
 
 use super::expression::evaluate;
 use super::identifier::{is_word_byte, split_word};
+use super::macros::Macro;
 use crate::source::prescan::{Prescanner, ScanFrame};
 use crate::source::prescanned::{SourceForm, SourceNote};
 use crate::source::span::Span;
@@ -99,6 +100,13 @@ impl Prescanner<'_> {
         let start = offset + column as u32;
         self.preprocessor_note(Span::new(start, start + text.len() as u32), reason);
         true
+    }
+
+    /// Returns whether a definition in the current branch gives a macro a default value, as `#define NX 36` does after
+    /// `#ifndef NX`.
+    pub(super) fn is_default_definition(&self, definition: &Macro) -> bool {
+        let tested = self.preprocessor.conditionals.last().and_then(|conditional| self.missing_name(conditional));
+        !definition.body.is_empty() && tested.is_some_and(|name| name.as_bytes() == definition.name)
     }
 
     /// Returns the macro whose definition would disable the current branch, if that is obvious: X in `#ifndef X`, `#if

@@ -58,6 +58,8 @@ pub(super) struct Preprocessor {
     pub inactive: Vec<Span>,
     /// Every include line whose file could not be read, with the name of the file.
     pub missing_includes: Vec<(Span, String)>,
+    /// The macros that get a value only if the build has not defined them.
+    pub defaulted_macros: Vec<Vec<u8>>,
     /// The start of the current run of inactive lines.
     inactive_from: Option<u32>,
     /// The text of a macro call whose arguments continue on the next line.
@@ -168,7 +170,12 @@ impl Prescanner<'_> {
             // GNU cpp allows `$` in names. Such a macro rewrites directives, which are read as written.
             b"define" if rest.trim_ascii_start().starts_with(b"$") => {}
             b"define" => match Macro::parse(rest) {
-                Ok(definition) => self.preprocessor.macros.define(definition),
+                Ok(definition) => {
+                    if self.is_default_definition(&definition) {
+                        self.preprocessor.defaulted_macros.push(definition.name.clone());
+                    }
+                    self.preprocessor.macros.define(definition);
+                }
                 Err(reason) => self.preprocessor_note(span, reason.to_owned()),
             },
             b"undef" => self.preprocessor.macros.undefine(split_word(rest).0),

@@ -77,8 +77,16 @@ impl<'a, 't> ControlState<'a, 't> {
         ControlState { scalars, guard: Condition::True, loops: IndexVec::new(), frames: Vec::new(), jumps: Vec::new() }
     }
 
+    /// Returns a guard that is fit to be stored: false if the guard evidently contradicts itself, and an unknown
+    /// condition if it is too large.
     fn bounded(&mut self, guard: Condition) -> Condition {
-        if limits::exceeds!(guard.size(), MAX_GUARD_SIZE) { self.scalars.unknown_condition() } else { guard }
+        if limits::exceeds!(guard.size(), MAX_GUARD_SIZE) {
+            self.scalars.unknown_condition()
+        } else if guard.conjuncts().iter().any(|test| guard.evidently_implies(&test.not())) {
+            Condition::False
+        } else {
+            guard
+        }
     }
 
     /// Adds a condition to the current path condition.

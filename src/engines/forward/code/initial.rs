@@ -19,8 +19,8 @@ impl<'t> InitialValues<'t> {
     pub fn new(tree: &'t Tree, resolved: &Resolved) -> Self {
         let mut found = InitialValues::default();
         for (id, statement) in tree.statements.iter_enumerated() {
-            // Another version of the header may give other values.
-            if tree.source.is_in_ambiguous_include(statement.span) {
+            // The real build may give other values.
+            if tree.source.is_replaceable(statement.span) {
                 continue;
             }
             #[expect(clippy::wildcard_enum_match_arm, reason = "an initial value that is not found here is unknown")]
