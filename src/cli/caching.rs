@@ -3,6 +3,7 @@
 
 use std::ffi::OsString;
 use std::hash::Hash;
+use std::sync::Arc;
 
 use rustc_hash::FxHashSet;
 
@@ -17,7 +18,7 @@ type StoredRun = (InputRecord, Transcript, Exit);
 /// The cache, and the log of the files that this run reads.
 #[derive(Debug)]
 pub struct RunCache {
-    cache: Cache,
+    cache: Arc<Cache>,
     log: InputLog,
     /// The source options as they were before the logging of file reads was turned on.
     unlogged: SourceOptions,
@@ -35,7 +36,7 @@ impl RunCache {
         let source = &settings.source;
         let facts: Vec<&str> = settings.facts.iter().map(|fact| fact.place.as_str()).collect();
         let scope = (settings.show(), facts, &source.undefines, &*source.build, source.roots.projects());
-        let cache = Cache::open(Cache::directory()?, &scope).ok()?;
+        let cache = Arc::new(Cache::open(Cache::directory()?, &scope).ok()?);
         let unlogged = settings.source.clone();
         Some(RunCache { cache, log: InputLog::start(&mut settings.source), unlogged, output_key: None })
     }
@@ -62,8 +63,8 @@ impl RunCache {
     }
 
     /// Returns the stored results for the files of a project that has just been indexed.
-    pub fn files(&self, project: &Project) -> FileCache<'_> {
-        FileCache::new(&self.cache, project, &self.log)
+    pub fn files(&self, project: &Project) -> FileCache {
+        FileCache::new(Arc::clone(&self.cache), project, &self.log)
     }
 
     /// Ends the run: stores the run's output if all of it was recorded. Returns a note for the user if the cache could

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize, Serializer, ser};
 use serde_json::value::RawValue;
 
 use super::comparison::StatementComparison;
@@ -11,7 +11,7 @@ use super::rule::{Rule, Severity};
 use crate::source::{LineColumn, SourceTexts, Span};
 
 /// A range in a file, in lines and columns as an editor counts them.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct Location {
     /// The file.
     pub path: PathBuf,
@@ -38,7 +38,7 @@ impl Location {
 ///
 /// An analysis starts with [`Finding::new`] and adds the suspect token ([`Finding::blame`]), the evidence
 /// ([`Finding::cite`], [`Finding::remark`]) and advice ([`Finding::replace`], [`Finding::help`]).
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Finding {
     /// The rule.
     pub rule: &'static Rule,
@@ -64,15 +64,26 @@ pub struct Finding {
     /// the code unchanged.
     pub has_other_repairs: bool,
     /// A change of comment lines that removes the finding.
+    #[serde(serialize_with = "must_be_absent", skip_deserializing)]
     pub fix: Option<Fix>,
     /// The suspect statement beside a similar statement that serves as evidence. The comparison is computed only for
     /// the output formats that show it.
+    #[serde(serialize_with = "must_be_absent", skip_deserializing)]
     pub comparison: Option<Box<StatementComparison>>,
     /// Additional data for machine-readable output.
+    #[serde(serialize_with = "must_be_absent", skip_deserializing)]
     pub records: Vec<DataRecord>,
     /// The external cause of the finding, such as the name of a missing module. Thousands of files may report the same
     /// cause, and the user needs to see it only once.
     pub cause: Option<String>,
+}
+
+/// Refuses to serialise a finding that has a part which cannot be read back. Such a finding is not cached.
+fn must_be_absent<S: Serializer>(part: impl IntoIterator, serializer: S) -> Result<S::Ok, S::Error> {
+    match part.into_iter().next() {
+        Some(_) => Err(ser::Error::custom("this part of a finding cannot be stored")),
+        None => serializer.serialize_unit(),
+    }
 }
 
 impl Finding {
@@ -193,7 +204,7 @@ impl Finding {
 }
 
 /// A labelled location that is part of a finding.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Mark {
     /// The marked text.
     pub location: Location,
@@ -204,7 +215,7 @@ pub struct Mark {
 }
 
 /// A line below the message of a finding.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub enum Note {
     /// An explanatory sentence.
     Remark(String),
@@ -219,7 +230,7 @@ impl From<String> for Note {
 }
 
 /// A change of the code that may be the intended version.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Suggestion {
     /// The source to be replaced.
     pub location: Location,

@@ -1,5 +1,9 @@
 //! The registry of all rules, assembled from the lists of the analyses.
 
+use std::cell::Cell;
+
+use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
+
 use super::Rule;
 
 /// All rules, in the order in which they are listed.
@@ -7,6 +11,27 @@ use super::Rule;
 pub struct Registry {
     lists: &'static [&'static [&'static Rule]],
     retired: &'static [RetiredRule],
+}
+
+thread_local! {
+    /// The registry in which the codes of deserialised rules are looked up. Serde cannot pass it as an argument.
+    static DESERIALISING: Cell<Option<Registry>> = const { Cell::new(None) };
+}
+
+/// A rule is serialised as its code.
+impl Serialize for Rule {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        self.code.serialize(serializer)
+    }
+}
+
+/// A rule can be deserialised only during [`Registry::deserialising`].
+impl<'de> Deserialize<'de> for &'static Rule {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let code = <&str>::deserialize(deserializer)?;
+        let rule = DESERIALISING.get().and_then(|registry| registry.rules().find(|rule| rule.code == code));
+        rule.ok_or_else(|| de::Error::custom("unknown rule"))
+    }
 }
 
 /// A rule that another one has replaced. Its code and name stay reserved, and configurations may still use them.
@@ -39,6 +64,14 @@ impl Registry {
     /// Returns the retired rule with a code or a name, in any letter case.
     pub fn find_retired(self, word: &str) -> Option<&'static RetiredRule> {
         self.retired.iter().find(|rule| rule.code.eq_ignore_ascii_case(word) || rule.name.eq_ignore_ascii_case(word))
+    }
+
+    /// Calls a function that may deserialise references to the rules of this registry.
+    pub fn deserialising<T>(self, read: impl FnOnce() -> T) -> T {
+        let outer = DESERIALISING.replace(Some(self));
+        let result = read();
+        DESERIALISING.set(outer);
+        result
     }
 
     /// Returns every rule.

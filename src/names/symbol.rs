@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use oxc_index::define_index_type;
 use rustc_hash::FxHashMap;
+use serde::{Deserialize, Serialize};
 
 use super::declared::{DeclaredBinding, Properties};
 use crate::source::Span;
@@ -157,7 +158,7 @@ impl SymbolKind {
 }
 
 /// A resolved type with its kind and length.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct SymbolType {
     /// The base type, without its kind.
     pub base: BaseType,
@@ -213,7 +214,7 @@ impl SymbolType {
 }
 
 /// A resolved type without its kind and length.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "the intrinsic ones are named after their types")]
 pub enum BaseType {
     Integer,

@@ -145,10 +145,11 @@ impl<'t> FileProcedures<'t> {
 
     /// Returns the location of the procedure that a symbol denotes.
     pub fn location(&self, symbol: SymbolId) -> Option<ProcedureLocation<'_>> {
-        if let Some(unit) = self.inner(symbol) {
+        let of = self.resolved.symbol(symbol);
+        // A generic name may also be the name of one of its specific procedures.
+        if let Some(unit) = self.inner(symbol).filter(|_| !matches!(of.kind, SymbolKind::Generic { .. })) {
             return Some(ProcedureLocation::Here(unit));
         }
-        let of = self.resolved.symbol(symbol);
         let is_procedure = matches!(
             of.kind,
             SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } | SymbolKind::ExternalProcedure

@@ -17,7 +17,7 @@ pub struct Collector<'p, 'c> {
     replacement: Option<&'c FileView<'p>>,
     /// The threads to use; `None` for the calling thread.
     driver: Option<&'c Driver>,
-    cache: Option<&'c FileCache<'c>>,
+    cache: Option<&'c FileCache>,
     /// A callback that is invoked after each file.
     progress: Option<&'c mut dyn FnMut()>,
 }
@@ -53,8 +53,13 @@ impl<'p, 'c> Collector<'p, 'c> {
     /// Makes the collector cache the data of each file. A function that is passed to [`Collector::collect`] must then
     /// depend only on its file view, and no other such function may have the same result type.
     #[must_use]
-    pub fn with_cache(self, cache: Option<&'c FileCache<'c>>) -> Self {
+    pub fn with_cache(self, cache: Option<&'c FileCache>) -> Self {
         Collector { cache, ..self }
+    }
+
+    /// Returns the cache of per-file results, if the run has one.
+    pub fn cache(&self) -> Option<&FileCache> {
+        self.cache
     }
 
     /// Returns the project whose files are visited.
@@ -68,7 +73,8 @@ impl<'p, 'c> Collector<'p, 'c> {
         &mut self,
         collect: &(dyn Fn(&FileView<'_>) -> T + Sync),
     ) -> Collected<T> {
-        let (project, cache) = (self.project, self.cache);
+        // Only a command has a driver. The editor's project lasts longer than one run.
+        let (project, cache, is_single_run) = (self.project, self.cache, self.driver.is_some());
         let replaced = self.replacement.map(FileView::path);
         let paths: Vec<&Path> = project.all_paths().filter(|&path| Some(path) != replaced).collect();
         let _phase = tracing::info_span!("collect", files = paths.len()).entered();
@@ -77,7 +83,13 @@ impl<'p, 'c> Collector<'p, 'c> {
         };
         let visit = |&path: &&Path| {
             let Ok(view) = project.read(path) else { return Vec::new() };
-            let compute = || entries(&view);
+            let compute = || {
+                let entries = entries(&view);
+                if is_single_run {
+                    view.keep();
+                }
+                entries
+            };
             let cached = || cache.map_or_else(compute, |cache| cache.get_or_compute(&view, &compute));
             catch_unwind(AssertUnwindSafe(cached)).unwrap_or_default()
         };

@@ -1,5 +1,6 @@
 //! The facts that are collected from each file, and the whole-program model that combines them.
 
+use std::hash::Hash;
 use std::path::Path;
 
 use serde::{Deserialize, Serialize};
@@ -10,7 +11,7 @@ use super::data::{self, DataFacts, FileData};
 use super::effects::{FileEffects, ProgramEffects};
 use super::graph::{CallGraph, FileGraph};
 use super::scan::{FileScan, ScannedText};
-use crate::workspace::{FileView, Project};
+use crate::workspace::{FileCache, FileView, Project, SummaryCache, digest, serialised_digest};
 
 /// The contribution of one file to the [`ProgramModel`].
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -45,6 +46,9 @@ pub struct ProgramModel {
     pub effects: ProgramEffects,
     /// The facts about module variables, components and dummy arrays.
     pub data: DataFacts,
+    /// A hash of the model, or `None` if it cannot be computed. An edit leaves it unchanged unless the edit changes a
+    /// call or a side effect, or changes or moves a fact about data.
+    pub digest: Option<u128>,
 }
 
 impl ProgramModel {
@@ -54,14 +58,22 @@ impl ProgramModel {
         ProgramModel::solve(&files.parts(|model| model), collector.project())
     }
 
+    /// Returns the cache for summaries that depend on this model and on the given options.
+    pub fn summary_cache(&self, files: Option<&FileCache>, options: &impl Hash) -> Option<SummaryCache> {
+        Some(SummaryCache { files: files?.clone(), options: digest(options), program: self.digest? })
+    }
+
     /// Combines the facts of all files of a project.
     pub fn solve(files: &[(&Path, &FileModel)], project: &Project) -> Self {
         let calls: Vec<_> = files.iter().map(|&(path, model)| (path, &model.calls)).collect();
         let data: Vec<_> = files.iter().map(|&(path, model)| (path, &model.data)).collect();
         let graphs: Vec<_> = files.iter().map(|(_, model)| &model.graph).collect();
         let effects: Vec<_> = files.iter().map(|(_, model)| &model.effects).collect();
+        let effects_digest = serialised_digest(&(&graphs, &effects));
         let effects = ProgramEffects::solve(CallGraph::new(&graphs), &effects);
         let data = data::solve(&data, &effects);
-        ProgramModel { calls: ProgramCalls::solve(&calls, project.paths()), effects, data }
+        let calls = ProgramCalls::solve(&calls, project.paths());
+        let digest = effects_digest.map(|of_effects| digest(&(of_effects, calls.digest(), data.digest())));
+        ProgramModel { calls, effects, data, digest }
     }
 }

@@ -212,7 +212,7 @@ impl Look<'_> {
         }
     }
 
-    fn findings(&self, path: &Path, document: &OpenDocument, cache: &FileCache<'_>) -> Vec<Finding> {
+    fn findings(&self, path: &Path, document: &OpenDocument, cache: &FileCache) -> Vec<Finding> {
         if !document.is_fortran {
             self.update_catalogue(path, document, cache);
             return self.in_data(path, document, cache);
@@ -241,7 +241,7 @@ impl Look<'_> {
 
     /// Rebuilds the catalogue of namelist groups if a document needs it and the sources have changed. The worker then
     /// checks all data files again.
-    fn update_catalogue(&self, path: &Path, document: &OpenDocument, cache: &FileCache<'_>) {
+    fn update_catalogue(&self, path: &Path, document: &OpenDocument, cache: &FileCache) {
         let file = InputFile::with_text(None, path.to_path_buf(), Arc::clone(&document.text));
         let build = || Catalogue::new(&mut Collector::new(self.project).with_cache(Some(cache)), &self.inputs.failures);
         if file.has_groups() && self.board.namelists.update(build) {
@@ -251,7 +251,7 @@ impl Look<'_> {
     }
 
     /// Validates a data file against the programs that the configuration names for it.
-    fn in_data(&self, path: &Path, document: &OpenDocument, cache: &FileCache<'_>) -> Vec<Finding> {
+    fn in_data(&self, path: &Path, document: &OpenDocument, cache: &FileCache) -> Vec<Finding> {
         let (mut findings, catalogue) = (Vec::new(), self.board.namelists.catalogue());
         for DataSettings { name, sources, .. } in self.data.iter().filter(|it| it.path == path) {
             let session: Session<'_, Inputs> =

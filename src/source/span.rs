@@ -8,9 +8,11 @@
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
+use serde::{Deserialize, Serialize};
+
 /// A half-open range of byte offsets in a translation unit's offset space. It always refers to the *original* source: a
 /// token from a macro expansion has the span of the macro use.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, Deserialize)]
 pub struct Span {
     /// Offset of the first byte.
     pub start: u32,
@@ -31,7 +33,7 @@ impl Span {
 }
 
 /// A line and column, both counted from 1. Columns count characters; a tab and an invalid UTF-8 byte each count as one.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct LineColumn {
     /// Line, from 1.
     pub line: u32,

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use smallvec::{SmallVec, smallvec};
 
 /// A sum of atoms of type `A`, each with its coefficient, and a constant.
@@ -13,6 +14,20 @@ use smallvec::{SmallVec, smallvec};
 pub struct Affine<A, const N: usize = 1> {
     terms: SmallVec<[(A, i64); N]>,
     constant: i64,
+}
+
+impl<A: Serialize, const N: usize> Serialize for Affine<A, N> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        (self.terms.as_slice(), self.constant).serialize(serializer)
+    }
+}
+
+/// Reads a sum that was serialised by this program, and is therefore canonical.
+impl<'de, A: Deserialize<'de>, const N: usize> Deserialize<'de> for Affine<A, N> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let (terms, constant) = <(Vec<(A, i64)>, i64)>::deserialize(deserializer)?;
+        Ok(Affine { terms: terms.into_iter().collect(), constant })
+    }
 }
 
 /// Returns the greatest common divisor. `gcd(n, 0)` is `n`.

@@ -3,6 +3,7 @@
 use std::cmp::Ordering;
 use std::ops::ControlFlow;
 
+use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use super::shared::Shared;
@@ -13,7 +14,7 @@ use super::term::{SymbolicVariable, Term, any_place, difference, substitute, val
 /// The constructors simplify it. A constant condition becomes [`Condition::True`] or [`Condition::False`], parts are
 /// sorted and deduplicated, and a conjunction or disjunction that contains both `c` and `not c` becomes a constant. So
 /// conditions that are written alike are identical. Deciding equivalence needs a solver.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum Condition {
     /// Always true.
     True,
@@ -30,7 +31,7 @@ pub enum Condition {
 }
 
 /// The relation between a term and 0.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum Relation {
     /// `term >= 0`.
     NotNegative,

@@ -6,6 +6,11 @@ use std::ops::Deref;
 use std::sync::{Arc, OnceLock};
 
 use rustc_hash::FxBuildHasher;
+use serde::{Deserialize, Deserializer, Serialize, Serializer, ser};
+
+/// The maximum size of a condition that is serialised. Shared nodes are written once for each occurrence, which can take
+/// exponential space.
+const MAX_SERIALISED_SIZE: u32 = 1 << 14;
 
 /// The shared contents of a condition, with cached properties. The statements of a block have the same path condition,
 /// so copying must be cheap and properties should be computed once.
@@ -42,6 +47,22 @@ impl<T: Hash, N: Clone> Shared<T, N> {
     /// Returns the negation, which is computed on first use.
     pub(super) fn negation(&self, make: impl FnOnce() -> N) -> N {
         self.0.negation.get_or_init(make).clone()
+    }
+}
+
+impl<T: Serialize, N> Serialize for Shared<T, N> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        if self.0.size > MAX_SERIALISED_SIZE {
+            return Err(ser::Error::custom("the condition is too large"));
+        }
+        (&self.0.content, self.0.size, self.0.places).serialize(serializer)
+    }
+}
+
+impl<'de, T: Deserialize<'de> + Hash, N: Clone> Deserialize<'de> for Shared<T, N> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let (content, size, places) = <(T, u32, u64)>::deserialize(deserializer)?;
+        Ok(Shared::new(content, size as usize, places))
     }
 }
 

@@ -2,17 +2,18 @@
 
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use super::affine::Affine;
 use crate::limits;
 
 /// An unknown integer, such as the value of a variable at some point, an array extent or a logical value.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct SymbolicVariable(pub u32);
 
 /// A summand of a term, without its coefficient.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum Atom {
     /// An unknown integer.
     SymbolicVariable(SymbolicVariable),
@@ -21,7 +22,7 @@ pub enum Atom {
 }
 
 /// An operation on terms whose result is neither constant nor linear.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct Applied {
     /// The kind of operation.
     pub operation: Operation,
@@ -30,7 +31,7 @@ pub struct Applied {
 }
 
 /// The non-linear operations.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum Operation {
     /// The product of at least two atoms.
     Product,

@@ -2,6 +2,7 @@
 
 use std::hash::{Hash, Hasher};
 
+use serde::Serialize;
 use twox_hash::XxHash3_128;
 
 /// Returns a 128-bit hash, which is wide enough that different values do not collide in practice.
@@ -9,6 +10,11 @@ pub fn digest(value: &(impl Hash + ?Sized)) -> u128 {
     let mut hasher = WideHasher(XxHash3_128::new());
     value.hash(&mut hasher);
     hasher.0.finish_128()
+}
+
+/// Returns the hash of a value's serialised form, or `None` if the value cannot be serialised.
+pub fn serialised_digest(value: &impl Serialize) -> Option<u128> {
+    postcard::to_stdvec(value).ok().as_ref().map(digest)
 }
 
 struct WideHasher(XxHash3_128);

@@ -185,8 +185,10 @@ pub fn find(paths: &[PathBuf], exclusions: &Exclusions) -> DiscoveredFiles {
         }
     }
     candidates.extend(named.into_iter().map(|path| (path.clone(), real.real_path(path))));
-    candidates.sort();
+    // A file's own path is preferred to a link, because its directory decides which of several modules a USE means.
+    candidates.sort_by_cached_key(|(path, _)| (path.is_symlink(), path.clone()));
     files.extend(candidates.into_iter().filter_map(|(path, real_path)| seen.insert(real_path).then_some(path)));
+    files.sort();
     found
 }
 

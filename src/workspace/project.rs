@@ -12,6 +12,7 @@ use super::discovery::RealPaths;
 use super::module_search::ModuleSearch;
 use super::options::SourceOptions;
 use super::reading::{self, prescan_like};
+use super::view::ParsedFiles;
 use crate::names::{BuildTargets, ModuleIndex, ModuleSummary};
 use crate::source::form::guess_form;
 use crate::source::{Configuration, Prescanned, SourceForm};
@@ -43,6 +44,7 @@ pub struct Project {
     inclusions: Vec<(PathBuf, HashSet<PathBuf>)>,
     /// The files that include each included file (with links resolved), computed on first use.
     includers: OnceLock<HashMap<PathBuf, Vec<PathBuf>>>,
+    pub(super) parsed: Mutex<ParsedFiles>,
 }
 
 impl Project {
@@ -82,6 +84,7 @@ impl Project {
             resolver: Mutex::default(),
             inclusions: Vec::new(),
             includers: OnceLock::new(),
+            parsed: Mutex::default(),
         }
     }
 

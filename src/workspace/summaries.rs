@@ -1,16 +1,18 @@
 //! Per-file summaries: the facts that an analysis exports from one file to others, apart from module declarations. Each
 //! file is summarised when another file first needs it, and the result is cached.
 
-use std::cell::Cell;
-use std::collections::HashMap;
+use std::cell::{Cell, RefCell};
+use std::collections::{BTreeSet, HashMap};
 use std::hash::{Hash, Hasher};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use rustc_hash::FxHasher;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 
 use super::order::{FileDependencies, Order, SccId};
-use super::{FileView, Project};
+use super::{FileCache, FileView, Project};
 use crate::limits;
 use crate::source::Configuration;
 
@@ -109,6 +111,59 @@ pub struct SummaryLookup<'s, S> {
     files: u8,
     /// The lookup depth used so far, or `None` if the limit was reached.
     depth: Cell<Option<u8>>,
+    /// The files whose summaries have been requested.
+    requested: RefCell<BTreeSet<PathBuf>>,
+}
+
+/// A summary that can be stored between runs.
+pub trait StoredSummary: Serialize + DeserializeOwned {
+    /// Returns a hash of the part of the summary that other files use, or `None` if it cannot be computed.
+    fn exported_digest(&self) -> Option<u128>;
+}
+
+/// The place where an analysis stores its summaries, with hashes of their inputs apart from source files and other
+/// summaries.
+#[derive(Clone, Debug)]
+pub struct SummaryCache {
+    /// The stored entries.
+    pub files: FileCache,
+    /// A hash of the options of the analysis. Summaries for different options are stored side by side.
+    pub options: u128,
+    /// A hash of the facts about the whole program. A summary for other facts is replaced.
+    pub program: u128,
+}
+
+/// A stored summary with the hashes of its inputs.
+#[derive(Serialize, Deserialize)]
+struct SummaryEntry<S> {
+    program: u128,
+    /// The exported digest of each summary that was used, in the order of the paths.
+    used: Vec<(PathBuf, u128)>,
+    summary: S,
+}
+
+impl<S: StoredSummary> SummaryLookup<'_, S> {
+    /// Returns the stored summary of a file if its text, the facts about the program and the summaries that it used are
+    /// all unchanged. Otherwise calls `summarise` and stores the result. `summarise` must get the summaries of other
+    /// files from this lookup.
+    pub fn load_or(&self, cache: Option<&SummaryCache>, view: &FileView<'_>, summarise: &dyn Fn() -> S) -> S {
+        let Some(&SummaryCache { ref files, options, program }) = cache else { return summarise() };
+        let variant = (options, view.configuration(), self.files);
+        let digest_of = |file: &Path| self.of_file(file).map_or(Some(0), |summary| summary.exported_digest());
+        if let Some(entry) = files.load::<SummaryEntry<S>>(view, &variant)
+            && entry.program == program
+            && entry.used.iter().all(|(file, stored)| digest_of(file) == Some(*stored))
+        {
+            return entry.summary;
+        }
+        tracing::debug!(path = ?view.path(), "no valid summary is stored");
+        let summary = summarise();
+        let used = self.requested.take().into_iter().map(|file| digest_of(&file).map(|digest| (file, digest)));
+        let Some(used) = used.collect() else { return summary };
+        let entry = SummaryEntry { program, used, summary };
+        files.store(view, &variant, &entry);
+        entry.summary
+    }
 }
 
 impl<'s, S> SummaryLookup<'s, S> {
@@ -128,6 +183,7 @@ impl<'s, S> SummaryLookup<'s, S> {
             ring: None,
             files: MAX_SUMMARY_DEPTH,
             depth: Cell::new(Some(0)),
+            requested: RefCell::default(),
         }
     }
 
@@ -139,12 +195,22 @@ impl<'s, S> SummaryLookup<'s, S> {
     }
 
     fn inner(&self, ring: Option<SccId>, files: u8) -> Self {
-        SummaryLookup { configuration: None, ring, files, depth: Cell::new(Some(0)), ..*self }
+        SummaryLookup {
+            configuration: None,
+            ring,
+            files,
+            depth: Cell::new(Some(0)),
+            requested: RefCell::default(),
+            ..*self
+        }
     }
 
     /// Returns the summary of a file. Returns `None` if the file is unreadable, if the requesting file's macro
     /// overrides may change it, or if too many summaries are already in progress.
     pub fn of_file(&self, file: &Path) -> Option<Arc<S>> {
+        if !self.requested.borrow().contains(file) {
+            self.requested.borrow_mut().insert(file.to_path_buf());
+        }
         if self.configuration.is_some_and(|configuration| self.project.is_affected(file, configuration)) {
             return None;
         }

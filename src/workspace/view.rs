@@ -2,7 +2,9 @@
 
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, OnceLock, PoisonError};
+
+use rustc_hash::FxHashMap;
 
 use rustc_hash::FxHashSet;
 
@@ -33,6 +35,18 @@ struct ViewData {
     all_texts: OnceLock<SourceTexts>,
 }
 
+/// The maximum total size of the statements whose syntax trees a project keeps, in bytes. The trees and names take about
+/// 25 times as much memory.
+const MAX_KEPT_BYTES: usize = 8 << 20;
+
+/// The parsed files that a project keeps for the later phases of a run.
+#[derive(Debug, Default)]
+pub(super) struct ParsedFiles {
+    by_path: FxHashMap<PathBuf, Arc<ViewData>>,
+    /// The total size of their statements in all configurations, in bytes.
+    size: usize,
+}
+
 impl Project {
     /// Returns the view of a file in its primary configuration.
     ///
@@ -40,7 +54,12 @@ impl Project {
     ///
     /// When the file can't be read.
     pub fn read(&self, path: &Path) -> io::Result<FileView<'_>> {
-        Ok(self.view(path, self.options().files.read(path)?))
+        let bytes = self.options().files.read(path)?;
+        let kept = self.parsed.lock().unwrap_or_else(PoisonError::into_inner).by_path.get(path).cloned();
+        Ok(match kept.filter(|data| *data.bytes == bytes) {
+            Some(data) => FileView { project: self, data },
+            None => self.view(path, bytes),
+        })
     }
 
     /// Returns a view, in the primary configuration, that treats `bytes` as the contents of the file `path`.
@@ -54,6 +73,17 @@ impl<'p> FileView<'p> {
     /// Returns the project whose modules the file sees.
     pub fn project(&self) -> &'p Project {
         self.project
+    }
+
+    /// Lets [`Project::read`] reuse the syntax trees and names of this primary view, unless the project already keeps too
+    /// many. Later changes of included files are not noticed, so this suits only a project that serves a single run.
+    pub fn keep(&self) {
+        let size: usize = self.configurations().iter().map(|view| view.tree().source.cooked.len()).sum();
+        let mut parsed = self.project.parsed.lock().unwrap_or_else(PoisonError::into_inner);
+        if parsed.size + size <= MAX_KEPT_BYTES {
+            parsed.size += size;
+            parsed.by_path.insert(self.path().to_path_buf(), Arc::clone(&self.data));
+        }
     }
 
     /// Returns the file's path, as the user gave it or as file discovery found it.

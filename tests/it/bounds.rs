@@ -118,6 +118,19 @@ fn links_of_the_system_are_followed() {
 }
 
 #[test]
+fn a_linked_module_belongs_to_the_directory_of_its_target() {
+    let folder = Folder::with(&[
+        ("a/grid.f90", "module grid\nreal :: x(3)\nend module\n"),
+        ("a/links/other.f90", ""),
+        ("b/grid.f90", "module grid\nreal :: x(2)\nend module\n"),
+        ("b/main.f90", "use grid\nx(3) = 0\nend\n"),
+    ]);
+    symlink("../../b/grid.f90", folder.path("a/links/grid.f90")).unwrap();
+    let output = printed(&folder.run(&["shapes", "--format", "concise", "."]));
+    assert!(output.contains("A004"), "{output}");
+}
+
+#[test]
 fn a_configuration_that_is_a_link_is_named_or_refused() {
     let folder = package();
     std::fs::remove_file(folder.path("pkg/camfort.toml")).unwrap();

@@ -1,5 +1,6 @@
 //! The cache never changes the output: not when it is cold, warm, damaged, shared or unusable, and not after an edit.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
@@ -31,6 +32,8 @@ subroutine work
   depth(11) = 0
 end subroutine
 ";
+
+const BOTTOM: &str = "subroutine bottom(a, n)\nreal :: a(n)\nif (n < 4) stop 1\na(1) = 1\nend\n";
 
 const REPEATED: &str = "repeating the output";
 
@@ -98,6 +101,49 @@ fn an_edited_statement_leaves_the_facts_of_other_files_valid() {
     let log = log(&folder);
     assert_eq!(log.matches("not in the cache").count(), 1, "{log}");
     assert_eq!(lint(&folder), Some(0));
+}
+
+/// A caller whose error depends on the summaries of two other files, and a file that is unrelated to them.
+fn chain_of_calls() -> Folder {
+    Folder::with(&[
+        ("code/camfort.toml", ""),
+        ("code/top.f90", "subroutine top\nreal :: a(3)\na = 0\ncall middle(a, 3)\nend\n"),
+        ("code/middle.f90", "subroutine middle(a, n)\nreal :: a(n)\ncall bottom(a, n)\nend\n"),
+        ("code/bottom.f90", BOTTOM),
+        ("code/apart.f90", "subroutine apart(b)\nreal :: b(2)\nb(1) = 0\nend\n"),
+    ])
+}
+
+/// Runs `lint`, and returns the names of the files that it summarises again.
+fn summarised(folder: &Folder) -> BTreeSet<String> {
+    let log = log(folder);
+    let lines = log.lines().filter_map(|line| line.split_once("no valid summary is stored"));
+    lines.filter_map(|(_, path)| Some(path.rsplit('/').next()?.trim_end_matches('"').to_owned())).collect()
+}
+
+#[test]
+fn a_summary_is_reused_until_its_file_or_a_summary_that_it_used_changes() {
+    let edits = [
+        // The summary of `bottom` stays the same, and its callers keep their stored findings.
+        ("a(1) = 1", "a(1) = 2", vec!["bottom.f90"], 1),
+        ("n < 4", "n < 3", vec!["bottom.f90", "middle.f90", "top.f90"], 0),
+    ];
+    for (old, new, expected, status) in edits {
+        let folder = chain_of_calls();
+        assert_eq!(lint(&folder), Some(1));
+        write(&folder, "code/bottom.f90", &BOTTOM.replace(old, new));
+        assert_eq!(Vec::from_iter(summarised(&folder)), expected);
+        assert_eq!(lint(&folder), Some(status));
+    }
+}
+
+#[test]
+fn stored_findings_are_reported_again() {
+    let folder = project();
+    assert_eq!(lint(&folder), Some(1));
+    write(&folder, "code/setup.F90", &format!("{SETUP}! A comment.\n"));
+    assert_eq!(Vec::from_iter(summarised(&folder)), ["setup.F90"]);
+    assert_eq!(lint(&folder), Some(1));
 }
 
 #[test]

@@ -56,14 +56,16 @@ pub fn dimension_axes(
     };
     let axes: Vec<Option<usize>> = (0..dimensions.len()).map(declared_axis).collect();
     let decide = |(dimension, &axis): (usize, &Option<usize>)| {
-        let has_axes = |one: &DimensionUse| one.variables.iter().any(|&variable| axis_of(&[variable]).is_some());
+        let is_mixed = |one: &DimensionUse| {
+            axis_of(&one.variables).is_none() && one.variables.iter().any(|&variable| axis_of(&[variable]).is_some())
+        };
         let is_suspect = match axis {
             Some(_) => axes.iter().filter(|&&other| other == axis).count() > 1,
-            None => bounds(dimension).any(|one| axis_of(&one.variables).is_none() && has_axes(one)),
+            None => bounds(dimension).any(is_mixed),
         };
-        // Allocations on different axes show that the array has several layouts.
-        let mut allocated = bounds(dimension).filter_map(|one| axis_of(&one.variables)).peekable();
-        if allocated.peek().is_some() && common_axis(allocated).is_none() {
+        // Allocations with unrelated bounds show that the array has several layouts.
+        let mut allocated = bounds(dimension).filter(|one| !is_mixed(one)).map(|one| axis_of(&one.variables));
+        if allocated.next().is_some_and(|first| allocated.any(|other| other != first)) {
             return None;
         }
         dimension_axis(&dimensions[dimension], axis.zip(bounds(dimension).next()), is_suspect, axis_of)

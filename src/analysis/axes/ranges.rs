@@ -139,9 +139,18 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
             None if is_declaration => format!("Dimension {number} of '{array}' has the bounds of another axis"),
             None => format!("The section '{text}' is on a different axis from dimension {number} of '{array}'"),
         };
-        let mut finding = file.finding(&MIXED_AXIS_RANGE, range.statement, is_strong, message);
         let mut strangers = self.strangers(range, expected);
         let only = strangers.next().filter(|_| strangers.next().is_none());
+        let repair = only.and_then(|term| Some((term, self.replacement(range, term, expected)?)));
+        let is_doubtful = if is_declaration {
+            // An array is often declared with an upper limit, if its exact size is not at hand.
+            repair.is_none()
+        } else {
+            // `a(1:n)` often selects the used part of a list whose capacity is unrelated to `n`.
+            let is_prefix = range.counter.is_none() && range.ends[0].is_empty();
+            is_prefix && (first.tuple.indices.len() == 1 || first.expected.basis != AxisBasis::Bounds)
+        };
+        let mut finding = file.finding(&MIXED_AXIS_RANGE, range.statement, is_strong && !is_doubtful, message);
         finding.blame(file.location(only.map_or(range.span, |term| term.span)), format!("not on {phrase}"));
         if range.counter.is_some() {
             cite_use(file, &mut finding, first);
@@ -153,7 +162,7 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
             cite_dimension(file, &mut finding, first);
         }
         file.explain_contrast(&mut finding, found, wanted);
-        if let Some((term, text)) = only.and_then(|term| Some((term, self.replacement(range, term, expected)?))) {
+        if let Some((term, text)) = repair {
             file.suggest(&mut finding, range.statement, term.span, text);
         }
         Some(finding)

@@ -10,6 +10,7 @@ use super::sites::{
 use crate::limits;
 use crate::names::PartClass;
 use crate::source::Span;
+use crate::syntax::forms::as_reference;
 use crate::syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
 use crate::syntax::{
     Argument, ArgumentValue, ArraySpec, BinaryOperator, ConcurrentHeader, ConstructKind, DimensionSpec, DoControl,
@@ -189,16 +190,19 @@ impl<'t> SiteReader<'t> {
         construct.filter(|construct| construct.headers.first() == Some(&statement)).map_or(statement, |own| own.last)
     }
 
-    fn open_loop(&mut self, counter: Identifier, lower: &Expression, upper: &Expression) {
+    fn open_loop(&mut self, counter: Identifier, lower: Option<&Expression>, upper: &Expression) {
         if !limits::reached!(MAX_LOOPS, self.0.loops.len() >= MAX_LOOPS)
-            && let IndexOrigin::Range(range) = self.0.range([Some(lower), Some(upper)], Some(counter)).origin
+            && let IndexOrigin::Range(range) = self.0.range([lower, Some(upper)], Some(counter)).origin
         {
             self.0.loops.push((range, self.end_of_construct()));
         }
     }
 
     fn open_loops(&mut self, header: &ConcurrentHeader) {
-        header.controls.iter().for_each(|control| self.open_loop(control.variable, &control.lower, &control.upper));
+        header
+            .controls
+            .iter()
+            .for_each(|control| self.open_loop(control.variable, Some(&control.lower), &control.upper));
     }
 
     fn subscript(&mut self, item: &Argument, role: TupleRole) -> IndexSite {
@@ -283,7 +287,7 @@ impl<'t> Visitor<'t> for SiteReader<'t> {
     fn expression(&mut self, expression: &'t Expression, access: Access) {
         let depth = self.0.loops.len();
         if let ExpressionKind::ImpliedDo(implied) = &expression.kind {
-            self.open_loop(implied.variable, &implied.lower, &implied.upper);
+            self.open_loop(implied.variable, Some(&implied.lower), &implied.upper);
         } else if let ExpressionKind::Binary(test) = &expression.kind
             && let [(BinaryOperator::Equal | BinaryOperator::NotEqual, second)] = &test.rest[..]
             && let Some((left, right)) = self.compared(&test.first, second)
@@ -309,10 +313,12 @@ impl<'t> StatementVisitor<'t> for SiteReader<'t> {
             self.open_loops(header);
         }
         walk_statement(self, kind);
-        if let StatementKind::Do { control: DoControl::Counted { variable, lower, upper, .. }, .. } = kind
+        if let StatementKind::Do { control: DoControl::Counted { variable, lower, upper, step }, .. } = kind
             && let Some(counter) = variable.as_name()
         {
-            self.open_loop(counter, lower, upper);
+            // In `do i = 1 + rank, n, nranks`, the start only selects the share of one process.
+            let is_cyclic = step.as_deref().and_then(as_reference).is_some();
+            self.open_loop(counter, (!is_cyclic).then_some(lower), upper);
         } else if let StatementKind::Assignment { target, value } = kind
             && let Some(variable) = self.0.designated(target)
         {

@@ -18,7 +18,7 @@ const MAX_NEIGHBOURS: usize = 32;
 /// The number of similar arrays that are needed as evidence for the intended shape of an array.
 const MIN_SIBLINGS: usize = 3;
 /// The number of declarations in a file that make a shape with a repeated axis a convention.
-const MIN_CONVENTION: usize = 6;
+const MIN_CONVENTION: usize = 3;
 
 /// Finds `real :: t(nx,ny,nx)` in a program that has practically no other array with that axis twice.
 ///

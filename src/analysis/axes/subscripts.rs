@@ -10,7 +10,8 @@ use super::uses::{IndexSource, IndexUse, IndexUses};
 use crate::diagnostics::Finding;
 use crate::source::Span;
 
-/// Returns the X002 findings of a file, one for each reference. The ranges in `blamed` already have a finding.
+/// Returns the X002 findings of a file, one for each distinct reference of a statement. The
+/// ranges in `blamed` already have a finding.
 pub fn findings<'f>(file: &AxisFile<'_>, uses: &IndexUses<'f>, blamed: &FxHashSet<usize>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for of_tuple in uses.all.chunk_by(|left, right| std::ptr::eq(left.tuple, right.tuple)) {
@@ -24,6 +25,7 @@ pub fn findings<'f>(file: &AxisFile<'_>, uses: &IndexUses<'f>, blamed: &FxHashSe
             findings.push(finding(file, first, is_strong));
         }
     }
+    findings.dedup_by(|next, first| (&next.location, &next.message) == (&first.location, &first.message));
     findings
 }
 

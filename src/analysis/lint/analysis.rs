@@ -73,8 +73,8 @@ impl Analysis for Lint {
         } else {
             ProgramModel::new(collector)
         });
-        self.shapes.analysis_mut().set_program(Arc::clone(&program));
-        self.requires.analysis_mut().set_program(program);
+        self.shapes.analysis_mut().set_program(Arc::clone(&program), collector.cache());
+        self.requires.analysis_mut().set_program(program, collector.cache());
     }
 
     fn dependencies(&self, view: &FileView<'_>) -> Vec<PathBuf> {

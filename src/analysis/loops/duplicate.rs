@@ -124,7 +124,12 @@ impl<'t> DuplicateSearch<'_, 't> {
             BinaryOperator::Add | BinaryOperator::Subtract => self.in_sum(expression),
             BinaryOperator::And | BinaryOperator::Or => self.in_logical(operations),
             BinaryOperator::Divide if is_pair => {
-                Some(self.duplicate(pair()?, DuplicateKind::Quotient, !self.is_constant_on_purpose(expression, second)))
+                let pair = pair()?;
+                // `a/a` is a short way to write an array of ones.
+                let is_array = self.file.resolved.rank(self.file.tree, self.statement, second).is_some_and(|it| it > 0);
+                let is_deliberate =
+                    is_array || self.is_constant_on_purpose(expression, second) || self.is_common_divisor(second);
+                Some(self.duplicate(pair, DuplicateKind::Quotient, !is_deliberate))
             }
             BinaryOperator::Less | BinaryOperator::Greater if is_pair => {
                 Some(self.duplicate(pair()?, DuplicateKind::Comparison, true))
@@ -232,6 +237,23 @@ impl<'t> DuplicateSearch<'_, 't> {
         [-2, -1, 1, 2].into_iter().all(|offset| subtracts_centre(self.statement.index().checked_add_signed(offset)))
     }
 
+    /// Tests whether a nearby statement divides something else by `divisor`. A table of values relative to a reference
+    /// value often lists that value too.
+    fn is_common_divisor(&self, divisor: &Expression) -> bool {
+        let (tree, own, mut is_found) = (self.file.tree, self.statement.index(), false);
+        let nearby = tree.statements.iter().take(own + PATTERN_DISTANCE).skip(own.saturating_sub(PATTERN_DISTANCE));
+        for statement in nearby {
+            walk_expressions(&tree.names, &statement.kind, &mut |expression| {
+                if let ExpressionKind::Binary(quotient) = &expression.kind
+                    && let [(BinaryOperator::Divide, other)] = &quotient.rest[..]
+                {
+                    is_found |= form(other) == form(divisor) && form(&quotient.first) != form(divisor);
+                }
+            });
+        }
+        is_found
+    }
+
     /// Tests whether a difference is an operand of `==` or `/=`, or a real part of such an operand. Tests such as
     /// `x - x /= 0` and `maxval(abs(x - x)) /= 0` detect NaN and infinity.
     fn is_test_for_nan(&self, difference: &Expression, term: &Expression) -> bool {
@@ -325,14 +347,22 @@ impl<'t> DuplicateSearch<'_, 't> {
             };
             Some(condition).filter(|_| !tree.is_from_macro(header))
         });
-        let [(_, first), (index, second)] = self.repeated(conditions)?;
+        let [(earlier, first), (index, second)] = self.repeated(conditions)?;
+        let body = |branch: usize| {
+            let end = construct.headers.get(branch + 1).copied().or(construct.end).unwrap_or(construct.headers[branch]);
+            let statements =
+                tree.source.statements.iter().take(end.index()).skip(construct.headers[branch].index() + 1);
+            statements.map(|statement| tree.source.text(statement))
+        };
+        // A branch that is repeated together with its body is merely redundant.
+        let is_redundant = body(earlier).eq(body(index));
         // Branches in different preprocessor conditionals may be alternatives that no build combines.
         Some(Duplicate {
             statement: construct.headers[index],
             first,
             second,
             kind: DuplicateKind::Branch,
-            is_strong: !self.file.leaves_conditional(first.span, second.span),
+            is_strong: !is_redundant && !self.file.leaves_conditional(first.span, second.span),
         })
     }
 }

@@ -40,7 +40,23 @@ struct LoopStore<'u, 't> {
 pub fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
     let assigned = unit.mentions.all().iter().filter(|mention| mention.access == Access::Assigned);
     let stores = assigned.filter_map(|mention| LoopStore::new(unit, mention));
-    stores.filter_map(|store| store.whole_array().or_else(|| store.repeated_element())).collect()
+    let mut findings: Vec<Finding> =
+        stores.filter_map(|store| store.whole_array().or_else(|| store.repeated_element())).collect();
+    // The stores that ignore the variable of one loop have one cause.
+    findings.dedup_by(|next, first| {
+        let cause = |finding: &Finding| {
+            let header = finding.marks.iter().find(|mark| !mark.is_primary)?;
+            (finding.rule == &LOOP_REPEATS_ASSIGNMENT).then(|| (finding.severity, header.location.clone()))
+        };
+        let is_repeat = cause(first).is_some() && cause(first) == cause(next);
+        if is_repeat {
+            first.cite(next.suspect().clone(), "this subscript does not depend on the loop variable either");
+            first.suggestions.clear();
+            first.help = None;
+        }
+        is_repeat
+    });
+    findings
 }
 
 impl<'u, 't> LoopStore<'u, 't> {

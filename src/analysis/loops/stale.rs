@@ -56,13 +56,14 @@ pub fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
             groups.entry((symbol, source)).or_default().extend(reads);
         }
     }
-    // Several undeclared names without a value suggest a fragment of code that gets its declarations from elsewhere.
+    // Undeclared names without a value may be declared elsewhere, if there are several or the code is in no procedure.
     let is_foreign = |&(symbol, source): &(SymbolId, StaleSource)| {
         source == StaleSource::Unset
             && unit.file.resolved.symbol(symbol).declared.is_none()
             && !counters.contains(&symbol)
     };
-    if groups.keys().filter(|key| is_foreign(key)).count() > 1 {
+    let is_fragment = unit.file.tree.units[unit.flow.unit].opening.is_none();
+    if is_fragment || groups.keys().filter(|key| is_foreign(key)).count() > 1 {
         groups.retain(|key, _| !is_foreign(key));
     }
     let report = |((_, source), reads): ((SymbolId, StaleSource), Vec<Mention<'_>>)| match source {
@@ -253,7 +254,7 @@ fn excess(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, read: &Mention<'_
 }
 
 /// Tests whether the statements after a loop may use the final value of its variable on purpose: the loop stops before
-/// the end of the array, a statement assigns the next or the last element, or the program uses the final value as a
+/// the end of the array, a statement assigns the next or the last element or passes the last one, or the program uses the final value as a
 /// count or a size.
 fn is_epilogue(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[Mention<'_>]) -> bool {
     let (limit, end) = (Shifted::new(finished.limit), unit.flow.loops.loops[finished.id].end);
@@ -265,7 +266,8 @@ fn is_epilogue(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[Men
     let continues = |read: &Mention<'_>| {
         let kind = &unit.statement(read.position).kind;
         let StatementKind::Assignment { target, .. } = kind else {
-            return matches!(kind, StatementKind::Allocate { .. });
+            let passes_last = matches!(kind, StatementKind::Call { .. }) && excess(unit, finished, read) == Some(0);
+            return passes_last || matches!(kind, StatementKind::Allocate { .. });
         };
         let is_filled = |site: SubscriptSite<'_>| {
             let key = site.key();

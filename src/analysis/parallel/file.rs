@@ -75,11 +75,13 @@ impl<'t> ParallelFile<'t> {
         self.resolved.constant(self.tree, statement, clause.items.first()?)
     }
 
-    /// Tests whether an inactive preprocessor branch that starts within a span mentions a word.
+    /// Tests whether a preprocessor branch that may be inactive mentions a word within a span. In fypp input, whose
+    /// branches are all read, this applies to all text.
     pub fn is_in_inactive_text(&self, word: &str, within: Span) -> bool {
-        let branches = self.tree.source.inactive.iter().filter(|span| (within.start..within.end).contains(&span.start));
-        let mut words =
-            branches.flat_map(|&span| self.tree.source.texts.bytes(span).split(|&byte| !is_name_byte(byte)));
+        let source = &self.tree.source;
+        let branches = source.inactive.iter().copied().filter(|span| (within.start..within.end).contains(&span.start));
+        let texts = branches.chain(source.is_fypp.then_some(within)).map(|span| source.texts.bytes(span));
+        let mut words = texts.flat_map(|text| text.split(|&byte| !is_name_byte(byte)));
         words.any(|other| other.eq_ignore_ascii_case(word.as_bytes()))
     }
 

@@ -44,11 +44,12 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         if values.is_uniform(&write.variable) {
             // A work array that is cleared and then passed to a procedure is probably filled there.
             let is_passed = |access: &DataAccess| access.kind == AccessKind::MayWrite && access.is_by_callee;
-            return tier(is_local && is_number && !write.subscripts.is_empty() && self.all_accesses().any(is_passed));
+            let is_array = !write.subscripts.is_empty() && !variable.is_pointer;
+            return tier(is_local && is_number && is_array && self.all_accesses().any(is_passed));
         }
         // All threads set a boundary element, clear one column, or run a loop that lacks its DO directive.
         let is_part = write.subscripts.iter().any(|subscript| matches!(subscript, AccessSubscript::Index(_)));
-        if is_part && self.is_replicated() && values.is_uniform_store(self.write) {
+        if is_part && values.is_uniform_store(self.write, self.is_replicated()) {
             return Severity::Note;
         }
         let is_read_elsewhere = || self.reads().any(|read| read.statement != write.statement);

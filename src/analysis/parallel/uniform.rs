@@ -6,6 +6,7 @@ use super::effects::{CertainAccess, MAX_ACCESSES, NestEffects};
 use super::invariance::Invariance;
 use crate::limits;
 use crate::symbolic::Condition;
+use crate::syntax::forms::as_name;
 use crate::syntax::print::{Style, expression_text};
 use crate::syntax::{StatementId, StatementKind};
 use crate::values::ArrayKey;
@@ -53,11 +54,12 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
     }
 
     /// Tests whether a write stores the same values in all threads of a team, and no write with the same subscripts
-    /// stores different values. Other elements of the array do not matter.
-    pub fn is_uniform_store(&mut self, write: &CertainAccess<'_>) -> bool {
+    /// stores different values. Other elements of the array do not matter. `is_replicated` says whether all threads do
+    /// the same work.
+    pub fn is_uniform_store(&mut self, write: &CertainAccess<'_>, is_replicated: bool) -> bool {
         let mut rivals = self.writes(&write.data.variable);
         rivals.retain(|other| other.data.subscripts == write.data.subscripts);
-        self.agree(&rivals) && (self.is_repeated_fill(&write.data) || self.has_uniform_operands(write))
+        self.agree(&rivals) && (is_replicated && self.is_repeated_fill(&write.data) || self.has_uniform_operands(write))
     }
 
     /// Tests whether a write fills an array in a loop that every thread runs with the same inputs. A race on one of
@@ -110,8 +112,11 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
             return callee.is_from_static_data;
         }
         let is_in_operands = |access: &&DataAccess| match nest.file.tree.statements[id].kind.executed() {
-            StatementKind::Assignment { value, .. } | StatementKind::PointerAssignment { value, .. } => {
-                value.span.encloses(access.span)
+            StatementKind::Assignment { value, .. } => value.span.encloses(access.span),
+            // The address of a variable does not depend on its value, unless the variable is private.
+            StatementKind::PointerAssignment { value, .. } => {
+                let is_shared = || nest.is_shared(access.variable.symbol, id, self.construct);
+                value.span.encloses(access.span) && !(value.span == access.span && is_shared())
             }
             _ => true,
         };
@@ -135,9 +140,24 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
             && operands.iter().all(|operand| is_output(operand) || self.is_uniform_operand(operand, &write.data))
     }
 
+    /// Tests whether an operand is a scalar that is also a whole subscript of the written element. All writes of one
+    /// element then see the same value of the operand.
+    fn selects_element(&self, operand: &DataAccess, write: &DataAccess) -> bool {
+        let file = self.effects.nest.file;
+        let StatementKind::Assignment { target, .. } = file.tree.statements[write.statement].kind.executed() else {
+            return false;
+        };
+        let mut subscripts = target.arguments().filter_map(|subscript| as_name(subscript.expression()?));
+        let variable = file.resolved.symbol(operand.variable.symbol);
+        variable.is_scalar_variable() && subscripts.any(|name| name == variable.name)
+    }
+
     fn is_uniform_operand(&mut self, operand: &DataAccess, write: &DataAccess) -> bool {
         let (nest, symbol) = (self.effects.nest, operand.variable.symbol);
         let construct = &nest.constructs[self.construct];
+        if self.selects_element(operand, write) {
+            return true;
+        }
         if construct.is_counter(symbol) {
             // The counter of an inner loop selects the element that gets the value.
             let mut parallel = construct.loops.iter().filter_map(|&id| nest.unit.loops[id].counter.as_ref());

@@ -18,7 +18,7 @@ use crate::program::calls::FileCalls;
 use crate::program::{Collector, FileModel, ProgramModel};
 use crate::solve::DecisionProcedure;
 use crate::syntax::{Intent, StatementKind, UnitId};
-use crate::workspace::{FileView, SummaryLookup};
+use crate::workspace::{FileCache, FileView, SummaryCache, SummaryLookup};
 
 /// The options of `requires`.
 #[derive(Clone, Debug)]
@@ -54,12 +54,14 @@ pub struct Requires {
     options: RequireOptions,
     conditions: Options,
     program: Arc<ProgramModel>,
+    cache: Option<SummaryCache>,
     inputs: Arc<GlobalInputs>,
 }
 
 impl Requires {
-    /// Sets the model of the whole program, which may be shared with other analyses.
-    pub fn set_program(&mut self, program: Arc<ProgramModel>) {
+    /// Sets the model of the whole program, which may be shared with other analyses, and the cache for summaries.
+    pub fn set_program(&mut self, program: Arc<ProgramModel>, cache: Option<&FileCache>) {
+        self.cache = program.summary_cache(cache, &(self.options.solver, &self.options.failures));
         self.program = program;
     }
 }
@@ -76,12 +78,13 @@ impl Analysis for Requires {
     fn new(options: RequireOptions) -> Self {
         let conditions =
             Options { failures: options.failures.clone(), solver: options.solver, answers: Arc::default() };
-        Requires { options, conditions, program: Arc::default(), inputs: Arc::default() }
+        Requires { options, conditions, program: Arc::default(), cache: None, inputs: Arc::default() }
     }
 
     fn prepare(&mut self, collector: &mut Collector<'_, '_>) {
         let files = collector.collect(&|view| (FileModel::collect(view), GlobalInputs::collect(view)));
-        self.set_program(Arc::new(ProgramModel::solve(&files.parts(|(model, _)| model), collector.project())));
+        let program = ProgramModel::solve(&files.parts(|(model, _)| model), collector.project());
+        self.set_program(Arc::new(program), collector.cache());
         let mut inputs = GlobalInputs::default();
         for (_, of_file) in files.parts(|(_, inputs)| inputs) {
             inputs.add(of_file);
@@ -94,7 +97,8 @@ impl Analysis for Requires {
     }
 
     fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, PreconditionSummary>) -> PreconditionSummary {
-        FileConditions::new(view, &self.program, others, &self.conditions, None).summary()
+        let summarise = || FileConditions::new(view, &self.program, others, &self.conditions, None).summary();
+        others.load_or(self.cache.as_ref(), view, &summarise)
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, PreconditionSummary>) -> RequiresOutcome {

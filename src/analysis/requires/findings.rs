@@ -34,6 +34,10 @@ fn certain_failures(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Ve
             Finding::new(&rules::CALL_ALWAYS_FAILS, location.clone(), "The call always stops the program");
         finding.marks.push(Mark { location, label: "never returns".to_owned(), is_primary: true });
         finding.notes.extend(call.requirements.iter().map(|requirement| Note::Remark(needed(requirement))));
+        if call.is_conditional && call.has_message {
+            finding.severity = Severity::Note;
+            finding.remark("the procedure takes a message, so it may be an error handler");
+        }
         findings.push(finding);
     }
     let Some(opening) = tree.units[unit].opening else { return findings };

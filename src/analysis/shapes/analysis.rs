@@ -16,7 +16,7 @@ use crate::program::data::StatedFact;
 use crate::program::{Collector, ProgramModel};
 use crate::solve::DecisionProcedure;
 use crate::solve::conditions::SharedAnswers;
-use crate::workspace::{FileView, SummaryLookup, analyse_branches};
+use crate::workspace::{FileCache, FileView, SummaryCache, SummaryLookup, analyse_branches};
 
 /// The options of `shapes`.
 #[derive(Clone, Debug)]
@@ -50,11 +50,13 @@ pub struct Shapes {
     options: ShapeOptions,
     answers: Arc<SharedAnswers>,
     program: Arc<ProgramModel>,
+    cache: Option<SummaryCache>,
 }
 
 impl Shapes {
-    /// Sets the model of the whole program, which may be shared with other analyses.
-    pub fn set_program(&mut self, program: Arc<ProgramModel>) {
+    /// Sets the model of the whole program, which may be shared with other analyses, and the cache for summaries.
+    pub fn set_program(&mut self, program: Arc<ProgramModel>, cache: Option<&FileCache>) {
+        self.cache = program.summary_cache(cache, &(self.options.solver, self.options.possible));
         self.program = program;
     }
 
@@ -87,11 +89,12 @@ impl Analysis for Shapes {
     type Outcome = ShapesOutcome;
 
     fn new(options: ShapeOptions) -> Self {
-        Shapes { options, answers: Arc::default(), program: Arc::default() }
+        Shapes { options, answers: Arc::default(), program: Arc::default(), cache: None }
     }
 
     fn prepare(&mut self, collector: &mut Collector<'_, '_>) {
-        self.set_program(Arc::new(ProgramModel::new(collector)));
+        let program = ProgramModel::new(collector);
+        self.set_program(Arc::new(program), collector.cache());
     }
 
     fn dependencies(&self, view: &FileView<'_>) -> Vec<PathBuf> {
@@ -99,10 +102,13 @@ impl Analysis for Shapes {
     }
 
     fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, ShapesOfFile>) -> ShapesOfFile {
-        let ShapeOptions { solver, possible, .. } = self.options;
-        let request =
-            FileRequest { solver, answers: self.answers.clone(), facts: self.facts(view), possible, dump: false };
-        FileShapes::new(view, &self.program, others, request).kept()
+        let ShapeOptions { solver, possible, rules, .. } = self.options;
+        let summarise = || {
+            let request =
+                FileRequest { solver, answers: self.answers.clone(), facts: self.facts(view), possible, dump: false };
+            FileShapes::new(view, &self.program, others, request).kept()
+        };
+        rules.deserialising(|| others.load_or(self.cache.as_ref(), view, &summarise))
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, ShapesOfFile>) -> ShapesOutcome {

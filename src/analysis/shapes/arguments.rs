@@ -4,7 +4,8 @@ use crate::engines::forward::{
     Amount, CallSubstitution, DimensionBounds, ExplicitArgument, Point, ProcedureCall, Subject,
 };
 use crate::symbolic::{Condition, Term, constant, product, sum};
-use crate::syntax::{Expression, ExpressionKind, LiteralKind};
+use crate::syntax::visit::{Access, walk_references};
+use crate::syntax::{Expression, ExpressionKind, LiteralKind, Reference, StatementId};
 
 use super::collect::DemandCollector;
 use super::rules;
@@ -36,6 +37,9 @@ impl DemandCollector {
             meant.push(Condition::any(harmless));
         }
         let meant = Some(Condition::all(meant)).filter(|meant| *meant != Condition::True)?;
+        if is_only_passed(point, actual) {
+            return None;
+        }
         let range = |lower: &Term, extent: &Term| {
             let upper = point.unit.store.places.text(&sum(lower, extent)?.checked_add_constant(-1)?);
             Some(if lower.as_constant() == Some(1) {
@@ -93,6 +97,43 @@ impl DemandCollector {
         }
         Some(())
     }
+}
+
+/// Returns whether a unit ignores the values that a callee stores in an array, so that their layout cannot matter.
+/// Apart from calls, the next reference to the array assigns it, or the array is local and has no further reference.
+pub fn is_work_space(point: &Point<'_, '_>, actual: &Expression) -> bool {
+    let ExpressionKind::Reference(array) = &actual.kind else { return false };
+    let later = point.unit.code.flow.statements.iter().filter(|&&id| id > point.statement);
+    match later.copied().find_map(|id| own_access(point, id, array)) {
+        Some(access) => access == Access::Assigned,
+        None => is_local(point, array),
+    }
+}
+
+/// Returns whether an array is a local variable that its unit only passes to procedures. Its declared bounds then do not
+/// matter, as long as the procedures agree with each other.
+fn is_only_passed(point: &Point<'_, '_>, actual: &Expression) -> bool {
+    let ExpressionKind::Reference(array) = &actual.kind else { return false };
+    is_local(point, array) && point.unit.code.flow.statements.iter().all(|&id| own_access(point, id, array).is_none())
+}
+
+fn is_local(point: &Point<'_, '_>, array: &Reference) -> bool {
+    let code = point.unit.code;
+    point.symbol(array).is_some_and(|symbol| !code.is_shared(symbol) && !code.resolved.symbol(symbol).is_dummy)
+}
+
+/// Returns how a statement itself uses an array, if it reads or assigns the array. A read takes precedence.
+fn own_access(point: &Point<'_, '_>, id: StatementId, array: &Reference) -> Option<Access> {
+    let (tree, mut found) = (point.unit.code.tree, None);
+    walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
+        let is_same = reference.parts.first().is_some_and(|part| part.name.name == array.parts[0].name.name);
+        if is_same && matches!(access, Access::Read | Access::Output) {
+            found = Some(Access::Read);
+        } else if is_same && matches!(access, Access::Assigned | Access::Input) {
+            found.get_or_insert(Access::Assigned);
+        }
+    });
+    found
 }
 
 /// Returns whether a procedure deliberately views the storage of an array in another shape: the size of the dummy

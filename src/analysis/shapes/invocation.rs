@@ -6,9 +6,9 @@ use crate::engines::forward::{
 };
 use crate::names::{BaseType, PartClass};
 use crate::symbolic::{Condition, Term, constant, difference, product, sum};
-use crate::syntax::visit::walk_references;
 use crate::syntax::{Expression, ExpressionKind, Reference};
 
+use super::arguments::is_work_space;
 use super::collect::DemandCollector;
 use super::rules;
 use super::storage::has_same_layout;
@@ -57,8 +57,10 @@ impl DemandCollector {
         self.string_lengths(point, call);
         for argument in explicit_arguments(point, call) {
             self.dummy_bounds(point, &argument);
-            let ExplicitArgument { dummy, actual, extents, accessed, .. } = argument;
-            if let Some(message) = permuted(point, &self.guard(), &dummy, actual, &extents) {
+            let ExplicitArgument { dummy, actual, is_changed, extents, accessed, .. } = argument;
+            if let Some(message) = permuted(point, &self.guard(), &dummy, actual, &extents)
+                && !(is_changed && is_work_space(point, actual))
+            {
                 self.oddity(&rules::PERMUTED_EXTENTS, actual.span, Condition::False, message);
             }
             let Some((available, has_elements)) = available(point, actual) else { continue };
@@ -101,7 +103,7 @@ fn permuted(
         extents.sort();
         extents
     };
-    if has_same_layout(&own, wanted) || sorted(&own) != sorted(wanted) || is_work_space(point, reference) {
+    if has_same_layout(&own, wanted) || sorted(&own) != sorted(wanted) {
         return None;
     }
     let same = own.iter().zip(wanted).map(|(own, wanted)| Condition::equal(own, wanted)).collect::<Option<Vec<_>>>()?;
@@ -120,19 +122,6 @@ fn permuted(
         list(&own),
         list(wanted)
     ))
-}
-
-/// Returns whether an array is a local variable that only the current statement uses, so that its layout cannot matter.
-fn is_work_space(point: &Point<'_, '_>, array: &Reference) -> bool {
-    let (code, name) = (point.unit.code, array.parts[0].name.name);
-    let is_local = |symbol| !code.is_shared(symbol) && !code.resolved.symbol(symbol).is_dummy;
-    let mut is_used = false;
-    for &id in code.flow.statements.iter().filter(|&&id| id != point.statement) {
-        walk_references(&code.tree.names, &code.tree.statements[id].kind, &mut |reference, _| {
-            is_used |= reference.parts.first().is_some_and(|part| part.name.name == name);
-        });
-    }
-    !is_used && point.symbol(array).is_some_and(is_local)
 }
 
 /// Returns the condition under which it is harmless to pass only `available` elements to a dummy argument of `size`

@@ -3,6 +3,8 @@
 use std::cell::LazyCell;
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
+
 use crate::analysis::AnalysisState;
 use crate::analysis::stencil::infer::Inference;
 use crate::analysis::stencil::{Infer, InferOptions};
@@ -10,12 +12,12 @@ use crate::diagnostics::{Finding, Note};
 use crate::engines::forward::{ProcedureSummary, VerdictCounts};
 use crate::program::calls::PublicProcedures;
 use crate::syntax::StatementId;
-use crate::workspace::FileView;
+use crate::workspace::{FileView, StoredSummary};
 
 use super::listed::ListedProcedure;
 
 /// The cached results for a file.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, Serialize, Deserialize)]
 pub struct ShapesOfFile {
     /// The summaries of the file's public procedures.
     pub procedures: PublicProcedures<Arc<ProcedureSummary>>,
@@ -28,12 +30,18 @@ pub struct ShapesOfFile {
 }
 
 /// A finding about an out-of-bounds subscript.
-#[derive(Debug)]
+#[derive(Debug, Serialize, Deserialize)]
 pub struct OutOfBoundsFinding {
     /// The index of the finding among the findings of its program unit.
     pub finding: usize,
     pub statement: StatementId,
     pub array: String,
+}
+
+impl StoredSummary for ShapesOfFile {
+    fn exported_digest(&self) -> Option<u128> {
+        self.procedures.digest()
+    }
 }
 
 impl ShapesOfFile {

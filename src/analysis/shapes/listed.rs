@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use crate::diagnostics::render::json::path_text;
 use crate::diagnostics::{Entry, Palette, Rule};
@@ -11,7 +11,7 @@ use crate::source::{SourceTexts, Span};
 use crate::syntax::{Tree, UnitId};
 
 /// A statement for which the analysis could not decide whether a shape or bounds check certainly fails.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct UndecidedStatement {
     /// The line of the statement.
     pub line: u32,
@@ -22,7 +22,7 @@ pub struct UndecidedStatement {
 }
 
 /// Which details of each procedure the user asked to have listed.
-#[derive(Clone, Copy, Default, Debug)]
+#[derive(Clone, Copy, Default, Debug, Serialize, Deserialize)]
 pub struct Shown {
     /// Whether to list the preconditions of each procedure.
     pub assumptions: bool,
@@ -38,7 +38,7 @@ impl Shown {
 }
 
 /// A procedure or main program as it is listed by `--assumptions` and `--undecided`.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ListedProcedure {
     /// The name of the unit, qualified by its hosts.
     unit: String,

@@ -45,6 +45,8 @@ pub enum Mitigation {
     Consequence(String),
     /// The statement is valid only if an extent is 1, which may be intended.
     DeliberateOne,
+    /// The statement is valid only if two extents are equal, which the callers or the program's set-up may ensure.
+    DeliberatelyEqual,
 }
 
 impl Mitigation {
@@ -82,6 +84,7 @@ impl Mitigation {
             }
             Mitigation::Consequence(array) => format!("this probably follows from the earlier overrun of '{array}'"),
             Mitigation::DeliberateOne => "the extent may be 1 by design".to_owned(),
+            Mitigation::DeliberatelyEqual => "the extents may be equal by design".to_owned(),
         });
     }
 }
@@ -126,6 +129,7 @@ pub fn mitigation(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement) -> Opt
     match &judged.verdict {
         Verdict::Fails(number, None) => untracked_test(unit, judged, &judged.demands[*number]),
         Verdict::OnlyIf(equality) if may_be_one_by_design(unit, judged, equality) => Some(Mitigation::DeliberateOne),
+        Verdict::OnlyIf(equality) if may_be_equal_by_design(unit, equality) => Some(Mitigation::DeliberatelyEqual),
         Verdict::Fails(..)
         | Verdict::OnlyIf(_)
         | Verdict::Contradicts(_)
@@ -198,8 +202,7 @@ fn configured_size(
     if !is_configured || upper.as_constant().is_none() {
         return None;
     }
-    let has_one_element = lower == upper && value.as_constant().is_none();
-    if has_one_element || matches!(judged.verdict, Verdict::Contradicts(_)) {
+    if matches!(judged.verdict, Verdict::Contradicts(_)) {
         return Some(Mitigation::Placeholder(array.clone()));
     }
     let in_subscript = unit.store.closure(&[Condition::at_most(value, upper)?]);
@@ -217,7 +220,10 @@ fn configured_size(
             return Some(Mitigation::ConfiguredSize { variable, array: array.clone() });
         }
     }
-    None
+    // A larger size would not help a subscript that starts below the lower bound.
+    let shortfall = unit.store.largest_value(&judged.chain, &difference(lower, value)?);
+    let is_too_low = shortfall.as_ref().and_then(Term::as_constant).is_some_and(|shortfall| shortfall > 0);
+    (lower == upper && value.as_constant().is_none() && !is_too_low).then(|| Mitigation::Placeholder(array.clone()))
 }
 
 /// Recognises conditional code for a disabled option: the subscript is a module variable that is always 0.
@@ -301,21 +307,34 @@ fn untracked_test(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, demand
 /// mistake if the extent is a dummy argument, the 1 does not come from a named constant, and the statement is not a
 /// case that another argument selects, as in `if (rule == 2)`.
 fn may_be_one_by_design(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, equality: &Equality) -> bool {
-    let is_argument = |place: SymbolicVariable| {
-        let PlaceOrigin::Entry(entry) = &unit.store.places.info(place).origin else { return false };
-        matches!((&entry.root, entry.aspect), (EntryVariable::Dummy(_), Aspect::Value))
-    };
+    let is_argument = |place| is_argument_value(unit, place);
     let is_one = |extent: &Option<Term>| extent.as_ref().and_then(Term::as_constant) == Some(1);
     let selects_case = |test: &Condition| {
         let Condition::Compare(Relation::Zero, term) = test else { return false };
         let is_selector = |place| is_argument(place) && !any_place(&equality.left.1, &mut |size| size == place);
         term.constant_term() != 0 && term.atoms().count() == 1 && any_place(term, &mut { is_selector })
     };
+    let is_of_call = |demand: &Obligation| {
+        demand.rule == &rules::ARGUMENT_TOO_SMALL || matches!(demand.subject, Subject::Callee { .. })
+    };
     equality.right.is_none()
         && (judged.reached.conjuncts().iter().any(selects_case)
             || any_place(&equality.left.1, &mut |place| !is_argument(place))
-            || judged.open.iter().any(|&at| judged.demands[at].rule == &rules::ARGUMENT_TOO_SMALL)
+            || judged.open.iter().any(|&at| is_of_call(&judged.demands[at]))
             || judged.arrays.iter().any(|array| array.has_named_bounds && array.extents.iter().any(is_one)))
+}
+
+/// Returns whether code that works only if two extents are equal may be written that way on purpose, as most code for
+/// matrices is. It is taken to be a mistake only if the procedure receives the two sizes as separate arguments.
+fn may_be_equal_by_design(unit: &SymbolicUnit<'_>, equality: &Equality) -> bool {
+    let is_set_elsewhere = |extent: &Term| any_place(extent, &mut |place| !is_argument_value(unit, place));
+    equality.right.as_ref().is_some_and(|(_, right)| is_set_elsewhere(right) || is_set_elsewhere(&equality.left.1))
+}
+
+/// Returns whether a symbolic variable is the value of a dummy argument on entry.
+fn is_argument_value(unit: &SymbolicUnit<'_>, place: SymbolicVariable) -> bool {
+    let PlaceOrigin::Entry(entry) = &unit.store.places.info(place).origin else { return false };
+    matches!((&entry.root, entry.aspect), (EntryVariable::Dummy(_), Aspect::Value))
 }
 
 /// Returns the condition under which an access beyond the declared end of a dummy array stays within the actual

@@ -51,14 +51,13 @@ pub fn finding(context: &TwinContext<'_, '_>, found: &FileSuspicions, accusation
 fn wording(context: &TwinContext<'_, '_>, found: &FileSuspicions, suspicion: &TwinSuspicion) -> SlipWording {
     let words = |rule, fault, suspect_label, model_label| SlipWording { rule, fault, suspect_label, model_label };
     let suspect = context.site(suspicion.suspect);
-    let siblings = [suspicion.model, suspicion.suspect].map(|site| found.records[site].changed_by_siblings);
     if suspicion.expected.is_none() {
         words(&ODD_ONE_OUT, "is repeated, although it varies in similar statements", "repeated", "the same here")
     } else if suspicion.corrects_bound(context) {
         words(&TWIN_RANGE_DIFFERS, "does not follow the range of its twin", "has an unexpected bound", "the twin")
     } else if suspicion.support.get(PredictionSource::Transposition) > 0 {
         words(&TWIN_OFFSET_DIFFERS, "does not mirror its twin", "not transposed", "the twin for the other direction")
-    } else if siblings[0] + siblings[1] >= 3 || suspect.kind == SiteKind::Number {
+    } else if found.is_in_series(suspicion) || suspect.kind == SiteKind::Number {
         words(&ODD_ONE_OUT, "breaks the pattern of similar code", "the odd one", "follows the pattern")
     } else if suspect.kind == SiteKind::Indices {
         words(

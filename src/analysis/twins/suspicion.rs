@@ -120,6 +120,11 @@ impl FileSuspicions {
         found
     }
 
+    /// Returns whether a suspect token belongs to a series of three or more similar statements, in which it varies.
+    pub fn is_in_series(&self, suspicion: &TwinSuspicion) -> bool {
+        self.records[suspicion.model].changed_by_siblings + self.records[suspicion.suspect].changed_by_siblings >= 3
+    }
+
     /// Adds a suspicion, or merges it with the equal one at `index`.
     fn insert(&mut self, context: &TwinContext<'_, '_>, index: usize, suspicion: TwinSuspicion) {
         let Some(known) = self.suspicions.get_mut(index) else { return self.suspicions.push(suspicion) };

@@ -16,6 +16,9 @@ use crate::names::SymbolKind;
 /// The minimum score of a warning. A hundred points multiply the odds of a mistake by e. The thresholds were chosen by
 /// reading the findings on public codes; corpus/found.md has the measurements.
 const WARNING_POINTS: i32 = 350;
+/// The minimum score of a warning about a scalar that is compared with a single twin. Two statements often share a scalar on
+/// purpose.
+const PAIR_WARNING_POINTS: i32 = 450;
 /// The minimum score of a note.
 const NOTE_POINTS: i32 = 170;
 /// The minimum difference in points that decides which of two twins is wrong.
@@ -57,7 +60,9 @@ pub fn accusations<'s>(context: &TwinContext<'_, '_>, found: &'s FileSuspicions)
         }
         suspects.insert(suspect);
         models.insert(model);
-        let severity = if points >= WARNING_POINTS { Severity::Warning } else { Severity::Note };
+        let is_scalar = context.site(suspect).companion.is_none() && context.site(suspect).kind != SiteKind::Indices;
+        let threshold = if is_scalar && !found.is_in_series(suspicion) { PAIR_WARNING_POINTS } else { WARNING_POINTS };
+        let severity = if points >= threshold { Severity::Warning } else { Severity::Note };
         let is_undecided = strongest.get(&model).is_some_and(|rival| points - rival < DECISIVE_LEAD);
         accusations.push(Accusation { suspicion, severity, is_undecided });
     }

@@ -74,6 +74,15 @@ fn always_follows(variable: &TrackedVariable<'_>, read: usize, write: usize) -> 
         && has_fixed_extents
 }
 
+/// Tests whether a read is a substring in an assignment to the same string, as in `s = s(1:n)//word`. The substring is
+/// usually empty at first.
+fn is_appended_to(variable: &TrackedVariable<'_>, read: &DataAccess) -> bool {
+    let is_string = variable.symbol.is_scalar_variable() && variable.symbol.type_.is_some_and(|it| it.is_character());
+    is_string
+        && variable.tree.source.texts.bytes(read.span).contains(&b':')
+        && variable.writes.iter().any(|&write| variable.accesses[write].statement == read.statement)
+}
+
 fn report(variable: &TrackedVariable<'_>, read: &DataAccess) -> Finding {
     let name = variable.name(read);
     let (severity, message) = match (read.kind, read.is_by_callee) {
@@ -90,7 +99,9 @@ fn report(variable: &TrackedVariable<'_>, read: &DataAccess) -> Finding {
     let may_be_foreign = variable.symbol.declared.is_none()
         && variable.writes.is_empty()
         && !(variable.has_host && name.contains(char::is_lowercase));
-    let severity = if may_be_foreign || variable.is_idle_copy(read) { Severity::Note } else { severity };
+    let is_doubtful =
+        may_be_foreign || variable.is_idle_copy(read) || variable.is_dead_store(read) || is_appended_to(variable, read);
+    let severity = if is_doubtful { Severity::Note } else { severity };
     let verdict = UndefinedUse { severity, message, label: "has no value here" };
     let mut finding = variable.finding(&NEVER_DEFINED, read, verdict);
     let first_write = variable.writes.first().map(|&write| variable.accesses[write]);

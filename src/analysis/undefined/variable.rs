@@ -120,6 +120,20 @@ impl<'a> TrackedVariable<'a> {
             && !earlier.guard.conjuncts().iter().any(excludes)
     }
 
+    /// Tests whether a read only serves to assign a scalar that is overwritten before anything reads it.
+    pub fn is_dead_store(&self, read: &DataAccess) -> bool {
+        let unit = self.unit;
+        let Some((store, _)) = unit.assignment_of(self.tree, read) else { return false };
+        let mut later = unit.accesses.iter().filter(|one| one.statement > read.statement);
+        let next = later.find(|one| one.variable.symbol == store.variable.symbol);
+        self.resolved.symbol(store.variable.symbol).is_scalar_variable()
+            && next.is_some_and(|next| {
+                next.kind == AccessKind::Write
+                    && (&next.variable, next.innermost) == (&store.variable, store.innermost)
+                    && store.guard.evidently_implies(&next.guard)
+            })
+    }
+
     /// Tests whether a read only copies the undefined variable, as in `old = x`, and the copy may never be used. This
     /// is so if a procedure may overwrite the copy, or if the copy holds the previous iteration's value, which the
     /// first iteration may ignore.

@@ -4,6 +4,8 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
+
 use super::decide::Decider;
 use super::options::FailureOptions;
 use super::procedure::ProcedureContract;
@@ -22,15 +24,21 @@ use crate::program::{ProgramEffects, ProgramModel};
 use crate::solve::DecisionProcedure;
 use crate::solve::conditions::SharedAnswers;
 use crate::syntax::{Reference, StatementId, UnitId};
-use crate::workspace::{FileView, SummaryLookup};
+use crate::workspace::{FileView, StoredSummary, SummaryLookup};
 
 /// The results of the analysis of a file, in the form that the analysis of other files uses.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct PreconditionSummary {
     /// The contracts of the procedures that other files can call.
     pub procedures: PublicProcedures<Arc<ProcedureContract>>,
     /// The results for the units of the file.
     outcomes: BTreeMap<UnitId, Arc<UnitRequirements>>,
+}
+
+impl StoredSummary for PreconditionSummary {
+    fn exported_digest(&self) -> Option<u128> {
+        self.procedures.digest()
+    }
 }
 
 /// The options for analysing the procedures of a file.

@@ -5,12 +5,25 @@ use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use rustc_hash::FxHasher;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::relation::SignedRelation;
 
 /// An expression that is cheap to copy. The functions of [`super::build`] construct and simplify it.
 #[derive(Clone)]
 pub struct Formula(Arc<FormulaNode>);
+
+impl Serialize for Formula {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        self.0.kind.serialize(serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for Formula {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        Kind::deserialize(deserializer).map(Formula::new)
+    }
+}
 
 /// A node with its cached properties.
 struct FormulaNode {
@@ -44,7 +57,7 @@ struct Holds {
 }
 
 /// The forms of an expression.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum Kind {
     /// An integer.
     Integer(i64),
@@ -91,7 +104,7 @@ pub enum Kind {
 }
 
 /// The range of a quantifier.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct QuantifiedRange {
     /// The id by which the quantifier's body refers to the loop counter. It is higher than the ids of all quantifiers
     /// in the body.
@@ -107,7 +120,7 @@ pub struct QuantifiedRange {
 }
 
 /// A variable that occurs in a formula.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct FormulaVariable {
     /// The identity by which formulas distinguish this variable from others.
     pub root: VariableRoot,
@@ -126,7 +139,7 @@ pub struct FormulaVariable {
 }
 
 /// The identity of a variable.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum VariableRoot {
     /// The dummy argument at this position, from 0.
     Dummy(u32),
@@ -146,7 +159,7 @@ impl VariableRoot {
 }
 
 /// A component of a derived type, as selected by `%name`.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct ComponentReference {
     /// The component's name, lower case.
     pub name: Arc<str>,
@@ -159,7 +172,7 @@ pub struct ComponentReference {
 }
 
 /// A position in a source file.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub struct SourceLocation {
     /// The file.
     pub file: Arc<std::path::Path>,
@@ -177,7 +190,7 @@ impl Hash for SourceLocation {
 }
 
 /// The value that a namelist READ assigned to a variable. Each execution of the READ yields a distinct value.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct NamelistInput {
     /// The location of the READ statement.
     pub place: SourceLocation,
@@ -190,7 +203,7 @@ pub struct NamelistInput {
 }
 
 /// An unknown value.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct Unknown {
     /// The id of the value. Unknown values with the same id are equal.
     pub number: u32,
@@ -205,7 +218,7 @@ pub struct Unknown {
 }
 
 /// A Fortran type, with only the detail that formulas need.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum Type {
     /// INTEGER, with its kind.
     Integer(u8),
@@ -220,7 +233,7 @@ pub enum Type {
 }
 
 /// A real constant with its kind. The value is stored as the bits of an `f64`.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct Real {
     bits: u64,
     /// The kind: 4 or 8.
@@ -242,7 +255,7 @@ impl Real {
 }
 
 /// A subscript.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum FormulaSubscript {
     /// A scalar subscript or a vector subscript.
     Index(Formula),
@@ -251,7 +264,7 @@ pub enum FormulaSubscript {
 }
 
 /// The arithmetic and string operators.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "each is named after its operator")]
 pub enum FormulaOperator {
     Add,

@@ -3,11 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
+
 use super::formula::{Formula, SourceLocation, Type, VariableRoot};
 use crate::syntax::Intent;
 
 /// The requirements and effects of a procedure, as its callers see them. It does not refer to any syntax tree.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct ProcedureContract {
     /// The procedure's name, lower case.
     pub name: String,
@@ -39,7 +41,7 @@ pub struct ProcedureContract {
 }
 
 /// The condition under which a procedure ends the program normally, for example by a STOP without a code.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub enum Ends {
     /// The procedure never ends the program normally.
     #[default]
@@ -78,7 +80,7 @@ impl ProcedureContract {
 }
 
 /// A dummy argument.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct CalleeDummy {
     /// The dummy argument's name in lower case, or `*` for an alternate return.
     pub name: String,
@@ -99,7 +101,7 @@ pub struct CalleeDummy {
 }
 
 /// A failure point whose condition could not be computed.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Undecided {
     /// The location of the failure.
     pub at: SourceLocation,
@@ -112,7 +114,7 @@ pub struct Undecided {
 }
 
 /// The reason why a condition could not be computed.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum GivenUp {
     /// The condition exceeded the limit on size or on work.
     TooLarge,
@@ -140,7 +142,7 @@ impl GivenUp {
 }
 
 /// A condition that must hold on entry to a procedure.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Requirement {
     /// The condition, in terms of the values on entry.
     pub condition: Formula,

@@ -2,8 +2,10 @@
 
 use std::cmp::Ordering;
 
+use serde::{Deserialize, Serialize};
+
 /// A relation that may be negated. Because of NaN, the negation of a real comparison is not always another relation.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct SignedRelation {
     /// The comparison operator.
     pub relation: RelationalOperator,
@@ -12,7 +14,7 @@ pub struct SignedRelation {
 }
 
 /// The relational operators of Fortran.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "each is named after its operator")]
 pub enum RelationalOperator {
     Equal,

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use rustc_hash::FxHashSet;
+use serde::{Deserialize, Serialize};
 
 use super::build;
 use super::characters::with_characters;
@@ -25,7 +26,7 @@ use crate::names::{SymbolId, SymbolKind};
 use crate::syntax::{StatementId, StatementKind, UnitKind};
 
 /// The result of analysing one unit.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct UnitRequirements {
     /// The contract that the unit's callers use.
     pub procedure: Arc<ProcedureContract>,
@@ -36,7 +37,7 @@ pub struct UnitRequirements {
 }
 
 /// A call whose requirements cannot all be satisfied.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct FailingCall {
     /// The statement of the call.
     pub statement: StatementId,

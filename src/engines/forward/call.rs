@@ -303,6 +303,8 @@ pub struct ExplicitArgument<'a> {
     pub dummy: String,
     /// The actual argument.
     pub actual: &'a Expression,
+    /// Whether the callee may change the dummy argument.
+    pub is_changed: bool,
     /// The extents of the dummy argument, as `upper - lower + 1`. They may be negative.
     pub extents: Vec<Term>,
     /// The lower bounds of the dummy argument.
@@ -347,7 +349,14 @@ pub fn explicit_arguments<'a>(point: &mut Point<'_, '_>, call: &ProcedureCall<'a
         let accessed = binding.accesses(point, &dummy.footprint).into_iter().map(|access| access.position).collect();
         let lower_bounds: Option<Vec<Term>> = dimensions.iter().map(|it| binding.term(point, &it.lower)).collect();
         let (Some(extents), Some(lower_bounds)) = (extents, lower_bounds) else { continue };
-        found.push(ExplicitArgument { dummy: dummy.name.clone(), actual, extents, lower_bounds, accessed });
+        found.push(ExplicitArgument {
+            dummy: dummy.name.clone(),
+            actual,
+            is_changed: dummy.is_changed,
+            extents,
+            lower_bounds,
+            accessed,
+        });
     }
     found
 }

@@ -3,6 +3,8 @@
 //! A dummy array is often declared larger than any statement needs. An actual argument that is smaller than the
 //! declaration then does no harm, so a caller must know which elements the procedure really uses.
 
+use serde::{Deserialize, Serialize};
+
 use crate::names::SymbolId;
 use crate::source::Span;
 use crate::symbolic::{Condition, Term, difference};
@@ -11,7 +13,7 @@ use crate::symbolic::{Condition, Term, difference};
 const MAX_ACCESSES: usize = 8;
 
 /// The furthest array element that a reference accesses, in terms of values on entry.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct LastAccess {
     /// The element's position in array element order, from 1.
     pub position: Term,
@@ -39,7 +41,7 @@ pub struct DummyAccess {
 }
 
 /// An under-approximation of the part of a dummy array that a procedure accesses.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Footprint {
     /// The accesses that reach furthest into the array.
     pub ends: Vec<LastAccess>,

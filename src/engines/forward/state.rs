@@ -3,11 +3,13 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use serde::{Deserialize, Serialize};
+
 use crate::symbolic::{Term, constant, difference, maximum, sum};
 use crate::values::ArrayKey;
 
 /// The bounds of one dimension of an array.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct DimensionBounds {
     /// The lower bound.
     pub lower: Term,

@@ -4,6 +4,8 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
+
 use crate::diagnostics::Rule;
 use crate::names::SymbolType;
 use crate::program::CallChanges;
@@ -16,7 +18,7 @@ use super::state::DimensionBounds;
 use super::store::{EntryVariable, PlaceInfo, PlaceOrigin};
 
 /// The summary of a procedure, as its callers use it.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ProcedureSummary {
     /// The procedure's name.
     pub name: String,
@@ -46,7 +48,7 @@ pub struct ProcedureSummary {
 }
 
 /// A caller-visible array that a procedure leaves allocated with the same bounds on every path.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct CalleeAllocation {
     /// The dummy argument or module variable.
     pub root: EntryVariable,
@@ -57,7 +59,7 @@ pub struct CalleeAllocation {
 }
 
 /// The condition under which a procedure returns, in terms of its entry values.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Returns {
     /// A necessary condition for returning.
     pub condition: Condition,
@@ -121,7 +123,7 @@ pub struct SummaryParts {
 }
 
 /// The variables of modules, COMMON blocks and hosts that a procedure may change.
-#[derive(Clone, Default, Debug)]
+#[derive(Clone, Default, Debug, Serialize, Deserialize)]
 pub struct SharedChanges {
     /// Whether every non-local variable may change.
     any: bool,
@@ -191,7 +193,7 @@ impl SharedChanges {
 }
 
 /// The summary of a dummy argument.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct DummySummary {
     /// The dummy argument's name, lower case.
     pub name: String,
@@ -212,7 +214,7 @@ pub struct DummySummary {
 }
 
 /// A precondition of a procedure: a condition that must hold on entry, or else the procedure fails.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Assumption {
     /// The rule that would be violated.
     pub rule: &'static Rule,

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::names::{fingerprint, nearest_files};
 use crate::syntax::{StatementKind, Tree, UnitKind};
+use crate::workspace::digest;
 
 /// An external procedure, or one of its ENTRY statements.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -54,6 +55,20 @@ pub struct ExternalProcedures(FxHashMap<String, Vec<LocatedDefinition>>);
 impl ExternalProcedures {
     pub(super) fn add(&mut self, file: &Path, definition: &ExternalDefinition) {
         self.0.entry(definition.name.clone()).or_default().push((file.to_path_buf(), definition.clone()));
+    }
+
+    /// Returns a hash of the definitions. The text of a procedure counts only if another procedure has the same name.
+    pub(super) fn digest(&self) -> u128 {
+        let mut facts = Vec::new();
+        for definitions in self.0.values() {
+            for (file, ExternalDefinition { name, is_function, is_entry, is_beside_program, fingerprint }) in
+                definitions
+            {
+                let text = (definitions.len() > 1).then_some(fingerprint);
+                facts.push((file, name, is_function, is_entry, is_beside_program, text));
+            }
+        }
+        digest(&facts)
     }
 
     fn all(&self, name: &str) -> &[LocatedDefinition] {

@@ -274,6 +274,10 @@ pub(super) fn variable(procedures: &FileProcedures<'_>, id: SymbolId) -> Option<
 pub(super) struct IndirectTargets(FxHashMap<ProcedureVariable, Vec<ProcedureId>>);
 
 impl IndirectTargets {
+    pub(super) fn digest(&self) -> u128 {
+        crate::workspace::digest(&Vec::from_iter(&self.0))
+    }
+
     pub(super) fn solve(files: &[&ProcedureFlows]) -> Self {
         let mut untracked: FxHashMap<&ProcedureId, u64> = FxHashMap::default();
         for (procedure, positions) in files.iter().flat_map(|file| &file.untracked) {

@@ -9,6 +9,7 @@ use super::designated::DesignatedCalls;
 use super::external::{ExternalDefinition, ExternalProcedures, definitions};
 use super::indirect::{IndirectTargets, ProcedureFlows};
 use crate::program::collector::Collector;
+use crate::workspace::digest;
 
 /// The contribution of one file to [`ProgramCalls`].
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -39,6 +40,11 @@ impl ProgramCalls {
     pub fn new(collector: &mut Collector<'_, '_>) -> Self {
         let files = collector.collect(&|view| FileLinkage::collect(&DesignatedCalls::new(view)));
         ProgramCalls::solve(&files.parts(|file| file), collector.project().paths())
+    }
+
+    /// Returns a hash of everything that can affect the resolution of a call.
+    pub(in crate::program) fn digest(&self) -> u128 {
+        digest(&(self.externals.digest(), self.indirect.digest()))
     }
 
     /// Combines the contributions of all files. Only the `named` files provide external procedures, because the others

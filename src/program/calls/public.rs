@@ -1,21 +1,27 @@
 //! The summaries that a file exports to its callers.
 
 use std::collections::BTreeMap;
+use std::sync::OnceLock;
+
+use serde::{Deserialize, Serialize};
 
 use crate::procedures::FileProcedures;
 use crate::syntax::{Tree, UnitId};
+use crate::workspace::serialised_digest;
 
 /// A summary for each procedure of a file that other files can call.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct PublicProcedures<P> {
     /// The summaries, keyed by module (`None` for external procedures) and procedure name.
     by_name: BTreeMap<(Option<String>, String), P>,
     has_program: bool,
+    #[serde(skip)]
+    digest: OnceLock<Option<u128>>,
 }
 
 impl<P> Default for PublicProcedures<P> {
     fn default() -> Self {
-        PublicProcedures { by_name: BTreeMap::new(), has_program: false }
+        PublicProcedures { by_name: BTreeMap::new(), has_program: false, digest: OnceLock::new() }
     }
 }
 
@@ -26,7 +32,15 @@ impl<P> PublicProcedures<P> {
         let text = |name| tree.names.text(name).to_owned();
         let public = procedures.public_procedures().into_iter();
         let named = public.filter_map(|(unit, module, name)| Some(((module.map(text), text(name)), known(unit)?)));
-        PublicProcedures { by_name: named.collect(), has_program: tree.has_main_program() }
+        PublicProcedures { by_name: named.collect(), has_program: tree.has_main_program(), digest: OnceLock::new() }
+    }
+
+    /// Returns a hash of the summaries, or `None` if they cannot be serialised.
+    pub fn digest(&self) -> Option<u128>
+    where
+        P: Serialize,
+    {
+        *self.digest.get_or_init(|| serialised_digest(self))
     }
 
     /// Returns the module procedure or external procedure that a name denotes in the file `from`. An external procedure

@@ -7,9 +7,10 @@ use rustc_hash::FxHashMap;
 
 use super::record::DataLine;
 use super::size::{SizeSum, bounds_distance};
+use crate::workspace::digest;
 
 /// The statement from which a fact was derived. It is displayed as `path:line`.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Hash)]
 pub struct FactOrigin {
     path: PathBuf,
     line: u32,
@@ -28,7 +29,7 @@ impl fmt::Display for FactOrigin {
 }
 
 /// A fact about one size (integer scalar) or deferred array (ALLOCATABLE or POINTER array).
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Hash)]
 pub struct DataFact {
     /// The content of the fact.
     pub kind: DataFactKind,
@@ -38,7 +39,7 @@ pub struct DataFact {
 
 /// The content of a [`DataFact`]. The operands of the sums are module variables and other components of the same
 /// object.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Hash)]
 pub enum DataFactKind {
     /// The integer scalar always keeps this initial value.
     Initial(i64),
@@ -51,7 +52,7 @@ pub enum DataFactKind {
 }
 
 /// The extent that an assumed-shape dummy argument has in every call of its procedure.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Hash)]
 pub struct CallerFact {
     /// The name of the dummy argument.
     pub dummy: String,
@@ -73,6 +74,11 @@ pub struct DataFacts {
 }
 
 impl DataFacts {
+    /// Returns a hash of all facts and their origins.
+    pub fn digest(&self) -> u128 {
+        digest(&(Vec::from_iter(&self.facts), Vec::from_iter(&self.from_callers)))
+    }
+
     /// Returns the fact about the variable or component with a data name such as `grid::nx`.
     pub fn fact(&self, name: &str) -> Option<&DataFact> {
         self.facts.get(name)

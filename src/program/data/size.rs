@@ -1,7 +1,6 @@
 //! Linear sums of integer variables and array extents, such as `nx + 2`, as plain data.
 
-use serde::de::Error;
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde::{Deserialize, Serialize};
 
 use crate::symbolic::Affine;
 use crate::syntax::{BinaryOperator, Expression, ExpressionKind, UnaryOperator};
@@ -21,20 +20,6 @@ pub enum SizeOperand {
 
 /// A linear sum of integer variables and array extents, such as `nx + 2`.
 pub type SizeSum = Affine<SizeOperand>;
-
-impl Serialize for SizeSum {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        (self.constant_term(), self.terms().collect::<Vec<_>>()).serialize(serializer)
-    }
-}
-
-impl<'de> Deserialize<'de> for SizeSum {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let (constant, terms) = <(i64, Vec<(SizeOperand, i64)>)>::deserialize(deserializer)?;
-        let add = |sum: SizeSum, (operand, factor)| sum.checked_add_multiple(&SizeSum::atom(operand), factor);
-        terms.into_iter().try_fold(SizeSum::constant(constant), add).ok_or_else(|| D::Error::custom("overflow"))
-    }
-}
 
 /// Converts an expression to a sum. `leaf` converts constants and variables; it is tried on every subexpression first.
 /// Returns `None` if the expression is not linear.

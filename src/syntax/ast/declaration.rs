@@ -1,5 +1,7 @@
 //! Types, attributes and declared entities (clauses 7 and 8 of the standard).
 
+use serde::{Deserialize, Serialize};
+
 use super::expression::{ArgumentList, Expression, Reference};
 use super::names::{Identifier, Name};
 use crate::source::Span;
@@ -160,7 +162,7 @@ impl Attribute {
 }
 
 /// The value of an INTENT attribute (R826 intent-spec).
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "each is named after its intent")]
 pub enum Intent {
     In,

@@ -190,6 +190,9 @@ impl<'t> VariableUseCollector<'_, 't> {
                     used.kind = AccessKind::Inquire;
                 }
             }
+            if let StatementKind::Assignment { target, .. } = kind {
+                self.drop_macros(first, target.parts[0].name);
+            }
         }
         if let StatementKind::Allocate { objects, options, .. } = kind
             && options.iter().any(|(keyword, _)| tree.names.text(keyword.name) == "source")
@@ -211,6 +214,17 @@ impl<'t> VariableUseCollector<'_, 't> {
             }
         }
         self.found.uses.append(&mut self.deferred);
+    }
+
+    /// Removes the uses from index `first` on that spell the target of an assignment in capitals, if the target itself is
+    /// not. Macro names are case sensitive, so in a preprocessed file `dt = DT` reads a macro that the build defines.
+    fn drop_macros(&mut self, first: usize, target: Identifier) {
+        let source = &self.procedures.tree.source;
+        let spelling = source.texts.bytes(target.span);
+        if source.is_preprocessed && spelling.iter().any(u8::is_ascii_lowercase) {
+            let capitals = spelling.to_ascii_uppercase();
+            self.found.uses.extract_if(first.., |used| source.texts.bytes(used.span) == capitals).for_each(drop);
+        }
     }
 
     fn implied_do(&mut self, implied: &'t ImpliedDo, access: Access) {
@@ -326,7 +340,11 @@ impl<'t> VariableUseCollector<'_, 't> {
                 Some(SummarisedCall { summary: Rc::clone(summary), dummy, arguments: list })
             });
             let dummy = interface.and_then(|interface| interface.dummy_for(argument, position, names));
-            self.argument(VariableUse { is_by_callee: true, callee, ..used }, dummy, is_subroutine);
+            // The interface of a C function often declares a scalar where the function takes an array.
+            let has_element = names_element(&used);
+            let is_anywhere = used.is_anywhere
+                || interface.is_some_and(|interface| interface.is_external || interface.is_bound) && has_element;
+            self.argument(VariableUse { is_by_callee: true, is_anywhere, callee, ..used }, dummy, is_subroutine);
         }
     }
 
@@ -359,9 +377,7 @@ impl<'t> VariableUseCollector<'_, 't> {
         // A callee that ignores an argument is often a stub for another configuration.
         let may_write = sections.is_none_or(|one| !one.writes.is_empty() || !one.may_read);
         // By sequence association, an element gives access to all the elements after it.
-        let subscripts = used.parts.last().and_then(|last| last.lists.first());
-        used.is_anywhere |=
-            !is_scalar && subscripts.is_some_and(|list| list.items.iter().all(|item| item.expression().is_some()));
+        used.is_anywhere |= !is_scalar && names_element(&used);
         if may_read && intent != Some(Intent::Out) {
             let kind = if reads { AccessKind::Read } else { AccessKind::MayRead };
             self.found.uses.push(VariableUse { kind, ..used.clone() });
@@ -415,6 +431,12 @@ impl<'t> VariableUseCollector<'_, 't> {
         }
         self.is_masked = was_masked;
     }
+}
+
+/// Tests whether a use has subscripts, and none of them is a section.
+fn names_element(used: &VariableUse<'_>) -> bool {
+    let subscripts = used.parts.last().and_then(|last| last.lists.first());
+    subscripts.is_some_and(|list| list.items.iter().all(|item| item.expression().is_some()))
 }
 
 /// Tests whether the value of an expression may be independent of some of its operands.

@@ -62,7 +62,8 @@ pub static DUMMY_BOUNDS_DIFFER: Rule = Rule {
 **What it does.** Reports a whole array that is passed to an explicit-shape dummy argument of the same rank, if the
 two disagree about the position of the elements. Either an extent other than the last differs, or both the lower bound
 and the extent of a dimension differ. Arrays with equal extents are never reported. Nor is a deliberate view of the
-same number of elements in another shape, such as `a(nx*ny,nz)` passed to `b(nx,ny*nz)`.
+same number of elements in another shape, such as `a(nx*ny,nz)` passed to `b(nx,ny*nz)`, or a local array that the
+caller only passes on.
 
 **Why it matters.** The procedure sees the elements shifted, and no compiler checks this. A typical cause is a halo
 that only one side declares. Pass a section, or declare the same bounds.",
@@ -142,7 +143,7 @@ pub static PERMUTED_EXTENTS: Rule = Rule {
     level: Level::Warning,
     explanation: "\
 **What it does.** Reports a whole array that is passed to an explicit-shape dummy argument with the same extents in
-a different order. A local array that no other statement uses is work space, and is not reported.
+a different order. Work space, which the procedure fills and the caller does not read, is not reported.
 
 **Why it matters.** The number of elements matches, so no run-time check fails. But the procedure finds the elements
 at the wrong subscripts, unless the extents are equal. Usually two size arguments were swapped.",

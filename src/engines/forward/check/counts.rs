@@ -1,11 +1,13 @@
 //! Counts of obligations, by verdict.
 
+use serde::{Deserialize, Serialize};
+
 use crate::diagnostics::counts::Additive;
 
 use super::verdict::{CheckedStatement, Verdict};
 
 /// The number of obligations with each verdict.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct VerdictCounts {
     /// The total number of obligations.
     pub demands: usize,

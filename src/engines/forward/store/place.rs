@@ -2,13 +2,14 @@
 
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
 use crate::engines::forward::region::LoopRegionId;
 use crate::symbolic::{Atom, Condition, Operation, SymbolicVariable, Term, place_term};
 
 /// The description of a symbolic variable. It must be cheap to clone, because each examined iteration gets a copy.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct PlaceInfo {
     /// The name shown to the user: `n`, `size(a,1)`.
     pub text: Arc<str>,
@@ -21,7 +22,7 @@ pub struct PlaceInfo {
 }
 
 /// The origin of a symbolic variable's value.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum PlaceOrigin {
     /// A value on entry to the unit.
     Entry(Arc<EntryValue>),
@@ -39,7 +40,7 @@ pub enum PlaceOrigin {
 }
 
 /// A value on entry to a unit, described so that a caller can map it to a value of its own.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct EntryValue {
     /// The variable.
     pub root: EntryVariable,
@@ -50,7 +51,7 @@ pub struct EntryValue {
 }
 
 /// A variable as a caller identifies it.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum EntryVariable {
     /// The dummy argument at this position.
     Dummy(usize),
@@ -61,7 +62,7 @@ pub enum EntryVariable {
 }
 
 /// A property of a variable.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum Aspect {
     /// The variable's value.
     Value,
