@@ -2,6 +2,7 @@
 //!
 //! The modules, in the order in which data passes through them:
 #![forbid(unsafe_code)]
+#![warn(unreachable_pub)]
 
 mod limits;
 

@@ -13,7 +13,7 @@ use crate::workspace::FixedLineLength;
 
 /// The arguments that select the input files.
 #[derive(Args, Debug)]
-pub struct PathArguments {
+pub(super) struct PathArguments {
     /// Files, or directories to search for Fortran files; `-` reads standard input
     #[arg(default_value = ".", value_name = "PATH")]
     pub paths: Vec<PathBuf>,
@@ -36,7 +36,7 @@ pub struct PathArguments {
 
 /// The arguments that exclude files.
 #[derive(Args, Clone, Debug, Default)]
-pub struct ExcludeArguments {
+pub(super) struct ExcludeArguments {
     /// Skip matching files when searching directories: a name (`*_old.f90`, `vendor`) or a path (`src/gen/**`);
     /// repeatable
     #[arg(long = "exclude", value_name = "GLOB", help_heading = "Files")]
@@ -46,7 +46,7 @@ pub struct ExcludeArguments {
 impl PathArguments {
     /// Returns whether standard input is read. It is an error to combine `-` with other paths, or to give standard
     /// input a file name without reading it.
-    pub fn reads_stdin(&self) -> anyhow::Result<bool> {
+    pub(super) fn reads_stdin(&self) -> anyhow::Result<bool> {
         let from_stdin = self.paths.iter().any(|path| path.as_os_str() == "-");
         if from_stdin && self.paths.len() > 1 {
             bail!("'-' (standard input) cannot be combined with other paths");
@@ -58,14 +58,14 @@ impl PathArguments {
     }
 
     /// Returns the paths, with `-` replaced by the name of standard input.
-    pub fn named(&self) -> Vec<PathBuf> {
+    pub(super) fn named(&self) -> Vec<PathBuf> {
         let name =
             |path: &PathBuf| if path.as_os_str() == "-" { self.stdin_name().to_path_buf() } else { path.clone() };
         self.paths.iter().map(name).collect()
     }
 
     /// Returns the file name under which standard input is reported.
-    pub fn stdin_name(&self) -> &Path {
+    pub(super) fn stdin_name(&self) -> &Path {
         self.stdin_filename.as_deref().unwrap_or(Path::new("standard-input"))
     }
 }
@@ -73,7 +73,7 @@ impl PathArguments {
 /// The arguments that control how source is read.
 #[derive(Args, Debug)]
 #[command(next_help_heading = "Source")]
-pub struct SourceArguments {
+pub(super) struct SourceArguments {
     /// Set the source form; `auto` detects it from the extension and the contents [default: auto]
     #[arg(long, value_enum)]
     pub form: Option<FormArgument>,
@@ -114,12 +114,12 @@ pub struct SourceArguments {
 }
 
 /// The values of `--format`, as help shows them.
-pub const FORMATS: &str = "full|concise|json|jsonl|sarif|github|gitlab|junit|rdjsonl|html";
+pub(super) const FORMATS: &str = "full|concise|json|jsonl|sarif|github|gitlab|junit|rdjsonl|html";
 
 /// The arguments that control the output.
 #[derive(Args, Debug)]
 #[command(next_help_heading = "Output")]
-pub struct OutputArguments {
+pub(super) struct OutputArguments {
     /// Set the output format: `full`, `concise` and `html` are for reading, `json` and `jsonl` contain all results, and
     /// the others contain the findings for code review services [default: full]
     #[arg(long, value_enum, hide_possible_values = true, value_name = FORMATS)]
@@ -163,7 +163,7 @@ pub struct OutputArguments {
 /// Values of `--form`.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 #[allow(missing_docs, reason = "the values of the option")]
-pub enum FormArgument {
+pub(super) enum FormArgument {
     Auto,
     Fixed,
     Free,
@@ -171,7 +171,7 @@ pub enum FormArgument {
 
 impl FormArgument {
     /// Converts this value of `--form` to the source form option of the prescanner.
-    pub fn choice(self) -> FormChoice {
+    pub(super) fn choice(self) -> FormChoice {
         match self {
             FormArgument::Auto => FormChoice::Auto,
             FormArgument::Fixed => FormChoice::Fixed,
@@ -183,7 +183,7 @@ impl FormArgument {
 /// The preprocessor branches that are analysed.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 #[allow(missing_docs, reason = "the values of the setting")]
-pub enum AnalysedBranches {
+pub(super) enum AnalysedBranches {
     All,
     Primary,
 }
@@ -191,7 +191,7 @@ pub enum AnalysedBranches {
 /// Which STOP with a text is a failure.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 #[allow(missing_docs, reason = "the values of the setting")]
-pub enum Stops {
+pub(super) enum Stops {
     Text,
     Conditional,
 }
@@ -199,7 +199,7 @@ pub enum Stops {
 /// Values of `--marker`.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 #[allow(missing_docs, reason = "the values of the option")]
-pub enum MarkerArgument {
+pub(super) enum MarkerArgument {
     #[value(name = "=")]
     Equals,
     #[value(name = "!")]
@@ -212,7 +212,7 @@ pub enum MarkerArgument {
 
 impl MarkerArgument {
     /// Returns the marker character.
-    pub fn character(self) -> char {
+    pub(super) fn character(self) -> char {
         match self {
             MarkerArgument::Equals => '=',
             MarkerArgument::Exclamation => '!',
@@ -225,14 +225,14 @@ impl MarkerArgument {
 /// Values of `--color`.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 #[allow(missing_docs, reason = "the values of the option")]
-pub enum Color {
+pub(super) enum Color {
     Auto,
     Always,
     Never,
 }
 
 /// Parses the value of `--fixed-line-length`. The error describes the valid values.
-pub fn line_length(text: &str) -> Result<FixedLineLength, String> {
+pub(super) fn line_length(text: &str) -> Result<FixedLineLength, String> {
     match text {
         "auto" => Ok(FixedLineLength::Auto),
         "none" => Ok(FixedLineLength::Unlimited),
@@ -245,7 +245,7 @@ pub fn line_length(text: &str) -> Result<FixedLineLength, String> {
 
 /// Arguments of the commands that show one file.
 #[derive(Args, Debug)]
-pub struct FileArguments {
+pub(super) struct FileArguments {
     /// The Fortran file; `-` reads standard input
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
@@ -255,7 +255,7 @@ pub struct FileArguments {
 
 /// Arguments of `debug`.
 #[derive(Args, Debug)]
-pub struct DebugArguments {
+pub(super) struct DebugArguments {
     /// The phase whose result is printed
     #[arg(value_enum, value_name = "PHASE")]
     pub phase: Phase,
@@ -265,7 +265,7 @@ pub struct DebugArguments {
 
 /// The phases that have a dump.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Phase {
+pub(super) enum Phase {
     /// The logical statements, with continuation lines joined, comments and labels separated, and macros expanded
     Statements,
     /// The syntax tree
@@ -286,7 +286,7 @@ pub enum Phase {
 
 /// Arguments of `explain`.
 #[derive(Args, Debug)]
-pub struct ExplainArguments {
+pub(super) struct ExplainArguments {
     /// The code or name of a rule, such as S010; omit it to list all rules
     #[arg(value_name = "CODE")]
     pub code: Option<String>,
@@ -297,7 +297,7 @@ pub struct ExplainArguments {
 
 /// Arguments of `man`.
 #[derive(Args, Debug)]
-pub struct ManArguments {
+pub(super) struct ManArguments {
     /// The output directory, such as `~/.local/share/man/man1`; it is created if necessary
     #[arg(value_name = "DIR")]
     pub directory: PathBuf,
@@ -305,7 +305,7 @@ pub struct ManArguments {
 
 /// Arguments of `completions`.
 #[derive(Args, Debug)]
-pub struct CompletionsArguments {
+pub(super) struct CompletionsArguments {
     /// The shell to generate the script for
     #[arg(value_enum)]
     pub shell: Shell,

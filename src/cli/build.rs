@@ -7,7 +7,7 @@ use crate::diagnostics::paths;
 use crate::workspace::{BuildDescription, SourceRoots};
 
 /// The value of `--compile-commands` that turns off the search for a compilation database.
-pub const NO_DATABASE: &str = "none";
+pub(super) const NO_DATABASE: &str = "none";
 
 /// Reads the `fpm.toml` and the `compile_commands.json` of each of the `directories`. If the user named a `database`,
 /// it is used instead of searching for one. Files found by searching are read only if they lie within the `roots`.
@@ -15,7 +15,7 @@ pub const NO_DATABASE: &str = "none";
 /// # Errors
 ///
 /// When a compilation database can't be read or is malformed.
-pub fn describe(
+pub(super) fn describe(
     directories: &[PathBuf],
     database: Option<&Path>,
     roots: &SourceRoots,

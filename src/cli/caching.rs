@@ -17,7 +17,7 @@ type StoredRun = (InputRecord, Transcript, Exit);
 
 /// The cache, and the log of the files that this run reads.
 #[derive(Debug)]
-pub struct RunCache {
+pub(super) struct RunCache {
     cache: Arc<Cache>,
     log: InputLog,
     /// The source options as they were before the logging of file reads was turned on.
@@ -29,7 +29,7 @@ pub struct RunCache {
 impl RunCache {
     /// Opens the cache, and makes the settings log all files that are read. Returns `None` if the user has no cache
     /// directory, or if some files are preprocessed by an external command, whose inputs are unknown.
-    pub fn open(settings: &mut Settings) -> Option<RunCache> {
+    pub(super) fn open(settings: &mut Settings) -> Option<RunCache> {
         if settings.source.forms.special().iter().any(|files| files.expansion.is_some()) {
             return None;
         }
@@ -48,7 +48,11 @@ impl RunCache {
     /// # Errors
     ///
     /// If the output cannot be written.
-    pub fn repeat(&mut self, circumstances: &impl Hash, terminal: &mut Terminal) -> anyhow::Result<Option<Exit>> {
+    pub(super) fn repeat(
+        &mut self,
+        circumstances: &impl Hash,
+        terminal: &mut Terminal,
+    ) -> anyhow::Result<Option<Exit>> {
         let arguments: Vec<OsString> = std::env::args_os().collect();
         let key = digest(&(arguments, circumstances));
         let stored: Option<StoredRun> = self.cache.get(key);
@@ -63,13 +67,13 @@ impl RunCache {
     }
 
     /// Returns the stored results for the files of a project that has just been indexed.
-    pub fn files(&self, project: &Project) -> FileCache {
+    pub(super) fn files(&self, project: &Project) -> FileCache {
         FileCache::new(Arc::clone(&self.cache), project, &self.log)
     }
 
     /// Ends the run: stores the run's output if all of it was recorded. Returns a note for the user if the cache could
     /// not be used.
-    pub fn close(self, exit: Exit, terminal: &mut Terminal) -> Option<String> {
+    pub(super) fn close(self, exit: Exit, terminal: &mut Terminal) -> Option<String> {
         if let Some((key, transcript)) = self.output_key.zip(terminal.take_transcript())
             && exit != Exit::Failure
         {

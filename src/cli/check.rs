@@ -22,7 +22,7 @@ use crate::diagnostics::{Contents, Finding, Report, Severity};
 use crate::workspace::FileView;
 
 /// The examples at the end of `camfort-rs check --help`.
-pub const CHECK_EXAMPLES: &str = "\
+pub(super) const CHECK_EXAMPLES: &str = "\
 Examples:
   camfort-rs check src/                         check every specification
   camfort-rs check --require nontrivial src/    also report missing specifications
@@ -35,7 +35,7 @@ Exit status: 0 no error found, 1 an error in the code or its specifications, 2 t
 
 /// Arguments of `check`.
 #[derive(Args, Debug)]
-pub struct CheckArguments {
+pub(super) struct CheckArguments {
     #[command(flatten)]
     pub paths: PathArguments,
 
@@ -85,7 +85,7 @@ enum FixDestination {
 }
 
 /// The behaviour in which `check` and `lint` differ.
-pub trait FindingCommand: Sync {
+pub(super) trait FindingCommand: Sync {
     /// The analysis that produces the findings.
     type Analysis: Analysis<Options: Clone, Outcome: Send>;
     /// The counts that the summary at the end of a run reports.
@@ -298,12 +298,12 @@ impl<C: FindingCommand> Task for CheckTask<C> {
 }
 
 /// Runs the command.
-pub fn run(arguments: &CheckArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+pub(super) fn run(arguments: &CheckArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     run_checker(arguments, Settings::check_options, terminal)
 }
 
 /// Runs a command that has the options of `check`, with the checker that `checker` builds from the settings.
-pub fn run_checker<C: FindingCommand>(
+pub(super) fn run_checker<C: FindingCommand>(
     arguments: &CheckArguments,
     checker: impl FnOnce(&Settings) -> C,
     terminal: &mut Terminal,

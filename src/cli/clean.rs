@@ -7,7 +7,7 @@ use super::terminal::Terminal;
 use crate::workspace::Cache;
 
 /// Runs the command.
-pub fn run(terminal: &mut Terminal) -> anyhow::Result<Exit> {
+pub(super) fn run(terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let Some(directory) = Cache::directory() else {
         terminal.note("there is no cache directory");
         return Ok(Exit::Clean);

@@ -21,7 +21,7 @@ use super::survey::arguments::{SURVEY_EXAMPLES, SurveyArguments};
 /// the neighbours that each statement reads in a comment, and `guard` checks changes of array layouts.
 #[derive(Parser, Debug)]
 #[command(name = "camfort-rs", bin_name = "camfort-rs", version, max_term_width = 100, subcommand_required = true)]
-pub struct Arguments {
+pub(super) struct Arguments {
     /// What to do.
     #[command(subcommand)]
     pub command: Command,
@@ -29,7 +29,7 @@ pub struct Arguments {
 
 /// The commands. The hidden ones are the names that CamFort gives them.
 #[derive(Subcommand, Debug)]
-pub enum Command {
+pub(super) enum Command {
     /// Find array bugs, with no annotations or configuration
     ///
     /// Runs all rule families in one pass, and verifies the specifications that are present. An error marks a statement

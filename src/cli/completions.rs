@@ -8,7 +8,7 @@ use super::command::Arguments;
 use super::terminal::Terminal;
 
 /// Prints the completion script.
-pub fn run(arguments: &CompletionsArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+pub(super) fn run(arguments: &CompletionsArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let mut script = Vec::new();
     clap_complete::generate(arguments.shell, &mut Arguments::command(), "camfort-rs", &mut script);
     terminal.print(&script)?;

@@ -26,16 +26,16 @@ use crate::workspace::{discovery, files};
 /// The name of a configuration file.
 const OWN_NAME: &str = "camfort.toml";
 /// The manifest of the Fortran package manager, which has a section for other tools.
-pub const MANIFEST_NAME: &str = "fpm.toml";
+pub(super) const MANIFEST_NAME: &str = "fpm.toml";
 
 /// Severities of rules, by code or name.
-pub type RuleTable = BTreeMap<Located<String>, Located<EnumValue<Level>>>;
+pub(super) type RuleTable = BTreeMap<Located<String>, Located<EnumValue<Level>>>;
 
 /// The contents of a configuration file. Paths and globs are relative to its directory.
 #[derive(Deserialize, Debug, Default)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(title = "camfort.toml"))]
-pub struct Config {
+pub(super) struct Config {
     /// The source form; `auto` detects it from the extension and the contents.
     pub form: Option<Located<EnumValue<FormArgument>>>,
     /// The length of fixed-form lines; `auto` uses 72, or 132 if the file does not parse with 72.
@@ -95,13 +95,13 @@ pub struct Config {
 }
 
 /// The source of the program that reads each data file.
-pub type DataTable = BTreeMap<Located<String>, Located<PathBuf>>;
+pub(super) type DataTable = BTreeMap<Located<String>, Located<PathBuf>>;
 
 /// The statements that end the program with a failure.
 #[derive(Deserialize, Debug, Default)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct RequiresTable {
+pub(super) struct RequiresTable {
     /// Procedures that end the program: a name, or a name with the argument value that makes the call fatal, such as
     /// `mom_error(level = FATAL)`.
     #[serde(deserialize_with = "list")]
@@ -120,7 +120,7 @@ impl RequiresTable {
 #[derive(Deserialize, Debug, Default)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct FactsTable {
+pub(super) struct FactsTable {
     /// Linear comparisons of integers that hold on entry to every procedure, such as `g%ied == g%iec + halo`.
     #[serde(deserialize_with = "list")]
     pub assume: Option<Located<Vec<Located<String>>>>,
@@ -130,7 +130,7 @@ pub struct FactsTable {
 #[derive(Deserialize, Debug)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct FilesTable {
+pub(super) struct FilesTable {
     /// The files to match: a file name at any depth, or a path if the glob contains a slash.
     pub glob: Located<String>,
     /// The source form of these files.
@@ -165,7 +165,7 @@ struct Extra {
 
 /// A configuration file that was read.
 #[derive(Debug)]
-pub struct ConfigFile {
+pub(super) struct ConfigFile {
     /// The absolute directory to which the paths in the configuration file are relative.
     pub directory: PathBuf,
     /// The file's contents.
@@ -182,7 +182,7 @@ pub struct ConfigFile {
 impl ConfigFile {
     /// Returns whether the setting at `span` comes from the user (the command line or a file passed to `--config`), and
     /// not from a file that was found by searching.
-    pub fn is_choice(&self, span: &Range<usize>) -> bool {
+    pub(super) fn is_choice(&self, span: &Range<usize>) -> bool {
         self.is_named || self.typed_at(span).is_some()
     }
 
@@ -193,7 +193,7 @@ impl ConfigFile {
     }
 
     /// Formats the location of a setting: `camfort.toml:3`.
-    pub fn place(&self, span: &Range<usize>) -> String {
+    pub(super) fn place(&self, span: &Range<usize>) -> String {
         if self.typed_at(span).is_some() {
             return "command line".to_owned();
         }
@@ -202,7 +202,7 @@ impl ConfigFile {
     }
 
     /// Builds an error at a span.
-    pub fn error(&self, span: &Range<usize>, message: &str) -> anyhow::Error {
+    pub(super) fn error(&self, span: &Range<usize>, message: &str) -> anyhow::Error {
         match self.typed_at(span) {
             Some(typed) => anyhow!("--config '{typed}': {message}"),
             None => error_at(&self.texts, Some(span.clone()), message),
@@ -288,7 +288,7 @@ fn error_at(texts: &SourceTexts, span: Option<Range<usize>>, message: &str) -> a
 /// Returns the configuration for a run over these paths. This is the file passed to `--config`, or else the nearest
 /// configuration file above the paths, which must be the same for all paths. Settings from the command line override
 /// the file: a value of `--config` is a setting if it contains `=` and is not a file.
-pub fn find(paths: &[PathBuf], named: &[String]) -> anyhow::Result<Option<ConfigFile>> {
+pub(super) fn find(paths: &[PathBuf], named: &[String]) -> anyhow::Result<Option<ConfigFile>> {
     let is_setting = |text: &&String| text.contains('=') && !Path::new(text).is_file();
     let (settings, files): (Vec<&String>, Vec<&String>) = named.iter().partition(is_setting);
     let file = match files[..] {

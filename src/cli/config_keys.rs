@@ -10,14 +10,14 @@ use toml::de::DeTable;
 use super::config_values::hint;
 
 #[derive(Debug)]
-pub struct UnknownKey {
+pub(super) struct UnknownKey {
     pub span: Range<usize>,
     /// The error message.
     pub message: String,
 }
 
 /// Returns the keys of a table that the type `T` does not accept.
-pub fn unknown_keys<T: DeserializeOwned>(table: &DeTable<'_>) -> Vec<UnknownKey> {
+pub(super) fn unknown_keys<T: DeserializeOwned>(table: &DeTable<'_>) -> Vec<UnknownKey> {
     let known = known_keys::<T>();
     let unknown = table.keys().filter(|key| !known.contains(&key.get_ref().as_ref()));
     let unknown = unknown.map(|key| UnknownKey {

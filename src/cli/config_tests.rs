@@ -55,7 +55,7 @@ impl JsonSchema for LineLength {
 
 /// Returns the JSON Schema of a `rules` table. It accepts rule codes and names in any letter case, and editors offer
 /// the standard spellings as completions.
-pub fn rules_schema(generator: &mut SchemaGenerator) -> Schema {
+pub(super) fn rules_schema(generator: &mut SchemaGenerator) -> Schema {
     let level = EnumValue::<Level>::json_schema(generator);
     let mut names = RULES.words();
     names.extend(RULES.rules().flat_map(|rule| rule.aliases));

@@ -13,7 +13,7 @@ use crate::workspace::FixedLineLength;
 
 /// A value from a file, with its byte span.
 #[derive(Clone, Debug)]
-pub struct Located<T> {
+pub(super) struct Located<T> {
     /// The value.
     pub value: T,
     /// The span.
@@ -22,12 +22,12 @@ pub struct Located<T> {
 
 impl<T> Located<T> {
     /// Borrows the value, keeping the span.
-    pub fn as_ref(&self) -> Located<&T> {
+    pub(super) fn as_ref(&self) -> Located<&T> {
         Located { value: &self.value, span: self.span.clone() }
     }
 
     /// Converts the value, keeping the span.
-    pub fn map<U>(self, change: impl FnOnce(T) -> U) -> Located<U> {
+    pub(super) fn map<U>(self, change: impl FnOnce(T) -> U) -> Located<U> {
         Located { value: change(self.value), span: self.span }
     }
 }
@@ -60,7 +60,7 @@ impl<T: Ord> Ord for Located<T> {
 }
 
 /// Deserialises a list for an optional key.
-pub fn list<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
+pub(super) fn list<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
     deserializer: D,
 ) -> Result<Option<Located<Vec<T>>>, D::Error> {
     struct ListValue<T>(Vec<T>);
@@ -94,15 +94,15 @@ pub fn list<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
 
 /// A value that is also accepted by a command-line option.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct EnumValue<T>(pub T);
+pub(super) struct EnumValue<T>(pub T);
 
 /// Returns the names of all values of `T`, as they are written on the command line.
-pub fn names<T: ValueEnum>() -> Vec<String> {
+pub(super) fn names<T: ValueEnum>() -> Vec<String> {
     T::value_variants().iter().map(name).collect()
 }
 
 /// Returns the name of an option value, as it is written on the command line.
-pub fn name<T: ValueEnum>(value: &T) -> String {
+pub(super) fn name<T: ValueEnum>(value: &T) -> String {
     value.to_possible_value().map_or_else(String::new, |value| value.get_name().to_owned())
 }
 
@@ -129,14 +129,14 @@ impl<'de, T: ValueEnum> Deserialize<'de> for EnumValue<T> {
 }
 
 /// Returns the known word of which `unknown` is probably a misspelling.
-pub fn nearest<'k>(unknown: &str, known: &[&'k str]) -> Option<&'k str> {
+pub(super) fn nearest<'k>(unknown: &str, known: &[&'k str]) -> Option<&'k str> {
     let distance = |word: &str| strsim::damerau_levenshtein(&unknown.to_lowercase(), &word.to_lowercase());
     let word = known.iter().min_by_key(|word| distance(word))?;
     (distance(word) <= 1 + word.len() / 4).then_some(word)
 }
 
 /// Returns a hint for an unknown word: the most similar known word, or all known words if none is similar.
-pub fn hint(unknown: &str, known: &[&str]) -> String {
+pub(super) fn hint(unknown: &str, known: &[&str]) -> String {
     match nearest(unknown, known) {
         Some(word) => format!("did you mean '{word}'?"),
         None => format!("expected one of {}", known.join(", ")),
@@ -145,7 +145,7 @@ pub fn hint(unknown: &str, known: &[&str]) -> String {
 
 /// A fixed-form line length in the configuration: a number of columns, `auto` or `none`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct LineLength(pub FixedLineLength);
+pub(super) struct LineLength(pub FixedLineLength);
 
 impl<'de> Deserialize<'de> for LineLength {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
@@ -173,7 +173,7 @@ impl<'de> Deserialize<'de> for LineLength {
 /// allowed.
 #[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
 #[serde(try_from = "String")]
-pub struct RuleUrl(pub String);
+pub(super) struct RuleUrl(pub String);
 
 impl TryFrom<String> for RuleUrl {
     type Error = String;

@@ -21,12 +21,12 @@ use crate::workspace::{Driver, OtherFiles, Project, files};
 use crate::{flow, procedures, source};
 
 /// Prints the syntax tree.
-pub fn parse(arguments: &FileArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+pub(super) fn parse(arguments: &FileArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     print(Phase::Tree, arguments, terminal)
 }
 
 /// Prints the result of a phase.
-pub fn run(arguments: &DebugArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+pub(super) fn run(arguments: &DebugArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     print(arguments.phase, &arguments.file, terminal)
 }
 

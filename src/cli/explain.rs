@@ -9,7 +9,7 @@ use crate::analysis::RULES;
 use crate::diagnostics::explanation;
 
 /// Prints the explanation of one rule or of all rules, or the list of rules.
-pub fn run(arguments: &ExplainArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+pub(super) fn run(arguments: &ExplainArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let text = match &arguments.code {
         Some(code) => match (RULES.find(code), RULES.find_retired(code)) {
             (Some(rule), _) => explanation::text(rule),

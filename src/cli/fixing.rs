@@ -10,7 +10,7 @@ use crate::workspace::FileView;
 
 /// The kinds of fixes that are applied.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum FixScope {
+pub(super) enum FixScope {
     /// Safe changes to comments.
     Safe,
     /// All changes to comments.
@@ -20,11 +20,11 @@ pub enum FixScope {
 }
 
 /// A function that returns all findings for an edited text of a file.
-pub type Recheck<'c> = dyn Fn(&[u8]) -> Vec<Finding> + 'c;
+pub(super) type Recheck<'c> = dyn Fn(&[u8]) -> Vec<Finding> + 'c;
 
 /// The changes that fix the findings of one file.
 #[derive(Debug, Default)]
-pub struct FileFixes {
+pub(super) struct FileFixes {
     /// The changed lines, in order and without overlaps.
     pub lines: Vec<LineChange>,
     /// The number of findings that the changes should remove.
@@ -37,7 +37,7 @@ pub struct FileFixes {
 
 impl FileFixes {
     /// Collects the changes for a file's findings. `check` returns the findings for an edited text.
-    pub fn new(extent: FixScope, view: &FileView<'_>, findings: &[Finding], check: &Recheck<'_>) -> FileFixes {
+    pub(super) fn new(extent: FixScope, view: &FileView<'_>, findings: &[Finding], check: &Recheck<'_>) -> FileFixes {
         let mut repairs = if extent == FixScope::Code { repairs(view, findings) } else { BTreeMap::new() };
         let line_change = |(line, parts): (&u32, &BTreeSet<Repair>)| repaired_line(view.texts().root(), *line, parts);
         let proposed: Vec<LineChange> =
@@ -64,7 +64,7 @@ impl FileFixes {
 
     /// Returns whether an edited text is acceptable. Unless the changes repair code, the edited text must be the same
     /// program as the original.
-    pub fn may_be(&self, edited: &[u8], view: &FileView<'_>) -> bool {
+    pub(super) fn may_be(&self, edited: &[u8], view: &FileView<'_>) -> bool {
         let is_program = match self.repairs_code {
             true => view.project().view(view.path(), edited).tree().statements.len() == view.tree().statements.len(),
             false => view.is_same_program(edited),

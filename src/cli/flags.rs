@@ -11,7 +11,7 @@ use crate::workspace::FixedLineLength;
 /// The command-line options that determine settings. A command omits the options that it does not have.
 #[derive(Clone, Debug, Default)]
 #[allow(missing_docs, reason = "the options of these names")]
-pub struct Flags {
+pub(super) struct Flags {
     pub form: Option<FormArgument>,
     pub fixed_line_length: Option<FixedLineLength>,
     pub include: Vec<PathBuf>,
@@ -38,7 +38,7 @@ pub struct Flags {
 
 impl SourceArguments {
     /// Returns the options that a configuration file can also set.
-    pub fn flags(&self) -> Flags {
+    pub(super) fn flags(&self) -> Flags {
         Flags {
             form: self.form,
             fixed_line_length: self.fixed_line_length,

@@ -29,7 +29,7 @@ use crate::workspace::program::{Program, Versions};
 use crate::workspace::{Driver, Project, files};
 
 /// The examples at the end of `camfort-rs guard --help`.
-pub const GUARD_EXAMPLES: &str = "\
+pub(super) const GUARD_EXAMPLES: &str = "\
 Examples:
   camfort-rs guard --base main src/         find array uses that this branch forgot to update
   camfort-rs guard --base ../v1.2 .         compare with another directory
@@ -41,7 +41,7 @@ Exit status: 0 no error found, 1 a use is stale or changed unexpectedly, 2 the r
 
 /// Arguments of `guard`.
 #[derive(Args, Debug)]
-pub struct GuardArguments {
+pub(super) struct GuardArguments {
     /// Files, or directories to search for Fortran files [default: .]
     #[arg(value_name = "PATH")]
     paths: Vec<PathBuf>,
@@ -69,13 +69,13 @@ pub struct GuardArguments {
 
 impl GuardArguments {
     /// Returns the named paths, or the working directory.
-    pub fn paths(&self) -> Vec<PathBuf> {
+    pub(super) fn paths(&self) -> Vec<PathBuf> {
         if self.paths.is_empty() { vec![PathBuf::from(".")] } else { self.paths.clone() }
     }
 }
 
 /// Runs the command.
-pub fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let paths = PathArguments {
         paths: arguments.paths(),
         stdin_filename: None,

@@ -29,7 +29,7 @@ use crate::diagnostics::{Contents, Entry, Format, Report};
 use crate::workspace::{Driver, FileView, Project};
 
 /// The examples at the end of `camfort-rs infer --help`.
-pub const INFER_EXAMPLES: &str = "\
+pub(super) const INFER_EXAMPLES: &str = "\
 Examples:
   camfort-rs infer --report src/           count the specifications of each file (--list shows them)
   camfort-rs infer --diff src/             show the comments that would be inserted
@@ -40,7 +40,7 @@ Exit status: 0 no error found, 1 an error in the code or its specifications, 2 t
 
 /// Arguments of `infer`.
 #[derive(Args, Debug)]
-pub struct InferArguments {
+pub(super) struct InferArguments {
     #[command(flatten)]
     pub paths: PathArguments,
 
@@ -314,7 +314,7 @@ impl Task for InferTask {
 }
 
 /// Runs the command.
-pub fn run(arguments: &InferArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+pub(super) fn run(arguments: &InferArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let InferArguments { paths, source, output_options, .. } = arguments;
     let flags = Flags {
         nontrivial: arguments.nontrivial,

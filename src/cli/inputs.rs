@@ -27,7 +27,7 @@ use crate::workspace::FileView;
 use crate::workspace::files;
 
 /// The examples at the end of `camfort-rs inputs --help`.
-pub const INPUTS_EXAMPLES: &str = "\
+pub(super) const INPUTS_EXAMPLES: &str = "\
 Examples:
   camfort-rs inputs --check run.nml                     validate a namelist file against this project
   camfort-rs inputs --namelists                         list the namelist groups and their variables
@@ -42,7 +42,7 @@ Exit status: 0 no error found, 1 an error in the data, 2 a file could not be che
 
 /// Arguments of `inputs`.
 #[derive(Args, Debug)]
-pub struct InputsArguments {
+pub(super) struct InputsArguments {
     #[command(flatten)]
     pub paths: PathArguments,
 
@@ -79,7 +79,7 @@ pub struct InputsArguments {
 /// The values of `--namelists`.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 #[allow(missing_docs, reason = "the values of the option")]
-pub enum ReferenceFormat {
+pub(super) enum ReferenceFormat {
     Text,
     Markdown,
     Schema,
@@ -305,7 +305,7 @@ fn known(plan: &Plan) -> String {
 }
 
 /// Runs the command.
-pub fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+pub(super) fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let InputsArguments { paths, check, plan, approximate, namelists, source, output_options } = arguments;
     let files: Vec<InputFile> =
         check.iter().map(|typed| split(typed)).map(|(name, path)| InputFile::load(name, path.into())).collect();

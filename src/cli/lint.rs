@@ -16,7 +16,7 @@ use crate::diagnostics::{Finding, Format, Rule, Severity, rules};
 use crate::workspace::FileView;
 
 /// The examples at the end of `camfort-rs lint --help`.
-pub const LINT_EXAMPLES: &str = "\
+pub(super) const LINT_EXAMPLES: &str = "\
 Examples:
   camfort-rs lint                          run every rule on the current directory
   camfort-rs lint --since main             report only the findings that this branch introduced
@@ -30,7 +30,7 @@ Exit status: 0 no error found, 1 an error in the code, 2 the run itself failed."
 
 /// Arguments of `lint`.
 #[derive(Args, Debug)]
-pub struct LintArguments {
+pub(super) struct LintArguments {
     /// Also show notes: less certain findings that are worth a look in a review
     #[arg(long, conflicts_with = "quiet")]
     pub pedantic: bool,
@@ -108,6 +108,6 @@ impl FindingCommand for Linter {
 }
 
 /// Runs the command.
-pub fn run(arguments: &LintArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+pub(super) fn run(arguments: &LintArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     check::run_checker(&arguments.check, |settings| Linter::new(arguments, settings), terminal)
 }

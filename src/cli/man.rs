@@ -12,7 +12,7 @@ use super::command::Arguments;
 use crate::diagnostics::edit;
 
 /// Writes a man page for the program and a man page for each command.
-pub fn run(arguments: &ManArguments) -> anyhow::Result<Exit> {
+pub(super) fn run(arguments: &ManArguments) -> anyhow::Result<Exit> {
     let directory = &arguments.directory;
     write_pages(directory).with_context(|| format!("cannot write the man pages to '{}'", directory.display()))?;
     Ok(Exit::Clean)

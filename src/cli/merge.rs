@@ -30,14 +30,14 @@ const WIDEST: usize = 60;
 
 /// A key, its value in TOML, and the value's origin.
 #[derive(Clone, Debug)]
-pub struct SettingLine {
+pub(super) struct SettingLine {
     key: String,
     value: String,
     from: String,
 }
 
 /// Formats settings as a configuration file, with the origin of each in a comment.
-pub fn setting_lines_text(lines: &[SettingLine]) -> String {
+pub(super) fn setting_lines_text(lines: &[SettingLine]) -> String {
     let settings: Vec<String> = lines
         .iter()
         .map(|line| if line.value.is_empty() { line.key.clone() } else { format!("{} = {}", line.key, line.value) })
@@ -53,7 +53,7 @@ pub fn setting_lines_text(lines: &[SettingLine]) -> String {
 }
 
 /// A merge of settings in progress.
-pub struct SettingsMerge<'f> {
+pub(super) struct SettingsMerge<'f> {
     /// The configuration file, if there is one.
     pub file: Option<&'f ConfigFile>,
     /// The settings that have been merged so far.
@@ -99,7 +99,7 @@ impl SettingsMerge<'_> {
         value
     }
 
-    pub fn choice<T: ValueEnum>(
+    pub(super) fn choice<T: ValueEnum>(
         &mut self,
         key: &str,
         flag: Option<T>,
@@ -110,13 +110,13 @@ impl SettingsMerge<'_> {
         self.one(key, flag, file, default, |value| string(&name(value)))
     }
 
-    pub fn switch(&mut self, key: &str, flag: bool, file: &Option<Located<bool>>) -> bool {
+    pub(super) fn switch(&mut self, key: &str, flag: bool, file: &Option<Located<bool>>) -> bool {
         self.one(key, flag.then_some(true), file.clone(), false, bool::to_string)
     }
 
     /// Merges the settings that define which statements count as failures. `--show-settings` lists them only if the
     /// configuration file sets them.
-    pub fn failures(&mut self, config: &Config) -> anyhow::Result<FailureOptions> {
+    pub(super) fn failures(&mut self, config: &Config) -> anyhow::Result<FailureOptions> {
         let mut options = FailureOptions::default();
         if let Some(fatal) = &config.requires.fatal {
             for procedure in &fatal.value {
@@ -135,7 +135,7 @@ impl SettingsMerge<'_> {
 
     /// Parses the facts about sizes in the configuration's `[facts]` table. `--show-settings` lists them only if there
     /// are any.
-    pub fn facts(&mut self, config: &Config) -> anyhow::Result<Vec<StatedFact>> {
+    pub(super) fn facts(&mut self, config: &Config) -> anyhow::Result<Vec<StatedFact>> {
         let Some(assume) = &config.facts.assume else { return Ok(Vec::new()) };
         let texts: Vec<String> = assume.value.iter().map(|fact| string(&fact.value)).collect();
         self.write("facts.assume", format!("[{}]", texts.join(", ")), self.place(assume));
@@ -147,7 +147,7 @@ impl SettingsMerge<'_> {
 
     /// Returns the configured data files, each with the program that reads it. `--show-settings` lists the data files
     /// only if the configuration file has any.
-    pub fn data(&mut self, config: &Config, directory: &Path) -> Vec<DataSettings> {
+    pub(super) fn data(&mut self, config: &Config, directory: &Path) -> Vec<DataSettings> {
         let mut found = Vec::new();
         for (typed, sources) in &config.inputs {
             let (name, path) = split(&typed.value);
@@ -162,7 +162,7 @@ impl SettingsMerge<'_> {
 
     /// Returns the array axes in the configuration's `[axes]` table. It is an error if a member of an axis is not a
     /// variable name, or is listed for two axes.
-    pub fn axes(&mut self, config: &Config) -> anyhow::Result<StatedAxes> {
+    pub(super) fn axes(&mut self, config: &Config) -> anyhow::Result<StatedAxes> {
         let (mut stated, mut known) = (StatedAxes::new(), Vec::new());
         for (axis, names) in &config.axes {
             for name in names {
@@ -183,7 +183,7 @@ impl SettingsMerge<'_> {
 
     /// Merges the maximum length of inserted comment lines. `--show-settings` lists it only if the configuration file
     /// sets it, because the default is unlimited.
-    pub fn line_length(&mut self, file: &Option<Located<NonZeroUsize>>) -> Option<usize> {
+    pub(super) fn line_length(&mut self, file: &Option<Located<NonZeroUsize>>) -> Option<usize> {
         let placed = file.as_ref()?;
         let from = self.place(placed);
         self.write("line-length", placed.value.to_string(), from);
@@ -191,7 +191,7 @@ impl SettingsMerge<'_> {
     }
 
     /// Merges the URL of the rule pages. `--show-settings` lists it only if the configuration file sets it.
-    pub fn rule_url(&mut self, file: &Option<Located<RuleUrl>>) -> Option<String> {
+    pub(super) fn rule_url(&mut self, file: &Option<Located<RuleUrl>>) -> Option<String> {
         let placed = file.as_ref()?;
         let from = self.place(placed);
         self.write("rule-url", string(&placed.value.0), from);
@@ -199,7 +199,7 @@ impl SettingsMerge<'_> {
     }
 
     /// Merges a list. Command-line items come first, because the first match wins.
-    pub fn list<T: Clone>(
+    pub(super) fn list<T: Clone>(
         &mut self,
         key: &str,
         flags: Vec<T>,
@@ -220,14 +220,19 @@ impl SettingsMerge<'_> {
         all
     }
 
-    pub fn fixed_line_length(&mut self, flag: Option<FixedLineLength>, config: &Config) -> FixedLineLength {
+    pub(super) fn fixed_line_length(&mut self, flag: Option<FixedLineLength>, config: &Config) -> FixedLineLength {
         let file = config.fixed_line_length.as_ref().map(|length| length.as_ref().map(|length| length.0));
         self.one("fixed-line-length", flag, file, FixedLineLength::Auto, line_length_text)
     }
 
     /// Merges the include directories. The directories in the configuration file are relative to that file, but are
     /// shown relative to the working directory.
-    pub fn include_directories(&mut self, flags: Vec<PathBuf>, config: &Config, directory: &Path) -> Vec<PathBuf> {
+    pub(super) fn include_directories(
+        &mut self,
+        flags: Vec<PathBuf>,
+        config: &Config,
+        directory: &Path,
+    ) -> Vec<PathBuf> {
         let here = std::env::current_dir().unwrap_or_default();
         let from_here = |path: &PathBuf| paths::below(&here, &directory.join(path));
         let file =
@@ -235,7 +240,7 @@ impl SettingsMerge<'_> {
         self.list("include-paths", flags, file, |path| string(&paths::text(path)))
     }
 
-    pub fn max_configurations(&mut self, is_primary_only: bool, config: &Config) -> usize {
+    pub(super) fn max_configurations(&mut self, is_primary_only: bool, config: &Config) -> usize {
         let flag = is_primary_only.then_some(AnalysedBranches::Primary);
         let branches = self.choice("branches", flag, &config.branches, AnalysedBranches::All);
         let file = config.max_configurations.as_ref().map(|count| count.as_ref().map(|count| count.get()));
@@ -245,7 +250,7 @@ impl SettingsMerge<'_> {
 
     /// Returns the build description, and the directories from which source may be read. The include paths of a
     /// compilation database are trusted like `-I` only if the user named the database.
-    pub fn build(
+    pub(super) fn build(
         &mut self,
         named: &[PathBuf],
         flags: &Flags,
@@ -285,7 +290,7 @@ impl SettingsMerge<'_> {
     }
 
     /// Returns the exclusion globs of the configuration file.
-    pub fn excluded(&mut self, flags: &[String], config: &Config) -> anyhow::Result<Vec<String>> {
+    pub(super) fn excluded(&mut self, flags: &[String], config: &Config) -> anyhow::Result<Vec<String>> {
         let globs = config.exclude.iter().flat_map(|list| &list.value);
         globs.clone().try_for_each(|glob| self.check_glob(glob))?;
         let excluded: Vec<String> = globs.map(|glob| glob.value.clone()).collect();
@@ -295,7 +300,7 @@ impl SettingsMerge<'_> {
     }
 
     /// Returns the severities that the configuration file sets.
-    pub fn levels(&mut self, config: &Config, directory: &Path) -> anyhow::Result<Levels> {
+    pub(super) fn levels(&mut self, config: &Config, directory: &Path) -> anyhow::Result<Levels> {
         let mut levels = Levels::default();
         self.rules(&config.rules)?.into_iter().for_each(|(rule, level)| levels.set(rule, level));
         for table in config.files.iter().filter(|table| !table.rules.is_empty()) {
@@ -330,7 +335,12 @@ impl SettingsMerge<'_> {
     }
 
     /// Returns the per-file overrides.
-    pub fn forms(&mut self, directory: PathBuf, tables: &[FilesTable], allowed: bool) -> anyhow::Result<FileForms> {
+    pub(super) fn forms(
+        &mut self,
+        directory: PathBuf,
+        tables: &[FilesTable],
+        allowed: bool,
+    ) -> anyhow::Result<FileForms> {
         let mut special = Vec::new();
         for table in tables {
             let FilesTable { glob, form, fixed_line_length, types, define, rules, preprocess } = table;
@@ -408,7 +418,7 @@ impl SettingsMerge<'_> {
 
 /// Returns the directories to search: the project that contains each path, unless the run is isolated, and each named
 /// directory that is outside these projects.
-pub fn searched_directories(named: &[PathBuf], roots: &SourceRoots, is_isolated: bool) -> Vec<PathBuf> {
+pub(super) fn searched_directories(named: &[PathBuf], roots: &SourceRoots, is_isolated: bool) -> Vec<PathBuf> {
     let mut directories = if is_isolated { Vec::new() } else { roots.projects().to_vec() };
     for directory in named.iter().filter(|path| path.is_dir()).map(|path| paths::real(path)) {
         if !directories.iter().any(|known| directory.starts_with(known)) {
@@ -429,7 +439,7 @@ fn no_rule(word: &str) -> String {
 
 /// Turns off the ignored rules and, if any are selected, all rules that are not selected. A rule that is selected by
 /// its full code or name is on, whatever the configuration says.
-pub fn select(levels: &mut Levels, selected: &[String], ignored: &[String]) -> anyhow::Result<()> {
+pub(super) fn select(levels: &mut Levels, selected: &[String], ignored: &[String]) -> anyhow::Result<()> {
     let rules = |option: &str, words: &[String]| -> anyhow::Result<Vec<&'static Rule>> {
         let mut rules = Vec::new();
         for word in words.iter().filter(|word| RULES.find_retired(word).is_none()) {
@@ -448,7 +458,7 @@ pub fn select(levels: &mut Levels, selected: &[String], ignored: &[String]) -> a
 }
 
 /// Formats text as a TOML string.
-pub fn string(text: &str) -> String {
+pub(super) fn string(text: &str) -> String {
     toml::Value::String(text.to_owned()).to_string()
 }
 

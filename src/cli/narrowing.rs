@@ -26,7 +26,7 @@ use crate::workspace::{FileView, files};
 /// The options that narrow a run to new findings.
 #[derive(Args, Clone, Debug, Default)]
 #[command(next_help_heading = "Adoption")]
-pub struct NarrowingArguments {
+pub(super) struct NarrowingArguments {
     /// Ignore the findings that are listed in this file
     #[arg(long, value_name = "FILE")]
     pub baseline: Option<PathBuf>,
@@ -41,20 +41,20 @@ pub struct NarrowingArguments {
 
 impl NarrowingArguments {
     /// Returns whether neither a baseline nor a revision is named.
-    pub fn is_empty(&self) -> bool {
+    pub(super) fn is_empty(&self) -> bool {
         self.baseline.is_none() && self.since.is_none()
     }
 }
 
 /// The baseline and the revision that a run is compared with.
 #[derive(Debug)]
-pub struct KnownFindings {
+pub(super) struct KnownFindings {
     baseline: Option<BaselineUse>,
     revision: Option<Revision>,
 }
 
 /// Removes the findings that a run of the analysis `A` must not report.
-pub struct FindingFilter<'f, A: Analysis> {
+pub(super) struct FindingFilter<'f, A: Analysis> {
     levels: &'f Levels,
     baseline: Option<&'f BaselineUse>,
     base: Option<BaseSession<'f, A>>,
@@ -80,7 +80,7 @@ struct Found {
 impl<A: Analysis> FindingFilter<'_, A> {
     /// Removes the findings of a file that are turned off or already known. `analyse` returns the findings of a file,
     /// and is called for the file's version in the base revision.
-    pub fn apply(
+    pub(super) fn apply(
         &self,
         view: &FileView<'_>,
         findings: &mut Vec<Finding>,
@@ -102,7 +102,7 @@ impl KnownFindings {
     /// # Errors
     ///
     /// When the baseline or the revision can't be read.
-    pub fn new(arguments: &NarrowingArguments, paths: &PathArguments) -> anyhow::Result<Self> {
+    pub(super) fn new(arguments: &NarrowingArguments, paths: &PathArguments) -> anyhow::Result<Self> {
         let baseline = arguments.baseline.as_deref().map(|file| BaselineUse::open(file, arguments.write_baseline));
         let named = paths.named();
         let first = named.first().map_or(Path::new("."), PathBuf::as_path);
@@ -112,12 +112,16 @@ impl KnownFindings {
     }
 
     /// Returns the revision of `--since`.
-    pub fn revision(&self) -> Option<&Revision> {
+    pub(super) fn revision(&self) -> Option<&Revision> {
         self.revision.as_ref()
     }
 
     /// Returns the filter for a run. `base` analyses the project as it was in [`KnownFindings::revision`].
-    pub fn filter<'f, A: Analysis>(&'f self, levels: &'f Levels, base: Option<Session<'f, A>>) -> FindingFilter<'f, A> {
+    pub(super) fn filter<'f, A: Analysis>(
+        &'f self,
+        levels: &'f Levels,
+        base: Option<Session<'f, A>>,
+    ) -> FindingFilter<'f, A> {
         let base = self.revision().zip(base).map(|(revision, session)| BaseSession { revision, session });
         FindingFilter { levels, baseline: self.baseline.as_ref(), base }
     }
@@ -127,7 +131,7 @@ impl KnownFindings {
     /// # Errors
     ///
     /// When the baseline cannot be written, or if `failed` is set because some file could not be read.
-    pub fn close(&self, failed: bool) -> anyhow::Result<Option<String>> {
+    pub(super) fn close(&self, failed: bool) -> anyhow::Result<Option<String>> {
         self.baseline.as_ref().map(|baseline| baseline.close(failed)).transpose()
     }
 }

@@ -13,7 +13,7 @@ use tracing_subscriber::fmt::format::FmtSpan;
 /// # Errors
 ///
 /// If the variable does not name a level.
-pub fn start_log() -> anyhow::Result<()> {
+pub(super) fn start_log() -> anyhow::Result<()> {
     let Some(level) = std::env::var_os("CAMFORT_LOG").filter(|level| !level.is_empty()) else { return Ok(()) };
     let level: LevelFilter =
         level.to_string_lossy().parse().ok().context("CAMFORT_LOG must be 'off', 'info' or 'debug'")?;
@@ -25,7 +25,7 @@ pub fn start_log() -> anyhow::Result<()> {
 
 /// Installs the process-wide handlers. A terminating signal first removes the temporary files, an abort exits with the
 /// failure status, and an internal error prints one line on standard error.
-pub fn prepare() {
+pub(super) fn prepare() {
     panic::set_hook(Box::new(report_internal_error));
     #[cfg(unix)]
     unix::prepare();
@@ -57,7 +57,7 @@ mod unix {
     use crate::diagnostics::edit::remove_temporary_files;
 
     /// Installs the signal handlers. The run continues without them if the system refuses.
-    pub fn prepare() {
+    pub(super) fn prepare() {
         // A failed allocation aborts the process, in Rust and in Z3.
         let _ = register_conditional_shutdown(SIGABRT, Exit::Failure as i32, Arc::new(AtomicBool::new(true)));
         let ignored = ignored();

@@ -24,7 +24,7 @@ use crate::diagnostics::{Contents, Entry, Format, Level, Report};
 use crate::workspace::FileView;
 
 /// The examples at the end of `camfort-rs requires --help`.
-pub const REQUIRES_EXAMPLES: &str = "\
+pub(super) const REQUIRES_EXAMPLES: &str = "\
 Examples:
   camfort-rs requires src/                              show the conditions on arguments and namelist variables
   camfort-rs requires --all src/                        also show conditions on internal state, and approximate ones
@@ -35,7 +35,7 @@ Exit status: 0 no error found, 1 an error in the code, 2 the run itself failed."
 
 /// Arguments of `requires`.
 #[derive(Args, Debug)]
-pub struct RequiresArguments {
+pub(super) struct RequiresArguments {
     #[command(flatten)]
     pub paths: PathArguments,
 
@@ -147,7 +147,7 @@ impl Task for RequiresTask {
 }
 
 /// Runs the command.
-pub fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+pub(super) fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let RequiresArguments {
         paths,
         entry,

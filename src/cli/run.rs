@@ -34,7 +34,7 @@ use crate::workspace::revision::Revision;
 use crate::workspace::{Driver, FileFailure, FileView, OtherFiles, Project, SourceOptions};
 
 /// The work that a command does on each file, and the way it prints the results.
-pub trait Task: Sync {
+pub(super) trait Task: Sync {
     /// The analysis that the task runs.
     type Analysis: Analysis<Options: Clone, Outcome: Send>;
     /// The counts that the task produces for a file.
@@ -92,7 +92,7 @@ pub trait Task: Sync {
 
 /// The result for one file.
 #[derive(Debug, Default)]
-pub struct FileOutcome<C> {
+pub(super) struct FileOutcome<C> {
     /// The rendered findings of the file and, if requested, its specifications and the reasons for missing
     /// specifications.
     pub report: Rendered,
@@ -110,7 +110,7 @@ pub struct FileOutcome<C> {
 
 /// How the results of a run are printed.
 #[derive(Debug)]
-pub struct OutputSettings {
+pub(super) struct OutputSettings {
     /// The format of findings.
     pub output: Output,
     /// The results that are reported in addition to findings.
@@ -126,7 +126,7 @@ pub struct OutputSettings {
 impl OutputSettings {
     /// Builds the output settings. It is an error if a machine-readable format would share standard output with a diff
     /// or with edited source text.
-    pub fn new(
+    pub(super) fn new(
         options: &OutputArguments,
         settings: &Settings,
         contents: Contents,
@@ -168,7 +168,7 @@ impl OutputSettings {
 
     /// Prints a part of the report. It goes to standard error if standard output is reserved for a diff or for edited
     /// source text.
-    pub fn print(&self, report: &str, terminal: &mut Terminal) -> anyhow::Result<()> {
+    pub(super) fn print(&self, report: &str, terminal: &mut Terminal) -> anyhow::Result<()> {
         if self.prints_data {
             terminal.lines(report);
         } else {
@@ -179,13 +179,13 @@ impl OutputSettings {
 }
 
 /// Returns the rules that `--select` does not name.
-pub fn unselected(rules: &[&'static Rule], options: &OutputArguments) -> Vec<&'static Rule> {
+pub(super) fn unselected(rules: &[&'static Rule], options: &OutputArguments) -> Vec<&'static Rule> {
     let selected: Vec<&Rule> = options.select.iter().flat_map(|word| RULES.select(word)).collect();
     rules.iter().copied().filter(|rule| !selected.contains(rule)).collect()
 }
 
 /// Collects the options that all commands share and that determine settings.
-pub fn flags(paths: &PathArguments, source: &SourceArguments, options: &OutputArguments) -> Flags {
+pub(super) fn flags(paths: &PathArguments, source: &SourceArguments, options: &OutputArguments) -> Flags {
     Flags {
         exclude: paths.exclude.globs.clone(),
         isolated: paths.isolated,
@@ -199,13 +199,13 @@ pub fn flags(paths: &PathArguments, source: &SourceArguments, options: &OutputAr
 }
 
 /// Combines the command-line flags with the configuration file that applies to the paths.
-pub fn settings(flags: Flags, paths: &PathArguments, source: &SourceArguments) -> anyhow::Result<Settings> {
+pub(super) fn settings(flags: Flags, paths: &PathArguments, source: &SourceArguments) -> anyhow::Result<Settings> {
     let config = config::find(&paths.named(), &source.config)?;
     Settings::new(&paths.named(), flags, config.as_ref())
 }
 
 /// Runs a task over the named files. `always_table` prints the table of `--statistics` even without that option.
-pub fn run<T: Task>(
+pub(super) fn run<T: Task>(
     task: &T,
     mut settings: Settings,
     paths: &PathArguments,
@@ -310,7 +310,7 @@ impl RunSources<'_> {
 }
 
 /// Lists the skipped paths if `lists_all` is set. Otherwise only warns about the number of dangling symbolic links.
-pub fn report_skipped(found: &DiscoveredFiles, lists_all: bool, terminal: &mut Terminal) {
+pub(super) fn report_skipped(found: &DiscoveredFiles, lists_all: bool, terminal: &mut Terminal) {
     let dangling = found.passed_over.iter().filter(|(_, reason)| *reason == PassedOver::DanglingLink).count();
     if lists_all {
         for (path, reason) in &found.passed_over {
@@ -326,7 +326,7 @@ pub fn report_skipped(found: &DiscoveredFiles, lists_all: bool, terminal: &mut T
 
 /// Warns that there is nothing to analyse. Some projects keep their sources in a build directory, so the warning also
 /// names a build directory if one was skipped.
-pub fn report_no_files(found: &DiscoveredFiles, terminal: &mut Terminal) {
+pub(super) fn report_no_files(found: &DiscoveredFiles, terminal: &mut Terminal) {
     let skipped = found.passed_over.iter().find(|(_, reason)| *reason == PassedOver::BuildDirectory);
     let advice = skipped.map(|(path, _)| format!("; '{}' is searched only if you name it", path.display()));
     terminal.note(&format!("warning: no Fortran file found{}", advice.unwrap_or_default()));
@@ -348,7 +348,7 @@ fn show_files(found: &DiscoveredFiles, terminal: &mut Terminal) -> anyhow::Resul
 }
 
 /// Returns the exit status for these findings. `failed` says whether some requested work could not be done.
-pub fn exit(failed: bool, findings: &FindingCounts, settings: &ExitSettings) -> Exit {
+pub(super) fn exit(failed: bool, findings: &FindingCounts, settings: &ExitSettings) -> Exit {
     let counts = |severity| findings.of_severity(severity) > 0;
     let wrong = counts(Severity::Error) || (settings.error_on_warning && counts(Severity::Warning));
     match failed {
@@ -485,6 +485,6 @@ fn unreadable<T: Task>(task: &T, path: &Path, reason: &str) -> FileOutcome<T::Co
 }
 
 /// Builds the summary of an analysed file.
-pub fn file_summary<'v>(view: &'v FileView<'_>, not_understood: &'v [(Span, String)]) -> FileSummary<'v> {
+pub(super) fn file_summary<'v>(view: &'v FileView<'_>, not_understood: &'v [(Span, String)]) -> FileSummary<'v> {
     FileSummary { form: view.tree().source.form, statement_count: view.statement_count(), not_understood }
 }

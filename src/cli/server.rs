@@ -17,7 +17,7 @@ use crate::workspace::discovery::{self, Exclusions};
 
 /// Arguments of `server`.
 #[derive(Args, Debug)]
-pub struct ServerArguments {
+pub(super) struct ServerArguments {
     /// Use standard input and output; this is always the case, but some editors pass the option
     #[arg(long, hide = true)]
     pub stdio: bool,
@@ -28,7 +28,7 @@ pub struct ServerArguments {
 }
 
 /// Serves an editor until it shuts the server down.
-pub fn run(arguments: &ServerArguments) -> anyhow::Result<Exit> {
+pub(super) fn run(arguments: &ServerArguments) -> anyhow::Result<Exit> {
     let driver = Driver::new(None)?;
     let (connection, writer) = server::stdio()?;
     let ended = server::serve(&connection, driver, &|roots| load(arguments, roots));

@@ -30,7 +30,7 @@ use crate::workspace::{Files, HeaderSearch, SourceOptions};
 
 /// The effective settings of a run.
 #[derive(Clone)]
-pub struct Settings {
+pub(super) struct Settings {
     /// How files are read.
     pub source: SourceOptions,
     /// The options of the stencil analyses.
@@ -67,7 +67,7 @@ pub struct Settings {
 
 /// The effect of findings on the exit status.
 #[derive(Clone, Copy, Debug)]
-pub struct ExitSettings {
+pub(super) struct ExitSettings {
     /// Whether warnings count as errors.
     pub error_on_warning: bool,
     /// Whether findings leave the exit status at 0.
@@ -77,7 +77,7 @@ pub struct ExitSettings {
 impl Settings {
     /// Combines the command line and the configuration file for a run over these paths. An `Err` describes a fault in
     /// the configuration file.
-    pub fn new(named: &[PathBuf], flags: Flags, file: Option<&ConfigFile>) -> anyhow::Result<Settings> {
+    pub(super) fn new(named: &[PathBuf], flags: Flags, file: Option<&ConfigFile>) -> anyhow::Result<Settings> {
         let nothing = Config::default();
         let config = file.map_or(&nothing, |file| &file.config);
         let directory = file.map(|file| file.directory.clone()).unwrap_or_default();
@@ -157,35 +157,35 @@ impl Settings {
 
     /// Warns about each command in the configuration file that is not run, and each part of the build description that
     /// is skipped.
-    pub fn report_refused(&self, terminal: &mut Terminal) {
+    pub(super) fn report_refused(&self, terminal: &mut Terminal) {
         self.refused.iter().for_each(|sentence| terminal.note(&format!("warning: {sentence}")));
     }
 
     /// Returns the options of `infer`.
-    pub fn infer_options(&self) -> InferOptions {
+    pub(super) fn infer_options(&self) -> InferOptions {
         let narrowing = InferenceFilter::default();
         InferOptions { stencils: self.stencils.clone(), marker: self.marker, line_length: self.line_length, narrowing }
     }
 
     /// Returns the options of `check`.
-    pub fn check_options(&self) -> CheckOptions {
+    pub(super) fn check_options(&self) -> CheckOptions {
         CheckOptions { stencils: self.stencils.clone(), require: self.require }
     }
 
     /// Returns the options of `shapes`.
-    pub fn shape_options(&self) -> ShapeOptions {
+    pub(super) fn shape_options(&self) -> ShapeOptions {
         let StencilOptions { solver, rules, levels, .. } = self.stencils.clone();
         ShapeOptions { solver, possible: false, rules, levels, facts: self.facts.clone() }
     }
 
     /// Returns the options of `requires`.
-    pub fn require_options(&self) -> RequireOptions {
+    pub(super) fn require_options(&self) -> RequireOptions {
         let StencilOptions { solver, rules, levels, .. } = self.stencils.clone();
         RequireOptions { solver, failures: self.failures.clone(), rules, levels, schema_entry: None }
     }
 
     /// Returns the options of `lint`.
-    pub fn lint_options(&self) -> LintOptions {
+    pub(super) fn lint_options(&self) -> LintOptions {
         LintOptions {
             check: self.check_options(),
             shapes: self.shape_options(),
@@ -195,12 +195,12 @@ impl Settings {
     }
 
     /// Returns the options of `inputs`.
-    pub fn input_options(&self) -> InputOptions {
+    pub(super) fn input_options(&self) -> InputOptions {
         InputOptions { failures: self.failures.clone(), ..InputOptions::default() }
     }
 
     /// Formats all settings as an equivalent configuration file, with the origin of each in a comment.
-    pub fn show(&self) -> String {
+    pub(super) fn show(&self) -> String {
         setting_lines_text(&self.lines)
     }
 }

@@ -17,7 +17,7 @@ use crate::engines::forward::VerdictCounts;
 use crate::workspace::FileView;
 
 /// The examples at the end of `camfort-rs shapes --help`.
-pub const SHAPES_EXAMPLES: &str = "\
+pub(super) const SHAPES_EXAMPLES: &str = "\
 Examples:
   camfort-rs shapes src/                find shape mismatches and out-of-bounds subscripts
   camfort-rs shapes --assumptions src/  also list the preconditions of each procedure
@@ -28,7 +28,7 @@ Exit status: 0 no error found, 1 an error in the code, 2 the run itself failed."
 
 /// Arguments of `shapes`.
 #[derive(Args, Debug)]
-pub struct ShapesArguments {
+pub(super) struct ShapesArguments {
     #[command(flatten)]
     pub paths: PathArguments,
 
@@ -105,7 +105,7 @@ impl Task for ShapesTask {
 }
 
 /// Runs the command.
-pub fn run(arguments: &ShapesArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+pub(super) fn run(arguments: &ShapesArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let ShapesArguments { paths, possible, assumptions, undecided, narrowing, source, output_options } = arguments;
     let shown = Shown { assumptions: *assumptions, undecided: *undecided };
     let settings: Settings = run::settings(run::flags(paths, source, output_options), paths, source)?;

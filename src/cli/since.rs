@@ -16,7 +16,7 @@ use crate::workspace::changes::LineMap;
 use crate::workspace::revision::Revision;
 
 /// An analysis of the project as it was in a revision.
-pub struct BaseSession<'b, A: Analysis> {
+pub(super) struct BaseSession<'b, A: Analysis> {
     /// The base revision.
     pub revision: &'b Revision,
     /// The analysis of the revision's files, with the options of the current run.
@@ -25,7 +25,7 @@ pub struct BaseSession<'b, A: Analysis> {
 
 impl<A: Analysis> BaseSession<'_, A> {
     /// Removes each finding of a file that also occurs in the file's version in the base revision.
-    pub fn retain_new(
+    pub(super) fn retain_new(
         &self,
         view: &FileView<'_>,
         findings: &mut Vec<Finding>,

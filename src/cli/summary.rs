@@ -6,7 +6,7 @@ use crate::workspace::{Coverage, FileView};
 
 /// The counts for one file or all files: the common counts, and the analysis's own counts `C`.
 #[derive(Debug, Default)]
-pub struct Summary<C> {
+pub(super) struct Summary<C> {
     /// Files analysed.
     pub files: usize,
     /// Logical statements.
@@ -26,7 +26,7 @@ pub struct Summary<C> {
 
 impl<C: Additive> Summary<C> {
     /// Creates the counts for one file, excluding edits.
-    pub fn new(view: &FileView<'_>, counts: C) -> Self {
+    pub(super) fn new(view: &FileView<'_>, counts: C) -> Self {
         Summary {
             files: 1,
             statements: view.statement_count(),
@@ -37,7 +37,7 @@ impl<C: Additive> Summary<C> {
     }
 
     /// Adds the counts of another file.
-    pub fn add(&mut self, other: &Self) {
+    pub(super) fn add(&mut self, other: &Self) {
         self.files += other.files;
         self.statements += other.statements;
         self.coverage.add(&other.coverage);
@@ -48,7 +48,7 @@ impl<C: Additive> Summary<C> {
 
     /// Returns the summary that follows the coverage line: the number of statements, the text `of_analysis`, and the
     /// numbers of findings.
-    pub fn sentence(&self, of_analysis: &str) -> String {
+    pub(super) fn sentence(&self, of_analysis: &str) -> String {
         let text = counted(self.statements, "statement");
         match (of_analysis, self.findings.sentence().as_str()) {
             ("", "") => format!("{text}: no findings"),

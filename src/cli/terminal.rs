@@ -21,7 +21,7 @@ const MAX_TRANSCRIPT: usize = 32 << 20;
 /// Standard output and standard error. If standard output is closed early (`… | head`), further output is silently
 /// dropped.
 #[derive(Debug)]
-pub struct Terminal {
+pub(super) struct Terminal {
     output_closed: bool,
     /// The file that replaces standard output.
     output_file: Option<(PathBuf, NewFile)>,
@@ -30,7 +30,7 @@ pub struct Terminal {
 
 /// The output of a run on both streams, in order.
 #[derive(Debug, Default, Serialize, Deserialize)]
-pub struct Transcript {
+pub(super) struct Transcript {
     parts: Vec<TranscriptPart>,
     /// The total length of the recorded output, in bytes.
     length: usize,
@@ -44,7 +44,7 @@ enum TranscriptPart {
 
 impl Terminal {
     /// Opens the streams of this process.
-    pub fn new() -> Self {
+    pub(super) fn new() -> Self {
         Terminal { output_closed: false, output_file: None, transcript: None }
     }
 
@@ -53,7 +53,7 @@ impl Terminal {
     /// # Errors
     ///
     /// When the file cannot be created.
-    pub fn write_to(&mut self, file: Option<&Path>) -> anyhow::Result<()> {
+    pub(super) fn write_to(&mut self, file: Option<&Path>) -> anyhow::Result<()> {
         if let Some(path) = file {
             let new = NewFile::begin(path).with_context(|| format!("cannot write '{}'", path.display()))?;
             self.output_file = Some((path.to_path_buf(), new));
@@ -66,7 +66,7 @@ impl Terminal {
     /// # Errors
     ///
     /// If the file cannot be moved.
-    pub fn finish(&mut self) -> anyhow::Result<()> {
+    pub(super) fn finish(&mut self) -> anyhow::Result<()> {
         match self.output_file.take() {
             Some((path, file)) => file.finish().with_context(|| format!("cannot write '{}'", path.display())),
             None => Ok(()),
@@ -74,12 +74,12 @@ impl Terminal {
     }
 
     /// Returns whether standard output has been closed by its reader.
-    pub fn output_closed(&self) -> bool {
+    pub(super) fn output_closed(&self) -> bool {
         self.output_closed
     }
 
     /// Writes to standard output, byte for byte.
-    pub fn print(&mut self, bytes: &[u8]) -> io::Result<()> {
+    pub(super) fn print(&mut self, bytes: &[u8]) -> io::Result<()> {
         if self.output_closed || bytes.is_empty() {
             return Ok(());
         }
@@ -99,12 +99,12 @@ impl Terminal {
 
     /// Writes a line to standard error, escaping control characters. Untrusted file names and configuration keys could
     /// otherwise control the terminal, or start a line that a CI system reads as a command.
-    pub fn note(&mut self, line: &str) {
+    pub(super) fn note(&mut self, line: &str) {
         self.lines(&printable(line));
     }
 
     /// Writes lines that this program rendered, such as a report, to standard error. Write errors are ignored.
-    pub fn lines(&mut self, text: &str) {
+    pub(super) fn lines(&mut self, text: &str) {
         if !text.is_empty() {
             self.transcribe(text.len(), || TranscriptPart::Lines(text.to_owned()));
             let _ = writeln!(io::stderr().lock(), "{}", text.trim_end_matches('\n'));
@@ -112,13 +112,13 @@ impl Terminal {
     }
 
     /// Starts to record everything that is written.
-    pub fn start_transcript(&mut self) {
+    pub(super) fn start_transcript(&mut self) {
         self.transcript = Some(Transcript::default());
     }
 
     /// Ends the recording of the output. Returns `None` if the recording is incomplete, because the output was too long
     /// or standard output was closed.
-    pub fn take_transcript(&mut self) -> Option<Transcript> {
+    pub(super) fn take_transcript(&mut self) -> Option<Transcript> {
         self.transcript.take().filter(|_| !self.output_closed)
     }
 
@@ -127,7 +127,7 @@ impl Terminal {
     /// # Errors
     ///
     /// If standard output cannot be written.
-    pub fn replay(&mut self, transcript: &Transcript) -> io::Result<()> {
+    pub(super) fn replay(&mut self, transcript: &Transcript) -> io::Result<()> {
         for part in &transcript.parts {
             match part {
                 TranscriptPart::Output(bytes) => self.print(bytes)?,
@@ -148,7 +148,7 @@ impl Terminal {
 }
 
 /// Returns whether the user can be asked a question, which requires standard input and standard error to be a terminal.
-pub fn is_interactive() -> bool {
+pub(super) fn is_interactive() -> bool {
     io::stdin().is_terminal() && io::stderr().is_terminal()
 }
 
@@ -157,7 +157,7 @@ pub fn is_interactive() -> bool {
 /// # Errors
 ///
 /// When the answer cannot be read.
-pub fn confirmed(question: &str) -> io::Result<bool> {
+pub(super) fn confirmed(question: &str) -> io::Result<bool> {
     let _ = write!(io::stderr().lock(), "{question} [y/N] ");
     let mut answer = String::new();
     io::stdin().read_line(&mut answer)?;
@@ -166,7 +166,7 @@ pub fn confirmed(question: &str) -> io::Result<bool> {
 
 /// Returns whether human-readable standard output is coloured. It is if `--color` forces colours, or if it goes to a
 /// terminal that allows them.
-pub fn coloured(choice: Color) -> bool {
+pub(super) fn coloured(choice: Color) -> bool {
     match choice {
         Color::Always => true,
         Color::Never => false,
@@ -175,7 +175,7 @@ pub fn coloured(choice: Color) -> bool {
 }
 
 /// Returns whether standard error is coloured.
-pub fn coloured_notes(choice: Color) -> bool {
+pub(super) fn coloured_notes(choice: Color) -> bool {
     match choice {
         Color::Auto => anstream::AutoStream::choice(&io::stderr()) != anstream::ColorChoice::Never,
         choice => choice == Color::Always,
@@ -184,7 +184,7 @@ pub fn coloured_notes(choice: Color) -> bool {
 
 /// A progress bar that appears after one second, if standard error is a terminal.
 #[derive(Debug)]
-pub struct Progress {
+pub(super) struct Progress {
     started: Instant,
     total: u64,
     done: u64,
@@ -194,19 +194,19 @@ pub struct Progress {
 
 impl Progress {
     /// Creates a bar for `total` file visits.
-    pub fn new(total: usize, wanted: bool) -> Self {
+    pub(super) fn new(total: usize, wanted: bool) -> Self {
         let wanted = wanted && io::stderr().is_terminal();
         Progress { started: Instant::now(), total: total as u64, done: 0, bar: None, wanted }
     }
 
     /// Adds visits of files to the total.
-    pub fn extend(&mut self, files: usize) {
+    pub(super) fn extend(&mut self, files: usize) {
         self.total += files as u64;
         self.bar.iter().for_each(|bar| bar.set_length(self.total));
     }
 
     /// Advances the bar by some file visits.
-    pub fn advance(&mut self, files: usize) {
+    pub(super) fn advance(&mut self, files: usize) {
         self.done += files as u64;
         if self.wanted && self.bar.is_none() && self.started.elapsed() > PATIENCE && self.done < self.total {
             let style = ProgressStyle::with_template("{bar:40} {percent} %{msg}, {eta} left");
@@ -222,14 +222,14 @@ impl Progress {
     }
 
     /// Shows a message after the percentage.
-    pub fn describe(&self, text: impl FnOnce() -> String) {
+    pub(super) fn describe(&self, text: impl FnOnce() -> String) {
         if let Some(bar) = &self.bar {
             bar.set_message(text());
         }
     }
 
     /// Hides the bar while a closure prints.
-    pub fn aside<T>(&self, print: impl FnOnce() -> T) -> T {
+    pub(super) fn aside<T>(&self, print: impl FnOnce() -> T) -> T {
         match &self.bar {
             Some(bar) => bar.suspend(print),
             None => print(),
@@ -237,7 +237,7 @@ impl Progress {
     }
 
     /// Removes the bar.
-    pub fn finish(&self) {
+    pub(super) fn finish(&self) {
         if let Some(bar) = &self.bar {
             bar.finish_and_clear();
         }

@@ -15,7 +15,7 @@ use super::grouped::Grouped;
 
 /// The dominator tree of a unit's blocks.
 #[derive(Clone, Debug, Default)]
-pub struct Dominators {
+pub(super) struct Dominators {
     /// For each block, its preorder number in the dominator tree and the largest preorder number in its subtree.
     interval: IndexVec<BlockId, (u32, u32)>,
     /// The dominance frontier of each block.
@@ -24,7 +24,7 @@ pub struct Dominators {
 
 impl Dominators {
     /// Computes the dominators. `preorder` lists the blocks in depth-first order, each with its depth-first parent.
-    pub fn new(flow: &ControlFlow, preorder: &[(BlockId, Option<BlockId>)]) -> Self {
+    pub(super) fn new(flow: &ControlFlow, preorder: &[(BlockId, Option<BlockId>)]) -> Self {
         let immediate = SemiNca::new(flow, preorder).immediate_dominators();
         let interval = intervals(&immediate, preorder);
         let frontier = frontiers(flow, &immediate);
@@ -32,23 +32,23 @@ impl Dominators {
     }
 
     /// Returns the preorder number of a block, and the largest preorder number among the blocks that it dominates.
-    pub fn interval(&self, block: BlockId) -> (u32, u32) {
+    pub(super) fn interval(&self, block: BlockId) -> (u32, u32) {
         self.interval[block]
     }
 
     /// Returns the preorder number of a block in the dominator tree.
-    pub fn preorder(&self, block: BlockId) -> u32 {
+    pub(super) fn preorder(&self, block: BlockId) -> u32 {
         self.interval[block].0
     }
 
     /// Returns whether `block` dominates `other`. A block dominates itself.
-    pub fn dominates(&self, block: BlockId, other: BlockId) -> bool {
+    pub(super) fn dominates(&self, block: BlockId, other: BlockId) -> bool {
         let (first, last) = self.interval[block];
         (first..=last).contains(&self.preorder(other))
     }
 
     /// Returns the dominance frontier of a block.
-    pub fn frontier(&self, block: BlockId) -> &[BlockId] {
+    pub(super) fn frontier(&self, block: BlockId) -> &[BlockId] {
         self.frontier.items(block)
     }
 }

@@ -105,7 +105,7 @@ impl ControlFlow {
 
 /// Builds the control-flow graph of a unit. `statements` lists all of the unit's statements in order, excluding those
 /// of contained units.
-pub fn control_flow(
+pub(super) fn control_flow(
     tree: &Tree,
     resolved: &Resolved,
     statements: &IndexSlice<FlowPosition, [StatementId]>,

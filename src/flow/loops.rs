@@ -85,7 +85,11 @@ impl LoopNest {
 }
 
 /// Finds the loops of a unit. `statements` are the unit's own statements in order.
-pub fn loops(tree: &Tree, resolved: &Resolved, statements: &IndexSlice<FlowPosition, [StatementId]>) -> LoopNest {
+pub(super) fn loops(
+    tree: &Tree,
+    resolved: &Resolved,
+    statements: &IndexSlice<FlowPosition, [StatementId]>,
+) -> LoopNest {
     let mut nest = LoopNest { innermost: IndexVec::with_capacity(statements.len()), ..LoopNest::default() };
     let mut open: Vec<LoopId> = Vec::new();
     for (first, &id) in statements.iter_enumerated() {

@@ -68,7 +68,7 @@ impl SsaValues {
 }
 
 /// Converts all scalar variables of a unit to SSA form.
-pub fn values(flow: &ControlFlow, dominators: &Dominators, effects: &Effects) -> SsaValues {
+pub(super) fn values(flow: &ControlFlow, dominators: &Dominators, effects: &Effects) -> SsaValues {
     let mut values = SsaValues { of_use: vec![None; effects.uses.len()], ..SsaValues::default() };
     // Each definition that is read needs one value, and about one join.
     values.all.reserve(2 * effects.definitions.len());

@@ -17,7 +17,7 @@ const NEAR: usize = 8;
 
 /// The index that speeds up name lookup through the nested scopes of a file.
 #[derive(Clone, Debug, Default)]
-pub struct Chains {
+pub(super) struct Chains {
     /// For each scope, the nearest enclosing gate (see the module comment), or the scope itself if it is a gate.
     gates: IndexVec<ScopeId, ScopeId>,
     /// For each scope that is a link (see the module comment), the last link nested in it, or the scope itself if there
@@ -30,7 +30,7 @@ pub struct Chains {
 impl Chains {
     /// Builds the index for scopes that have no symbols yet. `has_host` returns whether a scope sees the names of a
     /// submodule's ancestor.
-    pub fn new(scopes: &Scopes, has_host: impl Fn(ScopeId) -> bool) -> Chains {
+    pub(super) fn new(scopes: &Scopes, has_host: impl Fn(ScopeId) -> bool) -> Chains {
         let mut gates = IndexVec::with_capacity(scopes.all.len());
         for (id, scope) in scopes.all.iter_enumerated() {
             let gate = match scope.parent {
@@ -51,7 +51,7 @@ impl Chains {
     }
 
     /// Records that a scope owns a symbol with this name.
-    pub fn enter(&mut self, scope: ScopeId, name: Name) {
+    pub(super) fn enter(&mut self, scope: ScopeId, name: Name) {
         if self.gates[scope] != scope {
             let owners = self.owners.entry(name).or_default();
             if let Err(at) = owners.binary_search(&scope) {
@@ -63,7 +63,7 @@ impl Chains {
     /// Returns the innermost symbol that `own` finds for a name, searching outward from `scope`. The search stops at
     /// the nearest program unit or construct that imports or hides names (a gate). If it fails, the error holds that
     /// scope.
-    pub fn find<T>(
+    pub(super) fn find<T>(
         &self,
         scopes: &Scopes,
         scope: ScopeId,

@@ -52,7 +52,7 @@ pub struct TypedLiteral<N> {
 }
 
 /// The information about names that is needed to evaluate a constant expression.
-pub trait Environment<N> {
+pub(super) trait Environment<N> {
     /// Returns the lower-case text of a name.
     fn text<'a>(&'a self, name: &'a N) -> &'a str;
     /// Returns the value of a scalar integer named constant.
@@ -199,7 +199,7 @@ fn character_length(text: &str) -> Option<i64> {
 }
 
 /// Evaluates a constant expression.
-pub fn evaluate<N: Clone + Eq + Hash>(constant: &Constant<N>, environment: &impl Environment<N>) -> Option<i64> {
+pub(super) fn evaluate<N: Clone + Eq + Hash>(constant: &Constant<N>, environment: &impl Environment<N>) -> Option<i64> {
     match constant {
         Constant::Integer(value) => Some(*value),
         Constant::Typed(literal) => literal.value,
@@ -237,7 +237,7 @@ fn evaluate_chain<N: Clone + Eq + Hash>(
 }
 
 /// Evaluates the elements of a constant array expression.
-pub fn evaluate_elements<N: Clone + Eq + Hash>(
+pub(super) fn evaluate_elements<N: Clone + Eq + Hash>(
     constant: &Constant<N>,
     environment: &impl Environment<N>,
 ) -> Option<Arc<[i64]>> {

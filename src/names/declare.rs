@@ -13,7 +13,7 @@ use crate::syntax::*;
 
 /// The scopes of a tree with their declarations.
 #[derive(Clone, Debug)]
-pub struct Declarations {
+pub(super) struct Declarations {
     /// The scopes.
     pub scopes: Scopes,
     /// The derived types and DEC structures in order: the scope of each, its name, and the name of its parent type.
@@ -32,7 +32,7 @@ pub(super) struct DeclarationCollector<'t> {
 }
 
 /// Collects the declarations of a tree.
-pub fn declare(tree: &Tree) -> Declarations {
+pub(super) fn declare(tree: &Tree) -> Declarations {
     let scopes = Scopes::of_tree(tree);
     let mut collector =
         DeclarationCollector { tree, scopes, types: Vec::new(), open_generic: Vec::new(), last_enumerator: None };
@@ -517,7 +517,12 @@ impl DeclarationCollector<'_> {
 }
 
 /// Returns the implicit type of a name in a scope, considering its hosts, or `None` under IMPLICIT NONE.
-pub fn implicit_type(scopes: &Scopes, scope: ScopeId, name: Name, names: &NameTable) -> Option<DeclaredType<Name>> {
+pub(super) fn implicit_type(
+    scopes: &Scopes,
+    scope: ScopeId,
+    name: Name,
+    names: &NameTable,
+) -> Option<DeclaredType<Name>> {
     let letter = names.text(name).bytes().next()?;
     let mut at = Some(scopes.unit_scope(scope));
     while let Some(id) = at {

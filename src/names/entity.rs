@@ -16,7 +16,7 @@ use crate::syntax::{
 };
 
 /// Returns the type that a type specification declares. A `length` after the entity's name overrides that of the type.
-pub fn type_of(spec: &TypeSpec, length: Option<&Length>, names: &NameTable) -> DeclaredType<Name> {
+pub(super) fn type_of(spec: &TypeSpec, length: Option<&Length>, names: &NameTable) -> DeclaredType<Name> {
     match &spec.kind {
         TypeSpecKind::Intrinsic { base, kind, length: own } => intrinsic_type(*base, kind, own, length, names),
         TypeSpecKind::Derived(name, _) | TypeSpecKind::Record(name) => {
@@ -66,7 +66,7 @@ fn intrinsic_type(
 }
 
 /// Returns the shape that an array specification declares.
-pub fn shape_of(spec: &ArraySpec, names: &NameTable) -> DeclaredShape<Name> {
+pub(super) fn shape_of(spec: &ArraySpec, names: &NameTable) -> DeclaredShape<Name> {
     let constant = |bound: &Expression| Constant::from_expression(bound, names);
     let lower = |bound: &Option<Expression>| Some(bound.as_ref().map_or(Constant::Integer(1), constant));
     let dimensions = spec.dimensions.iter().map(|dimension| match dimension {
@@ -80,7 +80,7 @@ pub fn shape_of(spec: &ArraySpec, names: &NameTable) -> DeclaredShape<Name> {
 }
 
 /// An environment for constant evaluation that can also look up derived types.
-pub trait Resolver<N>: Environment<N> {
+pub(super) trait Resolver<N>: Environment<N> {
     /// Returns the derived type that a name refers to.
     fn derived_type(&self, name: &N) -> Option<TypeId>;
     /// Returns the id of a derived type, given its index among the types of the file or of the module summary.
@@ -108,7 +108,7 @@ impl EntityProperties {
 }
 
 /// Evaluates the type and shape of a declaration.
-pub fn facts<N: Clone + Eq + Hash>(declared: &Declared<N>, resolver: &impl Resolver<N>) -> EntityProperties {
+pub(super) fn facts<N: Clone + Eq + Hash>(declared: &Declared<N>, resolver: &impl Resolver<N>) -> EntityProperties {
     let mut type_ = declared.type_.as_ref().map(|type_| resolve_type(type_, resolver));
     let mut shape = declared.shape.as_ref().map(|shape| resolve_shape(shape, &declared.properties, resolver));
     let mut elements = None;
@@ -160,7 +160,7 @@ fn imply_upper_bound(shape: &mut Shape, elements: Option<&[i64]>) {
 }
 
 /// Resolves a declared type: looks up the name of a derived type, and evaluates the kind and length.
-pub fn resolve_type<N: Clone + Eq + Hash>(type_: &DeclaredType<N>, resolver: &impl Resolver<N>) -> SymbolType {
+pub(super) fn resolve_type<N: Clone + Eq + Hash>(type_: &DeclaredType<N>, resolver: &impl Resolver<N>) -> SymbolType {
     let base = match &type_.base {
         DeclaredBase::Known(base) => *base,
         DeclaredBase::Derived(name) => resolver.derived_type(name).map_or(BaseType::Unknown, BaseType::Derived),
@@ -245,7 +245,7 @@ fn is_procedure<N>(kind: &DeclaredKind<N>) -> bool {
 }
 
 /// Resolves the definition of a derived type: its parent type and the types and shapes of its components.
-pub fn resolve_derived_type<N: Clone + Eq + Hash>(
+pub(super) fn resolve_derived_type<N: Clone + Eq + Hash>(
     declared: &DeclaredDerivedType<N>,
     module: Option<&str>,
     resolver: &impl Resolver<N>,

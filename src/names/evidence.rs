@@ -6,7 +6,7 @@ use crate::syntax::{ArgumentValue, Part, Reference};
 
 /// How a name is used in a file.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct NameEvidence {
+pub(super) struct NameEvidence {
     /// Whether the name is imported by a USE statement.
     pub is_imported: bool,
     /// Whether the name comes from a known external module, such as `mpi`.
@@ -25,14 +25,14 @@ pub struct NameEvidence {
 
 impl NameEvidence {
     /// Records one use of the name.
-    pub fn add(&mut self, reference: &Reference, access: Access) {
+    pub(super) fn add(&mut self, reference: &Reference, access: Access) {
         if let Some(part) = reference.parts.first() {
             self.add_part(part, reference.parts.len() == 1, access);
         }
     }
 
     /// Records one use of the name as a part of a reference, such as `b(j)` in `a%b(j)`.
-    pub fn add_part(&mut self, part: &Part, is_last: bool, access: Access) {
+    pub(super) fn add_part(&mut self, part: &Part, is_last: bool, access: Access) {
         if access == Access::Called && is_last {
             self.is_called = true;
             self.is_procedure = true;
@@ -58,7 +58,7 @@ impl NameEvidence {
     }
 
     /// Returns the inferred rank of an undeclared component, or 0 if no use shows that it is an array.
-    pub fn component_rank(&self) -> usize {
+    pub(super) fn component_rank(&self) -> usize {
         match self.subscripts {
             0 => usize::from(self.is_ranged),
             rank => rank,

@@ -6,7 +6,7 @@ use super::symbol::ScopeId;
 use crate::syntax::{DummyArgument, Name, Prefix, StatementKind, Subprogram, Tree, UnitKind};
 
 /// Attaches an interface to the symbol that each contained procedure or interface body has in its host's scope.
-pub fn attach_interfaces(tree: &Tree, scopes: &mut Scopes) {
+pub(super) fn attach_interfaces(tree: &Tree, scopes: &mut Scopes) {
     for (id, unit) in tree.units.iter_enumerated() {
         let opening = unit.opening.and_then(|opening| tree.statements.get(opening));
         let (subprogram, is_function) = match opening.map(|statement| &statement.kind) {

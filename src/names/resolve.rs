@@ -42,7 +42,7 @@ pub(super) struct Resolution<'t> {
 }
 
 /// Resolves the names of a tree.
-pub fn resolve_tree(tree: &Tree, index: &ModuleIndex) -> Resolved {
+pub(super) fn resolve_tree(tree: &Tree, index: &ModuleIndex) -> Resolved {
     let declarations = declare(tree);
     let own = summaries_of(tree, &declarations);
     let index = index.seen_from(&tree.source.texts.root().path, own);

@@ -14,11 +14,11 @@ use crate::source::Span;
 use crate::syntax::{ConstructId, ConstructKind, Name, Prefix, StatementId, StatementKind, Tree, UnitId, UnitKind};
 
 /// The scope of any statements that lie outside all program units.
-pub const FILE_SCOPE: ScopeId = ScopeId::from_raw(0);
+pub(super) const FILE_SCOPE: ScopeId = ScopeId::from_raw(0);
 
 /// A scope with the declarations of its specification part.
 #[derive(Clone, Debug)]
-pub struct Scope {
+pub(super) struct Scope {
     /// The construct that creates the scope.
     pub kind: ScopeKind,
     /// The enclosing scope.
@@ -70,7 +70,7 @@ pub enum ScopeKind {
 
 /// The names of the host that are visible in a scope.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum HostAssociation {
+pub(super) enum HostAssociation {
     /// Every name of the host is visible.
     All,
     /// Only the names that IMPORT lists are visible.
@@ -81,7 +81,7 @@ pub enum HostAssociation {
 
 /// Code that could not be read or parsed, and that may declare names.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Unseen {
+pub(super) enum Unseen {
     /// The include file of a known library such as MPI, whose names are recognised by their prefixes.
     Library(&'static External),
     /// A missing include file or an unparsed statement.
@@ -90,7 +90,7 @@ pub enum Unseen {
 
 /// The implicit typing rules of one unit. Later entries take precedence.
 #[derive(Clone, Debug, Default)]
-pub struct ImplicitRules {
+pub(super) struct ImplicitRules {
     /// Whether the unit has IMPLICIT NONE.
     pub none: bool,
     /// Letter ranges with their types.
@@ -99,7 +99,7 @@ pub struct ImplicitRules {
 
 impl Scope {
     /// Records that missing or unparsed code may declare names in this scope.
-    pub fn note_unseen(&mut self, unseen: Unseen) {
+    pub(super) fn note_unseen(&mut self, unseen: Unseen) {
         if !self.unseen.contains(&unseen) {
             self.unseen.push(unseen);
         }
@@ -127,12 +127,12 @@ impl Scope {
 
     /// Returns whether this is the scope of a program unit or of the file. Only those scopes own implicitly declared
     /// names.
-    pub fn is_unit(&self) -> bool {
+    pub(super) fn is_unit(&self) -> bool {
         matches!(self.kind, ScopeKind::Unit(_) | ScopeKind::File)
     }
 
     /// Returns the declaration of a name, creating it if necessary, and records the mention.
-    pub fn declare(&mut self, name: Name, place: Option<Span>) -> &mut Declared<Name> {
+    pub(super) fn declare(&mut self, name: Name, place: Option<Span>) -> &mut Declared<Name> {
         let index = *self.by_name.entry(name).or_insert_with(|| {
             self.symbols.push(Declared::new(name, place));
             self.symbols.len() as u32 - 1
@@ -142,14 +142,14 @@ impl Scope {
     }
 
     /// Returns the declaration of a name, if there is one.
-    pub fn declared(&self, name: Name) -> Option<&Declared<Name>> {
+    pub(super) fn declared(&self, name: Name) -> Option<&Declared<Name>> {
         self.symbols.get(*self.by_name.get(&name)? as usize)
     }
 }
 
 /// The scopes of a file.
 #[derive(Clone, Debug, Default)]
-pub struct Scopes {
+pub(super) struct Scopes {
     /// All scopes. Each scope comes after its enclosing scope.
     pub all: IndexVec<ScopeId, Scope>,
     /// The scope of each statement. The header of a scoping construct belongs to the enclosing scope.
@@ -160,27 +160,27 @@ pub struct Scopes {
 
 impl Scopes {
     /// Returns the scope of a unit.
-    pub fn of_unit(unit: UnitId) -> ScopeId {
+    pub(super) fn of_unit(unit: UnitId) -> ScopeId {
         ScopeId::from_raw(unit.raw() + 1)
     }
 
     /// Returns the scope with this id.
-    pub fn get(&self, id: ScopeId) -> &Scope {
+    pub(super) fn get(&self, id: ScopeId) -> &Scope {
         &self.all[id]
     }
 
     /// Returns the scope with this id, for modification.
-    pub fn get_mut(&mut self, id: ScopeId) -> &mut Scope {
+    pub(super) fn get_mut(&mut self, id: ScopeId) -> &mut Scope {
         &mut self.all[id]
     }
 
     /// Returns the innermost unit or file scope that contains a scope, which may be the scope itself.
-    pub fn unit_scope(&self, id: ScopeId) -> ScopeId {
+    pub(super) fn unit_scope(&self, id: ScopeId) -> ScopeId {
         self.get(id).unit
     }
 
     /// Creates the empty scopes of a tree.
-    pub fn of_tree(tree: &Tree) -> Scopes {
+    pub(super) fn of_tree(tree: &Tree) -> Scopes {
         let mut scopes = Scopes {
             all: index_vec![Scope::new(ScopeKind::File, None, ScopeId::from(0_usize), HostAssociation::Nothing)],
             of_statement: IndexVec::with_capacity(tree.statements.len()),

@@ -12,14 +12,14 @@ use super::symbol::ScopeId;
 use crate::syntax::{Name, StatementId, StatementKind, Tree, Unit, UnitId, UnitKind, calls_or_transfers};
 
 /// Returns a summary of the file's external functions, or `None` if it has none.
-pub fn summary_outside_modules(tree: &Tree) -> Option<ModuleSummary> {
+pub(super) fn summary_outside_modules(tree: &Tree) -> Option<ModuleSummary> {
     let external_functions = external_functions(tree);
     let file = tree.source.texts.root().path.clone();
     (!external_functions.is_empty()).then(|| ModuleSummary { external_functions, file, ..ModuleSummary::default() })
 }
 
 /// Summarises the modules and submodules of a tree, and the code outside them.
-pub fn summaries_of(tree: &Tree, declarations: &Declarations) -> Vec<ModuleSummary> {
+pub(super) fn summaries_of(tree: &Tree, declarations: &Declarations) -> Vec<ModuleSummary> {
     let mut types_of: HashMap<ScopeId, Vec<u32>> = HashMap::new();
     for ((scope, ..), index) in declarations.types.iter().zip(0..) {
         types_of.entry(declarations.scopes.unit_scope(*scope)).or_default().push(index);
@@ -40,7 +40,7 @@ pub fn summaries_of(tree: &Tree, declarations: &Declarations) -> Vec<ModuleSumma
 }
 
 /// Returns whether a tree has modules, so that its declarations matter to other files.
-pub fn has_modules(tree: &Tree) -> bool {
+pub(super) fn has_modules(tree: &Tree) -> bool {
     tree.units.iter().any(|unit| matches!(unit.kind, UnitKind::Module | UnitKind::Submodule))
 }
 
@@ -77,7 +77,7 @@ fn acts(tree: &Tree, unit: UnitId) -> bool {
 
 /// Returns the summary name of the module or submodule that a statement opens: `module` or `ancestor:submodule`. For a
 /// submodule, also returns the summary name of its parent.
-pub fn summary_name(tree: &Tree, opening: Option<StatementId>) -> Option<(String, Option<String>)> {
+pub(super) fn summary_name(tree: &Tree, opening: Option<StatementId>) -> Option<(String, Option<String>)> {
     let text = |name: Name| tree.names.text(name);
     let kind = &tree.statements.get(opening?)?.kind;
     if let StatementKind::Module(name) = kind {
@@ -137,7 +137,7 @@ fn summarise_scope(
 }
 
 /// Builds the declaration of the file's derived type at `index`, from the scope that holds its components.
-pub fn declared_type(declarations: &Declarations, index: u32) -> DeclaredDerivedType<Name> {
+pub(super) fn declared_type(declarations: &Declarations, index: u32) -> DeclaredDerivedType<Name> {
     let (scope, name, parent) = declarations.types[index as usize];
     let scope = declarations.scopes.get(scope);
     DeclaredDerivedType {
@@ -150,7 +150,7 @@ pub fn declared_type(declarations: &Declarations, index: u32) -> DeclaredDerived
 }
 
 /// Replaces the indices of the derived types that a declaration refers to.
-pub fn renumber<N>(declared: &mut Declared<N>, numbers: &HashMap<u32, u32>) {
+pub(super) fn renumber<N>(declared: &mut Declared<N>, numbers: &HashMap<u32, u32>) {
     if let DeclaredKind::DerivedType(index) = &mut declared.kind
         && let Some(&new) = numbers.get(index)
     {

@@ -11,7 +11,7 @@ use crate::syntax::Name;
 
 /// The identity of a type whose declaration was not found.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum TypeOwner {
+pub(super) enum TypeOwner {
     /// A type that is identified by its name.
     Named(Name),
     /// A type that is identified by the name of the variables that have it.
@@ -24,7 +24,7 @@ pub enum TypeOwner {
 
 /// The derived types of a file whose declarations were not found.
 #[derive(Clone, Debug, Default)]
-pub struct UnseenTypes {
+pub(super) struct UnseenTypes {
     /// The id of the first type in this table.
     first: u32,
     tables: Vec<DerivedTypeTable>,
@@ -33,23 +33,23 @@ pub struct UnseenTypes {
 
 impl UnseenTypes {
     /// Creates an empty table whose ids start at `first`.
-    pub fn starting_at(first: u32) -> Self {
+    pub(super) fn starting_at(first: u32) -> Self {
         UnseenTypes { first, ..UnseenTypes::default() }
     }
 
     /// Returns the id of the placeholder type that `owner` identifies, if it has been created.
-    pub fn find(&self, owner: TypeOwner) -> Option<TypeId> {
+    pub(super) fn find(&self, owner: TypeOwner) -> Option<TypeId> {
         self.by_owner.get(&owner).copied()
     }
 
     /// Returns the components of a type, as inferred from their uses.
-    pub fn table(&self, id: TypeId) -> Option<&DerivedTypeTable> {
+    pub(super) fn table(&self, id: TypeId) -> Option<&DerivedTypeTable> {
         self.tables.get(id.raw().checked_sub(self.first)? as usize)
     }
 
     /// Returns the id of the placeholder type that `owner` identifies. If necessary, creates the type and calls `title`
     /// for its name.
-    pub fn enter(&mut self, owner: TypeOwner, title: impl FnOnce() -> String) -> TypeId {
+    pub(super) fn enter(&mut self, owner: TypeOwner, title: impl FnOnce() -> String) -> TypeId {
         let next = TypeId::from_raw(self.first + self.tables.len() as u32);
         let id = *self.by_owner.entry(owner).or_insert(next);
         if id == next {
@@ -59,7 +59,7 @@ impl UnseenTypes {
     }
 
     /// Adds a component to a type.
-    pub fn add(&mut self, id: TypeId, component: TypeComponent) {
+    pub(super) fn add(&mut self, id: TypeId, component: TypeComponent) {
         let at = id.raw().checked_sub(self.first).map(|at| at as usize);
         if let Some(table) = at.and_then(|at| self.tables.get_mut(at)) {
             let index = MemberIndex::Component(table.components.len() as u32);

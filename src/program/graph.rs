@@ -16,7 +16,7 @@ use crate::intrinsics::{self, library_procedure};
 
 /// The contribution of one file to the [`CallGraph`].
 #[derive(Debug, Default, Serialize, Deserialize)]
-pub struct FileGraph {
+pub(super) struct FileGraph {
     callees: Vec<CalleeName>,
     /// The procedures and main programs, followed by the untimed procedure (a placeholder for code that may run at any
     /// time).
@@ -36,7 +36,7 @@ struct ProcedureCallees {
 
 impl FileGraph {
     /// Lists the callees of each procedure of a file.
-    pub fn collect(scan: &FileScan<'_>) -> Self {
+    pub(super) fn collect(scan: &FileScan<'_>) -> Self {
         let paths = scan.units.iter().map(|&unit| scan.tree.unit_path(unit)).chain([String::new()]);
         let mut procedures: Vec<_> = paths.map(|path| ProcedureCallees { path, callees: Vec::new() }).collect();
         let (text, untimed) = (scan.text, scan.units.len());
@@ -55,7 +55,7 @@ impl FileGraph {
 
 /// The procedures that a call may invoke.
 #[derive(Debug)]
-pub struct CallTargets {
+pub(super) struct CallTargets {
     /// The called name, as it is written.
     pub name: String,
     pub form: CalleeForm,
@@ -67,7 +67,7 @@ pub struct CallTargets {
 
 impl CallTargets {
     /// Returns whether the call may reach code outside the project, other than a known library.
-    pub fn leaves_project(&self) -> bool {
+    pub(super) fn leaves_project(&self) -> bool {
         let is_foreign = |name: &String| library_procedure(name).is_none() && intrinsics::procedure(name).is_none();
         match self.form {
             CalleeForm::Direct => self.missing.iter().any(is_foreign),
@@ -93,7 +93,7 @@ struct ProcedureNode {
 /// The call graph. Procedures are identified by their indices, which follow the order of the files and of the
 /// procedures in each file. A file contributes its procedures once for each of its configurations.
 #[derive(Debug, Default)]
-pub struct CallGraph {
+pub(super) struct CallGraph {
     nodes: Vec<ProcedureNode>,
     /// The calls between procedures. Node *n* of this graph is the procedure with index *n*.
     edges: DiGraph<(), ()>,
@@ -109,7 +109,7 @@ pub struct CallGraph {
 
 impl CallGraph {
     /// Links the calls of all files.
-    pub fn new(files: &[&FileGraph]) -> Self {
+    pub(super) fn new(files: &[&FileGraph]) -> Self {
         let mut graph = CallGraph::default();
         files.iter().enumerate().for_each(|(index, file)| graph.add_procedures(index, file));
         let mut indices: FxHashMap<&CalleeName, usize> = FxHashMap::default();
@@ -153,7 +153,7 @@ impl CallGraph {
 
     /// Returns the procedures that a called name may denote. The targets of an indirect call are not listed: they have
     /// been passed or assigned somewhere, so the graph already treats them as callable at any time.
-    pub fn find_targets(&self, callee: &CalleeName) -> CallTargets {
+    pub(super) fn find_targets(&self, callee: &CalleeName) -> CallTargets {
         let (name, form) = (callee.name.clone(), callee.form);
         let mut targets = CallTargets { name, form, procedures: Vec::new(), missing: Vec::new() };
         // A separate module procedure is not found by its qualified name, because its host is a submodule.
@@ -172,7 +172,7 @@ impl CallGraph {
     }
 
     /// Returns a name and all procedure names for which it may stand through generic interfaces, bindings and renames.
-    pub fn meanings<'n>(&'n self, name: &'n str) -> Vec<&'n str> {
+    pub(super) fn meanings<'n>(&'n self, name: &'n str) -> Vec<&'n str> {
         let (mut names, mut next) = (vec![name], 0);
         let mut seen = FxHashSet::default();
         while let Some(&current) = names.get(next) {
@@ -184,62 +184,62 @@ impl CallGraph {
     }
 
     /// Returns the number of procedures.
-    pub fn procedure_count(&self) -> usize {
+    pub(super) fn procedure_count(&self) -> usize {
         self.nodes.len()
     }
 
     /// Returns the name of a procedure, without its module and hosts.
-    pub fn name(&self, procedure: usize) -> &str {
+    pub(super) fn name(&self, procedure: usize) -> &str {
         &self.nodes[procedure].name
     }
 
     /// Returns the procedures with the given name.
-    pub fn named(&self, name: &str) -> &[usize] {
+    pub(super) fn named(&self, name: &str) -> &[usize] {
         self.by_name.get(name).map_or(&[], Vec::as_slice)
     }
 
     /// Returns each file's untimed procedure: the placeholder for code that may run at any time.
-    pub fn untimed_procedures(&self) -> &[usize] {
+    pub(super) fn untimed_procedures(&self) -> &[usize] {
         self.named("")
     }
 
     /// Returns whether a procedure is its file's placeholder for code that may run at any time.
-    pub fn is_untimed(&self, procedure: usize) -> bool {
+    pub(super) fn is_untimed(&self, procedure: usize) -> bool {
         self.name(procedure).is_empty()
     }
 
     /// Returns the procedures that `callee` may invoke. The id `callee` belongs to the file that contains `procedure`.
-    pub fn targets(&self, procedure: usize, callee: CalleeId) -> &CallTargets {
+    pub(super) fn targets(&self, procedure: usize, callee: CalleeId) -> &CallTargets {
         &self.targets[self.callees[self.nodes[procedure].file][callee.index()]]
     }
 
     /// Returns all called names as they are written, except for the names of procedure pointers and dummy procedures.
-    pub fn called_names(&self) -> FxHashSet<&str> {
+    pub(super) fn called_names(&self) -> FxHashSet<&str> {
         self.targets.iter().filter(|it| it.form != CalleeForm::Indirect).map(|it| it.name.as_str()).collect()
     }
 
     /// Returns whether a procedure may directly call code outside the project.
-    pub fn leaves_project(&self, procedure: usize) -> bool {
+    pub(super) fn leaves_project(&self, procedure: usize) -> bool {
         self.nodes[procedure].leaves_project
     }
 
     /// Returns the procedures that a procedure may call directly. The result may contain duplicates.
-    pub fn callees(&self, procedure: usize) -> impl Iterator<Item = usize> {
+    pub(super) fn callees(&self, procedure: usize) -> impl Iterator<Item = usize> {
         self.edges.neighbors(NodeIndex::new(procedure)).map(NodeIndex::index)
     }
 
     /// Returns the procedures that may call a procedure directly. The result may contain duplicates.
-    pub fn callers(&self, procedure: usize) -> impl Iterator<Item = usize> {
+    pub(super) fn callers(&self, procedure: usize) -> impl Iterator<Item = usize> {
         self.edges.neighbors_directed(NodeIndex::new(procedure), Direction::Incoming).map(NodeIndex::index)
     }
 
     /// Returns the strongly connected components, callees before their callers.
-    pub fn components(&self) -> &[Vec<usize>] {
+    pub(super) fn components(&self) -> &[Vec<usize>] {
         &self.components
     }
 
     /// Returns the procedures that are reachable from `start`. `add_next` adds the successors of a procedure to a list.
-    pub fn closure(&self, start: Vec<usize>, add_next: &dyn Fn(usize, &mut Vec<usize>)) -> FixedBitSet {
+    pub(super) fn closure(&self, start: Vec<usize>, add_next: &dyn Fn(usize, &mut Vec<usize>)) -> FixedBitSet {
         let (mut reached, mut pending) = (FixedBitSet::with_capacity(self.nodes.len()), start);
         while let Some(node) = pending.pop() {
             if !reached.put(node) {

@@ -13,7 +13,7 @@ use crate::diagnostics::edit::{LineChange, LineInsertion};
 use crate::diagnostics::{Finding, Location};
 
 /// A document and the results of its analysis.
-pub struct ActionContext<'s> {
+pub(super) struct ActionContext<'s> {
     pub document: &'s OpenDocument,
     pub path: &'s Path,
     pub places: &'s PositionMap<'s>,
@@ -23,7 +23,7 @@ pub struct ActionContext<'s> {
 }
 
 /// Returns the code actions for a range.
-pub fn actions(subject: &ActionContext<'_>, range: Range) -> Vec<CodeAction> {
+pub(super) fn actions(subject: &ActionContext<'_>, range: Range) -> Vec<CodeAction> {
     let (first, last) = (subject.places.line_column(range.start).line, subject.places.line_column(range.end).line);
     let touches = |location: &Location| {
         location.path == subject.path && location.start.line <= last && first <= location.end.line
@@ -104,7 +104,7 @@ fn action(subject: &ActionContext<'_>, title: String, edits: Vec<TextEdit>) -> C
 }
 
 /// Converts a line insertion to an edit.
-pub fn insertion(places: &PositionMap<'_>, insertion: &LineInsertion) -> TextEdit {
+pub(super) fn insertion(places: &PositionMap<'_>, insertion: &LineInsertion) -> TextEdit {
     let LineInsertion { before_line, text } = insertion;
     line_change(places, &LineChange { first_line: *before_line, line_count: 0, lines: vec![text.clone()] })
 }

@@ -28,7 +28,7 @@ use crate::workspace::Files;
 const NAMELIST_REQUESTS: [&str; 3] = ["textDocument/completion", "textDocument/hover", "textDocument/definition"];
 
 /// Answers a request about an analysed document.
-pub fn answer(
+pub(super) fn answer(
     request: Request,
     path: &Path,
     known: &DocumentAnalysis,

@@ -36,7 +36,7 @@ const IDLE: Duration = Duration::from_millis(400);
 
 /// The documents that are waiting for background analysis.
 #[derive(Debug, Default)]
-pub struct WaitingDocuments {
+pub(super) struct WaitingDocuments {
     state: Mutex<BackgroundState>,
     changed: Condvar,
 }
@@ -52,13 +52,13 @@ impl WaitingDocuments {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub fn add(&self, path: PathBuf) {
+    pub(super) fn add(&self, path: PathBuf) {
         self.lock().documents.insert(path);
         self.changed.notify_one();
     }
 
     /// Signals that no more documents will be added.
-    pub fn close(&self) {
+    pub(super) fn close(&self) {
         self.lock().is_closed = true;
         self.changed.notify_one();
     }
@@ -89,7 +89,7 @@ impl WaitingDocuments {
 
 /// The published diagnostics of each document, and the other results that the background thread shares.
 #[derive(Debug)]
-pub struct Board {
+pub(super) struct Board {
     sender: Sender<Message>,
     published: Mutex<HashMap<PathBuf, Published>>,
     /// The array axes (groups of dimensions with the same meaning) from the most recent background analysis.
@@ -112,12 +112,12 @@ struct Published {
 }
 
 impl Board {
-    pub fn new(sender: Sender<Message>) -> Self {
+    pub(super) fn new(sender: Sender<Message>) -> Self {
         Board { sender, published: Mutex::default(), axes: Mutex::default(), namelists: NamelistIndex::default() }
     }
 
     /// Returns the array axes that the most recent background analysis inferred for the project.
-    pub fn axes(&self) -> Arc<ProgramAxes> {
+    pub(super) fn axes(&self) -> Arc<ProgramAxes> {
         Arc::clone(&self.axes.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
@@ -127,7 +127,7 @@ impl Board {
 
     /// Publishes the findings of a new version of a document. The background diagnostics of the previous version move
     /// with their lines and stay until they are replaced.
-    pub fn publish(&self, path: &Path, document: &OpenDocument, findings: &[Finding]) {
+    pub(super) fn publish(&self, path: &Path, document: &OpenDocument, findings: &[Finding]) {
         let immediate = of_document(path, document, findings);
         let mut published = self.lock();
         let (background, findings) = match published.remove(path) {
@@ -154,14 +154,14 @@ impl Board {
     }
 
     /// Returns the findings of the background thread for a version of a document, or none if they are not ready.
-    pub fn background_findings(&self, path: &Path, document: &OpenDocument) -> Vec<Finding> {
+    pub(super) fn background_findings(&self, path: &Path, document: &OpenDocument) -> Vec<Finding> {
         let published = self.lock();
         let current = published.get(path).filter(|current| current.document == *document);
         current.map(|current| current.findings.clone()).unwrap_or_default()
     }
 
     /// Forgets the diagnostics of the documents that are no longer open.
-    pub fn forget_closed(&self, documents: &Documents) {
+    pub(super) fn forget_closed(&self, documents: &Documents) {
         self.lock().retain(|path, _| documents.get(path).is_some());
     }
 
@@ -180,7 +180,7 @@ fn of_document(path: &Path, document: &OpenDocument, findings: &[Finding]) -> Ve
 }
 
 /// The background analysis of documents.
-pub struct Look<'l> {
+pub(super) struct Look<'l> {
     pub project: &'l Project,
     /// The options of the interprocedural rules.
     pub lint: &'l LintOptions,
@@ -199,7 +199,7 @@ pub struct Look<'l> {
 
 impl Look<'_> {
     /// Analyses the waiting documents until the queue is closed.
-    pub fn run(&self, waiting: &WaitingDocuments) {
+    pub(super) fn run(&self, waiting: &WaitingDocuments) {
         let cache = FileCache::in_memory();
         while let Some(path) = waiting.next() {
             let Some(document) = self.documents.get(&path) else { continue };

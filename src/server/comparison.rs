@@ -11,7 +11,7 @@ use crate::workspace::program::Versions;
 use crate::workspace::{Driver, SourceOptions};
 
 /// The comparison of a project with an older version of itself.
-pub struct ProjectComparison<'g> {
+pub(super) struct ProjectComparison<'g> {
     /// The older version: a revision, a directory or a lock file.
     pub base: &'g str,
     /// The editor's workspace folders.
@@ -29,7 +29,7 @@ impl ProjectComparison<'_> {
     /// # Errors
     ///
     /// If the older version cannot be read.
-    pub fn findings(&self, path: &Path, options: &SourceOptions) -> anyhow::Result<Vec<Finding>> {
+    pub(super) fn findings(&self, path: &Path, options: &SourceOptions) -> anyhow::Result<Vec<Finding>> {
         let GuardSettings { exclusions, paper, levels } = self.settings;
         let (base, program) = base::open(self.base, self.roots, self.paths.to_vec(), options, exclusions)?;
         let guard_options = GuardOptions { paper: *paper, rules: RULES };

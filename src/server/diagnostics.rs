@@ -14,13 +14,13 @@ use crate::workspace::changes::LineMap;
 
 /// Converts the findings that are located in a document to protocol diagnostics. Findings in included files are
 /// published with those files.
-pub fn diagnostics(findings: &[Finding], path: &Path, uri: &Uri, places: &PositionMap<'_>) -> Vec<Diagnostic> {
+pub(super) fn diagnostics(findings: &[Finding], path: &Path, uri: &Uri, places: &PositionMap<'_>) -> Vec<Diagnostic> {
     let here = findings.iter().filter(|finding| finding.location.path == path);
     here.map(|finding| diagnostic(finding, path, uri, places)).collect()
 }
 
 /// Moves diagnostics to their lines in a new version of the text, and drops those whose line was deleted.
-pub fn moved(mut diagnostics: Vec<Diagnostic>, old: &str, new: &str) -> Vec<Diagnostic> {
+pub(super) fn moved(mut diagnostics: Vec<Diagnostic>, old: &str, new: &str) -> Vec<Diagnostic> {
     if diagnostics.is_empty() {
         return diagnostics;
     }

@@ -14,7 +14,7 @@ use crate::workspace::discovery;
 
 /// One version of an open document.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct OpenDocument {
+pub(super) struct OpenDocument {
     pub uri: Uri,
     pub version: i32,
     pub text: Arc<str>,
@@ -23,7 +23,7 @@ pub struct OpenDocument {
 }
 
 /// A document and the results of its analysis.
-pub struct DocumentAnalysis {
+pub(super) struct DocumentAnalysis {
     /// The version that was analysed.
     pub document: OpenDocument,
     pub outcome: AssistOutcome,
@@ -31,16 +31,16 @@ pub struct DocumentAnalysis {
 
 /// The open documents, by the paths of their files.
 #[derive(Clone, Debug, Default)]
-pub struct Documents(Arc<RwLock<BTreeMap<PathBuf, OpenDocument>>>);
+pub(super) struct Documents(Arc<RwLock<BTreeMap<PathBuf, OpenDocument>>>);
 
 impl Documents {
     /// Opens a document, or replaces it.
-    pub fn open(&self, path: PathBuf, document: OpenDocument) {
+    pub(super) fn open(&self, path: PathBuf, document: OpenDocument) {
         self.0.write().unwrap_or_else(PoisonError::into_inner).insert(path, document);
     }
 
     /// Applies changes to a document, if it is open.
-    pub fn change(&self, path: &Path, version: i32, changes: Vec<TextDocumentContentChangeEvent>) {
+    pub(super) fn change(&self, path: &Path, version: i32, changes: Vec<TextDocumentContentChangeEvent>) {
         let mut documents = self.0.write().unwrap_or_else(PoisonError::into_inner);
         if let Some(document) = documents.get_mut(path) {
             document.version = version;
@@ -49,17 +49,17 @@ impl Documents {
     }
 
     /// Closes a document, and returns its URI if it was open.
-    pub fn close(&self, path: &Path) -> Option<Uri> {
+    pub(super) fn close(&self, path: &Path) -> Option<Uri> {
         self.0.write().unwrap_or_else(PoisonError::into_inner).remove(path).map(|document| document.uri)
     }
 
     /// Returns the current version of a document.
-    pub fn get(&self, path: &Path) -> Option<OpenDocument> {
+    pub(super) fn get(&self, path: &Path) -> Option<OpenDocument> {
         self.0.read().unwrap_or_else(PoisonError::into_inner).get(path).cloned()
     }
 
     /// Returns the paths of all open documents.
-    pub fn paths(&self) -> Vec<PathBuf> {
+    pub(super) fn paths(&self) -> Vec<PathBuf> {
         self.0.read().unwrap_or_else(PoisonError::into_inner).keys().cloned().collect()
     }
 }
@@ -67,7 +67,7 @@ impl Documents {
 /// Returns whether a document is Fortran, given the editor's lower-case name for its language. Users often set the
 /// language of a namelist file to Fortran to get colours, so the file's extension and contents take priority over that
 /// name.
-pub fn is_fortran(path: &Path, language: &str, text: &str) -> bool {
+pub(super) fn is_fortran(path: &Path, language: &str, text: &str) -> bool {
     let first_line = text.lines().map(str::trim).find(|line| !line.is_empty() && !line.starts_with(['!', '#']));
     let is_namelist = language.contains("namelist")
         || path.extension().is_some_and(|extension| extension == "nml" || extension == "namelist")
@@ -89,7 +89,7 @@ fn changed(text: String, change: TextDocumentContentChangeEvent) -> String {
 }
 
 /// Returns the file path of a document. A document that is not a file uses its URI as the path.
-pub fn path_of(uri: &Uri) -> PathBuf {
+pub(super) fn path_of(uri: &Uri) -> PathBuf {
     let text = uri.as_ref();
     match text.strip_prefix("file://") {
         // The host between the scheme and the path is empty here.

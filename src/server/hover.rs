@@ -17,7 +17,7 @@ use crate::source::LineColumn;
 const MAX_OFFSETS: usize = 12;
 
 /// Returns the hover text for a position in a document.
-pub fn hover(
+pub(super) fn hover(
     outcome: &AssistOutcome,
     axes: &[ArrayAxes],
     path: &Path,

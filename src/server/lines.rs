@@ -8,13 +8,13 @@ use crate::source::{LineColumn, SourceText, SourceTexts};
 
 /// A document's text with the offsets of its lines, which end with LF, CR LF or CR.
 #[derive(Debug)]
-pub struct LineIndex<'t> {
+pub(super) struct LineIndex<'t> {
     text: &'t str,
     starts: Vec<usize>,
 }
 
 impl<'t> LineIndex<'t> {
-    pub fn new(text: &'t str) -> Self {
+    pub(super) fn new(text: &'t str) -> Self {
         let bytes = text.as_bytes();
         let ends = memchr::memchr2_iter(b'\n', b'\r', bytes);
         let ends = ends.filter(|&at| bytes[at] == b'\n' || bytes.get(at + 1) != Some(&b'\n'));
@@ -30,7 +30,7 @@ impl<'t> LineIndex<'t> {
 
     /// Converts a position to a byte offset. A position beyond the end of a line is clamped to the line end, and a
     /// position inside a character is moved to the start of that character.
-    pub fn offset(&self, position: Position) -> usize {
+    pub(super) fn offset(&self, position: Position) -> usize {
         let Some(&start) = self.starts.get(position.line as usize) else { return self.text.len() };
         let line = self.line(position.line as usize);
         let mut units = 0;
@@ -44,7 +44,7 @@ impl<'t> LineIndex<'t> {
     }
 
     /// Converts a byte offset to a protocol position.
-    pub fn position(&self, offset: usize) -> Position {
+    pub(super) fn position(&self, offset: usize) -> Position {
         let mut offset = offset.min(self.text.len());
         while !self.text.is_char_boundary(offset) {
             offset -= 1;
@@ -57,13 +57,13 @@ impl<'t> LineIndex<'t> {
 
 /// Converts between source positions and protocol positions in one document.
 #[derive(Debug)]
-pub struct PositionMap<'t> {
+pub(super) struct PositionMap<'t> {
     lines: LineIndex<'t>,
     source: SourceTexts,
 }
 
 impl<'t> PositionMap<'t> {
-    pub fn new(text: &'t str) -> Self {
+    pub(super) fn new(text: &'t str) -> Self {
         PositionMap { lines: LineIndex::new(text), source: SourceTexts::new("", text.as_bytes().to_vec()) }
     }
 
@@ -71,12 +71,12 @@ impl<'t> PositionMap<'t> {
         self.source.root()
     }
 
-    pub fn range(&self, location: &Location) -> Range {
+    pub(super) fn range(&self, location: &Location) -> Range {
         Range { start: self.position(location.start), end: self.position(location.end) }
     }
 
     /// Converts a source line and column to a protocol position.
-    pub fn position(&self, at: LineColumn) -> Position {
+    pub(super) fn position(&self, at: LineColumn) -> Position {
         let start = self.source().line_start(at.line) as usize;
         let rest = &self.lines.text[start..];
         // A byte order mark is not part of the text.
@@ -87,22 +87,22 @@ impl<'t> PositionMap<'t> {
     }
 
     /// Returns the protocol position of the beginning of a line.
-    pub fn line_start(&self, line: u32) -> Position {
+    pub(super) fn line_start(&self, line: u32) -> Position {
         self.lines.position(self.source().line_start(line) as usize)
     }
 
     /// Converts a protocol position to a source line and column.
-    pub fn line_column(&self, position: Position) -> LineColumn {
+    pub(super) fn line_column(&self, position: Position) -> LineColumn {
         self.source().line_column(self.lines.offset(position) as u32)
     }
 
     /// Returns the text of a line without its line end. Lines are numbered from 1.
-    pub fn line(&self, line: u32) -> &[u8] {
+    pub(super) fn line(&self, line: u32) -> &[u8] {
         self.source().line(line)
     }
 
     /// Returns the line terminator (such as LF or CR LF) to use for an inserted line.
-    pub fn line_end(&self) -> &'static str {
+    pub(super) fn line_end(&self) -> &'static str {
         match self.lines.text.find(['\n', '\r']).map(|at| &self.lines.text[at..]) {
             Some(end) if end.starts_with("\r\n") => "\r\n",
             Some(end) if end.starts_with('\r') => "\r",
@@ -112,7 +112,7 @@ impl<'t> PositionMap<'t> {
 }
 
 /// Returns whether a location contains a position. The end of the location counts as inside.
-pub fn holds(location: &Location, at: LineColumn) -> bool {
+pub(super) fn holds(location: &Location, at: LineColumn) -> bool {
     location.start <= at && at <= location.end
 }
 

@@ -17,7 +17,7 @@ struct Reads {
 
 /// Draws offsets, with `●` for a read. The element that is written is `◉` if it is also read, and `○` otherwise.
 /// Returns `None` if the picture would be trivial or too large.
-pub fn picture<'o>(offsets: impl Iterator<Item = &'o [Option<i64>]> + Clone) -> Option<String> {
+pub(super) fn picture<'o>(offsets: impl Iterator<Item = &'o [Option<i64>]> + Clone) -> Option<String> {
     let reads = Reads::new(offsets)?;
     let range = |at: usize| {
         let all = reads.offsets.iter().map(|offset| offset.get(at).copied().unwrap_or(0));

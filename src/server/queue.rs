@@ -15,7 +15,7 @@ const IDLE: Duration = Duration::from_millis(400);
 
 /// A unit of work for the worker thread.
 #[derive(Debug)]
-pub enum Job {
+pub(super) enum Job {
     /// Read the configuration and all files again.
     Configure,
     /// Reread files that changed on disk, and recheck all open documents.
@@ -28,7 +28,7 @@ pub enum Job {
 
 /// The pending jobs.
 #[derive(Debug, Default)]
-pub struct JobQueue {
+pub(super) struct JobQueue {
     state: Mutex<QueueState>,
     changed: Condvar,
 }
@@ -51,7 +51,7 @@ impl JobQueue {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub fn add(&self, job: Job) {
+    pub(super) fn add(&self, job: Job) {
         let mut state = self.lock();
         match job {
             Job::Configure => state.configure = true,
@@ -64,7 +64,7 @@ impl JobQueue {
     }
 
     /// Returns a job to the queue after it was taken but not run.
-    pub fn put_back(&self, job: Job) {
+    pub(super) fn put_back(&self, job: Job) {
         let mut state = self.lock();
         match job {
             Job::Answer(request, path) => state.requests.push_front((request, path)),
@@ -78,7 +78,7 @@ impl JobQueue {
     }
 
     /// Cancels a request, and returns its id if the worker had not started on it.
-    pub fn cancel(&self, id: &RequestId) -> Option<RequestId> {
+    pub(super) fn cancel(&self, id: &RequestId) -> Option<RequestId> {
         let mut state = self.lock();
         if let Some((running, is_unwanted)) = &mut state.running
             && running == id
@@ -91,7 +91,7 @@ impl JobQueue {
     }
 
     /// Waits for the next job. Returns `None` after `close`.
-    pub fn next(&self) -> Option<Job> {
+    pub(super) fn next(&self) -> Option<Job> {
         let mut state = self.lock();
         loop {
             if state.is_closed {
@@ -124,22 +124,22 @@ impl JobQueue {
     }
 
     /// Schedules a recheck of all open documents for when the queue has been idle for a while.
-    pub fn refresh_when_idle(&self) {
+    pub(super) fn refresh_when_idle(&self) {
         self.lock().refresh_when_idle = true;
     }
 
     /// Ends the current request, and returns whether its answer is still wanted.
-    pub fn end_request(&self) -> bool {
+    pub(super) fn end_request(&self) -> bool {
         self.lock().running.take().is_none_or(|(_, is_unwanted)| !is_unwanted)
     }
 
     /// Drops the pending check of a document that was closed.
-    pub fn forget(&self, path: &Path) {
+    pub(super) fn forget(&self, path: &Path) {
         self.lock().documents.retain(|waiting| waiting != path);
     }
 
     /// Signals that no more jobs will be added.
-    pub fn close(&self) {
+    pub(super) fn close(&self) {
         self.lock().is_closed = true;
         self.changed.notify_all();
     }

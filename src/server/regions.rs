@@ -13,7 +13,7 @@ use crate::diagnostics::paths;
 
 /// Finds the declaration and the uses of a region variable that a document mentions. Other files are read through the
 /// session.
-pub struct RegionNavigator<'r> {
+pub(super) struct RegionNavigator<'r> {
     pub path: &'r Path,
     pub uri: &'r Uri,
     pub outcome: &'r AssistOutcome,
@@ -23,13 +23,13 @@ pub struct RegionNavigator<'r> {
 
 impl RegionNavigator<'_> {
     /// Returns the mention of a region variable at a position.
-    pub fn mention(&self, position: Position) -> Option<&RegionMention> {
+    pub(super) fn mention(&self, position: Position) -> Option<&RegionMention> {
         let at = self.places.line_column(position);
         self.outcome.regions.iter().find(|mention| holds(&mention.location, at))
     }
 
     /// Returns the location at which the region variable at a position is declared.
-    pub fn declaration(&self, position: Position) -> Option<PlaceOfFile> {
+    pub(super) fn declaration(&self, position: Position) -> Option<PlaceOfFile> {
         let wanted = self.mention(position)?;
         let is_wanted = |mention: &&RegionMention| mention.is_declaration && mention.variable == wanted.variable;
         if wanted.file == self.path {
@@ -47,7 +47,7 @@ impl RegionNavigator<'_> {
     /// # Errors
     ///
     /// If there is no region variable there, or a file already has a region variable with the new name.
-    pub fn rename(&self, position: Position, name: &str) -> Result<WorkspaceEdit, String> {
+    pub(super) fn rename(&self, position: Position, name: &str) -> Result<WorkspaceEdit, String> {
         let wanted = &self.mention(position).ok_or("there is no region variable here")?.variable;
         let mut changes: HashMap<Uri, Vec<TextEdit>> = HashMap::new();
         changes.extend(self.edits(self.uri, self.places, &self.outcome.regions, wanted, name)?);
@@ -109,7 +109,7 @@ impl RegionNavigator<'_> {
 /// # Errors
 ///
 /// If the name is invalid.
-pub fn check_name(name: &str) -> Result<(), String> {
+pub(super) fn check_name(name: &str) -> Result<(), String> {
     let begins = name.starts_with(|first: char| first.is_ascii_alphabetic());
     match begins && name.chars().all(|character| character.is_ascii_alphanumeric() || character == '_') {
         true => Ok(()),

@@ -13,7 +13,7 @@ use crate::workspace::SourceOptions;
 use crate::workspace::discovery::Exclusions;
 
 /// The stack size of the analysis threads. Deeply nested expressions are parsed recursively.
-pub const STACK_BYTES: usize = 64 << 20;
+pub(super) const STACK_BYTES: usize = 64 << 20;
 
 /// The files of the project, and the options for reading and analysing them.
 #[derive(Debug)]

@@ -8,7 +8,7 @@ use crate::analysis::stencil::assist::AssistedComputation;
 use crate::diagnostics::Location;
 
 /// Returns the specifications and region variables of a document, in source order.
-pub fn symbols(outcome: &AssistOutcome, places: &PositionMap<'_>) -> Vec<DocumentSymbol> {
+pub(super) fn symbols(outcome: &AssistOutcome, places: &PositionMap<'_>) -> Vec<DocumentSymbol> {
     let written = outcome.specifications.iter().map(|one| (&one.location, one.text.clone(), SymbolKind::Property));
     let declared = outcome.regions.iter().filter(|mention| mention.is_declaration);
     let declared = declared.map(|one| (&one.location, one.variable.name.clone(), SymbolKind::Constant));
@@ -25,7 +25,12 @@ fn symbol(places: &PositionMap<'_>, location: &Location, name: String, kind: Sym
 }
 
 /// Returns inlay hints with the inferred specifications of unannotated computations, each placed after its statement.
-pub fn hints(outcome: &AssistOutcome, places: &PositionMap<'_>, first: Position, last: Position) -> Vec<InlayHint> {
+pub(super) fn hints(
+    outcome: &AssistOutcome,
+    places: &PositionMap<'_>,
+    first: Position,
+    last: Position,
+) -> Vec<InlayHint> {
     let (first, last) = (places.line_column(first).line, places.line_column(last).line);
     let is_shown = |computation: &&AssistedComputation| {
         let line = computation.location.end.line;

@@ -32,7 +32,7 @@ use crate::workspace::{Driver, ModuleSearch, Project, SourceOptions};
 const MAX_SESSION_LENGTH: usize = 500;
 
 /// The state of the thread that analyses documents and answers requests.
-pub struct Worker<'w> {
+pub(super) struct Worker<'w> {
     pub documents: &'w Documents,
     pub queue: &'w JobQueue,
     pub sender: Sender<Message>,
@@ -80,7 +80,7 @@ impl WorkerState {
 
 impl Worker<'_> {
     /// Works until the queue is closed.
-    pub fn run(&self) {
+    pub(super) fn run(&self) {
         loop {
             let ServerSettings { source, paths, assist, lint, inputs, data, guard } = match (self.load)(&self.roots) {
                 Ok(settings) => settings,
@@ -275,6 +275,6 @@ impl Worker<'_> {
 }
 
 /// Returns the response to a cancelled request.
-pub fn cancelled(id: lsp_server::RequestId) -> Response {
+pub(super) fn cancelled(id: lsp_server::RequestId) -> Response {
     Response::new_err(id, ErrorCode::RequestCanceled as i32, "cancelled".to_owned())
 }

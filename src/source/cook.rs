@@ -26,7 +26,7 @@ pub(super) enum TextOrigin<'a> {
 
 impl<'a> TextOrigin<'a> {
     /// Returns the mapping for the rest of the text, starting at byte `at`.
-    pub fn from(self, at: usize) -> TextOrigin<'a> {
+    pub(super) fn from(self, at: usize) -> TextOrigin<'a> {
         match self {
             TextOrigin::Sequential(base) => TextOrigin::Sequential(base + at as u32),
             TextOrigin::Macro(offset) => TextOrigin::Macro(offset),
@@ -35,7 +35,7 @@ impl<'a> TextOrigin<'a> {
     }
 
     /// Returns the source offset of byte `at`.
-    pub fn source_offset(self, at: usize) -> u32 {
+    pub(super) fn source_offset(self, at: usize) -> u32 {
         match self {
             TextOrigin::Sequential(base) => base + at as u32,
             TextOrigin::Macro(offset) => offset,
@@ -106,7 +106,7 @@ pub(super) struct Cooker {
 
 impl Cooker {
     /// Creates an empty cooker for a source of `size` bytes.
-    pub fn new(form: SourceForm, size: usize) -> Self {
+    pub(super) fn new(form: SourceForm, size: usize) -> Self {
         Cooker {
             cooked: Vec::with_capacity(size.min(1 << 24)),
             origins: Vec::with_capacity(size.min(1 << 24)),
@@ -132,44 +132,44 @@ impl Cooker {
     }
 
     /// Switches to another source form, starting with the next statement.
-    pub fn change_form(&mut self, form: SourceForm) {
+    pub(super) fn change_form(&mut self, form: SourceForm) {
         self.keep_blanks = form == SourceForm::Free;
     }
 
     /// Returns whether a statement is in progress.
-    pub fn is_open(&self) -> bool {
+    pub(super) fn is_open(&self) -> bool {
         self.cooked.len() > self.start || self.label.is_some() || self.awaiting
     }
 
     /// Returns whether the current statement is an INCLUDE line, which cannot be continued.
-    pub fn is_include_line(&self) -> bool {
+    pub(super) fn is_include_line(&self) -> bool {
         self.context == LexicalContext::Code
             && self.cooked.get(self.start..).is_some_and(|text| include_name(text).is_some())
     }
 
     /// Returns whether the last byte closes a character constant with this quote. If the next line continues with the
     /// same quote, the two are a doubled quote.
-    pub fn is_closed_by(&self, quote: u8) -> bool {
+    pub(super) fn is_closed_by(&self, quote: u8) -> bool {
         self.closed_at == self.cooked.len() && !self.pending_blank && self.cooked.last() == Some(&quote)
     }
 
     /// Returns the number of statements that have been started so far.
-    pub fn started(&self) -> u32 {
+    pub(super) fn started(&self) -> u32 {
         self.statements.len() as u32 + u32::from(self.is_open())
     }
 
     /// Sets the label of the next statement.
-    pub fn set_label(&mut self, label: u32, span: Span) {
+    pub(super) fn set_label(&mut self, label: u32, span: Span) {
         self.label = Some((label, span));
     }
 
     /// Records that the next statement is the first on its line.
-    pub fn begin_line(&mut self) {
+    pub(super) fn begin_line(&mut self) {
         self.position = 0;
     }
 
     /// Appends statement text up to the first comment or continuation character.
-    pub fn cook(&mut self, text: &[u8], origin: TextOrigin) -> CookingEnd {
+    pub(super) fn cook(&mut self, text: &[u8], origin: TextOrigin) -> CookingEnd {
         let mut at = 0;
         while at < text.len() {
             match self.context {
@@ -211,7 +211,7 @@ impl Cooker {
 
     /// Appends the expansion of a macro use. The expansion's last byte gets the source offset of the last byte of
     /// `used`.
-    pub fn cook_macro(&mut self, text: &[u8], used: Span) -> CookingEnd {
+    pub(super) fn cook_macro(&mut self, text: &[u8], used: Span) -> CookingEnd {
         let before = self.cooked.len();
         let stop = self.cook(text, TextOrigin::Macro(used.start));
         if self.cooked.len() > before
@@ -224,7 +224,7 @@ impl Cooker {
 
     /// Appends blanks for the `columns` that a short fixed-form line lacks, if the line ends inside a character or
     /// Hollerith constant.
-    pub fn pad(&mut self, columns: u32, origin: u32) {
+    pub(super) fn pad(&mut self, columns: u32, origin: u32) {
         let count = match self.context {
             _ if self.awaiting => 0,
             LexicalContext::Code => 0,
@@ -241,7 +241,7 @@ impl Cooker {
     }
 
     /// Ends the current statement.
-    pub fn finish(&mut self) {
+    pub(super) fn finish(&mut self) {
         let quoted = matches!(self.context, LexicalContext::Quoted(_));
         let from_macro = std::mem::take(&mut self.from_macro);
         let hides = std::mem::replace(&mut self.hides, self.line_hides);

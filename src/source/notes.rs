@@ -18,7 +18,7 @@ pub(super) struct Notes {
 
 impl Notes {
     /// Adds a note, or only counts it if its kind has reached the limit.
-    pub fn add(&mut self, span: Span, note: SourceNote) {
+    pub(super) fn add(&mut self, span: Span, note: SourceNote) {
         let Some(kind) = kind(&note) else { return self.kept.push((span, note)) };
         self.counts[kind] += 1;
         if self.counts[kind] <= LIMIT {
@@ -29,7 +29,7 @@ impl Notes {
     }
 
     /// Returns the notes, plus one note per kind that counts the dropped notes.
-    pub fn finish(mut self) -> Vec<(Span, SourceNote)> {
+    pub(super) fn finish(mut self) -> Vec<(Span, SourceNote)> {
         for (kind, &count) in self.counts.iter().enumerate() {
             if count > LIMIT {
                 let more = count - LIMIT;

@@ -159,7 +159,7 @@ pub(super) struct ScanFrame {
 
 impl ScanFrame {
     /// Returns the next line without its terminator, and its offset.
-    pub fn next_line<'b>(&mut self, bytes: &'b [u8]) -> (&'b [u8], u32) {
+    pub(super) fn next_line<'b>(&mut self, bytes: &'b [u8]) -> (&'b [u8], u32) {
         let start = self.position;
         let rest = bytes.get(start..).unwrap_or_default();
         let length = memchr::memchr(self.line_end, rest).unwrap_or(rest.len());
@@ -171,7 +171,7 @@ impl ScanFrame {
 
     /// Opens a C comment that continues after the current line, provided that a `*/` follows somewhere. Returns whether
     /// the comment was opened.
-    pub fn begin_c_comment(&mut self, bytes: &[u8]) -> bool {
+    pub(super) fn begin_c_comment(&mut self, bytes: &[u8]) -> bool {
         let rest = bytes.get(self.position..).unwrap_or_default();
         self.in_c_comment = !self.no_c_comment_ends && memchr::memmem::find(rest, b"*/").is_some();
         self.no_c_comment_ends |= !self.in_c_comment;

@@ -8,7 +8,7 @@ use super::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_refe
 use crate::source::{LogicalStatement, Prescanned, SourceForm, SourceTexts, Span};
 
 /// Builds a prescanned file of one statement whose cooked text is its source text.
-pub fn cooked(form: SourceForm, text: &str) -> Prescanned {
+pub(crate) fn cooked(form: SourceForm, text: &str) -> Prescanned {
     let length = text.len() as u32;
     Prescanned {
         texts: SourceTexts::new("test.f90", text.as_bytes().to_vec()),
@@ -40,7 +40,7 @@ pub fn cooked(form: SourceForm, text: &str) -> Prescanned {
 }
 
 /// Runs `parse` on a string that is treated as one cooked statement, and returns the result.
-pub fn with_cooked<T>(form: SourceForm, text: &str, parse: impl FnOnce(&ParseContext<'_>, &[u8]) -> T) -> T {
+pub(crate) fn with_cooked<T>(form: SourceForm, text: &str, parse: impl FnOnce(&ParseContext<'_>, &[u8]) -> T) -> T {
     let source = cooked(form, text);
     let cx = ParseContext::new(&source, ParsedStatements::All);
     cx.begin_statement(text.len() as u32);
@@ -48,7 +48,7 @@ pub fn with_cooked<T>(form: SourceForm, text: &str, parse: impl FnOnce(&ParseCon
 }
 
 /// Returns the names in a statement in source order, each with its access mode. Component names are omitted.
-pub fn accesses(names: &NameTable, kind: &StatementKind) -> Vec<(Name, Access)> {
+pub(crate) fn accesses(names: &NameTable, kind: &StatementKind) -> Vec<(Name, Access)> {
     let mut list = Accesses { names, found: Vec::new() };
     walk_statement(&mut list, kind);
     list.found
@@ -90,7 +90,11 @@ impl<'t> StatementVisitor<'t> for Accesses<'t> {
 
 /// Calls `visit` with every top-level expression of a statement, in source order. For a designator that is not an
 /// expression, such as the target of an assignment, it visits the subscripts.
-pub fn top_level_expressions<'t>(names: &'t NameTable, kind: &'t StatementKind, visit: &mut dyn FnMut(&'t Expression)) {
+pub(crate) fn top_level_expressions<'t>(
+    names: &'t NameTable,
+    kind: &'t StatementKind,
+    visit: &mut dyn FnMut(&'t Expression),
+) {
     walk_statement(&mut TopLevel { names, visit }, kind);
 }
 

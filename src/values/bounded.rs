@@ -98,7 +98,7 @@ impl Bounded {
 
 /// The lower bound that one statement gives to an array.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum GivenBound {
+pub(super) enum GivenBound {
     /// A constant.
     Known(i64),
     /// The lower bound of a dimension of another array.

@@ -146,7 +146,7 @@ impl ExpandedText {
     }
 
     /// Maps the spans in the prescanned output of the preprocessor command back to the original file.
-    pub fn in_file(&self, mut source: Prescanned) -> Prescanned {
+    pub(super) fn in_file(&self, mut source: Prescanned) -> Prescanned {
         let mut texts = SourceTexts::new(&source.texts.root().path, self.original.clone());
         for text in source.texts.all().iter().skip(1) {
             texts.add(&text.path, text.bytes.clone());

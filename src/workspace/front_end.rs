@@ -15,7 +15,7 @@ const MAX_OF_A_RULE: usize = 20;
 const MAX_RIVALS: usize = 3;
 
 /// Returns the findings of prescanning, parsing and name resolution, grouped by rule and in source order.
-pub fn findings(tree: &Tree, resolved: &Resolved, project: &Project) -> Vec<Finding> {
+pub(super) fn findings(tree: &Tree, resolved: &Resolved, project: &Project) -> Vec<Finding> {
     let mut found: Vec<UnplacedFinding> = Vec::new();
     for (span, note) in &tree.source.notes {
         let is_customary =

@@ -40,7 +40,7 @@ const NOWHERE: &str = if cfg!(windows) { "NUL" } else { "/dev/null" };
 
 /// A request to git.
 #[derive(Clone, Copy, Debug)]
-pub enum GitQuery<'q> {
+pub(super) enum GitQuery<'q> {
     /// Requests the id of the commit that a revision names.
     Commit(&'q str),
     /// Requests whether the clone is shallow. Git prints `true` if it is.
@@ -55,7 +55,7 @@ pub enum GitQuery<'q> {
 
 /// The git repository of a work tree.
 #[derive(Debug)]
-pub struct Repository {
+pub(super) struct Repository {
     /// The root of the work tree, without symbolic links.
     root: PathBuf,
     /// The path of the git executable, or `None` if git can only be started through `PATH`.
@@ -68,7 +68,7 @@ impl Repository {
     /// # Errors
     ///
     /// When no directory above the path has a `.git` entry.
-    pub fn containing(path: &Path) -> anyhow::Result<Self> {
+    pub(super) fn containing(path: &Path) -> anyhow::Result<Self> {
         let directory = if path.is_dir() { path } else { path.parent().unwrap_or(path) };
         let directory = paths::real(&Path::new(".").join(directory));
         let Some(root) = paths::work_tree(&directory) else { bail!("'{}' is not in a git repository", path.display()) };
@@ -76,7 +76,7 @@ impl Repository {
     }
 
     /// Returns the root of the work tree, without symbolic links.
-    pub fn root(&self) -> &Path {
+    pub(super) fn root(&self) -> &Path {
         &self.root
     }
 
@@ -85,7 +85,7 @@ impl Repository {
     /// # Errors
     ///
     /// When git cannot be started or fails. The error quotes git's message.
-    pub fn output(&self, query: GitQuery<'_>) -> anyhow::Result<Vec<u8>> {
+    pub(super) fn output(&self, query: GitQuery<'_>) -> anyhow::Result<Vec<u8>> {
         let output = self.command(query).output().context("cannot start git")?;
         if !output.status.success() {
             bail!("git: {}", String::from_utf8_lossy(&output.stderr).trim());
@@ -94,7 +94,7 @@ impl Repository {
     }
 
     /// Builds the command for a query.
-    pub fn command(&self, query: GitQuery<'_>) -> Command {
+    pub(super) fn command(&self, query: GitQuery<'_>) -> Command {
         let mut command = self.closed_environment();
         command.arg("--no-pager").arg("-C").arg(&self.root);
         for setting in ["safe.bareRepository=explicit", "core.fsmonitor=", &format!("core.hooksPath={NOWHERE}")] {
@@ -148,7 +148,7 @@ fn installed_program() -> Option<PathBuf> {
 }
 
 /// Converts the bytes of a path that git printed to a `PathBuf`.
-pub fn path_from_bytes(bytes: &[u8]) -> PathBuf {
+pub(super) fn path_from_bytes(bytes: &[u8]) -> PathBuf {
     #[cfg(unix)]
     {
         use std::os::unix::ffi::OsStrExt;

@@ -21,7 +21,7 @@ const RESULTS_AT_ONCE: usize = 16;
 /// # Panics
 ///
 /// When `work` panics, after the earlier results have been taken.
-pub fn in_order<T: Sync, R: Send, B: Send>(
+pub(super) fn in_order<T: Sync, R: Send, B: Send>(
     threads: &rayon_core::ThreadPool,
     items: &[T],
     work: impl Fn(&T) -> R + Sync,

@@ -5,7 +5,7 @@ use memchr::memmem;
 use crate::source::{indentation, is_name_byte};
 
 /// The word that opens a module.
-pub const MODULE: &[u8] = b"module";
+pub(super) const MODULE: &[u8] = b"module";
 const SUBMODULE: &[u8] = b"submodule";
 const FUNCTION: &[u8] = b"function";
 const INCLUDE: &[u8] = b"include";
@@ -13,7 +13,7 @@ const USE: &[u8] = b"use";
 
 /// The kinds of statement that a file may contain, judging only by its directives and the first word of each statement.
 #[derive(Debug, Default)]
-pub struct Openings {
+pub(super) struct Openings {
     /// Whether a statement may begin with MODULE or SUBMODULE.
     pub module: bool,
     /// Whether a statement may be a FUNCTION statement.
@@ -30,7 +30,7 @@ pub struct Openings {
 
 impl Openings {
     /// Scans the contents of a file.
-    pub fn from_text(text: &[u8]) -> Openings {
+    pub(super) fn from_text(text: &[u8]) -> Openings {
         let mut openings = Openings::default();
         let text = text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(text);
         let mut semicolons = memchr::memchr_iter(b';', text).peekable();
@@ -144,7 +144,7 @@ fn begins_with(text: &[u8], word: &[u8]) -> bool {
 }
 
 /// Returns whether a text contains a lower-case word, ignoring case.
-pub fn holds_word(text: &[u8], word: &[u8]) -> bool {
+pub(super) fn holds_word(text: &[u8], word: &[u8]) -> bool {
     let first = word[0];
     memchr::memchr2_iter(first, first.to_ascii_uppercase(), text).any(|at| begins_with(&text[at..], word))
 }

@@ -14,11 +14,11 @@ pub type FileDependencies<'f> = &'f (dyn Fn(&FileView<'_>) -> Vec<PathBuf> + Syn
 
 /// The id of a strongly connected component of the file dependency graph. Most components are a single file.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct SccId(usize);
+pub(super) struct SccId(usize);
 
 /// The strongly connected components found so far.
 #[derive(Debug, Default)]
-pub struct Order(Mutex<HashMap<PathBuf, SccId>>);
+pub(super) struct Order(Mutex<HashMap<PathBuf, SccId>>);
 
 /// The path of the depth-first search.
 #[derive(Default)]
@@ -40,14 +40,14 @@ struct Exploration<'e> {
 
 impl Order {
     /// Returns the strongly connected component of a file, if the search has completed that component.
-    pub fn ring_of(&self, file: &Path) -> Option<SccId> {
+    pub(super) fn ring_of(&self, file: &Path) -> Option<SccId> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).get(file).copied()
     }
 
     /// Finds the strongly connected components of a file and of all its dependencies. The caller may pass the file's
     /// view if it already has one. `alone` is called for each file that is not in a cycle, after the file's
     /// dependencies, unless another thread has reached the file first.
-    pub fn explore(
+    pub(super) fn explore(
         &self,
         project: &Project,
         asks: FileDependencies<'_>,

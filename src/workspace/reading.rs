@@ -46,7 +46,7 @@ pub(super) fn parse_in(path: &Path, bytes: &[u8], options: &SourceOptions, confi
 
 /// Parses the declarations of a file. Executable statements are omitted if the source form and line length can be
 /// determined without them.
-pub fn parse_declarations(path: &Path, bytes: &[u8], options: &SourceOptions) -> Tree {
+pub(super) fn parse_declarations(path: &Path, bytes: &[u8], options: &SourceOptions) -> Tree {
     parse_declarations_in(path, bytes, options, &Configuration::default())
 }
 

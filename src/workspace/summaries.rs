@@ -91,7 +91,7 @@ impl<S> Default for FileSummaries<S> {
 }
 
 /// A function that computes the summary of a file.
-pub type Summarise<'f, S> = dyn Fn(&FileView<'_>, &SummaryLookup<'_, S>) -> S + Sync + 'f;
+pub(super) type Summarise<'f, S> = dyn Fn(&FileView<'_>, &SummaryLookup<'_, S>) -> S + Sync + 'f;
 
 /// The summaries of a project's files, as one file sees them.
 ///

@@ -54,7 +54,7 @@ struct BindingConflict<'b, 'c> {
 }
 
 /// Returns the X003 findings of a file, one for each call.
-pub fn findings(file: &AxisFile<'_>) -> Vec<Finding> {
+pub(super) fn findings(file: &AxisFile<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     let mut repeats: FxHashMap<(&str, usize), usize> = FxHashMap::default();
     let mut consistent = FxHashSet::default();

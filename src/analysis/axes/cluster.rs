@@ -20,7 +20,7 @@ const PASSES: usize = 3;
 
 /// The total weights of the evidence for and against two nodes or groups sharing an axis.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Balance {
+pub(super) struct Balance {
     /// The weight of the evidence for the same axis.
     pub links: u32,
     /// The weight of the evidence for different axes.
@@ -29,17 +29,17 @@ pub struct Balance {
 
 impl Balance {
     /// Adds another balance.
-    pub fn add(&mut self, other: Balance) {
+    pub(super) fn add(&mut self, other: Balance) {
         self.links = self.links.saturating_add(other.links);
         self.opposition = self.opposition.saturating_add(other.opposition);
     }
 }
 
 /// Two nodes, which may be equal, and the evidence between them.
-pub type BalancedEdge = (usize, usize, Balance);
+pub(super) type BalancedEdge = (usize, usize, Balance);
 
 /// A partition of the nodes. A group is identified by one of its nodes.
-pub struct NodeGroups {
+pub(super) struct NodeGroups {
     parents: Vec<usize>,
     /// For each group, the evidence between it and each other group.
     neighbours: Vec<FxHashMap<usize, Balance>>,
@@ -52,7 +52,7 @@ pub struct NodeGroups {
 impl NodeGroups {
     /// Partitions the nodes. `stated` has an entry for each node. Nodes with the same stated axis always share a group,
     /// and nodes with different stated axes never do.
-    pub fn new(edges: &[BalancedEdge], stated: Vec<Option<usize>>) -> Self {
+    pub(super) fn new(edges: &[BalancedEdge], stated: Vec<Option<usize>>) -> Self {
         let count = stated.len();
         let (parents, neighbours) = ((0..count).collect(), vec![FxHashMap::default(); count]);
         let mut groups = NodeGroups { parents, neighbours, masses: vec![0; count], stated };
@@ -85,7 +85,7 @@ impl NodeGroups {
     }
 
     /// Returns the group of a node.
-    pub fn group(&self, mut node: usize) -> usize {
+    pub(super) fn group(&self, mut node: usize) -> usize {
         while self.parents[node] != node {
             node = self.parents[node];
         }
@@ -93,13 +93,13 @@ impl NodeGroups {
     }
 
     /// Tests whether the evidence shows two groups to be different axes.
-    pub fn are_opposed(&self, left: usize, right: usize) -> bool {
+    pub(super) fn are_opposed(&self, left: usize, right: usize) -> bool {
         let balance = self.balance(left, right);
         balance.opposition > balance.links
     }
 
     /// Returns the total weight of the evidence that the nodes of a group share an axis.
-    pub fn mass(&self, group: usize) -> u32 {
+    pub(super) fn mass(&self, group: usize) -> u32 {
         self.masses[group]
     }
 

@@ -10,7 +10,7 @@ const MIN_VOTES_AGAINST_BOUNDS: u32 = 2;
 
 /// The source of the axis of a dimension.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum AxisBasis {
+pub(super) enum AxisBasis {
     /// The axis comes from the bounds in all declarations and allocations.
     Bounds,
     /// The axis comes from the subscripts, because the bounds have no axis.
@@ -21,7 +21,7 @@ pub enum AxisBasis {
 
 /// The axis of a dimension, with its evidence.
 #[derive(Clone, Debug)]
-pub struct DimensionAxis {
+pub(super) struct DimensionAxis {
     pub axis: usize,
     pub basis: AxisBasis,
     /// The variables that indicate the axis: the variables in the bounds, or in the most frequent subscript.
@@ -38,13 +38,13 @@ pub struct DimensionAxis {
 }
 
 /// Returns the axis if the iterator yields exactly one distinct axis.
-pub fn common_axis(mut axes: impl Iterator<Item = usize>) -> Option<usize> {
+pub(super) fn common_axis(mut axes: impl Iterator<Item = usize>) -> Option<usize> {
     let first = axes.next()?;
     axes.all(|axis| axis == first).then_some(first)
 }
 
 /// Returns the axes of the dimensions of an array. `axis_of` returns the axis of the given variables.
-pub fn dimension_axes(
+pub(super) fn dimension_axes(
     dimensions: &[DimensionEvidence],
     axis_of: &dyn Fn(&[usize]) -> Option<usize>,
 ) -> Vec<Option<DimensionAxis>> {

@@ -21,7 +21,7 @@ const MAX_OPPOSITION_WEIGHT: u32 = 6;
 
 /// The ways in which two variables are related.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-pub enum TieKind {
+pub(super) enum TieKind {
     /// Both variables are bounds of the same range, or one variable is a subscript of a dimension and the other is a
     /// bound of that dimension.
     Shared,
@@ -41,14 +41,14 @@ pub enum TieKind {
 
 impl TieKind {
     /// Tests whether this kind of relation suggests that the two variables are on different axes.
-    pub fn is_opposition(self) -> bool {
+    pub(super) fn is_opposition(self) -> bool {
         matches!(self, TieKind::Opposed | TieKind::Mapped)
     }
 }
 
 /// A relation between two variables in one procedure.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-pub struct Tie {
+pub(super) struct Tie {
     pub procedure: usize,
     pub kind: TieKind,
     pub left: usize,
@@ -57,14 +57,14 @@ pub struct Tie {
 
 /// The relations (ties) between variables with their weights as evidence, in the order of their first occurrence.
 #[derive(Debug, Default)]
-pub struct TieWeights {
+pub(super) struct TieWeights {
     pub all: Vec<(Tie, u32)>,
     positions: FxHashMap<Tie, usize>,
 }
 
 impl TieWeights {
     /// Returns the weight of a tie for updating. A new tie has the weight 0.
-    pub fn weight(&mut self, mut tie: Tie) -> &mut u32 {
+    pub(super) fn weight(&mut self, mut tie: Tie) -> &mut u32 {
         if matches!(tie.kind, TieKind::Shared | TieKind::SharedArray | TieKind::Opposed) && tie.left > tie.right {
             (tie.left, tie.right) = (tie.right, tie.left);
         }
@@ -76,7 +76,7 @@ impl TieWeights {
     }
 
     /// Adds to the weight of a tie, up to the limit for one procedure.
-    pub fn add(&mut self, tie: Tie, weight: u32) {
+    pub(super) fn add(&mut self, tie: Tie, weight: u32) {
         let limit = if tie.kind.is_opposition() { MAX_OPPOSITION_WEIGHT } else { MAX_LINK_WEIGHT };
         let total = self.weight(tie);
         *total = limit.min(*total + weight);
@@ -93,7 +93,7 @@ impl TieWeights {
 
     /// Records ties between the subscripts in each dimension of an array and the bounds of that dimension. If the
     /// bounds have no variables, the most frequent subscript takes their place.
-    pub fn link_dimensions(&mut self, kind: TieKind, dimensions: &[DimensionEvidence]) {
+    pub(super) fn link_dimensions(&mut self, kind: TieKind, dimensions: &[DimensionEvidence]) {
         for dimension in dimensions {
             let declared = dimension.declared.iter().find(|bounds| !bounds.variables.is_empty());
             // A vector of constant or computed size is often a buffer for anything.
@@ -112,7 +112,7 @@ impl TieWeights {
 
 /// The occurrences of one set of variables in one dimension of an array, in one procedure.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct DimensionUse {
+pub(super) struct DimensionUse {
     pub procedure: usize,
     pub variables: Vec<usize>,
     /// The number of loops and statements in which the set occurs in this dimension.
@@ -121,7 +121,7 @@ pub struct DimensionUse {
 
 /// The evidence about one dimension of an array.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
-pub struct DimensionEvidence {
+pub(super) struct DimensionEvidence {
     /// The bounds in declarations and allocations. Bounds that are literals or too complex to analyse have no
     /// variables.
     pub declared: Vec<DimensionUse>,
@@ -131,7 +131,7 @@ pub struct DimensionEvidence {
 
 /// A dummy argument.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct DummyEvidence {
+pub(super) struct DummyEvidence {
     pub name: String,
     pub is_array: bool,
     /// For an integer dummy argument, the variable itself. For an explicit-shape array, the variables in the bounds of
@@ -141,14 +141,14 @@ pub struct DummyEvidence {
 
 /// A program unit.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct UnitEvidence {
+pub(super) struct UnitEvidence {
     pub key: String,
     pub dummies: Vec<DummyEvidence>,
 }
 
 /// The integer arguments that one unit passes to a procedure.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-pub struct CallEvidence {
+pub(super) struct CallEvidence {
     pub procedure: usize,
     pub callee: String,
     /// The position, the keyword and the variables of each argument.
@@ -214,7 +214,7 @@ fn squares(sites: &FileSites) -> Vec<(usize, usize)> {
 }
 
 /// Returns the evidence about the dimensions of each array of a file. Each loop is counted at most once per dimension.
-pub fn dimension_evidence(sites: &FileSites) -> Vec<Vec<DimensionEvidence>> {
+pub(super) fn dimension_evidence(sites: &FileSites) -> Vec<Vec<DimensionEvidence>> {
     let mut arrays: Vec<_> = sites.arrays.iter().map(|array| vec![DimensionEvidence::default(); array.rank]).collect();
     let (mut counted, mut positions) = (FxHashSet::default(), FxHashMap::default());
     for tuple in sites.tuples.iter().filter(|tuple| !sites.arrays[tuple.array].is_storage) {

@@ -14,7 +14,7 @@ use crate::syntax::{StatementId, Tree, UnitId};
 use crate::workspace::FileView;
 
 /// A file under analysis.
-pub struct AxisFile<'a> {
+pub(super) struct AxisFile<'a> {
     pub tree: &'a Tree,
     pub model: &'a ProgramAxes,
     pub sites: FileSites,
@@ -33,7 +33,7 @@ pub struct AxisFile<'a> {
 
 impl<'a> AxisFile<'a> {
     /// Reads a file and looks up its variables and arrays in `model`, the axes of the whole program.
-    pub fn new(view: &'a FileView<'_>, model: &'a ProgramAxes) -> Self {
+    pub(super) fn new(view: &'a FileView<'_>, model: &'a ProgramAxes) -> Self {
         let sites = read_sites(view);
         let variables: Vec<_> = sites.variables.iter().map(|variable| model.variable(&variable.key)).collect();
         let renumbered = |set: &[usize]| set.iter().filter_map(|&variable| variables[variable]).collect::<Vec<_>>();
@@ -64,44 +64,44 @@ impl<'a> AxisFile<'a> {
     }
 
     /// Returns the axis of one of the file's variable sets.
-    pub fn axis(&self, set: usize) -> Option<usize> {
+    pub(super) fn axis(&self, set: usize) -> Option<usize> {
         self.model.axis_of(&self.sets[set])
     }
 
     /// Returns the axis of a variable of the file.
-    pub fn axis_of_variable(&self, variable: usize) -> Option<usize> {
+    pub(super) fn axis_of_variable(&self, variable: usize) -> Option<usize> {
         self.model.axis_of(self.variables[variable].as_slice())
     }
 
     /// Returns the axes whose sizes a unit compares with the size of `axis`. Such a unit probably requires equal sizes
     /// on purpose.
-    pub fn compared_with(&self, unit: UnitId, axis: usize) -> &[usize] {
+    pub(super) fn compared_with(&self, unit: UnitId, axis: usize) -> &[usize] {
         self.compared.get(&(unit, axis)).map_or(&[], Vec::as_slice)
     }
 
     /// Tests whether a variable set contains a variable whose declaration was not found.
-    pub fn has_missing(&self, set: usize) -> bool {
+    pub(super) fn has_missing(&self, set: usize) -> bool {
         self.sites.sets[set].iter().any(|&variable| self.sites.variables[variable].is_missing)
     }
 
     /// Returns the axis of a dimension of an array.
-    pub fn dimension(&self, array: usize, dimension: usize) -> Option<&DimensionAxis> {
+    pub(super) fn dimension(&self, array: usize, dimension: usize) -> Option<&DimensionAxis> {
         self.dimensions[array].get(dimension)?.as_ref()
     }
 
     /// Returns the bounds of a dimension in the first declaration or allocation of an array in this file.
-    pub fn declared_bounds(&self, array: usize, dimension: usize) -> Option<IndexSite> {
+    pub(super) fn declared_bounds(&self, array: usize, dimension: usize) -> Option<IndexSite> {
         Some(self.sites.tuples[*self.declarations.get(&array)?].indices[dimension])
     }
 
     /// Returns the name of the array in a reference or declaration.
-    pub fn array_name(&self, tuple: &TupleSite) -> String {
+    pub(super) fn array_name(&self, tuple: &TupleSite) -> String {
         written(&self.sites.arrays[tuple.array].key)
     }
 
     /// Returns a phrase such as `the axis of 'nx'`. The phrase names one of `variables` unless the configuration gives
     /// the axis a name.
-    pub fn axis_phrase(&self, variables: &[usize]) -> String {
+    pub(super) fn axis_phrase(&self, variables: &[usize]) -> String {
         let members = variables.iter().filter_map(|&variable| Some((variable, self.model.members[variable]?)));
         match members.max_by_key(|(_, member)| member.weight) {
             Some((_, member)) if self.model.axes[member.axis].is_stated => {
@@ -113,7 +113,7 @@ impl<'a> AxisFile<'a> {
     }
 
     /// Returns the source text of a part of a statement on one line.
-    pub fn text(&self, id: StatementId, span: Span) -> String {
+    pub(super) fn text(&self, id: StatementId, span: Span) -> String {
         let source = &self.tree.source;
         let joined = source.statements.get(id.index()).and_then(|statement| source.part_of(statement, span));
         let bytes = joined.unwrap_or_else(|| source.texts.bytes(span).to_vec());
@@ -121,19 +121,19 @@ impl<'a> AxisFile<'a> {
     }
 
     /// Returns the location of a span.
-    pub fn location(&self, span: Span) -> Location {
+    pub(super) fn location(&self, span: Span) -> Location {
         Location::from_span(&self.tree.source.texts, span)
     }
 
     /// Returns a warning on a statement if the evidence is strong, and otherwise a note.
-    pub fn finding(&self, rule: &'static Rule, id: StatementId, is_strong: bool, message: String) -> Finding {
+    pub(super) fn finding(&self, rule: &'static Rule, id: StatementId, is_strong: bool, message: String) -> Finding {
         let mut finding = Finding::new(rule, self.location(self.tree.statements[id].span), message);
         finding.severity = if is_strong { Severity::Warning } else { Severity::Note };
         finding
     }
 
     /// Adds a remark to a finding that explains why two sets of variables are taken to be on different axes.
-    pub fn explain_contrast(&self, finding: &mut Finding, one: &[usize], other: &[usize]) {
+    pub(super) fn explain_contrast(&self, finding: &mut Finding, one: &[usize], other: &[usize]) {
         let Some((one, other)) = self.model.axis_of(one).zip(self.model.axis_of(other)) else { return };
         if self.model.axes[one].is_stated && self.model.axes[other].is_stated {
             return finding.remark("The configuration states that these are different axes");
@@ -144,7 +144,7 @@ impl<'a> AxisFile<'a> {
     }
 
     /// Suggests the only plausible replacement for a part of a statement, unless that part comes from a macro.
-    pub fn suggest(&self, finding: &mut Finding, id: StatementId, span: Span, replacement: String) {
+    pub(super) fn suggest(&self, finding: &mut Finding, id: StatementId, span: Span, replacement: String) {
         if !self.tree.is_from_macro(id) {
             finding.replace(self.location(span), replacement);
         }

@@ -9,7 +9,7 @@ use crate::syntax::{ExpressionKind, Name, Part, StatementId, Tree, UnitId, UnitK
 
 /// A variable, a named constant or a component.
 #[derive(Debug)]
-pub struct DataIdentity {
+pub(super) struct DataIdentity {
     /// The procedure, module or type that owns the entity. The string is empty for a name that procedures share through
     /// COMMON, an include file or a missing module.
     pub owner: String,
@@ -23,18 +23,18 @@ pub struct DataIdentity {
 
 impl DataIdentity {
     /// Returns the string that identifies the entity in every file of the project.
-    pub fn key(&self) -> String {
+    pub(super) fn key(&self) -> String {
         format!("{}::{}", self.owner, self.name)
     }
 
     /// Tests whether the entity is an integer, or may be an integer because its declaration was not found.
-    pub fn may_be_integer(&self) -> bool {
+    pub(super) fn may_be_integer(&self) -> bool {
         self.type_.is_none_or(|type_| type_.is_integer())
     }
 }
 
 /// The data entities that a file refers to, by index.
-pub struct Identities<'t> {
+pub(super) struct Identities<'t> {
     tree: &'t Tree,
     resolved: &'t Resolved,
     pub all: Vec<DataIdentity>,
@@ -44,14 +44,14 @@ pub struct Identities<'t> {
 
 impl<'t> Identities<'t> {
     /// Creates an empty table.
-    pub fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
+    pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
         let (of_symbols, of_components) = Default::default();
         Identities { tree, resolved, all: Vec::new(), of_symbols, of_components }
     }
 
     /// Returns the entity index of each part of a designator, such as `a` and `b` in `a%b`. The list is empty if the
     /// first name has no symbol.
-    pub fn of_parts(&mut self, statement: StatementId, parts: &[Part]) -> SmallVec<[usize; 4]> {
+    pub(super) fn of_parts(&mut self, statement: StatementId, parts: &[Part]) -> SmallVec<[usize; 4]> {
         let mut entities = SmallVec::new();
         let symbol = parts.first().and_then(|first| self.resolved.symbol_at(statement, first.name.name));
         let Some(symbol) = symbol else { return entities };
@@ -67,7 +67,7 @@ impl<'t> Identities<'t> {
 
     /// Returns the entity index of a symbol. An associate name for a whole variable or component gets the index of that
     /// variable or component.
-    pub fn of_symbol(&mut self, symbol: SymbolId) -> usize {
+    pub(super) fn of_symbol(&mut self, symbol: SymbolId) -> usize {
         let symbol = canonical(self.resolved, symbol);
         if let Some(&known) = self.of_symbols.get(&symbol) {
             return known;
@@ -89,7 +89,7 @@ impl<'t> Identities<'t> {
     }
 
     /// Returns the entity index of the component `name` of a derived type. `type_` is `None` if the type is unknown.
-    pub fn of_component(&mut self, type_: Option<TypeId>, name: Name) -> usize {
+    pub(super) fn of_component(&mut self, type_: Option<TypeId>, name: Name) -> usize {
         *self.of_components.entry((type_, name)).or_insert_with(|| {
             let name = self.tree.names.text(name);
             let table = type_.and_then(|type_| self.resolved.derived_type(type_));
@@ -129,7 +129,7 @@ impl<'t> Identities<'t> {
     }
 
     /// Returns the key of the procedure that a symbol names. It equals [`Tree::unit_path`] of its definition.
-    pub fn procedure_key(&self, id: SymbolId) -> Option<String> {
+    pub(super) fn procedure_key(&self, id: SymbolId) -> Option<String> {
         let symbol = self.resolved.symbol(id);
         let name = self.tree.names.text(symbol.name);
         let is_procedure = matches!(

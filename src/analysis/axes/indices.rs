@@ -40,7 +40,7 @@ struct IndexTerms {
 }
 
 /// Builds the tables of a file while `read` walks over its statements.
-pub struct IndexReader<'t> {
+pub(super) struct IndexReader<'t> {
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
     pub identities: Identities<'t>,
@@ -58,7 +58,7 @@ pub struct IndexReader<'t> {
 
 impl<'t> IndexReader<'t> {
     /// Creates a reader with empty tables.
-    pub fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
+    pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
         IndexReader {
             tree,
             resolved,
@@ -74,7 +74,7 @@ impl<'t> IndexReader<'t> {
     }
 
     /// Returns the index of an entity in the file's table of arrays, adding it if necessary.
-    pub fn array(&mut self, entity: usize, rank: usize) -> usize {
+    pub(super) fn array(&mut self, entity: usize, rank: usize) -> usize {
         *self.arrays.entry(entity).or_insert_with(|| {
             let identity = &self.identities.all[entity];
             let array = ArraySite { key: identity.key(), rank, is_shared: !identity.is_local, is_storage: false };
@@ -84,7 +84,7 @@ impl<'t> IndexReader<'t> {
     }
 
     /// Returns the array that the last part of a designator names.
-    pub fn last_array(&mut self, reference: &Reference) -> Option<usize> {
+    pub(super) fn last_array(&mut self, reference: &Reference) -> Option<usize> {
         let classes = self.resolved.classify(self.tree, self.statement, reference);
         let PartClass::Array { rank: rank @ 1.. } = *classes.last()? else { return None };
         let entity = *self.identities.of_parts(self.statement, &reference.parts).last()?;
@@ -93,7 +93,7 @@ impl<'t> IndexReader<'t> {
 
     /// Returns the index of an integer entity in the file's table of variables, adding it if necessary. `suffix`
     /// distinguishes an array's elements, such as `(1)`, and inquiries about the array.
-    pub fn variable(&mut self, entity: usize, suffix: String) -> usize {
+    pub(super) fn variable(&mut self, entity: usize, suffix: String) -> usize {
         *self.variables.entry((entity, suffix)).or_insert_with_key(|(_, suffix)| {
             let identity = &self.identities.all[entity];
             self.sites.variables.push(AxisVariable {
@@ -108,7 +108,7 @@ impl<'t> IndexReader<'t> {
     }
 
     /// Returns the variable that a designator denotes, unless its type is not integer.
-    pub fn designated(&mut self, reference: &Reference) -> Option<usize> {
+    pub(super) fn designated(&mut self, reference: &Reference) -> Option<usize> {
         let entity = *self.identities.of_parts(self.statement, &reference.parts).last()?;
         if !self.identities.all[entity].may_be_integer() {
             return None;
@@ -131,7 +131,7 @@ impl<'t> IndexReader<'t> {
     }
 
     /// Returns the index of a set of variables.
-    pub fn set(&mut self, mut variables: SmallVec<[usize; 8]>) -> usize {
+    pub(super) fn set(&mut self, mut variables: SmallVec<[usize; 8]>) -> usize {
         if variables.is_empty() {
             return NO_VARIABLES;
         }
@@ -160,18 +160,18 @@ impl<'t> IndexReader<'t> {
     }
 
     /// Returns the range of the innermost enclosing loop.
-    pub fn outer(&self) -> Option<usize> {
+    pub(super) fn outer(&self) -> Option<usize> {
         self.loops.last().map(|&(range, _)| range)
     }
 
     /// Returns the range of the enclosing loop whose variable is `name`.
-    pub fn loop_over(&self, name: Name) -> Option<usize> {
+    pub(super) fn loop_over(&self, name: Name) -> Option<usize> {
         let mut ranges = self.loops.iter().rev().map(|&(range, _)| range);
         ranges.find(|&range| self.sites.ranges[range].counter.is_some_and(|(counter, _)| counter == name))
     }
 
     /// Reads a subscript or another integer value.
-    pub fn index(&mut self, expression: &Expression) -> IndexSite {
+    pub(super) fn index(&mut self, expression: &Expression) -> IndexSite {
         let span = expression.span;
         let Some(terms) = self.terms(expression).filter(|terms| terms.offset.unsigned_abs() <= MAX_OFFSET) else {
             return opaque(span);
@@ -187,7 +187,7 @@ impl<'t> IndexReader<'t> {
     }
 
     /// Reads and records the bounds of a section, a dimension or a loop.
-    pub fn range(&mut self, bounds: [Option<&Expression>; 2], counter: Option<Identifier>) -> IndexSite {
+    pub(super) fn range(&mut self, bounds: [Option<&Expression>; 2], counter: Option<Identifier>) -> IndexSite {
         let start = bounds[0].or(bounds[1]).map_or(0, |first| first.span.start);
         let span = Span::new(start, bounds[1].or(bounds[0]).map_or(0, |last| last.span.end).max(start));
         let ends = match bounds.map(|bound| bound.map_or(Some(IndexTerms::default()), |bound| self.terms(bound))) {
@@ -218,7 +218,7 @@ impl<'t> IndexReader<'t> {
     }
 
     /// Records an occurrence of an array with its subscripts or bounds.
-    pub fn add_tuple(&mut self, array: usize, role: TupleRole, span: Span, indices: SmallVec<[IndexSite; 3]>) {
+    pub(super) fn add_tuple(&mut self, array: usize, role: TupleRole, span: Span, indices: SmallVec<[IndexSite; 3]>) {
         for index in indices.iter().filter(|_| role == TupleRole::Declaration) {
             self.sites.sets[index.set].iter().for_each(|&variable| self.sites.variables[variable].is_extent = true);
         }
@@ -321,7 +321,7 @@ impl<'t> IndexReader<'t> {
     }
 
     /// Records that a variable takes its value from a table, if the designator is an element such as `owner(t)`.
-    pub fn add_lookup(&mut self, variable: usize, table: &Reference) {
+    pub(super) fn add_lookup(&mut self, variable: usize, table: &Reference) {
         let mut arguments = table.arguments();
         let (Some(only), None) = (arguments.next(), arguments.next()) else { return };
         let Some(ExpressionKind::Reference(subscript)) = only.expression().map(|value| &value.kind) else { return };
@@ -336,6 +336,6 @@ impl<'t> IndexReader<'t> {
 }
 
 /// Returns an index without variables, for an expression that is too complex to analyse.
-pub fn opaque(span: Span) -> IndexSite {
+pub(super) fn opaque(span: Span) -> IndexSite {
     IndexSite { span, set: NO_VARIABLES, origin: IndexOrigin::Other }
 }

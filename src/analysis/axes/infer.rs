@@ -33,7 +33,7 @@ pub fn stated_spelling(written: &str) -> Option<String> {
 }
 
 /// The grouping of the variables after one round of inference.
-pub struct AxisPartition {
+pub(super) struct AxisPartition {
     /// For each variable, its node in the clustering graph. Variables with the same name may share a node.
     pub nodes: Vec<usize>,
     /// For each node, the axis that the configuration states for it.
@@ -48,7 +48,7 @@ pub struct AxisPartition {
 }
 
 /// Returns the partition of the variables, and the group of each variable that has an axis.
-pub fn infer_axes(program: &ProgramEvidence, stated: &StatedAxes) -> (AxisPartition, Vec<Option<usize>>) {
+pub(super) fn infer_axes(program: &ProgramEvidence, stated: &StatedAxes) -> (AxisPartition, Vec<Option<usize>>) {
     let mut stated_spellings = FxHashMap::default();
     for (axis, (_, names)) in stated.iter().enumerate() {
         stated_spellings.extend(names.iter().filter_map(|name| Some((stated_spelling(name)?, axis))));

@@ -12,7 +12,7 @@ const MAX_COPIES: usize = 8;
 
 /// The evidence of the whole program.
 #[derive(Debug, Default)]
-pub struct ProgramEvidence {
+pub(super) struct ProgramEvidence {
     pub variables: Vec<AxisVariable>,
     /// The index of each variable by its key.
     pub indices: FxHashMap<String, usize>,
@@ -56,7 +56,7 @@ impl FileNumbering {
 impl ProgramEvidence {
     /// Combines the evidence of files. A path may occur once for each configuration of its file; equal evidence from
     /// one procedure then counts once.
-    pub fn new(files: &[(&Path, &FileAxes)]) -> Self {
+    pub(super) fn new(files: &[(&Path, &FileAxes)]) -> Self {
         let mut program = ProgramEvidence::default();
         let (mut procedures, mut arrays) = (FxHashMap::default(), FxHashMap::default());
         let (mut ties, mut definitions) = (TieWeights::default(), FxHashMap::default());
@@ -154,7 +154,7 @@ impl ProgramEvidence {
 }
 
 /// Returns the dummy argument that corresponds to an actual argument.
-pub fn dummy_for<'d>(
+pub(super) fn dummy_for<'d>(
     dummies: &'d [DummyEvidence],
     position: usize,
     keyword: Option<&str>,

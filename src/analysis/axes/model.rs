@@ -31,7 +31,7 @@ const MAX_SMALL_CONSTANT: i64 = 12;
 
 /// How certain it is that two indices are on different axes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Contrast {
+pub(super) enum Contrast {
     /// The program mixes the two axes now and then, or a variable has little evidence.
     Doubtful,
     /// The evidence is consistent, but there is little of it.
@@ -42,7 +42,7 @@ pub enum Contrast {
 
 /// The evidence for and against two axes being different.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct AxisPair {
+pub(super) struct AxisPair {
     /// The weight of the evidence that the axes differ: each procedure contributes its strongest piece of evidence.
     pub opposition: u32,
     /// The number of procedures that use the two axes in different dimensions of an array.
@@ -55,7 +55,7 @@ pub struct AxisPair {
 type Mixtures = FxHashSet<((usize, usize), usize)>;
 
 #[derive(Debug, Default)]
-pub struct InferredAxis {
+pub(super) struct InferredAxis {
     /// The axis's name from the configuration, or else the name of its variable with the most evidence.
     pub name: String,
     pub is_stated: bool,
@@ -73,7 +73,7 @@ pub struct InferredAxis {
 
 /// The facts about a variable that has an axis.
 #[derive(Clone, Copy, Debug)]
-pub struct AxisMember {
+pub(super) struct AxisMember {
     pub axis: usize,
     /// The total weight of the evidence that the variable's node belongs to its axis.
     pub weight: u32,
@@ -319,7 +319,7 @@ impl ProgramAxes {
 }
 
 /// Returns the name that messages use for the variable with this key.
-pub fn written(key: &str) -> String {
+pub(super) fn written(key: &str) -> String {
     match spelling(key).strip_suffix(']').and_then(|name| name.split_once('[')) {
         Some((array, dimension)) => format!("size({array},{dimension})"),
         None => spelling(key).replace('*', ":"),

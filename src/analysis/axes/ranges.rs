@@ -22,7 +22,7 @@ use crate::syntax::{StatementId, UnitId};
 type RangePattern = (Option<UnitId>, usize, Vec<(usize, Option<usize>)>);
 
 /// Checks the ranges of a file.
-pub struct RangeChecker<'c, 'f> {
+pub(super) struct RangeChecker<'c, 'f> {
     file: &'f AxisFile<'f>,
     uses: &'c IndexUses<'f>,
     /// For each range pattern (a range with one variable left blank) and each axis, the variable of that axis that
@@ -32,12 +32,12 @@ pub struct RangeChecker<'c, 'f> {
 
 impl<'c, 'f> RangeChecker<'c, 'f> {
     /// Creates a checker.
-    pub fn new(file: &'f AxisFile<'f>, uses: &'c IndexUses<'f>) -> Self {
+    pub(super) fn new(file: &'f AxisFile<'f>, uses: &'c IndexUses<'f>) -> Self {
         RangeChecker { file, uses, fillers: OnceCell::new() }
     }
 
     /// Returns the finding on a range, if it has one.
-    pub fn finding(&self, index: usize) -> Option<Finding> {
+    pub(super) fn finding(&self, index: usize) -> Option<Finding> {
         let range = &self.file.sites.ranges[index];
         match self.file.axis(range.set) {
             _ if range.is_combined => None,

@@ -25,7 +25,7 @@ const MAX_LOOPS: usize = 128;
 const MAX_NESTING: usize = 32;
 
 /// Returns the tables of a file.
-pub fn read_sites(view: &FileView<'_>) -> FileSites {
+pub(super) fn read_sites(view: &FileView<'_>) -> FileSites {
     let tree = view.tree();
     let mut reader = SiteReader(IndexReader::new(tree, view.names()));
     for (id, statement) in tree.statements.iter_enumerated() {

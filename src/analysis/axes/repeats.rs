@@ -24,7 +24,7 @@ const MIN_CONVENTION: usize = 3;
 ///
 /// A matrix that only library routines use has no subscripts either, but its two dimensions are adjacent. Adjacent
 /// dimensions are therefore reported only if several arrays of the file differ from this one in just that dimension.
-pub fn repeated_bounds(file: &AxisFile<'_>) -> Vec<Finding> {
+pub(super) fn repeated_bounds(file: &AxisFile<'_>) -> Vec<Finding> {
     let declarations = || file.sites.tuples.iter().filter(|tuple| tuple.role == TupleRole::Declaration);
     let shape_without = |tuple: &TupleSite, gap: usize| {
         let sets = tuple.indices.iter().enumerate().map(|(dimension, index)| (dimension != gap).then_some(index.set));
@@ -86,7 +86,7 @@ pub fn repeated_bounds(file: &AxisFile<'_>) -> Vec<Finding> {
 }
 
 /// Finds `u(j,k) = inflow(j,j)` for an array that is indexed by two different axes everywhere else.
-pub fn repeated_subscripts(file: &AxisFile<'_>) -> Vec<Finding> {
+pub(super) fn repeated_subscripts(file: &AxisFile<'_>) -> Vec<Finding> {
     let tuples = &file.sites.tuples;
     let is_clear =
         |left: usize, right: usize| file.model.contrast(&file.sets[left], &file.sets[right]) == Some(Contrast::Clear);

@@ -78,7 +78,7 @@ end subroutine
 }
 
 /// The rule X001, `mixed-axis-range`.
-pub static MIXED_AXIS_RANGE: Rule = Rule {
+pub(super) static MIXED_AXIS_RANGE: Rule = Rule {
     code: "X001",
     name: "mixed-axis-range",
     explanation: "\
@@ -97,7 +97,7 @@ skips elements or accesses memory outside the array.",
 };
 
 /// The rule X002, `wrong-axis-subscript`.
-pub static WRONG_AXIS_SUBSCRIPT: Rule = Rule {
+pub(super) static WRONG_AXIS_SUBSCRIPT: Rule = Rule {
     code: "X002",
     name: "wrong-axis-subscript",
     explanation: "\
@@ -116,7 +116,7 @@ bounds checking does not detect the mistake.",
 };
 
 /// The rule X003, `wrong-axis-argument`.
-pub static WRONG_AXIS_ARGUMENT: Rule = Rule {
+pub(super) static WRONG_AXIS_ARGUMENT: Rule = Rule {
     code: "X003",
     name: "wrong-axis-argument",
     explanation: "\

@@ -13,7 +13,7 @@ use crate::syntax::{Name, StatementId, UnitId};
 /// The elements of an array count as separate variables: `n(1)` and `n(2)` are distinct, and `owner(*)` is any element
 /// of `owner`.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
-pub struct AxisVariable {
+pub(super) struct AxisVariable {
     /// The identifier `owner::spelling`, where the owner is a procedure, module or type. The key is the same in every
     /// file.
     pub key: String,
@@ -32,16 +32,16 @@ pub struct AxisVariable {
 }
 
 /// Returns the last name of a key: `isc` for the component `g%isc`.
-pub fn spelling(key: &str) -> &str {
+pub(super) fn spelling(key: &str) -> &str {
     key.rsplit_once("::").map_or(key, |(_, name)| name)
 }
 
 /// The index of the empty set in [`FileSites::sets`].
-pub const NO_VARIABLES: usize = 0;
+pub(super) const NO_VARIABLES: usize = 0;
 
 /// The tables of one file. Their entries refer to each other by index.
 #[derive(Debug, Default)]
-pub struct FileSites {
+pub(super) struct FileSites {
     pub variables: Vec<AxisVariable>,
     /// The distinct sets of variables that occur in indices and bounds. Each set is sorted.
     pub sets: Vec<Vec<usize>>,
@@ -61,7 +61,7 @@ pub struct FileSites {
 
 /// An array variable or an array component of a type.
 #[derive(Debug)]
-pub struct ArraySite {
+pub(super) struct ArraySite {
     /// The program-wide identifier of the array, in the same form as the key of an [`AxisVariable`].
     pub key: String,
     pub rank: usize,
@@ -73,7 +73,7 @@ pub struct ArraySite {
 
 /// An occurrence of a variable in a bound.
 #[derive(Clone, Copy, Debug)]
-pub struct BoundTerm {
+pub(super) struct BoundTerm {
     pub variable: usize,
     pub span: Span,
     pub is_negated: bool,
@@ -81,7 +81,7 @@ pub struct BoundTerm {
 
 /// The bounds of a loop, a section, or a declared or allocated dimension.
 #[derive(Debug)]
-pub struct RangeSite {
+pub(super) struct RangeSite {
     pub statement: StatementId,
     pub span: Span,
     /// The variables of the first and of the second bound. Loop variables are not listed.
@@ -100,7 +100,7 @@ pub struct RangeSite {
 
 /// The form of a subscript or an integer argument.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum IndexOrigin {
+pub(super) enum IndexOrigin {
     /// A loop variable plus a constant. Holds the index of the loop's range and the span of the variable.
     Counter(usize, Span),
     /// A variable other than a loop variable, plus a constant.
@@ -117,7 +117,7 @@ pub enum IndexOrigin {
 
 /// One subscript, one pair of bounds or one integer argument.
 #[derive(Clone, Copy, Debug)]
-pub struct IndexSite {
+pub(super) struct IndexSite {
     pub span: Span,
     /// The variables in the index, as a position in `FileSites::sets`. A loop variable stands for the variables in the
     /// bounds of its loop.
@@ -127,7 +127,7 @@ pub struct IndexSite {
 
 /// The purpose of the parenthesised list after an array name.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum TupleRole {
+pub(super) enum TupleRole {
     /// An explicit shape or an allocation.
     Declaration,
     /// An element or a section.
@@ -138,7 +138,7 @@ pub enum TupleRole {
 
 /// An occurrence of an array with one subscript or pair of bounds per dimension, such as `a(i, 1:n)`.
 #[derive(Debug)]
-pub struct TupleSite {
+pub(super) struct TupleSite {
     pub statement: StatementId,
     pub unit: UnitId,
     pub span: Span,
@@ -151,7 +151,7 @@ pub struct TupleSite {
 
 /// An assignment to a variable, or its initial value.
 #[derive(Debug)]
-pub struct AssignmentSite {
+pub(super) struct AssignmentSite {
     pub unit: UnitId,
     pub variable: usize,
     pub value: IndexSite,
@@ -159,7 +159,7 @@ pub struct AssignmentSite {
 
 /// A reference to a procedure by its name.
 #[derive(Debug)]
-pub struct CallWithAxes {
+pub(super) struct CallWithAxes {
     pub statement: StatementId,
     pub unit: UnitId,
     /// The program-wide key that identifies the called procedure.
@@ -169,7 +169,7 @@ pub struct CallWithAxes {
 
 /// An actual argument that may be associated with an axis: an integer or an array.
 #[derive(Debug)]
-pub struct ArgumentSite {
+pub(super) struct ArgumentSite {
     pub position: usize,
     pub keyword: Option<Name>,
     pub span: Span,
@@ -178,7 +178,7 @@ pub struct ArgumentSite {
 
 /// The kinds of actual arguments that may carry an axis.
 #[derive(Debug)]
-pub enum PassedValue {
+pub(super) enum PassedValue {
     Integer(IndexSite),
     /// A whole array or a section. Holds the array and the dimensions that are not removed by a scalar subscript.
     Array(usize, SmallVec<[usize; 4]>),
@@ -188,7 +188,7 @@ pub enum PassedValue {
 
 /// A subroutine or function of the file.
 #[derive(Debug)]
-pub struct ProcedureSite {
+pub(super) struct ProcedureSite {
     pub unit: UnitId,
     /// Each dummy argument with its name.
     pub dummies: Vec<(String, DummySite)>,
@@ -196,7 +196,7 @@ pub struct ProcedureSite {
 
 /// The kinds of dummy arguments.
 #[derive(Clone, Copy, Debug)]
-pub enum DummySite {
+pub(super) enum DummySite {
     Integer(usize),
     Array(usize),
     Other,

@@ -12,7 +12,7 @@ use crate::source::Span;
 
 /// Returns the X002 findings of a file, one for each distinct reference of a statement. The
 /// ranges in `blamed` already have a finding.
-pub fn findings<'f>(file: &AxisFile<'_>, uses: &IndexUses<'f>, blamed: &FxHashSet<usize>) -> Vec<Finding> {
+pub(super) fn findings<'f>(file: &AxisFile<'_>, uses: &IndexUses<'f>, blamed: &FxHashSet<usize>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for of_tuple in uses.all.chunk_by(|left, right| std::ptr::eq(left.tuple, right.tuple)) {
         let is_open = |one: &&IndexUse<'_>| {
@@ -66,7 +66,7 @@ fn finding(file: &AxisFile<'_>, wrong: &IndexUse<'_>, is_strong: bool) -> Findin
 }
 
 /// Adds to a finding the evidence for the axis of the wrongly indexed dimension.
-pub fn cite_dimension(file: &AxisFile<'_>, finding: &mut Finding, wrong: &IndexUse<'_>) {
+pub(super) fn cite_dimension(file: &AxisFile<'_>, finding: &mut Finding, wrong: &IndexUse<'_>) {
     let (expected, number) = (wrong.expected, wrong.dimension + 1);
     let phrase = file.axis_phrase(&expected.witnesses);
     let others = match expected.agreeing {
@@ -88,7 +88,7 @@ pub fn cite_dimension(file: &AxisFile<'_>, finding: &mut Finding, wrong: &IndexU
 }
 
 /// Tests whether the subscript that belongs in this dimension appears in another dimension of the same reference.
-pub fn is_permuted(file: &AxisFile<'_>, wrong: &IndexUse<'_>) -> bool {
+pub(super) fn is_permuted(file: &AxisFile<'_>, wrong: &IndexUse<'_>) -> bool {
     let (tuple, axis) = (wrong.tuple, wrong.expected.axis);
     (0..tuple.indices.len()).any(|other| {
         file.axis(tuple.indices[other].set) == Some(axis)
@@ -97,7 +97,7 @@ pub fn is_permuted(file: &AxisFile<'_>, wrong: &IndexUse<'_>) -> bool {
 }
 
 /// Returns the other dimension if two subscripts are swapped, so that each is on the axis of the other's dimension.
-pub fn exchanged_with(file: &AxisFile<'_>, wrong: &IndexUse<'_>) -> Option<usize> {
+pub(super) fn exchanged_with(file: &AxisFile<'_>, wrong: &IndexUse<'_>) -> Option<usize> {
     let (tuple, found) = (wrong.tuple, file.axis(wrong.index().set)?);
     (0..tuple.indices.len()).find(|&other| {
         file.axis(tuple.indices[other].set) == Some(wrong.expected.axis)
@@ -107,7 +107,7 @@ pub fn exchanged_with(file: &AxisFile<'_>, wrong: &IndexUse<'_>) -> Option<usize
 
 /// Returns the enclosing loop whose variable was probably meant as the subscript. It must be the only loop that is on
 /// the dimension's axis and whose variable is missing from the reference.
-pub fn unused_counter<'f>(file: &'f AxisFile<'_>, wrong: &IndexUse<'_>) -> Option<&'f RangeSite> {
+pub(super) fn unused_counter<'f>(file: &'f AxisFile<'_>, wrong: &IndexUse<'_>) -> Option<&'f RangeSite> {
     let ranges = &file.sites.ranges;
     let is_used = |range: usize| {
         wrong.tuple.indices.iter().any(|index| matches!(index.origin, IndexOrigin::Counter(own, _) if own == range))

@@ -27,19 +27,19 @@ const AMPLE_CONFIRMATION: usize = 4;
 
 /// An index in a dimension whose axis is known.
 #[derive(Clone, Copy)]
-pub struct IndexUse<'f> {
+pub(super) struct IndexUse<'f> {
     pub tuple: &'f TupleSite,
     pub dimension: usize,
     pub expected: &'f DimensionAxis,
 }
 
 impl IndexUse<'_> {
-    pub fn index(&self) -> IndexSite {
+    pub(super) fn index(&self) -> IndexSite {
         self.tuple.indices[self.dimension]
     }
 
     /// Returns the origin of the values of the index.
-    pub fn source(&self) -> IndexSource {
+    pub(super) fn source(&self) -> IndexSource {
         match self.index().origin {
             IndexOrigin::Counter(range, _) | IndexOrigin::Range(range) => IndexSource::Range(range),
             _ => IndexSource::Variables(self.tuple.unit, self.index().set),
@@ -49,7 +49,7 @@ impl IndexUse<'_> {
 
 /// The origin of the values of an index: a loop, a section, or a set of variables in a unit.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum IndexSource {
+pub(super) enum IndexSource {
     Range(usize),
     Variables(UnitId, usize),
 }
@@ -65,7 +65,7 @@ struct SourceUses<'f> {
 }
 
 /// The indices of a file in dimensions with known axes.
-pub struct IndexUses<'f> {
+pub(super) struct IndexUses<'f> {
     file: &'f AxisFile<'f>,
     /// The uses in source order.
     pub all: Vec<IndexUse<'f>>,
@@ -82,7 +82,7 @@ pub struct IndexUses<'f> {
 
 impl<'f> IndexUses<'f> {
     /// Lists the indices of a file.
-    pub fn new(file: &'f AxisFile<'f>) -> Self {
+    pub(super) fn new(file: &'f AxisFile<'f>) -> Self {
         let (by_source, deviations, rotations) = Default::default();
         let mut uses = IndexUses { file, all: Vec::new(), by_source, deviations, rotations, reused: reused(file) };
         for tuple in file.sites.tuples.iter().filter(|tuple| tuple.role != TupleRole::Inquiry) {
@@ -114,24 +114,27 @@ impl<'f> IndexUses<'f> {
     }
 
     /// Returns the uses of a loop variable or a section.
-    pub fn of_range(&self, range: usize) -> &[IndexUse<'f>] {
+    pub(super) fn of_range(&self, range: usize) -> &[IndexUse<'f>] {
         self.by_source.get(&IndexSource::Range(range)).map_or(&[], |uses| &uses.all)
     }
 
     /// Tests whether an index is a loop variable that is used in at least one dimension that is declared on its axis.
-    pub fn is_confirmed(&self, index: IndexSite) -> bool {
+    pub(super) fn is_confirmed(&self, index: IndexSite) -> bool {
         let IndexOrigin::Counter(range, _) = index.origin else { return false };
         self.by_source.get(&IndexSource::Range(range)).is_some_and(|uses| uses.confirming > 0)
     }
 
     /// Tests whether a loop or variable is used for another axis so often that it must be intended.
-    pub fn is_habit(&self, source: IndexSource) -> bool {
+    pub(super) fn is_habit(&self, source: IndexSource) -> bool {
         self.by_source[&source].deviating >= MIN_HABIT
     }
 
     /// Returns the most suspect of the given indices, and whether the evidence against it is strong. The first index
     /// wins a tie.
-    pub fn strongest<'u>(&self, uses: &mut dyn Iterator<Item = &'u IndexUse<'f>>) -> Option<(bool, &'u IndexUse<'f>)> {
+    pub(super) fn strongest<'u>(
+        &self,
+        uses: &mut dyn Iterator<Item = &'u IndexUse<'f>>,
+    ) -> Option<(bool, &'u IndexUse<'f>)> {
         uses.filter_map(|one| Some((self.suspicion(one)?, one))).min_by_key(|(is_strong, _)| !is_strong)
     }
 

@@ -17,10 +17,10 @@ use crate::syntax::{
 };
 
 /// An affine sum such as `2*i+n-1`, whose variables are represented by their source text.
-pub type TextualSum = Affine<String>;
+pub(super) type TextualSum = Affine<String>;
 
 /// Converts an expression to an affine sum. If a number overflows, the whole expression becomes a single opaque term.
-pub fn sum_of(expression: &Expression, names: &NameTable) -> TextualSum {
+pub(super) fn sum_of(expression: &Expression, names: &NameTable) -> TextualSum {
     add(TextualSum::default(), expression, 1, names).unwrap_or_else(|| TextualSum::atom(text_of(expression, names)))
 }
 
@@ -80,23 +80,23 @@ fn integer(expression: &Expression) -> Option<i64> {
 }
 
 /// Adds a constant to a sum, saturating on overflow.
-pub fn shifted(sum: &TextualSum, by: i64) -> TextualSum {
+pub(super) fn shifted(sum: &TextualSum, by: i64) -> TextualSum {
     sum.clone().with_constant(sum.constant_term().saturating_add(by))
 }
 
 /// Returns whether a sum is the given variable plus an optional constant.
-pub fn is_over(sum: &TextualSum, variable: &str) -> bool {
+pub(super) fn is_over(sum: &TextualSum, variable: &str) -> bool {
     sum.single_term().is_some_and(|(atom, coefficient)| atom == variable && coefficient == 1)
 }
 
 /// Renames the variables of a sum simultaneously, so that two names can be swapped.
-pub fn renamed_sum(sum: &TextualSum, names: &BTreeMap<String, String>) -> TextualSum {
+pub(super) fn renamed_sum(sum: &TextualSum, names: &BTreeMap<String, String>) -> TextualSum {
     let replaced = sum.map_atoms(|atom| Ok::<_, Infallible>(renamed(atom, names)));
     replaced.ok().flatten().unwrap_or_else(|| sum.clone())
 }
 
 /// Replaces whole names in an expression's text simultaneously, so that two names can be swapped.
-pub fn renamed(text: &str, names: &BTreeMap<String, String>) -> String {
+pub(super) fn renamed(text: &str, names: &BTreeMap<String, String>) -> String {
     if names.is_empty() {
         return text.to_owned();
     }
@@ -116,7 +116,7 @@ pub fn renamed(text: &str, names: &BTreeMap<String, String>) -> String {
 }
 
 /// The text of a sum, with the constant last: `2*i+n-1`.
-pub struct SumText<'a>(pub &'a TextualSum);
+pub(super) struct SumText<'a>(pub &'a TextualSum);
 
 impl Display for SumText<'_> {
     fn fmt(&self, f: &mut Formatter<'_>) -> std::fmt::Result {
@@ -146,7 +146,7 @@ impl Display for SumText<'_> {
 }
 
 /// Parses the text of a sum.
-pub fn parse_sum(text: &str) -> TextualSum {
+pub(super) fn parse_sum(text: &str) -> TextualSum {
     signed_terms(text).and_then(sum_of_terms).unwrap_or_else(|| TextualSum::atom(text.to_owned()))
 }
 
@@ -357,7 +357,7 @@ impl Display for SymbolicSubscript {
 }
 
 /// Splits a string at the separators outside parentheses and character constants.
-pub fn split(text: &str, separator: char) -> Vec<&str> {
+pub(super) fn split(text: &str, separator: char) -> Vec<&str> {
     let mut from = 0;
     let mut parts = Vec::new();
     for (at, byte) in outer_bytes(text) {

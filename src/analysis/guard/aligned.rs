@@ -19,11 +19,11 @@ pub(super) struct UseSite<'s> {
 }
 
 impl<'s> UseSite<'s> {
-    pub fn statement(self) -> &'s StatementSnapshot {
+    pub(super) fn statement(self) -> &'s StatementSnapshot {
         &self.unit.statements[self.statement]
     }
 
-    pub fn used(self) -> &'s ArrayUse {
+    pub(super) fn used(self) -> &'s ArrayUse {
         &self.statement().uses[self.used]
     }
 }
@@ -38,7 +38,7 @@ pub(super) enum StatementPairs {
 
 impl StatementPairs {
     /// Returns the index of the old counterpart of a new statement.
-    pub fn old(&self, new: usize) -> Option<usize> {
+    pub(super) fn old(&self, new: usize) -> Option<usize> {
         match self {
             StatementPairs::InOrder => Some(new),
             StatementPairs::ByNew(pairs) => pairs.get(&new).copied(),
@@ -77,7 +77,7 @@ impl Renamings {
     }
 
     /// Returns the current name of an array, given its name in the old version.
-    pub fn current(&self, array: &str) -> String {
+    pub(super) fn current(&self, array: &str) -> String {
         if let Some(now) = self.arrays.get(array) {
             return now.clone();
         }
@@ -93,7 +93,7 @@ impl Renamings {
 
 impl<'s> Aligned<'s> {
     /// Aligns the old and new versions of a program. `units` holds the indices of the matched units as (old, new).
-    pub fn new(old: &'s Snapshot, new: &'s Snapshot, units: Vec<(usize, usize)>) -> Self {
+    pub(super) fn new(old: &'s Snapshot, new: &'s Snapshot, units: Vec<(usize, usize)>) -> Self {
         let mut aligned = Aligned {
             old,
             new,
@@ -118,7 +118,7 @@ impl<'s> Aligned<'s> {
     /// were all updated correctly are matched first. This distinguishes statements that differ only in their
     /// subscripts. Without layouts, subscripts would mislead, because after a swap `a(1,j)` corresponds to the old
     /// `a(j,1)`.
-    pub fn align(&mut self, layouts: Option<&BTreeMap<String, Layout>>) {
+    pub(super) fn align(&mut self, layouts: Option<&BTreeMap<String, Layout>>) {
         for &(was, now) in &self.units {
             let (old_unit, new_unit) = (&self.old.units[was], &self.new.units[now]);
             // If no statement was added or removed, the order determines the pairs.
@@ -194,7 +194,7 @@ impl<'s> Aligned<'s> {
     }
 
     /// Returns the current names of the arrays for which the subscripts of at least one use changed.
-    pub fn moved(&self) -> HashSet<&'s str> {
+    pub(super) fn moved(&self) -> HashSet<&'s str> {
         let mut moved = HashSet::new();
         for (unit, was, pairs) in self.matched_units() {
             // Shared statements are equal. After a renaming, however, their uses may not pair by position.
@@ -212,7 +212,7 @@ impl<'s> Aligned<'s> {
 
     /// Returns the matched uses as (old, new), grouped by array. Only the arrays that `is_wanted` accepts are included,
     /// because the uses of all arrays would need too much memory.
-    pub fn uses(&self, is_wanted: &dyn Fn(&str) -> bool) -> HashMap<&'s str, Vec<(UseSite<'s>, UseSite<'s>)>> {
+    pub(super) fn uses(&self, is_wanted: &dyn Fn(&str) -> bool) -> HashMap<&'s str, Vec<(UseSite<'s>, UseSite<'s>)>> {
         let mut uses: HashMap<&str, Vec<(UseSite<'s>, UseSite<'s>)>> = HashMap::new();
         for matched in self.matched_units() {
             self.visit_uses(matched, is_wanted, &mut |before, now| {

@@ -19,13 +19,13 @@ pub(super) struct ProceduresByName<'a, 's> {
 }
 
 impl<'a, 's> ProceduresByName<'a, 's> {
-    pub fn new(aligned: &Aligned<'s>, changes: &'a ChangedArrays<'s>) -> Self {
+    pub(super) fn new(aligned: &Aligned<'s>, changes: &'a ChangedArrays<'s>) -> Self {
         ProceduresByName { changes, old: by_name(aligned.old), new: by_name(aligned.new) }
     }
 
     /// Returns whether a procedure is an intrinsic that depends on neither the number nor the order of an array's
     /// dimensions.
-    pub fn is_indifferent(&self, procedure: &str) -> bool {
+    pub(super) fn is_indifferent(&self, procedure: &str) -> bool {
         intrinsics::procedure(procedure).is_some_and(|row| match row.shape {
             ResultShape::Reduction => true,
             ResultShape::Scalar => row.class == intrinsics::IntrinsicClass::Inquiry,
@@ -37,14 +37,14 @@ impl<'a, 's> ProceduresByName<'a, 's> {
     }
 
     /// Returns whether an element or section is passed to a dummy argument of another rank, by sequence association.
-    pub fn is_row(&self, unit: &UnitSnapshot, used: &ArrayUse) -> bool {
+    pub(super) fn is_row(&self, unit: &UnitSnapshot, used: &ArrayUse) -> bool {
         let UseKind::Argument(procedure, position) = &used.role else { return false };
         let dummy = dummy(&self.new, unit, procedure, position);
         dummy.is_some_and(|dummy| effective_rank(used, 0) != Some(dummy.bounds.len()))
     }
 
     /// Returns the array declarations in an interface body that were not updated when the procedure itself changed.
-    pub fn interfaces_left_behind(&self, unit: &UnitSnapshot) -> Vec<(&'s ArrayDeclaration, String)> {
+    pub(super) fn interfaces_left_behind(&self, unit: &UnitSnapshot) -> Vec<(&'s ArrayDeclaration, String)> {
         if unit.kind != INTERFACE_BODY {
             return Vec::new();
         }
@@ -73,14 +73,14 @@ impl<'a, 's> ProceduresByName<'a, 's> {
     }
 
     /// Returns whether an array is passed to a dummy argument whose layout changed.
-    pub fn is_for_changed(&self, unit: &UnitSnapshot, used: &ArrayUse) -> bool {
+    pub(super) fn is_for_changed(&self, unit: &UnitSnapshot, used: &ArrayUse) -> bool {
         let UseKind::Argument(procedure, position) = &used.role else { return false };
         let dummy = dummy(&self.new, unit, procedure, position);
         dummy.is_some_and(|dummy| self.changes.is_changed(&dummy.array))
     }
 
     /// Checks an actual argument against its dummy argument. Returns `None` if the two cannot be compared.
-    pub fn verdict(
+    pub(super) fn verdict(
         &self,
         unit: &UnitSnapshot,
         before: Option<&UnitSnapshot>,

@@ -35,7 +35,7 @@ pub(super) struct ChangedArrays<'s> {
 }
 
 impl<'s> ChangedArrays<'s> {
-    pub fn new(aligned: &Aligned<'s>) -> Self {
+    pub(super) fn new(aligned: &Aligned<'s>) -> Self {
         let mut declared: BTreeMap<String, DeclarationPair<'s>> = BTreeMap::new();
         let old_name = |array: &str| aligned.names.current(array);
         add_declarations(&mut declared, aligned.old, &old_name, |declared| &mut declared.before);
@@ -59,30 +59,30 @@ impl<'s> ChangedArrays<'s> {
 
     /// Returns the change of dimensions for each array that changed, omitting the arrays whose dimensions cannot be
     /// matched.
-    pub fn changed_layouts(&self) -> BTreeMap<String, Layout> {
+    pub(super) fn changed_layouts(&self) -> BTreeMap<String, Layout> {
         let changed = self.layouts.iter().filter(|(_, layout)| layout.is_known && !layout.is_same());
         changed.map(|(array, layout)| (array.clone(), layout.clone())).collect()
     }
 
     /// Returns whether the dimensions of an array changed.
-    pub fn is_changed(&self, array: &str) -> bool {
+    pub(super) fn is_changed(&self, array: &str) -> bool {
         self.layouts.get(array).is_some_and(|layout| !layout.is_same())
     }
 
     /// Returns the mapping from an array's old dimensions to its new dimensions. `rank` is the rank to assume if the
     /// array did not change.
-    pub fn layout(&self, array: &str, rank: usize) -> Layout {
+    pub(super) fn layout(&self, array: &str, rank: usize) -> Layout {
         self.layouts.get(array).cloned().unwrap_or_else(|| Layout::same(rank))
     }
 
     /// Returns the old and new declared rank of an array.
-    pub fn ranks(&self, array: &str) -> Option<(usize, usize)> {
+    pub(super) fn ranks(&self, array: &str) -> Option<(usize, usize)> {
         let declared = self.declared.get(array)?;
         Some((declared.bounds_before()?.len(), declared.bounds_now()?.len()))
     }
 
     /// Returns a report for each array whose declaration changed.
-    pub fn reported(&self) -> BTreeMap<String, ArrayReport> {
+    pub(super) fn reported(&self) -> BTreeMap<String, ArrayReport> {
         let mut arrays = BTreeMap::new();
         for (name, declared) in &self.declared {
             let (before, now) = (declared.before.all.first(), declared.changed_now());

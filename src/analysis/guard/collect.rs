@@ -110,12 +110,12 @@ enum Lists {
 }
 
 impl<'r, 't> UseCollector<'r, 't> {
-    pub fn new(recorder: &'r FileRecorder<'t>, id: StatementId) -> Self {
+    pub(super) fn new(recorder: &'r FileRecorder<'t>, id: StatementId) -> Self {
         let (uses, loops, masked) = (Vec::new(), Vec::new(), Vec::new());
         UseCollector { recorder, id, uses, loops, masked, reading: UseKind::Read, argument: UseKind::Read }
     }
 
-    pub fn statement(&mut self, kind: &'t StatementKind) {
+    pub(super) fn statement(&mut self, kind: &'t StatementKind) {
         use StatementKind as Kind;
         match kind {
             Kind::Assignment { target, value } => {

@@ -12,17 +12,17 @@ use std::sync::Arc;
 use super::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, list, top_name};
 
 /// The `kind` string of a unit that is an interface body.
-pub const INTERFACE_BODY: &str = "interface body";
+pub(super) const INTERFACE_BODY: &str = "interface body";
 
 /// Returns the name of a program unit without the names of its hosts and without the ` (file)` suffix that makes it
 /// unique.
-pub fn plain_name(unit: &str) -> &str {
+pub(super) fn plain_name(unit: &str) -> &str {
     let own = unit.rsplit("::").next().unwrap_or(unit);
     own.split_once(" (").map_or(own, |(name, _)| name)
 }
 
 /// Returns the file whose path shares the most directories with `to`. In a tie, the first file wins.
-pub fn nearest<'f, F: AsRef<str>>(files: impl IntoIterator<Item = &'f F>, to: &str) -> Option<&'f F> {
+pub(super) fn nearest<'f, F: AsRef<str>>(files: impl IntoIterator<Item = &'f F>, to: &str) -> Option<&'f F> {
     let common = |file: &str| {
         let (one, other) = (Path::new(file).components(), Path::new(to).components());
         one.zip(other).take_while(|(one, other)| one == other).count()
@@ -38,7 +38,7 @@ pub fn nearest<'f, F: AsRef<str>>(files: impl IntoIterator<Item = &'f F>, to: &s
 }
 
 /// Disambiguates the names of units that occur in several files, consistently in both programs.
-pub fn units(old: &mut Snapshot, new: &mut Snapshot) {
+pub(super) fn units(old: &mut Snapshot, new: &mut Snapshot) {
     let owners = [&*old, &*new].map(owners);
     let in_several: BTreeSet<String> = owners
         .iter()
@@ -158,7 +158,7 @@ fn rename_arrays_in(
 
 /// Gives distinct names to COMMON blocks that share a name but were declared differently in the old version. `pairs`
 /// lists the matched units.
-pub fn common_blocks(old: &mut Snapshot, new: &mut Snapshot, pairs: &[(usize, usize)]) {
+pub(super) fn common_blocks(old: &mut Snapshot, new: &mut Snapshot, pairs: &[(usize, usize)]) {
     let old_of: HashMap<usize, usize> = pairs.iter().map(|&(old, new)| (new, old)).collect();
     let bounds = |unit: &UnitSnapshot, array: &str| {
         unit.arrays.iter().find(|declared| declared.array == array).map(|declared| list(Some(&declared.bounds)))

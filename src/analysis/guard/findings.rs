@@ -16,7 +16,7 @@ use crate::diagnostics::{Allowances, Finding, Location, Mark, Note, Rule};
 #[derive(Serialize, Debug)]
 #[serde(rename_all = "camelCase")]
 #[cfg_attr(test, derive(JsonSchema))]
-pub struct ArrayRecord<'a> {
+pub(super) struct ArrayRecord<'a> {
     /// Which array, in lower case: `module::name`, `/block/name` or `type%component`.
     name: &'a str,
     /// The old declaration, if it was found.
@@ -49,7 +49,7 @@ struct DeclarationRecord<'a> {
 /// The description of a use of an array.
 #[derive(Serialize, Debug)]
 #[cfg_attr(test, derive(JsonSchema))]
-pub struct UseRecord<'a> {
+pub(super) struct UseRecord<'a> {
     /// The array, as [`ArrayRecord`] calls it.
     array: &'a str,
     /// The program unit that contains the use.

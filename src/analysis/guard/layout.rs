@@ -120,7 +120,7 @@ fn direction(shift: i64) -> &'static str {
 
 /// Returns the most likely mapping between the old and new dimensions of an array. `votes` counts the uses that agree
 /// with a candidate mapping.
-pub fn deduce(old: &[SymbolicSubscript], new: &[SymbolicSubscript], votes: &dyn Fn(&Layout) -> usize) -> Layout {
+pub(super) fn deduce(old: &[SymbolicSubscript], new: &[SymbolicSubscript], votes: &dyn Fn(&Layout) -> usize) -> Layout {
     let mut ways = candidates(old.len(), new.len());
     ways.push(by_extents(old, new));
     let candidates = ways.into_iter().map(|from| {
@@ -231,7 +231,7 @@ fn extend(
 }
 
 /// Returns the amount by which the indices of a dimension increased, such as -1 for a change from `1:n` to `0:n-1`.
-pub fn shift(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
+pub(super) fn shift(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
     let Some(lower) = new.lower().distance_from(&old.lower()) else { return 0 };
     match (old.upper(), new.upper()) {
         (Some(before), Some(now)) if now.distance_from(before) != Some(lower) => 0,

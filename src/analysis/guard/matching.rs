@@ -22,7 +22,7 @@ use crate::diagnostics::fingerprint::fnv1a;
 const LEAST_SHARED: f64 = 0.5;
 
 /// Returns the indices of the matching program units as (old, new), in the order of the new units.
-pub fn units(old: &Snapshot, new: &Snapshot) -> Vec<(usize, usize)> {
+pub(super) fn units(old: &Snapshot, new: &Snapshot) -> Vec<(usize, usize)> {
     let mut matching = UnitMatching {
         old: &old.units,
         new: &new.units,
@@ -155,7 +155,7 @@ enum AlignmentLevel {
 /// Returns the indices of the matching statements of two units as (old, new), in the order of the new statements. The
 /// tokens are statement hashes, which are equal if every array use was updated correctly. `names` lists the renamed
 /// arrays.
-pub fn statements(
+pub(super) fn statements(
     (old, old_tokens): (&[StatementSnapshot], &[u64]),
     (new, new_tokens): (&[StatementSnapshot], &[u64]),
     names: &BTreeMap<String, String>,
@@ -236,7 +236,7 @@ impl<'s> StatementMatching<'s> {
 }
 
 /// Pairs the array uses of two matched statements. The uses of each array are paired in source order.
-pub fn uses(
+pub(super) fn uses(
     old: &StatementSnapshot,
     new: &StatementSnapshot,
     new_name: &dyn Fn(&str) -> String,

@@ -21,7 +21,7 @@ use crate::syntax::*;
 
 /// Records the program units of a file. `file` is the name by which the comparison knows the file, and `inference`
 /// contains the file's inferred specifications.
-pub fn units(tree: &Tree, resolved: &Resolved, inference: &Inference, file: &str) -> Vec<UnitSnapshot> {
+pub(super) fn units(tree: &Tree, resolved: &Resolved, inference: &Inference, file: &str) -> Vec<UnitSnapshot> {
     let (texts, subscripts, bounds) = (Pool::default(), Pool::default(), Pool::default());
     let recorder =
         FileRecorder { tree, resolved, blocks: common_blocks(tree), paths: paths(tree), texts, subscripts, bounds };
@@ -121,18 +121,18 @@ pub(super) struct FileRecorder<'t> {
 
 impl FileRecorder<'_> {
     /// Returns the source location of a span.
-    pub fn place(&self, span: Span) -> Provenance {
+    pub(super) fn place(&self, span: Span) -> Provenance {
         let (_, start, end) = self.tree.source.texts.locate(span);
         let at = self.paths.partition_point(|(base, _)| *base <= span.start).max(1) - 1;
         Provenance(self.paths.get(at).map(|(_, path)| (path.clone(), start, end)))
     }
 
-    pub fn text(&self, name: Name) -> &str {
+    pub(super) fn text(&self, name: Name) -> &str {
         self.tree.names.text(name)
     }
 
     /// Returns the qualified name of the array that a symbol denotes.
-    pub fn array(&self, id: SymbolId) -> String {
+    pub(super) fn array(&self, id: SymbolId) -> String {
         let symbol = self.resolved.symbol(id);
         let name = self.text(symbol.name);
         if symbol.declared.is_none()

@@ -7,12 +7,12 @@ use crate::analysis::stencil::spec::{
 use crate::region::{Budget, Component, IntegerSet, Scheme, Unf};
 
 /// The maximum number of computation steps for comparing two stencil regions.
-pub const STEPS: u64 = 1 << 20;
+pub(super) const STEPS: u64 = 1 << 20;
 
 /// The stencil specification of one array: whether it has `readOnce`, and either its exact region or its `atLeast` and
 /// `atMost` regions.
 #[derive(Clone, Debug)]
-pub struct Specified {
+pub(super) struct Specified {
     /// Whether no element is read twice.
     pub read_once: bool,
     /// The exact region, or the `atLeast` and `atMost` regions of the specification.
@@ -24,14 +24,14 @@ pub struct Specified {
 impl Specified {
     /// Returns whether every term of every region in the specification constrains `dimension`. If so, all reads have a
     /// relative index in that dimension.
-    pub fn is_constrained(&self, dimension: usize) -> bool {
+    pub(super) fn is_constrained(&self, dimension: usize) -> bool {
         let mut schemes = self.regions.iter().flat_map(|(_, region)| region.schemes());
         schemes.all(|scheme| scheme.components.get(dimension).is_some_and(|component| !component.is_every()))
     }
 }
 
 /// Parses the stencil specifications of the array `name`, which has the given rank.
-pub fn specified(specifications: &[String], name: &str, rank: usize) -> Option<Specified> {
+pub(super) fn specified(specifications: &[String], name: &str, rank: usize) -> Option<Specified> {
     let mut found = Specified { read_once: false, regions: Vec::new(), text: String::new() };
     for text in specifications {
         let Ok(parsed) = parse(text.as_bytes()) else { continue };
@@ -59,7 +59,7 @@ fn without_names(specification: &Specification) -> String {
 /// Returns whether `new` is what `old` becomes when the array's dimensions are rearranged by `layout` and the offsets
 /// are shifted, or `None` if that cannot be decided. `shift[d]` is added to the offsets in dimension `d` of the changed
 /// array. In a dimension that was added, `new` must be `pointed` or unconstrained.
-pub fn follows(old: &Specified, new: &Specified, layout: &Layout, shift: &[i64]) -> Option<bool> {
+pub(super) fn follows(old: &Specified, new: &Specified, layout: &Layout, shift: &[i64]) -> Option<bool> {
     let is_exact = |one: &Specified| matches!(one.regions.as_slice(), [(Approximation::Exact, _)]);
     // A bound is the nearest expressible set, which depends on the position of the origin.
     if shift.iter().any(|&shift| shift != 0) && !(is_exact(old) && is_exact(new)) {
@@ -94,7 +94,7 @@ fn is_transformed(before: &Unf<IntegerSet>, now: &Unf<IntegerSet>, layout: &Layo
 
 /// Projects a stencil region onto the dimensions in `moves`. Each entry of `moves` is a dimension and the shift of its
 /// offsets, in the order of the result. Returns `None` if the projection is impossible.
-pub fn in_dimensions(region: &Unf<IntegerSet>, moves: &[(usize, i64)]) -> Option<Unf<IntegerSet>> {
+pub(super) fn in_dimensions(region: &Unf<IntegerSet>, moves: &[(usize, i64)]) -> Option<Unf<IntegerSet>> {
     let mut schemes = Vec::new();
     for scheme in region.schemes() {
         let components = moves.iter().map(|&(dimension, shift)| moved(scheme.components.get(dimension)?, shift));

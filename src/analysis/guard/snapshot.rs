@@ -169,7 +169,7 @@ impl<T: ?Sized> Default for Pool<T> {
 
 impl<T: ?Sized + Hash + Eq> Pool<T> {
     /// Returns the shared copy of a value.
-    pub fn get<V: Borrow<T> + Into<Arc<T>>>(&self, value: V) -> Arc<T> {
+    pub(super) fn get<V: Borrow<T> + Into<Arc<T>>>(&self, value: V) -> Arc<T> {
         let mut known = self.0.borrow_mut();
         if let Some(shared) = known.get(value.borrow()) {
             return Arc::clone(shared);
@@ -340,11 +340,13 @@ mod bounds {
         bounds: String,
     }
 
-    pub fn serialize<S: Serializer>(bounds: &[SymbolicSubscript], serializer: S) -> Result<S::Ok, S::Error> {
+    pub(super) fn serialize<S: Serializer>(bounds: &[SymbolicSubscript], serializer: S) -> Result<S::Ok, S::Error> {
         LockedBounds { rank: bounds.len(), bounds: list(Some(bounds)) }.serialize(serializer)
     }
 
-    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Arc<[SymbolicSubscript]>, D::Error> {
+    pub(super) fn deserialize<'de, D: Deserializer<'de>>(
+        deserializer: D,
+    ) -> Result<Arc<[SymbolicSubscript]>, D::Error> {
         let text = LockedBounds::deserialize(deserializer)?.bounds;
         let bounds = parse_list(&text).map(Arc::from);
         bounds.ok_or_else(|| D::Error::custom(format!("'{text}' is not a list of bounds")))
@@ -357,11 +359,14 @@ mod shared {
 
     use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-    pub fn serialize<T: Serialize + ?Sized, S: Serializer>(value: &Arc<T>, serializer: S) -> Result<S::Ok, S::Error> {
+    pub(super) fn serialize<T: Serialize + ?Sized, S: Serializer>(
+        value: &Arc<T>,
+        serializer: S,
+    ) -> Result<S::Ok, S::Error> {
         value.as_ref().serialize(serializer)
     }
 
-    pub fn deserialize<'de, T: ?Sized, D: Deserializer<'de>>(deserializer: D) -> Result<Arc<T>, D::Error>
+    pub(super) fn deserialize<'de, T: ?Sized, D: Deserializer<'de>>(deserializer: D) -> Result<Arc<T>, D::Error>
     where
         Box<T>: Deserialize<'de>,
     {
@@ -373,11 +378,11 @@ mod shared {
 mod hexadecimal {
     use serde::{Deserialize, Deserializer, Serializer, de::Error};
 
-    pub fn serialize<S: Serializer>(hash: &u64, serializer: S) -> Result<S::Ok, S::Error> {
+    pub(super) fn serialize<S: Serializer>(hash: &u64, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.serialize_str(&format!("{hash:016x}"))
     }
 
-    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<u64, D::Error> {
+    pub(super) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<u64, D::Error> {
         u64::from_str_radix(&String::deserialize(deserializer)?, 16).map_err(D::Error::custom)
     }
 }

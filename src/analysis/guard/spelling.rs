@@ -24,7 +24,7 @@ pub struct NameSpelling {
 }
 
 /// Returns the first spelling of each name in a file and in each included file, and every later change of spelling.
-pub fn name_spellings(tree: &Tree) -> Vec<NameSpelling> {
+pub(super) fn name_spellings(tree: &Tree) -> Vec<NameSpelling> {
     let mut collector = SpellingCollector {
         tree,
         statement: StatementId::new(0),

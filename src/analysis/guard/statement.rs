@@ -23,7 +23,7 @@ pub(super) struct UnitLoops<'s> {
 }
 
 impl<'s> UnitLoops<'s> {
-    pub fn new(unit: &'s UnitSnapshot) -> Self {
+    pub(super) fn new(unit: &'s UnitSnapshot) -> Self {
         let mut open: Vec<usize> = Vec::new();
         let around = unit.statements.iter().enumerate().map(|(at, statement)| {
             while open.pop_if(|last| unit.statements[*last].depth >= statement.depth).is_some() {}
@@ -77,7 +77,7 @@ impl<'s> ComparedStatement<'_, 's> {
 
     /// Classifies every array use in the statement. A use of an unchanged array is reported only if the use differs
     /// from its old version. Returns the arrays whose specification changed unexpectedly.
-    pub fn into_arrays(self, arrays: &mut BTreeMap<String, ArrayReport>) -> Vec<Suspicion> {
+    pub(super) fn into_arrays(self, arrays: &mut BTreeMap<String, ArrayReport>) -> Vec<Suspicion> {
         let mut verdicts = self.verdicts();
         let suspicions = self.by_regions(&mut verdicts);
         for (used, outcome) in self.statement().uses.iter().zip(verdicts) {
@@ -421,7 +421,7 @@ pub(super) struct Suspicion {
 
 impl Suspicion {
     /// Reports the array, unless the same unit already has a suspicious use of the array that may be the cause.
-    pub fn report(self, arrays: &mut BTreeMap<String, ArrayReport>) {
+    pub(super) fn report(self, arrays: &mut BTreeMap<String, ArrayReport>) {
         let array = ArrayReport::of_use(arrays, &self.used);
         let is_suspicious = |used: &ComparedUse| used.class < UseClass::NotCompared && used.unit == self.unit;
         if array.uses.iter().any(is_suspicious) {

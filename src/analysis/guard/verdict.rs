@@ -10,7 +10,7 @@ use crate::diagnostics::counts::counted;
 
 /// The verdict on one use of an array.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct UseVerdict {
+pub(super) struct UseVerdict {
     pub class: UseClass,
     /// The message that explains the verdict. It is empty if the use was updated correctly.
     pub why: String,
@@ -22,19 +22,19 @@ pub struct UseVerdict {
 
 impl UseVerdict {
     /// Creates a verdict that blames no subscript.
-    pub fn new(class: UseClass, why: String) -> Self {
+    pub(super) fn new(class: UseClass, why: String) -> Self {
         UseVerdict { class, why, subscripts: Vec::new(), may_be_rewritten: false }
     }
 
     /// Creates the verdict that the use was updated correctly.
-    pub fn follows() -> Self {
+    pub(super) fn follows() -> Self {
         UseVerdict::new(UseClass::Follows, String::new())
     }
 }
 
 /// How the loops around a statement changed.
 #[derive(Clone, Debug, Default)]
-pub struct LoopChange {
+pub(super) struct LoopChange {
     /// The new name of each loop variable that was renamed.
     pub names: BTreeMap<String, String>,
     /// The amount by which the values of each loop variable increased, keyed by the variable's current name.
@@ -44,7 +44,7 @@ pub struct LoopChange {
 impl LoopChange {
     /// Computes the change from the old loops to the new loops. Loops are matched by variable and bounds, then by
     /// bounds, and then by variable.
-    pub fn between(old: &[&LoopBounds], new: &[&LoopBounds]) -> Self {
+    pub(super) fn between(old: &[&LoopBounds], new: &[&LoopBounds]) -> Self {
         let mut change = LoopChange::default();
         let (mut old_left, mut new_left) = (old.to_vec(), new.to_vec());
         let ways: [fn(&LoopBounds, &LoopBounds) -> bool; 3] =
@@ -86,7 +86,7 @@ impl LoopChange {
 
 /// The old and new version of an array use, with the change to the array's dimensions.
 #[derive(Clone, Copy, Debug)]
-pub struct Pair<'s> {
+pub(super) struct Pair<'s> {
     pub old: &'s ArrayUse,
     pub new: &'s ArrayUse,
     /// How the array changed.
@@ -102,7 +102,7 @@ pub struct Pair<'s> {
 impl Pair<'_> {
     /// Classifies an array use that has subscripts in the old or the new version. Whole-array uses are classified
     /// elsewhere, with the rest of the statement.
-    pub fn verdict(self) -> UseVerdict {
+    pub(super) fn verdict(self) -> UseVerdict {
         let (layout, new) = (self.layout, self.new);
         if let (UseKind::Inquiry(_, old), UseKind::Inquiry(_, now)) = (&self.old.role, &new.role) {
             return self.asked(*old, *now);
@@ -135,7 +135,7 @@ impl Pair<'_> {
     }
 
     /// Returns the expected new subscripts, with `None` for a new dimension.
-    pub fn expected(self, old: &[SymbolicSubscript], is_bounds: bool) -> Vec<Option<SymbolicSubscript>> {
+    pub(super) fn expected(self, old: &[SymbolicSubscript], is_bounds: bool) -> Vec<Option<SymbolicSubscript>> {
         let of = |(new, from): (usize, &Option<usize>)| {
             let shift = self.layout.shift[new];
             from.map(|from| match is_bounds {
@@ -255,7 +255,7 @@ fn moved_bounds(old: &SymbolicSubscript, shift: i64) -> SymbolicSubscript {
 }
 
 /// Returns the message for a use whose number of subscripts differs from the array's rank.
-pub fn wrong_number(used: &ArrayUse, subscripts: usize, layout: &Layout) -> String {
+pub(super) fn wrong_number(used: &ArrayUse, subscripts: usize, layout: &Layout) -> String {
     let number = counted(subscripts, "subscript");
     format!("'{}' has {number}, but the array now has rank {}", used.text(), layout.rank())
 }

@@ -3,7 +3,7 @@
 use crate::diagnostics::{Example, Level, Rule};
 
 /// The rules of `inputs`.
-pub const ALL: &[&Rule] = &[
+pub(super) const ALL: &[&Rule] = &[
     &NOT_A_VALUE_OF_ITS_TYPE,
     &BREAKS_CONDITION,
     &DATA_ENDS_EARLY,
@@ -20,7 +20,7 @@ pub const ALL: &[&Rule] = &[
 const OF_INPUTS: Rule = Rule { commands: &["inputs"], is_silenceable: false, ..Rule::DEFAULT };
 
 /// The rule I001, `not-a-value-of-its-type`.
-pub static NOT_A_VALUE_OF_ITS_TYPE: Rule = Rule {
+pub(super) static NOT_A_VALUE_OF_ITS_TYPE: Rule = Rule {
     code: "I001",
     name: "not-a-value-of-its-type",
     explanation: "\
@@ -37,7 +37,7 @@ warning.
 };
 
 /// The rule I002, `breaks-condition`.
-pub static BREAKS_CONDITION: Rule = Rule {
+pub(super) static BREAKS_CONDITION: Rule = Rule {
     code: "I002",
     name: "breaks-condition",
     explanation: "\
@@ -55,7 +55,7 @@ a check that the program may not reach is applied only with `--approximate`.",
 };
 
 /// The rule I003, `data-ends-early`.
-pub static DATA_ENDS_EARLY: Rule = Rule {
+pub(super) static DATA_ENDS_EARLY: Rule = Rule {
     code: "I003",
     name: "data-ends-early",
     explanation: "\
@@ -70,7 +70,7 @@ the file, or to the next group.
 };
 
 /// The rule I004, `data-left-over`.
-pub static DATA_LEFT_OVER: Rule = Rule {
+pub(super) static DATA_LEFT_OVER: Rule = Rule {
     code: "I004",
     name: "data-left-over",
     level: Level::Note,
@@ -90,7 +90,7 @@ early, and then the program silently ignores part of its input.",
 };
 
 /// The rule I005, `unknown-namelist-variable`.
-pub static UNKNOWN_NAMELIST_VARIABLE: Rule = Rule {
+pub(super) static UNKNOWN_NAMELIST_VARIABLE: Rule = Rule {
     code: "I005",
     name: "unknown-namelist-variable",
     explanation: "\
@@ -104,7 +104,7 @@ variable. The finding names the group to which the variable belongs, or else sug
 };
 
 /// The rule I006, `namelist-subscript`.
-pub static NAMELIST_SUBSCRIPT: Rule = Rule {
+pub(super) static NAMELIST_SUBSCRIPT: Rule = Rule {
     code: "I006",
     name: "namelist-subscript",
     explanation: "\
@@ -120,7 +120,7 @@ more values than the variable has elements.
 };
 
 /// The rule I007, `value-overflows`.
-pub static VALUE_OVERFLOWS: Rule = Rule {
+pub(super) static VALUE_OVERFLOWS: Rule = Rule {
     code: "I007",
     name: "value-overflows",
     explanation: "\
@@ -137,7 +137,7 @@ number becomes infinite, so the program runs with a different value from the one
 };
 
 /// The rule I008, `unknown-namelist-group`.
-pub static UNKNOWN_NAMELIST_GROUP: Rule = Rule {
+pub(super) static UNKNOWN_NAMELIST_GROUP: Rule = Rule {
     code: "I008",
     name: "unknown-namelist-group",
     level: Level::Warning,
@@ -153,7 +153,7 @@ library's source files to the command line.
 };
 
 /// The rule I009, `namelist-variable-undefined`.
-pub static NAMELIST_VARIABLE_UNDEFINED: Rule = Rule {
+pub(super) static NAMELIST_VARIABLE_UNDEFINED: Rule = Rule {
     code: "I009",
     name: "namelist-variable-undefined",
     level: Level::Warning,

@@ -25,7 +25,7 @@ const FAMILIES: &[LocalFamily] = &[
 
 /// Returns the findings of the file-local rules that are neither turned off nor suppressed by an `allow` comment.
 /// Unnecessary `allow` comments for these rules are reported too.
-pub fn findings(view: &FileView<'_>, registry: Registry, levels: &Levels) -> Vec<Finding> {
+pub(super) fn findings(view: &FileView<'_>, registry: Registry, levels: &Levels) -> Vec<Finding> {
     let is_on = |family: &&LocalFamily| levels.is_any_on(family.rules, view.path());
     let (parallel, serial): (Vec<_>, Vec<_>) = FAMILIES.iter().filter(is_on).partition(|family| family.needs_openmp);
     let mut findings = unsuppressed(view, &serial, registry, levels);

@@ -16,7 +16,7 @@ const MAX_AXES: usize = 3;
 
 /// A reference whose subscripts hold no further parentheses, such as `g%dx(i,j-1)`. The reference may also be a
 /// function call.
-pub struct SubscriptedElement {
+pub(super) struct SubscriptedElement {
     /// The span of the whole reference.
     pub span: Span,
     /// The name of the array in lower case.
@@ -26,7 +26,7 @@ pub struct SubscriptedElement {
 }
 
 /// Returns the references to array elements in a statement, in source order.
-pub fn elements(tree: &Tree, statement: StatementId) -> Vec<SubscriptedElement> {
+pub(super) fn elements(tree: &Tree, statement: StatementId) -> Vec<SubscriptedElement> {
     let mut elements: Vec<SubscriptedElement> = Vec::new();
     walk_references(&tree.names, &tree.statements[statement].kind, &mut |reference, _| {
         let (Some(first), Some(last)) = (reference.parts.first(), reference.parts.last()) else { return };
@@ -54,7 +54,7 @@ type Sketch = (String, StencilGrid);
 
 /// Returns the stencils of the two arrays that a twin finding marks, drawn over the same dimensions. Returns `None` if
 /// either array has no stencil, or if neither has a non-zero offset.
-pub fn sketches(left: MarkedElement<'_>, right: MarkedElement<'_>) -> Option<(Sketch, Sketch)> {
+pub(super) fn sketches(left: MarkedElement<'_>, right: MarkedElement<'_>) -> Option<(Sketch, Sketch)> {
     let has_offset = |dimension: &usize| {
         let mut elements = same_array(left).chain(same_array(right));
         elements.any(|element| matches!(element.subscripts.get(*dimension), Some(Some((_, offset))) if *offset != 0))

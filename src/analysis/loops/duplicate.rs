@@ -42,7 +42,7 @@ enum DuplicateKind {
 }
 
 /// Returns the L005 findings of a unit.
-pub fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
+pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
     let file = unit.file;
     let mut duplicates = Vec::new();
     for (position, &statement) in unit.flow.statements.iter_enumerated() {

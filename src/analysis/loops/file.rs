@@ -18,10 +18,10 @@ use crate::values::ArrayKey;
 const MAX_QUOTED: usize = 60;
 
 /// The lower and upper bound of a dimension or a loop, as written.
-pub type WrittenRange = (Shifted, Shifted);
+pub(super) type WrittenRange = (Shifted, Shifted);
 
 /// A file under analysis.
-pub struct LoopFile<'t> {
+pub(super) struct LoopFile<'t> {
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
     pub procedures: FileProcedures<'t>,
@@ -35,7 +35,7 @@ pub struct LoopFile<'t> {
 
 impl<'t> LoopFile<'t> {
     /// Collects the facts about a file.
-    pub fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
+    pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
         let procedures = FileProcedures::new(tree, resolved);
         let changed_by_internal = procedures.changed_by_internal(&procedures.internal_effects());
         let bounds = written_bounds(tree, resolved);
@@ -43,17 +43,17 @@ impl<'t> LoopFile<'t> {
     }
 
     /// Returns the declared or allocated bounds of one dimension of an array.
-    pub fn bounds(&self, array: &ArrayKey, dimension: usize) -> Option<WrittenRange> {
+    pub(super) fn bounds(&self, array: &ArrayKey, dimension: usize) -> Option<WrittenRange> {
         *self.bounds.get(array)?.get(dimension)?
     }
 
     /// Returns the bounds of every dimension that the file declares or allocates, in any order.
-    pub fn all_bounds(&self) -> impl Iterator<Item = WrittenRange> + '_ {
+    pub(super) fn all_bounds(&self) -> impl Iterator<Item = WrittenRange> + '_ {
         self.bounds.values().flatten().flatten().copied()
     }
 
     /// Returns source text for a message: on one line, and shortened if it is long.
-    pub fn quote(&self, id: StatementId, span: Span) -> String {
+    pub(super) fn quote(&self, id: StatementId, span: Span) -> String {
         let text = self.text(id, span);
         match text.char_indices().nth(MAX_QUOTED) {
             Some((cut, _)) => format!("{}...", &text[..cut]),
@@ -62,7 +62,7 @@ impl<'t> LoopFile<'t> {
     }
 
     /// Returns the source text of a part of a statement on one line.
-    pub fn text(&self, id: StatementId, span: Span) -> String {
+    pub(super) fn text(&self, id: StatementId, span: Span) -> String {
         let source = &self.tree.source;
         let joined = source.statements.get(id.index()).and_then(|statement| source.part_of(statement, span));
         let bytes = joined.unwrap_or_else(|| source.texts.bytes(span).to_vec());
@@ -71,7 +71,7 @@ impl<'t> LoopFile<'t> {
 
     /// Tests whether the source text between two spans ends a branch of a preprocessor conditional that contains the
     /// first span.
-    pub fn leaves_conditional(&self, first: Span, second: Span) -> bool {
+    pub(super) fn leaves_conditional(&self, first: Span, second: Span) -> bool {
         let between = self.tree.source.texts.bytes(Span::new(first.start, second.start.max(first.start)));
         let directives =
             between.split(|&byte| byte == b'\n').filter_map(|line| line.trim_ascii_start().strip_prefix(b"#"));
@@ -83,12 +83,18 @@ impl<'t> LoopFile<'t> {
     }
 
     /// Returns the location of a span.
-    pub fn location(&self, span: Span) -> Location {
+    pub(super) fn location(&self, span: Span) -> Location {
         Location::from_span(&self.tree.source.texts, span)
     }
 
     /// Returns a finding on a statement, with a label on the suspect token.
-    pub fn finding(&self, rule: &'static Rule, severity: Severity, slip: SlipSite<'_>, message: String) -> Finding {
+    pub(super) fn finding(
+        &self,
+        rule: &'static Rule,
+        severity: Severity,
+        slip: SlipSite<'_>,
+        message: String,
+    ) -> Finding {
         let mut finding = Finding::new(rule, self.location(self.tree.statements[slip.statement].span), message);
         finding.severity = severity;
         finding.blame(self.location(slip.span), slip.label);
@@ -96,12 +102,12 @@ impl<'t> LoopFile<'t> {
     }
 
     /// Adds a label to a finding at source code that supports the finding.
-    pub fn add_evidence(&self, finding: &mut Finding, span: Span, label: impl Into<String>) {
+    pub(super) fn add_evidence(&self, finding: &mut Finding, span: Span, label: impl Into<String>) {
         finding.cite(self.location(span), label);
     }
 
     /// Suggests the only plausible replacement for a part of a statement, unless that part comes from a macro.
-    pub fn suggest(&self, finding: &mut Finding, id: StatementId, span: Span, replacement: String) {
+    pub(super) fn suggest(&self, finding: &mut Finding, id: StatementId, span: Span, replacement: String) {
         if !self.tree.is_from_macro(id) {
             finding.replace(self.location(span), replacement);
         }
@@ -109,14 +115,14 @@ impl<'t> LoopFile<'t> {
 }
 
 /// The location of the token that a finding reports as probably wrong.
-pub struct SlipSite<'l> {
+pub(super) struct SlipSite<'l> {
     pub statement: StatementId,
     pub span: Span,
     pub label: &'l str,
 }
 
 /// Returns the severity of a finding with strong or weak evidence.
-pub fn tier(is_strong: bool) -> Severity {
+pub(super) fn tier(is_strong: bool) -> Severity {
     if is_strong { Severity::Warning } else { Severity::Note }
 }
 

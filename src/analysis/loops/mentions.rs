@@ -16,7 +16,7 @@ use crate::values::ArrayKey;
 
 /// One reference in an executable statement.
 #[derive(Clone, Copy, Debug)]
-pub struct Mention<'t> {
+pub(super) struct Mention<'t> {
     pub position: FlowPosition,
     pub reference: &'t Reference,
     /// The symbol of the first name in the reference: `a` in `a%b(i)`.
@@ -27,7 +27,7 @@ pub struct Mention<'t> {
 
 /// The role of a reference in the expression around it.
 #[derive(Clone, Copy, Debug)]
-pub enum MentionContext<'t> {
+pub(super) enum MentionContext<'t> {
     /// An operand, or an expression that is not part of a larger expression.
     Value,
     /// A part of a subscript.
@@ -42,7 +42,7 @@ pub enum MentionContext<'t> {
 
 /// One subscript of an array reference.
 #[derive(Clone, Copy, Debug)]
-pub struct SubscriptSite<'t> {
+pub(super) struct SubscriptSite<'t> {
     pub array: &'t Reference,
     /// The symbol of the first name of the array reference.
     pub symbol: SymbolId,
@@ -55,14 +55,14 @@ pub struct SubscriptSite<'t> {
 
 impl SubscriptSite<'_> {
     /// Returns the subscripted array.
-    pub fn key(&self) -> ArrayKey {
+    pub(super) fn key(&self) -> ArrayKey {
         ArrayKey::new(self.symbol, &self.array.parts[..=self.part])
     }
 }
 
 /// The references of one unit.
 #[derive(Debug, Default)]
-pub struct Mentions<'t> {
+pub(super) struct Mentions<'t> {
     /// All references in source order. A reference precedes the references in its subscripts.
     all: Vec<Mention<'t>>,
     /// For each variable or component, the references to it or to a part of it, as indices into `all`.
@@ -73,7 +73,7 @@ pub struct Mentions<'t> {
 
 impl<'t> Mentions<'t> {
     /// Indexes the statements of a unit. The variables of implied DO loops and of FORALL headers are omitted.
-    pub fn new(tree: &'t Tree, resolved: &'t Resolved, statements: &[StatementId]) -> Self {
+    pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved, statements: &[StatementId]) -> Self {
         let mut mentions = Mentions::default();
         for (position, &id) in (0..).map(FlowPosition::new).zip(statements) {
             let kind = &tree.statements[id].kind;
@@ -104,24 +104,28 @@ impl<'t> Mentions<'t> {
     }
 
     /// Returns all references in source order.
-    pub fn all(&self) -> &[Mention<'t>] {
+    pub(super) fn all(&self) -> &[Mention<'t>] {
         &self.all
     }
 
     /// Returns the references of one statement.
-    pub fn at(&self, position: FlowPosition) -> &[Mention<'t>] {
+    pub(super) fn at(&self, position: FlowPosition) -> &[Mention<'t>] {
         let first = self.all.partition_point(|mention| mention.position < position);
         &self.all[first..self.all.partition_point(|mention| mention.position <= position)]
     }
 
     /// Returns the references to a variable or component, or to a part of it, in a range of statements.
-    pub fn within(&self, key: &ArrayKey, range: RangeInclusive<FlowPosition>) -> impl Iterator<Item = &Mention<'t>> {
+    pub(super) fn within(
+        &self,
+        key: &ArrayKey,
+        range: RangeInclusive<FlowPosition>,
+    ) -> impl Iterator<Item = &Mention<'t>> {
         self.select(self.inside.get(key), range)
     }
 
     /// Tests whether a range of statements refers to a whole structure that contains the component `key`: `a` for
     /// `a%b`.
-    pub fn has_parent_within(&self, key: &ArrayKey, range: RangeInclusive<FlowPosition>) -> bool {
+    pub(super) fn has_parent_within(&self, key: &ArrayKey, range: RangeInclusive<FlowPosition>) -> bool {
         (0..key.components.len()).any(|length| {
             let parent = ArrayKey { symbol: key.symbol, components: key.components[..length].to_vec() };
             self.select(self.exact.get(&parent), range.clone()).next().is_some()

@@ -37,7 +37,7 @@ struct LoopStore<'u, 't> {
 }
 
 /// Returns the L002 and L003 findings of a unit.
-pub fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
+pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
     let assigned = unit.mentions.all().iter().filter(|mention| mention.access == Access::Assigned);
     let stores = assigned.filter_map(|mention| LoopStore::new(unit, mention));
     let mut findings: Vec<Finding> =

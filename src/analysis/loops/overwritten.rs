@@ -16,7 +16,7 @@ use crate::values::ArrayKey;
 const MAX_DISTANCE: usize = 4;
 
 /// Returns the L006 findings of a unit.
-pub fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
+pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
     let stores = unit.mentions.all().iter().filter(|mention| mention.access == Access::Assigned);
     let pairs: Vec<_> = stores.filter_map(|first| Some((first, overwriting_store(unit, first)?))).collect();
     let findings = pairs.iter().enumerate().filter_map(|(index, &(first, second))| {

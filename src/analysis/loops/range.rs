@@ -21,11 +21,11 @@ const MAX_REFERENCES: usize = 64;
 
 /// How often each pair of expressions, ignoring constant offsets, occurs as the lower and upper bound of a loop or
 /// dimension in a file.
-pub struct RangeCounts(FxHashMap<(Option<ExpressionForm>, Option<ExpressionForm>), usize>);
+pub(super) struct RangeCounts(FxHashMap<(Option<ExpressionForm>, Option<ExpressionForm>), usize>);
 
 impl RangeCounts {
     /// Counts the ranges of a file.
-    pub fn new(file: &LoopFile<'_>) -> Self {
+    pub(super) fn new(file: &LoopFile<'_>) -> Self {
         let loops = file.tree.statements.iter().filter_map(|statement| {
             let StatementKind::Do { control: DoControl::Counted { lower, upper, step, .. }, .. } = &statement.kind
             else {
@@ -52,7 +52,7 @@ fn ascending((start, limit): WrittenRange, step: i64) -> WrittenRange {
 }
 
 /// Returns the L004 findings of a unit.
-pub fn findings(unit: &LoopUnit<'_, '_>, counts: &RangeCounts) -> Vec<Finding> {
+pub(super) fn findings(unit: &LoopUnit<'_, '_>, counts: &RangeCounts) -> Vec<Finding> {
     let written = unit.counted_loops().filter(|counted| !unit.file.tree.is_from_macro(counted.header));
     let check = |counted| {
         misplaced_step(unit, counted)

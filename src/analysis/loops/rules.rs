@@ -16,7 +16,7 @@ pub const RULES: &[&Rule] = &[
 const LOOP_RULE: Rule = Rule { level: Level::Warning, commands: &["lint"], ..Rule::DEFAULT };
 
 /// The rule L001, `stale-loop-variable`.
-pub static STALE_LOOP_VARIABLE: Rule = Rule {
+pub(super) static STALE_LOOP_VARIABLE: Rule = Rule {
     code: "L001",
     name: "stale-loop-variable",
     explanation: "\
@@ -60,7 +60,7 @@ end subroutine
 };
 
 /// The rule L002, `loop-repeats-assignment`.
-pub static LOOP_REPEATS_ASSIGNMENT: Rule = Rule {
+pub(super) static LOOP_REPEATS_ASSIGNMENT: Rule = Rule {
     code: "L002",
     name: "loop-repeats-assignment",
     explanation: "\
@@ -100,7 +100,7 @@ end subroutine
 };
 
 /// The rule L003, `whole-array-in-loop`.
-pub static WHOLE_ARRAY_IN_LOOP: Rule = Rule {
+pub(super) static WHOLE_ARRAY_IN_LOOP: Rule = Rule {
     code: "L003",
     name: "whole-array-in-loop",
     explanation: "\
@@ -140,7 +140,7 @@ end subroutine
 };
 
 /// The rule L004, `suspicious-loop-range`.
-pub static SUSPICIOUS_LOOP_RANGE: Rule = Rule {
+pub(super) static SUSPICIOUS_LOOP_RANGE: Rule = Rule {
     code: "L004",
     name: "suspicious-loop-range",
     explanation: "\
@@ -181,7 +181,7 @@ end subroutine
 };
 
 /// The rule L005, `duplicate-operand`.
-pub static DUPLICATE_OPERAND: Rule = Rule {
+pub(super) static DUPLICATE_OPERAND: Rule = Rule {
     code: "L005",
     name: "duplicate-operand",
     explanation: "\
@@ -221,7 +221,7 @@ end subroutine
 };
 
 /// The rule L006, `overwritten-value`.
-pub static OVERWRITTEN_VALUE: Rule = Rule {
+pub(super) static OVERWRITTEN_VALUE: Rule = Rule {
     code: "L006",
     name: "overwritten-value",
     explanation: "\
@@ -255,7 +255,7 @@ end subroutine
 };
 
 /// The rule L007, `swapped-arguments`.
-pub static SWAPPED_ARGUMENTS: Rule = Rule {
+pub(super) static SWAPPED_ARGUMENTS: Rule = Rule {
     code: "L007",
     name: "swapped-arguments",
     explanation: "\

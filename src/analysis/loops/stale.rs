@@ -39,7 +39,7 @@ enum StaleSource {
 }
 
 /// Returns the L001 findings of a unit.
-pub fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
+pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
     // ENTRY adds paths that the flow graph lacks.
     if unit.flow.statements.indices().any(|at| matches!(unit.statement(at).kind, StatementKind::Entry { .. })) {
         return Vec::new();

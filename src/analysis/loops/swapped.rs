@@ -48,7 +48,7 @@ struct NamedCall<'t> {
 }
 
 /// Returns the L007 findings of a unit.
-pub fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
+pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
     let calls: Vec<NamedCall<'_>> =
         unit.mentions.all().iter().filter_map(|mention| named_call(unit, mention)).collect();
     // A unit that also passes an argument in its own position exchanges it on purpose, as with alternating buffers.

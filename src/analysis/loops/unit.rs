@@ -23,7 +23,7 @@ use crate::values::ArrayKey;
 
 /// A DO loop with a variable and bounds.
 #[derive(Clone, Copy, Debug)]
-pub struct CountedLoop<'t> {
+pub(super) struct CountedLoop<'t> {
     pub id: LoopId,
     pub header: StatementId,
     pub variable: Identifier,
@@ -39,7 +39,7 @@ pub struct CountedLoop<'t> {
 }
 
 /// A unit under analysis.
-pub struct LoopUnit<'f, 't> {
+pub(super) struct LoopUnit<'f, 't> {
     pub file: &'f LoopFile<'t>,
     /// The data flow of the unit. Only reads of integer variables are recorded as uses.
     pub flow: UnitFlow,
@@ -56,7 +56,7 @@ pub struct LoopUnit<'f, 't> {
 
 impl<'f, 't> LoopUnit<'f, 't> {
     /// Analyses an executable unit.
-    pub fn new(file: &'f LoopFile<'t>, unit: UnitId) -> Self {
+    pub(super) fn new(file: &'f LoopFile<'t>, unit: UnitId) -> Self {
         let statements = file.procedures.statements(unit);
         let mentions = Mentions::new(file.tree, file.resolved, statements);
         let effects = integer_effects(file, unit, &mentions);
@@ -68,66 +68,66 @@ impl<'f, 't> LoopUnit<'f, 't> {
     }
 
     /// Returns the statement at a position.
-    pub fn statement(&self, position: FlowPosition) -> &'t Statement {
+    pub(super) fn statement(&self, position: FlowPosition) -> &'t Statement {
         &self.file.tree.statements[self.flow.statements[position]]
     }
 
     /// Returns the positions of all statements.
-    pub fn all_positions(&self) -> RangeInclusive<FlowPosition> {
+    pub(super) fn all_positions(&self) -> RangeInclusive<FlowPosition> {
         FlowPosition::new(0)..=FlowPosition::new(self.flow.statements.len().saturating_sub(1))
     }
 
     /// Returns the positions of the statements of a loop after its header.
-    pub fn body(&self, id: LoopId) -> RangeInclusive<FlowPosition> {
+    pub(super) fn body(&self, id: LoopId) -> RangeInclusive<FlowPosition> {
         self.flow.loops.loops[id].first + 1..=self.flow.loops.loops[id].end
     }
 
     /// Returns all counted loops in source order.
-    pub fn counted_loops(&self) -> impl Iterator<Item = &CountedLoop<'t>> {
+    pub(super) fn counted_loops(&self) -> impl Iterator<Item = &CountedLoop<'t>> {
         self.counted.iter().flatten()
     }
 
     /// Returns the counted loop whose DO statement is at a position.
-    pub fn loop_at(&self, position: FlowPosition) -> Option<&CountedLoop<'t>> {
+    pub(super) fn loop_at(&self, position: FlowPosition) -> Option<&CountedLoop<'t>> {
         let index = self.flow.loops.loops.binary_search_by_key(&position, |found| found.first).ok()?;
         self.counted[index].as_ref()
     }
 
     /// Returns the counted loops around a statement, inner loops first.
-    pub fn loops_around(&self, position: FlowPosition) -> impl Iterator<Item = &CountedLoop<'t>> {
+    pub(super) fn loops_around(&self, position: FlowPosition) -> impl Iterator<Item = &CountedLoop<'t>> {
         self.flow.loops.chain(self.flow.loops.innermost(position)).filter_map(|id| self.counted[id].as_ref())
     }
 
     /// Tests whether a name is the variable of a loop of any kind around a statement.
-    pub fn is_active_counter(&self, position: FlowPosition, name: Name) -> bool {
+    pub(super) fn is_active_counter(&self, position: FlowPosition, name: Name) -> bool {
         let mut variables = self.flow.induction_variables(self.flow.loops.innermost(position));
         variables.any(|(_, variable)| self.file.resolved.symbol(variable.symbol).name == name)
     }
 
     /// Tests whether a loop may be left before its last iteration, as a search loop is.
-    pub fn is_left_early(&self, id: LoopId) -> bool {
+    pub(super) fn is_left_early(&self, id: LoopId) -> bool {
         self.left_early.contains(id.index())
     }
 
     /// Tests whether a path leads from the start of the unit to a statement.
-    pub fn is_reachable(&self, position: FlowPosition) -> bool {
+    pub(super) fn is_reachable(&self, position: FlowPosition) -> bool {
         self.reachable.contains(self.flow.control.block_of[position].index())
     }
 
     /// Tests whether the body of a loop refers to the loop variable.
-    pub fn uses_counter(&self, counted: &CountedLoop<'_>) -> bool {
+    pub(super) fn uses_counter(&self, counted: &CountedLoop<'_>) -> bool {
         let key = ArrayKey { symbol: counted.symbol, components: Vec::new() };
         self.mentions.within(&key, self.body(counted.id)).next().is_some()
     }
 
     /// Tests whether a statement in a range calls a procedure that may have side effects.
-    pub fn has_calls(&self, range: RangeInclusive<FlowPosition>) -> bool {
+    pub(super) fn has_calls(&self, range: RangeInclusive<FlowPosition>) -> bool {
         let calls = &self.flow.effects.calls;
         calls.get(calls.partition_point(|call| call < range.start())).is_some_and(|call| range.contains(call))
     }
 
     /// Tests whether only the statements of this unit can access a variable, and only by this name.
-    pub fn is_private(&self, symbol: SymbolId) -> bool {
+    pub(super) fn is_private(&self, symbol: SymbolId) -> bool {
         let variable = self.file.resolved.symbol(symbol);
         let is_shared = variable.in_common || variable.equivalenced || variable.is_volatile;
         self.file.procedures.is_local(self.flow.unit, variable)
@@ -138,7 +138,7 @@ impl<'f, 't> LoopUnit<'f, 't> {
     /// Tests whether a loop runs over one dimension of an array: either the loop and the dimension have the same upper
     /// bound, apart from a constant offset, or the unit uses the name of the loop variable as a subscript in that
     /// dimension.
-    pub fn runs_over(&self, counted: &CountedLoop<'_>, array: &ArrayKey, dimension: usize) -> bool {
+    pub(super) fn runs_over(&self, counted: &CountedLoop<'_>, array: &ArrayKey, dimension: usize) -> bool {
         let top = if counted.increment.is_some_and(i64::is_negative) { counted.start } else { counted.limit };
         let is_near = |upper: Shifted, top: Shifted| upper == top || upper.base.is_some() && upper.base == top.base;
         let subscripts = self.subscripts.get_or_init(|| {
@@ -154,14 +154,14 @@ impl<'f, 't> LoopUnit<'f, 't> {
 }
 
 /// Returns the span of a reference.
-pub fn span_of(reference: &Reference) -> Span {
+pub(super) fn span_of(reference: &Reference) -> Span {
     let start = reference.parts.first().map_or(0, |first| first.name.span.start);
     let end = |last: &Part| last.all_lists().last().map_or(last.name.span, |list| list.span).end;
     Span::new(start, reference.parts.last().map_or(start, end).max(start))
 }
 
 /// Tests whether a reference reads the value of a variable.
-pub fn is_read(mention: &Mention<'_>) -> bool {
+pub(super) fn is_read(mention: &Mention<'_>) -> bool {
     matches!(mention.access, Access::Read | Access::Output | Access::Argument | Access::Selector)
 }
 

@@ -16,7 +16,7 @@ use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess, UnitAcces
 const MAX_CALLEES: usize = 32;
 
 /// A reference to a procedure that is not a pure intrinsic.
-pub struct RegionCall<'t> {
+pub(super) struct RegionCall<'t> {
     pub statement: StatementId,
     pub reference: &'t Reference,
     /// The name of the procedure in lower case.
@@ -29,18 +29,18 @@ pub struct RegionCall<'t> {
 
 impl RegionCall<'_> {
     /// Tests whether the call acquires a lock of OpenMP.
-    pub fn acquires_lock(&self) -> bool {
+    pub(super) fn acquires_lock(&self) -> bool {
         matches!(self.name, "omp_set_lock" | "omp_set_nest_lock" | "omp_test_lock" | "omp_test_nest_lock")
     }
 
     /// Tests whether the call releases a lock of OpenMP.
-    pub fn releases_lock(&self) -> bool {
+    pub(super) fn releases_lock(&self) -> bool {
         matches!(self.name, "omp_unset_lock" | "omp_unset_nest_lock")
     }
 }
 
 /// Returns the procedure references of a statement.
-pub fn calls<'t>(file: &ParallelFile<'t>, statement: StatementId) -> Vec<RegionCall<'t>> {
+pub(super) fn calls<'t>(file: &ParallelFile<'t>, statement: StatementId) -> Vec<RegionCall<'t>> {
     let (tree, resolved) = (file.tree, file.resolved);
     let mut calls = Vec::new();
     walk_references(&tree.names, &tree.statements[statement].kind, &mut |reference, access| {
@@ -63,7 +63,7 @@ pub fn calls<'t>(file: &ParallelFile<'t>, statement: StatementId) -> Vec<RegionC
 }
 
 /// Tests whether a procedure has OpenMP directives or calls, by which it may synchronise or divide its work.
-pub fn is_thread_aware(file: &ParallelFile<'_>, unit: UnitId) -> bool {
+pub(super) fn is_thread_aware(file: &ParallelFile<'_>, unit: UnitId) -> bool {
     let (bounds, all) = (&file.tree.units[unit], &file.directives.all.raw);
     let own = all[all.partition_point(|directive| directive.next <= bounds.first)..].iter();
     let mut own = own.take_while(|directive| directive.next <= bounds.last);
@@ -79,7 +79,7 @@ pub fn is_thread_aware(file: &ParallelFile<'_>, unit: UnitId) -> bool {
 
 /// A write in a called procedure.
 #[derive(Clone, Copy)]
-pub struct CalleeWrite<'f> {
+pub(super) struct CalleeWrite<'f> {
     pub access: &'f DataAccess,
     /// Whether every call performs the write.
     pub is_unconditional: bool,
@@ -92,7 +92,11 @@ pub struct CalleeWrite<'f> {
 }
 
 /// Returns the first write of the callee to the dummy argument that receives the actual argument at `position`.
-pub fn dummy_write<'f>(file: &'f ParallelFile<'_>, call: &RegionCall<'_>, position: usize) -> Option<CalleeWrite<'f>> {
+pub(super) fn dummy_write<'f>(
+    file: &'f ParallelFile<'_>,
+    call: &RegionCall<'_>,
+    position: usize,
+) -> Option<CalleeWrite<'f>> {
     let (tree, id) = (file.tree, call.unit?);
     let dummies = &tree.subprogram(id)?.dummies;
     let name = |dummy: &DummyArgument| if let DummyArgument::Name(name) = dummy { Some(*name) } else { None };
@@ -130,7 +134,7 @@ fn callee_write<'f>(
 
 /// Returns one write for each saved, common or module variable that a procedure writes in every call, always at the
 /// same elements. Writes by its callees in this file are included.
-pub fn static_writes<'f>(file: &'f ParallelFile<'_>, first: UnitId) -> Vec<CalleeWrite<'f>> {
+pub(super) fn static_writes<'f>(file: &'f ParallelFile<'_>, first: UnitId) -> Vec<CalleeWrite<'f>> {
     let mut writes: Vec<CalleeWrite<'f>> = Vec::new();
     let mut units = vec![(first, true)];
     let mut next = 0;

@@ -12,7 +12,7 @@ const FREE_COLUMNS: usize = 132;
 
 /// Adds advice to list a variable in a different clause. Also suggests the corrected directive if only one of its lines
 /// has to change. `opening` is the text of the clause before the name, such as `private(` or `reduction(+:`.
-pub fn suggest_clause(
+pub(super) fn suggest_clause(
     file: &ParallelFile<'_>,
     finding: &mut Finding,
     construct: &ParallelConstruct<'_>,

@@ -28,14 +28,14 @@ const NEAR_START: i64 = 32;
 
 /// An access to a variable, together with the enclosing loops whose iterations run in parallel.
 #[derive(Clone, Copy)]
-pub struct ParallelAccess<'a> {
+pub(super) struct ParallelAccess<'a> {
     pub access: &'a DataAccess,
     pub loops: &'a [AccessLoopId],
 }
 
 /// The pairs of iterations that may run at the same time.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Concurrency {
+pub(super) enum Concurrency {
     /// Any two iterations.
     Any,
     /// Any two different iterations.
@@ -45,7 +45,7 @@ pub enum Concurrency {
 }
 
 /// A conflict: two executions that may run at the same time and access the same element.
-pub struct ElementConflict {
+pub(super) struct ElementConflict {
     /// The iteration of each access, such as `j = js+1`. It is empty outside of a parallel loop.
     pub iterations: [String; 2],
     /// Whether a condition that guards either access depends on data that differ between threads or iterations.
@@ -55,7 +55,7 @@ pub struct ElementConflict {
 }
 
 /// The dependence test for the accesses of one construct.
-pub struct ConflictFinder<'n, 'f, 't> {
+pub(super) struct ConflictFinder<'n, 'f, 't> {
     pub invariance: Invariance<'n, 'f, 't>,
     solver: ConditionSolver,
     pairs: usize,
@@ -63,13 +63,13 @@ pub struct ConflictFinder<'n, 'f, 't> {
 
 impl<'n, 'f, 't> ConflictFinder<'n, 'f, 't> {
     /// Creates a dependence test with its own work limit.
-    pub fn new(invariance: Invariance<'n, 'f, 't>) -> Self {
+    pub(super) fn new(invariance: Invariance<'n, 'f, 't>) -> Self {
         ConflictFinder { solver: invariance.nest.file.solver(), invariance, pairs: 0 }
     }
 
     /// Returns a conflict between two accesses to one variable, if one is certain. Both executions are in the same
     /// iteration of the loops that start before the statement `start`.
-    pub fn find(
+    pub(super) fn find(
         &mut self,
         pair: [ParallelAccess<'_>; 2],
         start: StatementId,

@@ -24,7 +24,7 @@ struct SectionBound<'f> {
 }
 
 /// Returns the findings on the data clauses of a unit's constructs, at most one for each section.
-pub fn findings(nest: &ConstructNest<'_, '_>) -> Vec<Finding> {
+pub(super) fn findings(nest: &ConstructNest<'_, '_>) -> Vec<Finding> {
     let bounds = section_bounds(nest);
     if bounds.is_empty() {
         return Vec::new();

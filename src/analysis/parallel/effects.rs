@@ -17,10 +17,10 @@ use crate::values::ArrayKey;
 use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess, SymbolicRange};
 
 /// The maximum number of accesses to one variable in a construct that are compared with each other.
-pub const MAX_ACCESSES: usize = 200;
+pub(super) const MAX_ACCESSES: usize = 200;
 
 /// A read or write that is known to occur, as opposed to an access that a statement or callee only may perform.
-pub struct CertainAccess<'f> {
+pub(super) struct CertainAccess<'f> {
     /// The access. Its kind is `Read` or `Write`; pointer assignment and allocation count as writes.
     pub data: DataAccess,
     /// If the access is made by a callee in this file, the write inside that callee.
@@ -32,13 +32,13 @@ pub struct CertainAccess<'f> {
 
 impl CertainAccess<'_> {
     /// Tests whether this is a write.
-    pub fn is_write(&self) -> bool {
+    pub(super) fn is_write(&self) -> bool {
         self.data.kind == AccessKind::Write
     }
 }
 
 /// The calls in a unit's parallel constructs, and the reads and writes that are known to occur there.
-pub struct NestEffects<'n, 'f, 't> {
+pub(super) struct NestEffects<'n, 'f, 't> {
     pub nest: &'n ConstructNest<'f, 't>,
     /// The accesses, in execution order.
     accesses: Vec<CertainAccess<'f>>,
@@ -51,7 +51,7 @@ pub struct NestEffects<'n, 'f, 't> {
 impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
     /// Collects the effects of the statements in constructs. If the unit has a task, all its statements are included,
     /// because any of them may conflict with the task.
-    pub fn new(nest: &'n ConstructNest<'f, 't>) -> Self {
+    pub(super) fn new(nest: &'n ConstructNest<'f, 't>) -> Self {
         let mut effects = NestEffects { nest, accesses: Vec::new(), calls: Vec::new(), locked: Vec::new() };
         let has_tasks = nest.constructs.iter().any(|construct| construct.has(&[Task]));
         let mut static_writes = FxHashMap::default();
@@ -170,20 +170,20 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
     }
 
     /// Returns the accesses of the given statements.
-    pub fn within(&self, statements: &Range<StatementId>) -> &[CertainAccess<'f>] {
+    pub(super) fn within(&self, statements: &Range<StatementId>) -> &[CertainAccess<'f>] {
         let before = |end: StatementId| self.accesses.partition_point(|access| access.data.statement < end);
         &self.accesses[before(statements.start)..before(statements.end.max(statements.start))]
     }
 
     /// Returns the calls in the given statements.
-    pub fn calls_in(&self, statements: &Range<StatementId>) -> &[RegionCall<'t>] {
+    pub(super) fn calls_in(&self, statements: &Range<StatementId>) -> &[RegionCall<'t>] {
         let before = |end: StatementId| self.calls.partition_point(|call| call.statement < end);
         &self.calls[before(statements.start)..before(statements.end.max(statements.start))]
     }
 
     /// Groups the accesses that satisfy `is_wanted` by variable, keeping only the variables that the given statements
     /// write. The groups are ordered by first access.
-    pub fn written_variables(
+    pub(super) fn written_variables(
         &self,
         statements: &Range<StatementId>,
         is_wanted: &dyn Fn(&DataAccess) -> bool,
@@ -209,7 +209,7 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
 
     /// Tests whether mutual exclusion protects a statement from the other threads of the construct `outer`. Between
     /// different teams, only ATOMIC gives protection.
-    pub fn is_protected(&self, statement: StatementId, outer: usize, is_across_teams: bool) -> bool {
+    pub(super) fn is_protected(&self, statement: StatementId, outer: usize, is_across_teams: bool) -> bool {
         let leaves: &[_] = if is_across_teams { &[Atomic] } else { &[Atomic, Critical, Ordered] };
         self.nest.inside(statement, outer).any(|index| self.nest.constructs[index].has(leaves))
             || !is_across_teams && self.locked.iter().any(|locked| locked.contains(&statement))

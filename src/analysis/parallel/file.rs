@@ -16,7 +16,7 @@ use crate::values::accesses::{DataAccess, FileAccesses, OuterConstants};
 use crate::workspace::FileView;
 
 /// A file under analysis.
-pub struct ParallelFile<'t> {
+pub(super) struct ParallelFile<'t> {
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
     pub directives: Directives,
@@ -27,7 +27,7 @@ pub struct ParallelFile<'t> {
 
 impl<'t> ParallelFile<'t> {
     /// Collects the facts about a file. Returns `None` if it has neither directives nor DO CONCURRENT.
-    pub fn new(view: &'t FileView<'_>) -> Option<Self> {
+    pub(super) fn new(view: &'t FileView<'_>) -> Option<Self> {
         let tree = view.tree();
         let directives = Directives::parse(tree);
         let has_concurrent = || tree.statements.iter().any(|statement| concurrent_header(&statement.kind).is_some());
@@ -40,17 +40,17 @@ impl<'t> ParallelFile<'t> {
     }
 
     /// Returns a solver with its own work limit.
-    pub fn solver(&self) -> ConditionSolver {
+    pub(super) fn solver(&self) -> ConditionSolver {
         ConditionSolver::new(DecisionProcedure::default(), Arc::clone(&self.answers))
     }
 
     /// Returns the variable that a name denotes in a statement.
-    pub fn symbol(&self, statement: StatementId, name: Identifier) -> Option<SymbolId> {
+    pub(super) fn symbol(&self, statement: StatementId, name: Identifier) -> Option<SymbolId> {
         self.resolved.symbol_at(statement, name.name).map(|symbol| canonical(self.resolved, symbol))
     }
 
     /// Tests whether a variable has one instance in the program, rather than one for each call.
-    pub fn is_static(&self, symbol: SymbolId) -> bool {
+    pub(super) fn is_static(&self, symbol: SymbolId) -> bool {
         let variable = self.resolved.symbol(symbol);
         // A SAVE statement without a list does not apply to an automatic array.
         let mut bounds = variable.shape.iter().flat_map(|shape| &shape.bounds);
@@ -61,7 +61,7 @@ impl<'t> ParallelFile<'t> {
     }
 
     /// Returns the names that a clause lists, including the members of common blocks but not components.
-    pub fn listed_names(&self, clause: &Clause) -> Vec<Identifier> {
+    pub(super) fn listed_names(&self, clause: &Clause) -> Vec<Identifier> {
         let variables = clause.references().filter(|reference| reference.parts.len() == 1);
         let mut names: Vec<Identifier> = variables.map(|reference| reference.parts[0].name).collect();
         for block in &clause.blocks {
@@ -71,13 +71,13 @@ impl<'t> ParallelFile<'t> {
     }
 
     /// Returns the value of a clause that has one constant integer argument.
-    pub fn constant(&self, statement: StatementId, clause: &Clause) -> Option<i64> {
+    pub(super) fn constant(&self, statement: StatementId, clause: &Clause) -> Option<i64> {
         self.resolved.constant(self.tree, statement, clause.items.first()?)
     }
 
     /// Tests whether a preprocessor branch that may be inactive mentions a word within a span. In fypp input, whose
     /// branches are all read, this applies to all text.
-    pub fn is_in_inactive_text(&self, word: &str, within: Span) -> bool {
+    pub(super) fn is_in_inactive_text(&self, word: &str, within: Span) -> bool {
         let source = &self.tree.source;
         let branches = source.inactive.iter().copied().filter(|span| (within.start..within.end).contains(&span.start));
         let texts = branches.chain(source.is_fypp.then_some(within)).map(|span| source.texts.bytes(span));
@@ -86,7 +86,7 @@ impl<'t> ParallelFile<'t> {
     }
 
     /// Returns the name of a variable with its components, in the letter case of the source where that is possible.
-    pub fn name(&self, access: &DataAccess) -> String {
+    pub(super) fn name(&self, access: &DataAccess) -> String {
         let ArrayKey { symbol, components } = &access.variable;
         let parts = [self.resolved.symbol(*symbol).name].into_iter().chain(components.iter().copied());
         let name = parts.map(|part| self.tree.names.text(part)).collect::<Vec<_>>().join("%");
@@ -95,17 +95,23 @@ impl<'t> ParallelFile<'t> {
     }
 
     /// Returns the source text under a span.
-    pub fn text(&self, span: Span) -> String {
+    pub(super) fn text(&self, span: Span) -> String {
         String::from_utf8_lossy(self.tree.source.texts.bytes(span)).into_owned()
     }
 
     /// Returns the location of a span.
-    pub fn location(&self, span: Span) -> Location {
+    pub(super) fn location(&self, span: Span) -> Location {
         Location::from_span(&self.tree.source.texts, span)
     }
 
     /// Returns a finding on a statement.
-    pub fn finding(&self, rule: &'static Rule, severity: Severity, statement: StatementId, message: String) -> Finding {
+    pub(super) fn finding(
+        &self,
+        rule: &'static Rule,
+        severity: Severity,
+        statement: StatementId,
+        message: String,
+    ) -> Finding {
         let mut finding = Finding::new(rule, self.location(self.tree.statements[statement].span), message);
         finding.severity = severity;
         finding
@@ -113,6 +119,6 @@ impl<'t> ParallelFile<'t> {
 }
 
 /// Returns the header of a DO CONCURRENT statement.
-pub fn concurrent_header(kind: &StatementKind) -> Option<&ConcurrentHeader> {
+pub(super) fn concurrent_header(kind: &StatementKind) -> Option<&ConcurrentHeader> {
     if let StatementKind::Do { control: DoControl::Concurrent(header), .. } = kind { Some(header) } else { None }
 }

@@ -18,7 +18,7 @@ use crate::values::ArrayKey;
 use crate::values::accesses::{ValueInfo, ValueOrigin};
 
 /// Decides which values are the same for all threads and iterations of one construct.
-pub struct Invariance<'n, 'f, 't> {
+pub(super) struct Invariance<'n, 'f, 't> {
     pub nest: &'n ConstructNest<'f, 't>,
     construct: &'n ParallelConstruct<'f>,
     /// The condition under which the construct itself is reached.
@@ -31,7 +31,7 @@ pub struct Invariance<'n, 'f, 't> {
 
 impl<'n, 'f, 't> Invariance<'n, 'f, 't> {
     /// Finds the variables that change in a construct.
-    pub fn new(effects: &NestEffects<'n, 'f, 't>, index: usize) -> Self {
+    pub(super) fn new(effects: &NestEffects<'n, 'f, 't>, index: usize) -> Self {
         let (nest, construct) = (effects.nest, &effects.nest.constructs[index]);
         let has_explicit_sharing = nest.api == Some(DirectiveApi::OpenMp) && construct.has(&[Parallel, Teams]);
         let possible = nest.accesses_in(&construct.statements).iter().filter(|access| {
@@ -52,7 +52,7 @@ impl<'n, 'f, 't> Invariance<'n, 'f, 't> {
     }
 
     /// Tests whether a variable may have different values for different threads or iterations.
-    pub fn is_changed(&self, variable: &ArrayKey) -> bool {
+    pub(super) fn is_changed(&self, variable: &ArrayKey) -> bool {
         let overlaps =
             |components: &Vec<Name>| components.iter().zip(&variable.components).all(|(one, other)| one == other);
         match self.nest.file.resolved.symbol(variable.symbol).kind {
@@ -67,7 +67,7 @@ impl<'n, 'f, 't> Invariance<'n, 'f, 't> {
 
     /// Returns the canonical symbolic variable for an invariant value, so that equal invariants compare equal. Returns
     /// `None` if the value varies. A loop counter counts as invariant.
-    pub fn representative(&self, variable: SymbolicVariable) -> Option<SymbolicVariable> {
+    pub(super) fn representative(&self, variable: SymbolicVariable) -> Option<SymbolicVariable> {
         let ValueInfo { origin, scope, text, operands, .. } = self.nest.unit.value(variable);
         let is_in_loop = scope.is_some_and(|id| self.construct.statements.contains(&self.nest.unit.loops[id].header));
         if *origin == ValueOrigin::Counter {
@@ -88,13 +88,13 @@ impl<'n, 'f, 't> Invariance<'n, 'f, 't> {
     }
 
     /// Returns the conjuncts of an access's guard that come from tests inside the construct.
-    pub fn inner_tests<'c>(&'c self, guard: &'c Condition) -> impl Iterator<Item = &'c Condition> {
+    pub(super) fn inner_tests<'c>(&'c self, guard: &'c Condition) -> impl Iterator<Item = &'c Condition> {
         guard.conjuncts().iter().filter(|test| **test != Condition::True && !self.entry.conjuncts().contains(test))
     }
 
     /// Returns the conjuncts of a guard that are the same for all iterations. Each variable is replaced by its
     /// canonical variable from `representative`.
-    pub fn invariant_part(&self, guard: &Condition) -> Condition {
+    pub(super) fn invariant_part(&self, guard: &Condition) -> Condition {
         let is_invariant = |variable: SymbolicVariable| {
             let value = self.nest.unit.value(variable);
             let is_own_counter = value.origin == ValueOrigin::Counter

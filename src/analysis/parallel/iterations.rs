@@ -25,11 +25,11 @@ const MAX_FORGETFUL_LOOPS: usize = 5;
 /// By the standard, such sharing is a race, but several GPU compilers make such scalars private, and some programs rely
 /// on that.
 #[derive(Default)]
-pub struct DeviceTemporaries(Vec<Vec<Finding>>);
+pub(super) struct DeviceTemporaries(Vec<Vec<Finding>>);
 
 impl DeviceTemporaries {
     /// Returns the findings. They become notes if there are so many that the sharing counts as a convention.
-    pub fn into_findings(self) -> Vec<Finding> {
+    pub(super) fn into_findings(self) -> Vec<Finding> {
         let is_convention = self.0.len() > MAX_FORGETFUL_LOOPS;
         let mut findings: Vec<Finding> = self.0.into_iter().flatten().collect();
         for finding in findings.iter_mut().filter(|_| is_convention) {
@@ -42,7 +42,7 @@ impl DeviceTemporaries {
 
 /// Returns the conflicts in the parallel loops of a unit, at most one for each variable in an outermost loop. The
 /// conflicts on scalar temporaries of device loops are added to `temporaries` instead.
-pub fn findings(effects: &NestEffects<'_, '_, '_>, temporaries: &mut DeviceTemporaries) -> Vec<Finding> {
+pub(super) fn findings(effects: &NestEffects<'_, '_, '_>, temporaries: &mut DeviceTemporaries) -> Vec<Finding> {
     let nest = effects.nest;
     let mut findings = Vec::new();
     let mut reported = FxHashSet::default();

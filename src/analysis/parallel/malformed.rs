@@ -7,7 +7,7 @@ use crate::source::Span;
 use crate::syntax::directives::{DirectiveFault, ParsedDirective, clause_names, directive_names};
 
 /// Returns the findings on the directives of a file.
-pub fn findings(file: &ParallelFile<'_>) -> Vec<Finding> {
+pub(super) fn findings(file: &ParallelFile<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     // The template may supply any part of a directive.
     if file.tree.source.is_fypp {

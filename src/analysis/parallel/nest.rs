@@ -19,7 +19,7 @@ const MAX_DEPTH: usize = 32;
 /// A data-sharing attribute. If clauses give a variable several attributes, the one that is listed last in this enum
 /// applies.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Sharing {
+pub(super) enum Sharing {
     /// SHARED, or a data clause of OpenACC.
     Shared,
     /// PRIVATE or LOCAL: a copy that starts undefined and is discarded.
@@ -46,7 +46,7 @@ impl Sharing {
 
 /// A data-sharing attribute, with the clause that specifies it.
 #[derive(Clone, Copy, Debug)]
-pub struct SharingClause<'f> {
+pub(super) struct SharingClause<'f> {
     pub sharing: Sharing,
     /// The span of the variable's name in the clause, or of the whole DEFAULT clause.
     pub span: Span,
@@ -55,7 +55,7 @@ pub struct SharingClause<'f> {
 }
 
 /// A directive with its statements, or a DO CONCURRENT loop.
-pub struct ParallelConstruct<'f> {
+pub(super) struct ParallelConstruct<'f> {
     /// The directive, or `None` for DO CONCURRENT.
     pub directive: Option<&'f ParsedDirective>,
     pub end: Option<&'f ParsedDirective>,
@@ -79,27 +79,27 @@ pub struct ParallelConstruct<'f> {
 impl<'f> ParallelConstruct<'f> {
     /// Tests whether the directive is or includes one of the given leaf constructs. For example, PARALLEL DO includes
     /// PARALLEL and DO.
-    pub fn has(&self, leaves: &[DirectiveLeaf]) -> bool {
+    pub(super) fn has(&self, leaves: &[DirectiveLeaf]) -> bool {
         self.directive.is_some_and(|directive| leaves.iter().any(|&leaf| directive.has(leaf)))
     }
 
     /// Returns the first clause called `name` on the directive or on its END directive.
-    pub fn clause(&self, name: &str) -> Option<&'f Clause> {
+    pub(super) fn clause(&self, name: &str) -> Option<&'f Clause> {
         self.directive.into_iter().chain(self.end).find_map(|directive| directive.clause(name))
     }
 
     /// Tests whether a variable is the counter of a loop of the construct.
-    pub fn is_counter(&self, symbol: SymbolId) -> bool {
+    pub(super) fn is_counter(&self, symbol: SymbolId) -> bool {
         self.counters.contains(&symbol)
     }
 
     /// Returns the data-sharing attribute of a variable if a clause lists the variable.
-    pub fn listed(&self, symbol: SymbolId) -> Option<SharingClause<'f>> {
+    pub(super) fn listed(&self, symbol: SymbolId) -> Option<SharingClause<'f>> {
         self.listed.get(&symbol).copied()
     }
 
     /// Returns the data-sharing attribute that a variable gets from a clause that lists it, or from a DEFAULT clause.
-    pub fn attribute(&self, symbol: SymbolId) -> Option<SharingClause<'f>> {
+    pub(super) fn attribute(&self, symbol: SymbolId) -> Option<SharingClause<'f>> {
         self.listed(symbol).or(self.default.filter(|_| !self.is_counter(symbol)))
     }
 
@@ -112,7 +112,7 @@ impl<'f> ParallelConstruct<'f> {
 }
 
 /// The constructs of one unit that belong to one standard: OpenMP, OpenACC or DO CONCURRENT.
-pub struct ConstructNest<'f, 't> {
+pub(super) struct ConstructNest<'f, 't> {
     pub file: &'f ParallelFile<'t>,
     pub id: UnitId,
     pub unit: &'f UnitAccesses,
@@ -124,7 +124,7 @@ pub struct ConstructNest<'f, 't> {
 
 impl<'f, 't> ConstructNest<'f, 't> {
     /// Returns the constructs of a unit, in one `ConstructNest` for each standard that the unit uses.
-    pub fn all(file: &'f ParallelFile<'t>, id: UnitId) -> Vec<Self> {
+    pub(super) fn all(file: &'f ParallelFile<'t>, id: UnitId) -> Vec<Self> {
         let (tree, directives) = (file.tree, &file.directives);
         let before = |end: StatementId| directives.regions.partition_point(|region| region.statements.start < end);
         let regions = before(tree.units[id].first)..before(tree.units[id].last + 1);
@@ -244,51 +244,51 @@ impl<'f, 't> ConstructNest<'f, 't> {
     }
 
     /// Returns the loops that start in the given statements.
-    pub fn loops_in(&self, statements: Range<StatementId>) -> impl Iterator<Item = AccessLoopId> + use<> {
+    pub(super) fn loops_in(&self, statements: Range<StatementId>) -> impl Iterator<Item = AccessLoopId> + use<> {
         let before = |end: StatementId| self.unit.loops.raw.partition_point(|inner| inner.header < end);
         (before(statements.start)..before(statements.end)).map(AccessLoopId::new)
     }
 
     /// Returns the accesses of the given statements.
-    pub fn accesses_in(&self, statements: &Range<StatementId>) -> &'f [DataAccess] {
+    pub(super) fn accesses_in(&self, statements: &Range<StatementId>) -> &'f [DataAccess] {
         if statements.is_empty() { &[] } else { self.unit.within(statements.start..=statements.end - 1) }
     }
 
     /// Returns the constructs that can be analysed, with their indices.
-    pub fn understood(&self) -> impl Iterator<Item = (usize, &ParallelConstruct<'f>)> {
+    pub(super) fn understood(&self) -> impl Iterator<Item = (usize, &ParallelConstruct<'f>)> {
         self.constructs.iter().enumerate().filter(|(_, construct)| construct.is_understood)
     }
 
     /// Returns the innermost construct around a statement.
-    pub fn innermost(&self, statement: StatementId) -> Option<usize> {
+    pub(super) fn innermost(&self, statement: StatementId) -> Option<usize> {
         let last = self.constructs.partition_point(|construct| construct.statements.start <= statement).checked_sub(1);
         self.chain(last).find(|&index| self.constructs[index].statements.contains(&statement))
     }
 
     /// Returns a construct and its enclosing constructs, innermost first.
-    pub fn chain(&self, innermost: Option<usize>) -> impl Iterator<Item = usize> + '_ {
+    pub(super) fn chain(&self, innermost: Option<usize>) -> impl Iterator<Item = usize> + '_ {
         std::iter::successors(innermost, |&index| self.constructs[index].parent)
     }
 
     /// Returns the innermost construct that includes one of the given leaf constructs, such as PARALLEL, searching
     /// outwards from `innermost` inclusive.
-    pub fn enclosing(&self, innermost: Option<usize>, leaves: &[DirectiveLeaf]) -> Option<usize> {
+    pub(super) fn enclosing(&self, innermost: Option<usize>, leaves: &[DirectiveLeaf]) -> Option<usize> {
         self.chain(innermost).find(|&index| self.constructs[index].has(leaves))
     }
 
     /// Returns the constructs around a statement that lie inside the construct `outer`, inner constructs first.
-    pub fn inside(&self, statement: StatementId, outer: usize) -> impl Iterator<Item = usize> + '_ {
+    pub(super) fn inside(&self, statement: StatementId, outer: usize) -> impl Iterator<Item = usize> + '_ {
         self.chain(self.innermost(statement)).take_while(move |&index| index > outer)
     }
 
     /// Tests whether a variable in a statement denotes the same storage for all threads of the construct `outer`.
     /// THREADPRIVATE is not considered.
-    pub fn is_shared(&self, symbol: SymbolId, statement: StatementId, outer: usize) -> bool {
+    pub(super) fn is_shared(&self, symbol: SymbolId, statement: StatementId, outer: usize) -> bool {
         !self.inside(statement, outer).chain([outer]).any(|index| self.privatises(index, symbol))
     }
 
     /// Tests whether a construct gives each of its threads, tasks or iterations a copy of a variable.
-    pub fn privatises(&self, index: usize, symbol: SymbolId) -> bool {
+    pub(super) fn privatises(&self, index: usize, symbol: SymbolId) -> bool {
         let construct = &self.constructs[index];
         self.determined_privacy(index, symbol).unwrap_or_else(|| {
             if !construct.has(&[Task, Taskloop]) || construct.has(&[Parallel]) {
@@ -322,14 +322,14 @@ impl<'f, 't> ConstructNest<'f, 't> {
     }
 
     /// Tests whether a continuation line of a directive in an inactive preprocessor branch may list a variable.
-    pub fn may_list_unseen(&self, index: usize, symbol: SymbolId) -> bool {
+    pub(super) fn may_list_unseen(&self, index: usize, symbol: SymbolId) -> bool {
         let (file, construct) = (self.file, &self.constructs[index]);
         let lines = Span::new(construct.span.start, file.tree.statements[construct.statements.start].span.start);
         file.is_in_inactive_text(file.tree.names.text(file.resolved.symbol(symbol).name), lines)
     }
 
     /// Returns the directives before, between or directly after the given statements, excluding END directives.
-    pub fn directives_in(
+    pub(super) fn directives_in(
         &self,
         statements: &Range<StatementId>,
     ) -> impl Iterator<Item = (DirectiveId, &'f ParsedDirective)> + use<'f> {

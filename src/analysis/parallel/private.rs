@@ -18,7 +18,7 @@ use crate::syntax::directives::DirectiveLeaf::{Parallel, Teams};
 use crate::values::accesses::{AccessKind, DataAccess};
 
 /// Returns the findings on the private variables of a unit's constructs.
-pub fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
+pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
     let (nest, file) = (effects.nest, effects.nest.file);
     let mut findings = Vec::new();
     for (index, construct) in nest.understood() {
@@ -83,7 +83,11 @@ fn may_precede(
 }
 
 /// Returns a read that certainly uses the value that a variable has at the end of a construct.
-pub fn read_after<'f>(effects: &NestEffects<'_, 'f, '_>, index: usize, symbol: SymbolId) -> Option<&'f DataAccess> {
+pub(super) fn read_after<'f>(
+    effects: &NestEffects<'_, 'f, '_>,
+    index: usize,
+    symbol: SymbolId,
+) -> Option<&'f DataAccess> {
     let (nest, construct) = (effects.nest, &effects.nest.constructs[index]);
     let rest = construct.statements.end..nest.file.tree.units[nest.id].last + 1;
     let own_constructs =

@@ -16,7 +16,7 @@ pub const RULES: &[&Rule] = &[
 const PARALLEL_RULE: Rule = Rule { commands: &["lint"], ..Rule::DEFAULT };
 
 /// The rule P001, `shared-write`.
-pub static SHARED_WRITE: Rule = Rule {
+pub(super) static SHARED_WRITE: Rule = Rule {
     code: "P001",
     name: "shared-write",
     level: Level::Error,
@@ -58,7 +58,7 @@ end subroutine
 };
 
 /// The rule P002, `loop-carried-dependence`.
-pub static LOOP_CARRIED_DEPENDENCE: Rule = Rule {
+pub(super) static LOOP_CARRIED_DEPENDENCE: Rule = Rule {
     code: "P002",
     name: "loop-carried-dependence",
     level: Level::Error,
@@ -96,7 +96,7 @@ end subroutine
 };
 
 /// The rule P003, `private-not-initialised`.
-pub static PRIVATE_NOT_INITIALISED: Rule = Rule {
+pub(super) static PRIVATE_NOT_INITIALISED: Rule = Rule {
     code: "P003",
     name: "private-not-initialised",
     level: Level::Error,
@@ -137,7 +137,7 @@ end subroutine
 };
 
 /// The rule P004, `private-value-lost`.
-pub static PRIVATE_VALUE_LOST: Rule = Rule {
+pub(super) static PRIVATE_VALUE_LOST: Rule = Rule {
     code: "P004",
     name: "private-value-lost",
     level: Level::Warning,
@@ -180,7 +180,7 @@ end subroutine
 };
 
 /// The rule P005, `missing-barrier`.
-pub static MISSING_BARRIER: Rule = Rule {
+pub(super) static MISSING_BARRIER: Rule = Rule {
     code: "P005",
     name: "missing-barrier",
     level: Level::Warning,
@@ -234,7 +234,7 @@ end subroutine
 };
 
 /// The rule P006, `data-clause-too-small`.
-pub static DATA_CLAUSE_TOO_SMALL: Rule = Rule {
+pub(super) static DATA_CLAUSE_TOO_SMALL: Rule = Rule {
     code: "P006",
     name: "data-clause-too-small",
     level: Level::Error,
@@ -272,7 +272,7 @@ end subroutine
 };
 
 /// The rule P007, `malformed-directive`.
-pub static MALFORMED_DIRECTIVE: Rule = Rule {
+pub(super) static MALFORMED_DIRECTIVE: Rule = Rule {
     code: "P007",
     name: "malformed-directive",
     level: Level::Error,

@@ -13,7 +13,7 @@ use crate::syntax::{BinaryOperator, Expression, ExpressionKind, StatementId, Sta
 use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess};
 
 /// A write statement whose executions in different threads or iterations conflict.
-pub struct SharedWrite<'a, 'n, 'f, 't> {
+pub(super) struct SharedWrite<'a, 'n, 'f, 't> {
     pub effects: &'a NestEffects<'n, 'f, 't>,
     pub invariance: &'a Invariance<'n, 'f, 't>,
     /// The index of the construct whose threads or iterations conflict.
@@ -26,7 +26,7 @@ pub struct SharedWrite<'a, 'n, 'f, 't> {
 
 impl<'t> SharedWrite<'_, '_, '_, 't> {
     /// Returns the severity, which reflects how certain it is that the race changes a result.
-    pub fn severity(&self) -> Severity {
+    pub(super) fn severity(&self) -> Severity {
         let (nest, write) = (self.effects.nest, &self.write.data);
         let variable = nest.file.resolved.symbol(write.variable.symbol);
         let is_local = nest.file.accesses.procedures.is_local(nest.id, variable) && !variable.is_dummy;
@@ -112,7 +112,7 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         read_after(self.effects, self.construct, self.write.data.variable.symbol).is_some()
     }
 
-    pub fn finding(&self, severity: Severity) -> Finding {
+    pub(super) fn finding(&self, severity: Severity) -> Finding {
         let (nest, file) = (self.effects.nest, self.effects.nest.file);
         let construct = &nest.constructs[self.construct];
         let inner = self.write.callee.filter(|_| self.write.is_hidden).map(|callee| callee.access);
@@ -210,6 +210,6 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
 }
 
 /// Returns the severity of a finding with strong or weak evidence.
-pub fn tier(is_strong: bool) -> Severity {
+pub(super) fn tier(is_strong: bool) -> Severity {
     if is_strong { Severity::Warning } else { Severity::Note }
 }

@@ -23,7 +23,7 @@ use crate::syntax::{StatementId, UnitKind};
 const MAX_TASKS: usize = 100;
 
 /// Returns the conflicts of the tasks of a unit, at most one for each task.
-pub fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
+pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
     let nest = effects.nest;
     let mut findings = Vec::new();
     for (count, (index, task)) in nest.understood().filter(|(_, construct)| construct.has(&[Task])).enumerate() {

@@ -23,7 +23,7 @@ use crate::syntax::print::{Style, expression_text};
 use crate::values::accesses::{AccessLoopId, DataAccess};
 
 /// Returns the conflicts between the threads of each team in a unit, at most one for each variable in a team.
-pub fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
+pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
     let nest = effects.nest;
     let mut findings = Vec::new();
     for (index, construct) in nest.understood().filter(|_| nest.api == Some(DirectiveApi::OpenMp)) {
@@ -45,7 +45,7 @@ pub fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
 }
 
 /// Tests whether a clause limits a PARALLEL construct to one thread, or a TEAMS construct to one team.
-pub fn has_one_thread(nest: &ConstructNest<'_, '_>, index: usize) -> bool {
+pub(super) fn has_one_thread(nest: &ConstructNest<'_, '_>, index: usize) -> bool {
     let construct = &nest.constructs[index];
     let is_one = |name: &str| {
         construct.clause(name).and_then(|clause| nest.file.constant(construct.statements.start, clause)) == Some(1)
@@ -54,7 +54,7 @@ pub fn has_one_thread(nest: &ConstructNest<'_, '_>, index: usize) -> bool {
 }
 
 /// Tests whether a construct starts several teams, between which CRITICAL and locks do not work.
-pub fn has_several_teams(nest: &ConstructNest<'_, '_>, index: usize) -> bool {
+pub(super) fn has_several_teams(nest: &ConstructNest<'_, '_>, index: usize) -> bool {
     let construct = &nest.constructs[index];
     let count = construct.clause("num_teams").and_then(|clause| nest.file.constant(construct.statements.start, clause));
     construct.has(&[Teams]) && count != Some(1)
@@ -286,7 +286,7 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
 
 /// Returns a P005 finding on the second of two accesses. `actor` names the thread or task that performs the first
 /// access.
-pub fn unordered_finding(
+pub(super) fn unordered_finding(
     nest: &ConstructNest<'_, '_>,
     severity: Severity,
     [first, second]: [&CertainAccess<'_>; 2],

@@ -15,7 +15,7 @@ use crate::workspace::FileView;
 type ThreadprivateNames = Option<FxHashSet<String>>;
 
 /// Answers whether a variable may be THREADPRIVATE. The file of a module is read when it is first needed.
-pub struct Threadprivate<'t> {
+pub(super) struct Threadprivate<'t> {
     view: &'t FileView<'t>,
     own: ThreadprivateNames,
     other_files: RefCell<FxHashMap<PathBuf, ThreadprivateNames>>,
@@ -23,12 +23,12 @@ pub struct Threadprivate<'t> {
 
 impl<'t> Threadprivate<'t> {
     /// Collects the THREADPRIVATE directives of a file.
-    pub fn new(view: &'t FileView<'t>, directives: &Directives) -> Self {
+    pub(super) fn new(view: &'t FileView<'t>, directives: &Directives) -> Self {
         Threadprivate { view, own: declared_names(view.tree(), directives), other_files: RefCell::default() }
     }
 
     /// Tests whether each thread may have a copy of a variable.
-    pub fn may_apply(&self, id: SymbolId) -> bool {
+    pub(super) fn may_apply(&self, id: SymbolId) -> bool {
         let (tree, resolved) = (self.view.tree(), self.view.names());
         let symbol = resolved.symbol(id);
         let has = |names: &ThreadprivateNames, name: &str| names.as_ref().is_none_or(|names| names.contains(name));
@@ -84,7 +84,7 @@ fn declared_names(tree: &Tree, directives: &Directives) -> ThreadprivateNames {
 }
 
 /// Returns the names of the variables that any unit of a file puts into a common block.
-pub fn common_members(tree: &Tree, block: Name) -> impl Iterator<Item = Name> + '_ {
+pub(super) fn common_members(tree: &Tree, block: Name) -> impl Iterator<Item = Name> + '_ {
     let groups = tree.statements.iter().flat_map(|statement| {
         if let StatementKind::Common(groups) = &statement.kind { groups.as_slice() } else { &[] }
     });

@@ -16,7 +16,7 @@ use crate::values::accesses::{AccessKind, AccessLoopId, AccessSubscript, DataAcc
 const MAX_TRACED: usize = 64;
 
 /// Traces the values that are stored in a variable, to decide whether all threads store the same value.
-pub struct UniformValues<'a, 'n, 'f, 't> {
+pub(super) struct UniformValues<'a, 'n, 'f, 't> {
     effects: &'a NestEffects<'n, 'f, 't>,
     invariance: &'a Invariance<'n, 'f, 't>,
     construct: usize,
@@ -27,7 +27,11 @@ pub struct UniformValues<'a, 'n, 'f, 't> {
 
 impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
     /// Creates a tracer for the construct with the index `construct`.
-    pub fn new(effects: &'a NestEffects<'n, 'f, 't>, invariance: &'a Invariance<'n, 'f, 't>, construct: usize) -> Self {
+    pub(super) fn new(
+        effects: &'a NestEffects<'n, 'f, 't>,
+        invariance: &'a Invariance<'n, 'f, 't>,
+        construct: usize,
+    ) -> Self {
         UniformValues { effects, invariance, construct, traced: Vec::new() }
     }
 
@@ -37,7 +41,7 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
 
     /// Tests whether all writes to the same element of a variable store the same value, computed only from values that
     /// are equal in all threads.
-    pub fn is_uniform(&mut self, variable: &ArrayKey) -> bool {
+    pub(super) fn is_uniform(&mut self, variable: &ArrayKey) -> bool {
         if let Some(&(_, is_uniform)) = self.traced.iter().find(|(known, _)| known == variable) {
             return is_uniform;
         }
@@ -56,7 +60,7 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
     /// Tests whether a write stores the same values in all threads of a team, and no write with the same subscripts
     /// stores different values. Other elements of the array do not matter. `is_replicated` says whether all threads do
     /// the same work.
-    pub fn is_uniform_store(&mut self, write: &CertainAccess<'_>, is_replicated: bool) -> bool {
+    pub(super) fn is_uniform_store(&mut self, write: &CertainAccess<'_>, is_replicated: bool) -> bool {
         let mut rivals = self.writes(&write.data.variable);
         rivals.retain(|other| other.data.subscripts == write.data.subscripts);
         self.agree(&rivals) && (is_replicated && self.is_repeated_fill(&write.data) || self.has_uniform_operands(write))

@@ -10,7 +10,7 @@ use crate::engines::backward::{Formula, FormulaOperator, FormulaSubscript, Kind}
 #[derive(Serialize, Debug)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(tag = "kind", rename_all = "camelCase")]
-pub enum ConditionRecord {
+pub(super) enum ConditionRecord {
     /// An integer, a real number, a logical value, or a string without trailing blanks.
     Constant { value: serde_json::Value },
     /// A variable on entry, with its components.
@@ -61,7 +61,7 @@ pub enum ConditionRecord {
 #[derive(Serialize, Debug)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(tag = "kind", rename_all = "camelCase")]
-pub enum SubscriptRecord {
+pub(super) enum SubscriptRecord {
     /// One element, or a vector of subscripts.
     Index { index: Box<ConditionRecord> },
     /// A triplet. An absent bound defaults to that of the array.
@@ -74,7 +74,7 @@ pub enum SubscriptRecord {
 
 impl ConditionRecord {
     /// Converts a formula to a tree for the JSON output.
-    pub fn new(formula: &Formula) -> Self {
+    pub(super) fn new(formula: &Formula) -> Self {
         record(formula, &mut Vec::new())
     }
 }

@@ -43,7 +43,7 @@ impl RequirementCounts {
 }
 
 impl ExactnessCounts {
-    pub fn add_requirement(&mut self, requirement: &Requirement) {
+    pub(super) fn add_requirement(&mut self, requirement: &Requirement) {
         if requirement.condition.has_unknown() {
             self.approximate += 1;
         } else {

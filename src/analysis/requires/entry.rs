@@ -111,7 +111,7 @@ const WIDEST: usize = 60;
 #[derive(Serialize, Debug)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
-pub struct ProcedureRecord<'p> {
+pub(super) struct ProcedureRecord<'p> {
     /// The file.
     path: String,
     /// The procedure's name, in lower case.

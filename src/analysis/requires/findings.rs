@@ -9,7 +9,7 @@ use crate::source::Span;
 use crate::syntax::{Tree, UnitId};
 
 /// Returns the findings of a unit.
-pub fn of_unit(tree: &Tree, unit: UnitId, outcome: &UnitRequirements, options: &FailureOptions) -> Vec<Finding> {
+pub(super) fn of_unit(tree: &Tree, unit: UnitId, outcome: &UnitRequirements, options: &FailureOptions) -> Vec<Finding> {
     let is_fatal = options.fatal.iter().any(|fatal| fatal.name == outcome.procedure.name);
     let mut findings = if is_fatal { Vec::new() } else { certain_failures(tree, unit, outcome) };
     findings.extend(undocumented(tree, unit, outcome));
@@ -69,7 +69,7 @@ fn needed(requirement: &Requirement) -> String {
 }
 
 /// Formats a location as `file:line`.
-pub fn place(at: &SourceLocation) -> String {
+pub(super) fn place(at: &SourceLocation) -> String {
     format!("{}:{}", at.file.display(), at.line)
 }
 

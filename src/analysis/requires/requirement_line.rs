@@ -21,7 +21,7 @@ type Key<'p> = (bool, Option<String>, &'p SourceLocation, Option<&'p str>);
 
 /// One line of a listing.
 #[derive(Debug)]
-pub struct RequirementLine<'p> {
+pub(super) struct RequirementLine<'p> {
     /// The requirements that this line shows, in the order in which the procedure tests them. They share a failure
     /// point.
     requirements: Vec<&'p Requirement>,
@@ -34,7 +34,7 @@ pub struct RequirementLine<'p> {
 
 impl<'p> RequirementLine<'p> {
     /// Groups requirements into printed lines. The lines are ordered by their first requirement.
-    pub fn all(requirements: &[&'p Requirement]) -> Vec<RequirementLine<'p>> {
+    pub(super) fn all(requirements: &[&'p Requirement]) -> Vec<RequirementLine<'p>> {
         let mut lines: Vec<RequirementLine<'p>> = Vec::new();
         let mut known: HashMap<Key<'_>, usize> = HashMap::new();
         for &requirement in requirements {
@@ -65,7 +65,7 @@ impl<'p> RequirementLine<'p> {
     }
 
     /// Returns the text of the line's condition, or the number of conditions if they are not printed.
-    pub fn condition(&self) -> String {
+    pub(super) fn condition(&self) -> String {
         if let Some(condition) = &self.condition {
             return condition.clone();
         }
@@ -79,7 +79,7 @@ impl<'p> RequirementLine<'p> {
 
     /// Formats the part of the line after the condition: whether the condition is exact, and the failure's location,
     /// message and call paths.
-    pub fn source(&self) -> String {
+    pub(super) fn source(&self) -> String {
         let Some(Requirement { condition, at, message, via, .. }) = self.requirements.first() else {
             return String::new();
         };
@@ -127,7 +127,7 @@ fn parts(condition: &Formula) -> usize {
 }
 
 /// Returns the location, message, call path and reason of an undecided failure point.
-pub fn source_of_undecided(one: &Undecided) -> String {
+pub(super) fn source_of_undecided(one: &Undecided) -> String {
     let Undecided { at, message, via, reason } = one;
     format!("undecided  {}  ({})", failing_place(at, message.as_deref(), via), reason.text())
 }

@@ -3,7 +3,7 @@
 use crate::diagnostics::{Example, Level, Rule};
 
 /// All R rules, ordered by code.
-pub const ALL: &[&Rule] = &[&CALL_ALWAYS_FAILS, &NEVER_RETURNS, &REQUIREMENT_UNDOCUMENTED];
+pub(super) const ALL: &[&Rule] = &[&CALL_ALWAYS_FAILS, &NEVER_RETURNS, &REQUIREMENT_UNDOCUMENTED];
 
 /// The defaults of the R rules.
 const OF_REQUIREMENTS: Rule = Rule { commands: &["requires"], ..Rule::DEFAULT };
@@ -56,7 +56,7 @@ end subroutine
 };
 
 /// The rule R002, `never-returns`.
-pub static NEVER_RETURNS: Rule = Rule {
+pub(super) static NEVER_RETURNS: Rule = Rule {
     code: "R002",
     name: "never-returns",
     level: Level::Warning,

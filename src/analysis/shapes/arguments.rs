@@ -14,7 +14,7 @@ use super::storage::has_same_layout;
 impl DemandCollector {
     /// Checks that an explicit-shape dummy array does not shift the elements of a whole array of the same rank that is
     /// passed to it. Elements shift if the extents differ, as with `a(0:n,m)` passed to `b(n,m)`.
-    pub fn dummy_bounds(&mut self, point: &mut Point<'_, '_>, argument: &ExplicitArgument<'_>) -> Option<()> {
+    pub(super) fn dummy_bounds(&mut self, point: &mut Point<'_, '_>, argument: &ExplicitArgument<'_>) -> Option<()> {
         let ExplicitArgument { dummy, actual, extents, lower_bounds, .. } = argument;
         let dimensions = point.whole_array(actual).filter(|dimensions| dimensions.len() == extents.len())?;
         // An array of one element is a placeholder for an argument that the call does not use.
@@ -70,7 +70,7 @@ impl DemandCollector {
 
     /// Checks that each string argument of a call is at least as long as its scalar dummy argument (Fortran 2023,
     /// 15.5.2.5).
-    pub fn string_lengths(&mut self, point: &Point<'_, '_>, call: &ProcedureCall<'_>) -> Option<()> {
+    pub(super) fn string_lengths(&mut self, point: &Point<'_, '_>, call: &ProcedureCall<'_>) -> Option<()> {
         let callee = call.callee()?;
         if !callee.dummies.iter().any(|dummy| dummy.type_.is_some_and(|type_| type_.length.is_some())) {
             return None;
@@ -101,7 +101,7 @@ impl DemandCollector {
 
 /// Returns whether a unit ignores the values that a callee stores in an array, so that their layout cannot matter.
 /// Apart from calls, the next reference to the array assigns it, or the array is local and has no further reference.
-pub fn is_work_space(point: &Point<'_, '_>, actual: &Expression) -> bool {
+pub(super) fn is_work_space(point: &Point<'_, '_>, actual: &Expression) -> bool {
     let ExpressionKind::Reference(array) = &actual.kind else { return false };
     let later = point.unit.code.flow.statements.iter().filter(|&&id| id > point.statement);
     match later.copied().find_map(|id| own_access(point, id, array)) {

@@ -45,7 +45,7 @@ fn buffers(name: &str) -> &'static [BufferArguments] {
 
 impl DemandCollector {
     /// Adds the obligations on buffer sizes for a call of an MPI or BLAS procedure that the project does not define.
-    pub fn library_counts(&mut self, point: &mut Point<'_, '_>, call: &ProcedureCall<'_>) {
+    pub(super) fn library_counts(&mut self, point: &mut Point<'_, '_>, call: &ProcedureCall<'_>) {
         let name = call.site.name;
         let is_library =
             matches!(call.site.resolution, CallResolution::Library(_)) || call.site.form == CallForm::Undeclared;

@@ -17,11 +17,11 @@ use crate::syntax::{
 use super::rules;
 
 /// The extents of an expression: empty for a scalar, `None` if they are unknown.
-pub type Extents = Option<Vec<Term>>;
+pub(super) type Extents = Option<Vec<Term>>;
 
 /// Collects the proof obligations of one statement, such as that each subscript is within its bounds.
 #[derive(Default)]
-pub struct DemandCollector {
+pub(super) struct DemandCollector {
     /// The obligations collected so far.
     pub found: StatementObligations,
     /// The conditions under which the subexpression that is being visited is evaluated.
@@ -34,12 +34,12 @@ pub struct DemandCollector {
 
 impl DemandCollector {
     /// Adds the obligation that `condition` holds at `span`. Does nothing if `condition` is `None`.
-    pub fn demand(&mut self, rule: &'static Rule, span: Span, condition: Option<Condition>, subject: Subject) {
+    pub(super) fn demand(&mut self, rule: &'static Rule, span: Span, condition: Option<Condition>, subject: Subject) {
         self.tolerant_demand(rule, span, condition, subject, None);
     }
 
     /// Adds an obligation, with the reason why a violation may be harmless, if there is one.
-    pub fn tolerant_demand(
+    pub(super) fn tolerant_demand(
         &mut self,
         rule: &'static Rule,
         span: Span,
@@ -56,7 +56,7 @@ impl DemandCollector {
     }
 
     /// Runs `look` on a part of the statement that is executed only if `condition` holds.
-    pub fn under<R>(&mut self, condition: Condition, look: impl FnOnce(&mut Self) -> R) -> R {
+    pub(super) fn under<R>(&mut self, condition: Condition, look: impl FnOnce(&mut Self) -> R) -> R {
         self.guard.push(condition);
         let result = look(self);
         self.guard.pop();
@@ -64,7 +64,7 @@ impl DemandCollector {
     }
 
     /// Visits a part of the statement that is inside an implied DO or another loop of the same statement.
-    pub fn inside<R>(
+    pub(super) fn inside<R>(
         &mut self,
         point: &mut Point<'_, '_>,
         look: impl FnOnce(&mut Self, &mut Point<'_, '_>, LoopRegionId) -> R,
@@ -82,13 +82,13 @@ impl DemandCollector {
 
     /// Returns the condition under which the current subexpression is evaluated, assuming that the statement is
     /// reached.
-    pub fn guard(&self) -> Condition {
+    pub(super) fn guard(&self) -> Condition {
         Condition::all(self.guard.iter().cloned())
     }
 
     /// Records an anomaly: suspicious code that is intended only if the condition `meant` holds. Anomalies inside an
     /// implied DO or another loop of the statement are ignored.
-    pub fn oddity(&mut self, rule: &'static Rule, span: Span, meant: Condition, message: String) {
+    pub(super) fn oddity(&mut self, rule: &'static Rule, span: Span, meant: Condition, message: String) {
         if self.regions.is_empty() {
             let guard = self.guard();
             self.found.oddities.push(Anomaly { rule, span, guard, meant, message });
@@ -96,7 +96,7 @@ impl DemandCollector {
     }
 
     /// Collects the obligations of an expression and its subexpressions, and returns the expression's extents.
-    pub fn shape(&mut self, point: &mut Point<'_, '_>, expression: &Expression) -> Extents {
+    pub(super) fn shape(&mut self, point: &mut Point<'_, '_>, expression: &Expression) -> Extents {
         match &expression.kind {
             ExpressionKind::Literal(_) | ExpressionKind::Complex(_) => Some(Vec::new()),
             ExpressionKind::Parenthesised(inner) => self.shape(point, inner),
@@ -138,14 +138,14 @@ impl DemandCollector {
     }
 
     /// Collects the obligations of each item in an argument list. Subscript lists are handled elsewhere.
-    pub fn list(&mut self, point: &mut Point<'_, '_>, list: &ArgumentList) {
+    pub(super) fn list(&mut self, point: &mut Point<'_, '_>, list: &ArgumentList) {
         for item in &list.items {
             self.argument(point, item);
         }
     }
 
     /// Collects the obligations of an actual argument, and returns the argument's extents.
-    pub fn argument(&mut self, point: &mut Point<'_, '_>, argument: &Argument) -> Extents {
+    pub(super) fn argument(&mut self, point: &mut Point<'_, '_>, argument: &Argument) -> Extents {
         match &argument.value {
             ArgumentValue::Expression(expression) => self.shape(point, expression),
             ArgumentValue::Section(section) => {
@@ -204,12 +204,16 @@ impl DemandCollector {
     }
 
     /// Returns the shape of an elementwise operation.
-    pub fn elementwise(&mut self, point: &Point<'_, '_>, operands: impl Iterator<Item = (Extents, Span)>) -> Extents {
+    pub(super) fn elementwise(
+        &mut self,
+        point: &Point<'_, '_>,
+        operands: impl Iterator<Item = (Extents, Span)>,
+    ) -> Extents {
         operands.reduce(|before, operand| self.with_operand(point, before, operand)).map_or(Some(Vec::new()), |it| it.0)
     }
 
     /// Returns the common shape of the arguments of an elemental procedure. All present arguments must conform (15.9).
-    pub fn elemental_arguments(&mut self, point: &Point<'_, '_>, all: Vec<(Extents, &Expression)>) -> Extents {
+    pub(super) fn elemental_arguments(&mut self, point: &Point<'_, '_>, all: Vec<(Extents, &Expression)>) -> Extents {
         let present = all.into_iter().map(|(shape, one)| (shape.filter(|_| !may_be_absent(point, one)), one.span));
         self.elementwise(point, present)
     }
@@ -230,7 +234,7 @@ impl DemandCollector {
     }
 
     /// Adds the obligation that two operands of an elementwise operation have the same shape, and returns that shape.
-    pub fn conforming(
+    pub(super) fn conforming(
         &mut self,
         rule: &'static Rule,
         span: Span,
@@ -348,7 +352,7 @@ impl DemandCollector {
     }
 
     /// Visits an implied DO and returns its number of values, if every iteration yields the same number.
-    pub fn implied_do(&mut self, point: &mut Point<'_, '_>, implied: &ImpliedDo) -> Option<Term> {
+    pub(super) fn implied_do(&mut self, point: &mut Point<'_, '_>, implied: &ImpliedDo) -> Option<Term> {
         let (lower, upper) = (point.integer(&implied.lower), point.integer(&implied.upper));
         let step = implied.step.as_ref().map_or(Some(1), |step| step_of(point, step));
         let name = implied.variable.name;
@@ -406,7 +410,7 @@ fn place_is_new(region: &LoopRegionId, point: &Point<'_, '_>) -> bool {
 }
 
 /// Returns the number of elements of a section, or of iterations of a loop.
-pub fn section_extent(first: &Term, last: &Term, stride: i64) -> Option<Term> {
+pub(super) fn section_extent(first: &Term, last: &Term, stride: i64) -> Option<Term> {
     match stride {
         1 => extent_between(first, last),
         -1 => extent_between(last, first),

@@ -86,7 +86,7 @@ impl UnitShapes {
 
 /// The options for the analysis of one file.
 #[derive(Clone)]
-pub struct FileRequest<'v> {
+pub(super) struct FileRequest<'v> {
     /// The solver for conditions.
     pub solver: DecisionProcedure,
     /// The cache of solver answers, which is shared between files.
@@ -100,7 +100,7 @@ pub struct FileRequest<'v> {
 }
 
 /// A file under analysis, with the results for its units.
-pub struct FileShapes<'v> {
+pub(super) struct FileShapes<'v> {
     tree: &'v Tree,
     outcomes: BTreeMap<UnitId, UnitShapes>,
     procedures: BTreeMap<UnitId, Arc<ProcedureSummary>>,
@@ -161,7 +161,7 @@ impl Callees for FileCallees<'_> {
 
 impl<'v> FileShapes<'v> {
     /// Analyses a file.
-    pub fn new(
+    pub(super) fn new(
         view: &'v FileView<'_>,
         program: &ProgramModel,
         others: &'v SummaryLookup<'v, ShapesOfFile>,
@@ -207,7 +207,7 @@ impl<'v> FileShapes<'v> {
     }
 
     /// Reduces the analysed file to the results that are cached: its findings, counts and procedure summaries.
-    pub fn kept(self) -> ShapesOfFile {
+    pub(super) fn kept(self) -> ShapesOfFile {
         let mut kept = ShapesOfFile { procedures: self.public, ..ShapesOfFile::default() };
         for (unit, outcome) in self.outcomes {
             let procedure = self.procedures.get(&unit);
@@ -223,7 +223,7 @@ impl<'v> FileShapes<'v> {
 }
 
 /// Formats the proof obligations of a file and their verdicts as text.
-pub fn dump(
+pub(super) fn dump(
     view: &FileView<'_>,
     program: &ProgramModel,
     others: &SummaryLookup<'_, ShapesOfFile>,

@@ -10,7 +10,7 @@ impl DemandCollector {
     /// Checks whether an operand of `.and.` or `.or.` stays within array bounds only under short-circuit evaluation.
     /// The operand's obligations start at index `first`. `guards` holds, for each earlier operand, the condition under
     /// which that operand does not decide the result.
-    pub fn short_circuits(&mut self, point: &Point<'_, '_>, first: usize, guards: &[Condition]) {
+    pub(super) fn short_circuits(&mut self, point: &Point<'_, '_>, first: usize, guards: &[Condition]) {
         let outer = self.guard();
         for demand in self.found.demands[first..].iter().filter(|demand| demand.regions.is_empty()) {
             let Subject::Subscript(subscript) = &demand.subject else { continue };

@@ -21,7 +21,7 @@ struct IntrinsicArguments<'a> {
 
 impl DemandCollector {
     /// Returns the shape of the result of an intrinsic function.
-    pub fn intrinsic(
+    pub(super) fn intrinsic(
         &mut self,
         point: &mut Point<'_, '_>,
         function: &Intrinsic,

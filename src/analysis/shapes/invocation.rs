@@ -15,7 +15,7 @@ use super::storage::has_same_layout;
 
 impl DemandCollector {
     /// Collects the obligations of a CALL statement.
-    pub fn call(&mut self, point: &mut Point<'_, '_>, procedure: &Reference) {
+    pub(super) fn call(&mut self, point: &mut Point<'_, '_>, procedure: &Reference) {
         let mut shapes = Vec::new();
         for item in procedure.parts.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items) {
             let shape = self.argument(point, item);
@@ -32,7 +32,7 @@ impl DemandCollector {
 
     /// Adds the obligations of a call: the callee's preconditions hold, and each explicit-shape dummy argument receives
     /// enough elements (Fortran 2023, 15.5.2.12).
-    pub fn procedure(&mut self, point: &mut Point<'_, '_>, procedure: &Reference) {
+    pub(super) fn procedure(&mut self, point: &mut Point<'_, '_>, procedure: &Reference) {
         if let Some(call) = point.unit.code.calls(point.statement).made_by(procedure) {
             self.invocation(point, call);
         }
@@ -40,7 +40,7 @@ impl DemandCollector {
 
     /// Adds the obligations of the call that a defined operation or defined assignment implies. `last_operand`
     /// identifies the operation.
-    pub fn defined_operation(&mut self, point: &mut Point<'_, '_>, last_operand: &Expression) {
+    pub(super) fn defined_operation(&mut self, point: &mut Point<'_, '_>, last_operand: &Expression) {
         if let Some(call) = point.unit.code.calls(point.statement).ending_with(last_operand) {
             self.invocation(point, call);
         }
@@ -139,7 +139,7 @@ fn unused_surplus(extents: &[Term], size: &Term, accessed: &[Term], available: &
 
 /// Returns the number of array elements that an actual argument passes. The number is valid only if the argument is not
 /// empty.
-pub fn storage(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
+pub(super) fn storage(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
     let (count, _) = available(point, actual)?;
     match point.shape(actual).filter(|extents| !extents.is_empty()) {
         Some(extents) => extents.iter().try_fold(constant(1), |count, extent| product(&count, unclamped(extent))),

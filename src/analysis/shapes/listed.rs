@@ -150,7 +150,7 @@ fn source_of_undecided(one: &UndecidedStatement, rule: &Rule) -> String {
 /// A procedure in the JSON output.
 #[derive(Serialize, Debug)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct ShapesProcedureRecord<'p> {
+pub(super) struct ShapesProcedureRecord<'p> {
     /// The name of the unit, qualified by its hosts: `module::procedure`.
     procedure: &'p str,
     /// The file.

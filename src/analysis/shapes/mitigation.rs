@@ -16,7 +16,7 @@ use super::storage::element_count;
 
 /// The reason why a finding is only a note.
 #[derive(Clone, Debug)]
-pub enum Mitigation {
+pub(super) enum Mitigation {
     /// A subscript deliberately runs over several columns of a contiguous array.
     Walk,
     /// A dummy array is declared larger than its actual argument, but no access to the extra elements was found.
@@ -51,7 +51,7 @@ pub enum Mitigation {
 
 impl Mitigation {
     /// Downgrades a finding to a note, and adds this reason to it.
-    pub fn apply(&self, finding: &mut Finding) {
+    pub(super) fn apply(&self, finding: &mut Finding) {
         finding.severity = Severity::Note;
         finding.remark(match self {
             Mitigation::Walk => {
@@ -91,12 +91,12 @@ impl Mitigation {
 
 /// The names of the arrays in a unit for which an out-of-bounds access has already been reported.
 #[derive(Default)]
-pub struct ReportedOverruns<'j>(Vec<&'j str>);
+pub(super) struct ReportedOverruns<'j>(Vec<&'j str>);
 
 impl<'j> ReportedOverruns<'j> {
     /// Records the arrays that a statement with a finding accesses out of bounds. If the statement instead requires
     /// particular sizes, and subscripts an array that was recorded earlier, returns a reason to downgrade its finding.
-    pub fn consequence(&mut self, judged: &'j CheckedStatement) -> Option<Mitigation> {
+    pub(super) fn consequence(&mut self, judged: &'j CheckedStatement) -> Option<Mitigation> {
         if !matches!(judged.verdict, Verdict::Contradicts(_) | Verdict::OnlyIf(_)) {
             self.0.extend(judged.leaves_bounds_of());
             return None;
@@ -107,7 +107,7 @@ impl<'j> ReportedOverruns<'j> {
 }
 
 /// Returns the reason why the finding of a statement is only a note, if there is one.
-pub fn mitigation(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement) -> Option<Mitigation> {
+pub(super) fn mitigation(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement) -> Option<Mitigation> {
     let blamed: Vec<&Obligation> = match &judged.verdict {
         Verdict::Fails(number, _) => vec![&judged.demands[*number]],
         Verdict::Contradicts(_) | Verdict::OnlyIf(_) => judged.open.iter().map(|&at| &judged.demands[at]).collect(),
@@ -339,7 +339,7 @@ fn is_argument_value(unit: &SymbolicUnit<'_>, place: SymbolicVariable) -> bool {
 
 /// Returns the condition under which an access beyond the declared end of a dummy array stays within the actual
 /// argument. `accesses` are the statement's references to dummy arrays.
-pub fn within_actual(
+pub(super) fn within_actual(
     unit: &mut SymbolicUnit<'_>,
     judged: &CheckedStatement,
     accesses: &[DummyAccess],

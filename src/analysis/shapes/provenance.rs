@@ -11,7 +11,7 @@ use super::rules;
 const MAX_SOURCES: usize = 5;
 
 /// Adds one remark to a statement's finding for each program fact on which the finding depends.
-pub fn explain(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, finding: &mut Finding) {
+pub(super) fn explain(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, finding: &mut Finding) {
     let blamed: Vec<&Obligation> = match (&judged.verdict, &judged.counterexample) {
         (Verdict::Fails(number, _), _) | (_, Some((number, _))) => vec![&judged.demands[*number]],
         _ => judged.open.iter().map(|&number| &judged.demands[number]).collect(),
@@ -37,7 +37,7 @@ pub fn explain(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, finding: 
 
 /// Returns a finding for each fact that the user stated and that a unit contradicts. The findings are placed at the
 /// unit's first statement.
-pub fn contradictions(unit: &mut SymbolicUnit<'_>) -> Vec<Finding> {
+pub(super) fn contradictions(unit: &mut SymbolicUnit<'_>) -> Vec<Finding> {
     let tree = unit.code.tree;
     let mut findings = Vec::new();
     for FactContradiction { fact, is_assigned, sources } in unit.contradicted_facts() {

@@ -13,7 +13,7 @@ use super::collect::{DemandCollector, Extents};
 use super::rules;
 
 /// Returns the proof obligations of the statement that is being analysed at `point`.
-pub fn demands(point: &mut Point<'_, '_>) -> StatementObligations {
+pub(super) fn demands(point: &mut Point<'_, '_>) -> StatementObligations {
     let mut collector = DemandCollector::default();
     let tree = point.unit.code.tree;
     let kind = &tree.statements[point.statement].kind;

@@ -16,7 +16,7 @@ use super::collect::DemandCollector;
 
 impl DemandCollector {
     /// If a reference names a dummy array, records the last element that the reference accesses.
-    pub fn record_access(&mut self, point: &mut Point<'_, '_>, reference: &Reference, span: Span) {
+    pub(super) fn record_access(&mut self, point: &mut Point<'_, '_>, reference: &Reference, span: Span) {
         let Some(dummy) = dummy_array(point, reference) else { return };
         let guard = point.unit.store.tests_of_entry(&Condition::all([point.reached.clone(), self.guard()]));
         let ends = last_position(point, reference).map(|position| LastAccess { position, guard }).into_iter().collect();
@@ -25,7 +25,7 @@ impl DemandCollector {
 
     /// Records which elements a callee accesses in each of the caller's dummy arrays that the call passes on. These
     /// accesses replace the accesses that were recorded for the actual argument itself.
-    pub fn record_passed_on(&mut self, point: &mut Point<'_, '_>, call: &ProcedureCall<'_>) {
+    pub(super) fn record_passed_on(&mut self, point: &mut Point<'_, '_>, call: &ProcedureCall<'_>) {
         for (position, argument) in call.site.arguments.iter().enumerate() {
             let Some(actual) = argument.expression() else { continue };
             let ExpressionKind::Reference(reference) = &actual.kind else { continue };
@@ -97,7 +97,7 @@ fn last_subscript(point: &mut Point<'_, '_>, item: &Argument, dimension: &Dimens
 }
 
 /// Returns the number of elements of an array with these dimensions, assuming that no dimension is empty.
-pub fn element_count(dimensions: &[DimensionBounds]) -> Option<Term> {
+pub(super) fn element_count(dimensions: &[DimensionBounds]) -> Option<Term> {
     dimensions.iter().try_fold(constant(1), |count, dimension| product(&count, &dimension.distance()?))
 }
 
@@ -106,7 +106,7 @@ pub fn element_count(dimensions: &[DimensionBounds]) -> Option<Term> {
 /// `dimensions` starts at the subscript's own dimension, and `following` holds the later subscripts. The loop must
 /// cover at least two columns without leaving the array. An off-by-one error or a loop over the wrong dimension does
 /// not count.
-pub fn is_walk(
+pub(super) fn is_walk(
     point: &mut Point<'_, '_>,
     value: &Term,
     dimensions: &[DimensionBounds],
@@ -179,7 +179,7 @@ fn column_count(length: &Term, column: &Term) -> Option<i64> {
 }
 
 /// Returns whether two lists of extents differ at most in extents of 1, which do not affect the order of elements.
-pub fn has_same_layout(left: &[Term], right: &[Term]) -> bool {
+pub(super) fn has_same_layout(left: &[Term], right: &[Term]) -> bool {
     let is_significant = |extent: &&Term| extent.as_constant() != Some(1);
     left.iter().filter(is_significant).eq(right.iter().filter(is_significant))
 }

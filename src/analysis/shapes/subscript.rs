@@ -16,7 +16,13 @@ use super::storage::is_walk;
 impl DemandCollector {
     /// Adds the bounds obligations for the subscripts of part number `at` of a reference, such as `b(j)` in
     /// `a(i)%b(j)`. Returns the extents that those subscripts select.
-    pub fn array_part(&mut self, point: &mut Point<'_, '_>, reference: &Reference, at: usize, span: Span) -> Extents {
+    pub(super) fn array_part(
+        &mut self,
+        point: &mut Point<'_, '_>,
+        reference: &Reference,
+        at: usize,
+        span: Span,
+    ) -> Extents {
         let part = &reference.parts[at];
         let shortened = (at + 1 < reference.parts.len())
             .then(|| Reference { parts: reference.parts[..=at].iter().cloned().collect() });
@@ -253,14 +259,14 @@ impl About<'_> {
 }
 
 /// Joins the names of a reference's parts, in lower case: `grid%t`.
-pub fn array_name(point: &Point<'_, '_>, array: &Reference) -> String {
+pub(super) fn array_name(point: &Point<'_, '_>, array: &Reference) -> String {
     let names: SmallVec<[&str; 4]> =
         array.parts.iter().map(|part| point.unit.code.tree.names.text(part.name.name)).collect();
     names.join("%")
 }
 
 /// Returns the condition that a value lies between two bounds.
-pub fn within(value: &Term, lower: &Term, upper: Option<&Term>) -> Option<Condition> {
+pub(super) fn within(value: &Term, lower: &Term, upper: Option<&Term>) -> Option<Condition> {
     let from = Condition::at_most(lower, value)?;
     let to = upper.map_or(Some(Condition::True), |upper| Condition::at_most(value, upper))?;
     Some(Condition::all([from, to]))

@@ -13,7 +13,7 @@ use super::subscript::{array_name, within};
 impl DemandCollector {
     /// Adds the bounds obligations of a reference if it is a substring. The upper bound is checked only if the string
     /// has a constant length.
-    pub fn substring(
+    pub(super) fn substring(
         &mut self,
         point: &mut Point<'_, '_>,
         reference: &Reference,

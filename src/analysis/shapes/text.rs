@@ -17,7 +17,7 @@ use super::rules;
 const MAX_REQUIREMENTS: usize = 6;
 
 /// Returns the finding for a checked statement, or `None` if the statement's verdict does not need to be reported.
-pub fn finding(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, is_outermost: bool) -> Option<Finding> {
+pub(super) fn finding(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, is_outermost: bool) -> Option<Finding> {
     match &judged.verdict {
         Verdict::Holds | Verdict::Unreachable | Verdict::Undecided(_) => None,
         Verdict::Fails(number, instance) => Some(failing(unit, judged, *number, instance.as_ref())),
@@ -31,7 +31,7 @@ pub fn finding(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, is_outerm
 }
 
 /// Describes a statement whose verdict is undecided.
-pub fn undecided(unit: &SymbolicUnit<'_>, judged: &CheckedStatement) -> Option<UndecidedStatement> {
+pub(super) fn undecided(unit: &SymbolicUnit<'_>, judged: &CheckedStatement) -> Option<UndecidedStatement> {
     let Verdict::Undecided(gap) = judged.verdict else { return None };
     let open = judged.open.iter().map(|&number| &judged.demands[number]);
     Some(UndecidedStatement {
@@ -43,7 +43,7 @@ pub fn undecided(unit: &SymbolicUnit<'_>, judged: &CheckedStatement) -> Option<U
 
 /// Returns the findings for a statement's anomalies (code that is suspicious but need not fail), at most one per rule.
 /// If `has_error` is set, the statement already has an error, and no further finding about array bounds is returned.
-pub fn oddities(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, has_error: bool) -> Vec<Finding> {
+pub(super) fn oddities(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, has_error: bool) -> Vec<Finding> {
     let has_rule = |rule: &Rule| judged.oddities.iter().any(|oddity| oddity.rule == rule);
     let mut findings: Vec<Finding> = Vec::new();
     for oddity in &judged.oddities {
@@ -73,7 +73,7 @@ fn mark(texts: &crate::source::SourceTexts, span: Span, label: &str) -> Mark {
 }
 
 /// Returns the line of a statement.
-pub fn line_of(unit: &SymbolicUnit<'_>, span: Span) -> u32 {
+pub(super) fn line_of(unit: &SymbolicUnit<'_>, span: Span) -> u32 {
     unit.code.tree.source.texts.locate(span).1.line
 }
 
@@ -271,7 +271,7 @@ fn contradiction(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, with_earlie
 }
 
 /// Formats a proof obligation as a clause for use in a message.
-pub fn demand_text(unit: &SymbolicUnit<'_>, demand: &Obligation) -> String {
+pub(super) fn demand_text(unit: &SymbolicUnit<'_>, demand: &Obligation) -> String {
     let places = &unit.store.places;
     match &demand.subject {
         Subject::Subscript(of) => {

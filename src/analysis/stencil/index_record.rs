@@ -41,7 +41,7 @@ pub enum FixedRecord {
 #[derive(Clone, PartialEq, Eq, Serialize, Debug)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(untagged)]
-pub enum RangeRecord {
+pub(super) enum RangeRecord {
     /// Offsets from the variable that is expected there.
     Offsets(i64, i64, bool),
     /// Offsets from the variable in another dimension of the left side, counted from 1.
@@ -55,7 +55,7 @@ pub enum RangeRecord {
 }
 
 /// Converts the indices of a read to JSON records, one per dimension.
-pub fn index_records(offsets: &Offsets, names: &ConstantNames) -> Vec<IndexRecord> {
+pub(super) fn index_records(offsets: &Offsets, names: &ConstantNames) -> Vec<IndexRecord> {
     let record = |(dimension, code): (usize, &Option<i64>)| match code {
         None => IndexRecord::Any(()),
         Some(code) => index_record(dimension, *code, names),
@@ -64,7 +64,7 @@ pub fn index_records(offsets: &Offsets, names: &ConstantNames) -> Vec<IndexRecor
 }
 
 /// Decodes an index to its JSON record. `dimension` counts from 0.
-pub fn index_record(dimension: usize, code: i64, names: &ConstantNames) -> IndexRecord {
+pub(super) fn index_record(dimension: usize, code: i64, names: &ConstantNames) -> IndexRecord {
     match DecodedIndex::decode(code) {
         DecodedIndex::Offset(Direction::Usual, offset) => IndexRecord::Offset(offset),
         DecodedIndex::Offset(Direction::Along(along), offset) => IndexRecord::Along { offset, along },
@@ -82,7 +82,7 @@ fn fixed_record(dimension: usize, code: i64, names: &ConstantNames) -> FixedReco
 }
 
 /// Converts a product of intervals to JSON records, one per dimension.
-pub fn range_records(scheme: &IntervalScheme, names: &ConstantNames) -> Vec<RangeRecord> {
+pub(super) fn range_records(scheme: &IntervalScheme, names: &ConstantNames) -> Vec<RangeRecord> {
     let record = |(dimension, component): (usize, &Component<Interval>)| match component {
         Component::Every => RangeRecord::Every(()),
         Component::Within(interval) => range_record(dimension, interval, names),

@@ -12,7 +12,7 @@ type Scan = (Axis, i64);
 
 /// The classification of the reads of one array.
 #[derive(Clone, Debug)]
-pub struct ReadClasses {
+pub(super) struct ReadClasses {
     /// The classes of the left side and of the array's reads.
     pub category: Category,
     /// The stencil as a list of offsets, such as `(-1) (0) (1)`. It is present only if the subscripts are offsets such
@@ -21,7 +21,7 @@ pub struct ReadClasses {
 }
 
 /// Classifies the left side of an assignment by the forms of its subscripts. `left` is `None` for a scalar.
-pub fn left_class(left: Option<&[IndexForm]>) -> LeftClass {
+pub(super) fn left_class(left: Option<&[IndexForm]>) -> LeftClass {
     let Some(indices) = left else { return LeftClass::Variable };
     let is_bare = |index: &IndexForm| matches!(index, IndexForm::Neighbour(_, 0));
     match Forms::new(indices) {
@@ -36,7 +36,7 @@ pub fn left_class(left: Option<&[IndexForm]>) -> LeftClass {
 }
 
 /// Returns the class of the reads of one array.
-pub fn right_class(reads: &[FormedRead]) -> RightClass {
+pub(super) fn right_class(reads: &[FormedRead]) -> RightClass {
     match Forms::new(reads.iter().flat_map(|read| &read.indices)) {
         Forms { other: true, .. } => RightClass::Other,
         Forms { affine: true, absolute: false, .. } => RightClass::Affine,
@@ -49,7 +49,7 @@ pub fn right_class(reads: &[FormedRead]) -> RightClass {
 
 /// Classifies the reads of one array relative to the left side. If `is_array` is false, the name may be a function, and
 /// the reads are not classified further.
-pub fn classify(left: Option<&[IndexForm]>, reads: &[FormedRead], is_array: bool) -> ReadClasses {
+pub(super) fn classify(left: Option<&[IndexForm]>, reads: &[FormedRead], is_array: bool) -> ReadClasses {
     let right = if is_array { right_class(reads) } else { RightClass::Other };
     let left_class = left_class(left);
     let mut category = Category {
@@ -87,7 +87,7 @@ pub fn classify(left: Option<&[IndexForm]>, reads: &[FormedRead], is_array: bool
 
 /// Returns the number of distinct references to the array. A reference counts once even if its subscripts have several
 /// values.
-pub fn references(reads: &[FormedRead]) -> usize {
+pub(super) fn references(reads: &[FormedRead]) -> usize {
     reads.iter().map(|read| (read.span.start, read.span.end, read.ordinal)).collect::<BTreeSet<_>>().len()
 }
 

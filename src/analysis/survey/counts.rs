@@ -178,11 +178,14 @@ mod pairs {
 
     use super::Histogram;
 
-    pub fn serialize<K: Serialize, S: Serializer>(histogram: &Histogram<K>, serializer: S) -> Result<S::Ok, S::Error> {
+    pub(super) fn serialize<K: Serialize, S: Serializer>(
+        histogram: &Histogram<K>,
+        serializer: S,
+    ) -> Result<S::Ok, S::Error> {
         serializer.collect_seq(histogram)
     }
 
-    pub fn deserialize<'de, K, D>(deserializer: D) -> Result<Histogram<K>, D::Error>
+    pub(super) fn deserialize<'de, K, D>(deserializer: D) -> Result<Histogram<K>, D::Error>
     where
         K: Deserialize<'de> + Ord,
         D: Deserializer<'de>,

@@ -94,7 +94,7 @@ pub struct SpecificationClass {
 }
 
 /// Infers and classifies the specifications of one array. The result is empty, one specification, or a pair of bounds.
-pub fn specifications(access: &ArrayAccess, language: Language) -> Vec<SpecificationClass> {
+pub(super) fn specifications(access: &ArrayAccess, language: Language) -> Vec<SpecificationClass> {
     let regions = regions_of(access, language);
     let classified = regions.iter().filter_map(|(approximation, region)| {
         let operators = Operators::of_region(&convert(region, &|_, _| None)?);
@@ -116,7 +116,7 @@ pub fn specifications(access: &ArrayAccess, language: Language) -> Vec<Specifica
 }
 
 /// Returns the outcome for an array with these specifications.
-pub fn outcome(specifications: &[SpecificationClass]) -> SpecificationOutcome {
+pub(super) fn outcome(specifications: &[SpecificationClass]) -> SpecificationOutcome {
     match specifications {
         [] => SpecificationOutcome::Nothing(Reason::AbsoluteOnly),
         [one] => match one.bound {

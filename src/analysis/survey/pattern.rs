@@ -16,7 +16,7 @@ pub const MAX_POINTS: usize = 125;
 
 /// Classifies whether the offsets of a stencil are connected by steps of 1 along one dimension at a time. The origin
 /// may serve as a connection even if it is not read, because `centered(…, nonpointed)` denotes `a(i-1) + a(i+1)`.
-pub fn contiguity(points: &BTreeSet<OffsetVector>) -> Contiguity {
+pub(super) fn contiguity(points: &BTreeSet<OffsetVector>) -> Contiguity {
     let mut with_origin = points.clone();
     if let Some(first) = points.first() {
         with_origin.insert(vec![Some(0); first.len()]);
@@ -49,7 +49,7 @@ fn are_neighbours(left: &OffsetVector, right: &OffsetVector) -> bool {
 }
 
 /// Classifies a stencil by the position of its offset vector that is nearest to the origin.
-pub fn position(points: &BTreeSet<OffsetVector>) -> Position {
+pub(super) fn position(points: &BTreeSet<OffsetVector>) -> Position {
     let distance = |point: &OffsetVector| point.iter().flatten().map(|offset| offset.unsigned_abs()).max().unwrap_or(0);
     match points.iter().map(distance).min() {
         Some(0) | None => Position::Origin,
@@ -59,7 +59,7 @@ pub fn position(points: &BTreeSet<OffsetVector>) -> Position {
 }
 
 /// Formats a stencil as its list of offsets, such as `(-1,0) (0,*) (1,0)`.
-pub fn text(points: &BTreeSet<OffsetVector>) -> String {
+pub(super) fn text(points: &BTreeSet<OffsetVector>) -> String {
     if points.len() > MAX_POINTS {
         let rank = points.first().map_or(0, Vec::len);
         return format!("more than {MAX_POINTS} points in {rank}D");

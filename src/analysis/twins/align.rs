@@ -8,11 +8,11 @@ use super::site::{SiteId, SiteKind};
 use crate::syntax::NameTable;
 
 /// A token of one statement or term, and the corresponding token of its twin.
-pub type SitePair = [SiteId; 2];
+pub(super) type SitePair = [SiteId; 2];
 
 /// Matches the tokens of two similar statements or terms, for one choice of swapped loop variables and operand order.
 #[derive(Clone, Copy)]
-pub struct SiteMatcher<'m, 't> {
+pub(super) struct SiteMatcher<'m, 't> {
     pub file: &'m FileFragments<'t>,
     pub names: &'m NameTable,
     /// The two loop variables that are treated as swapped when subscripts are compared, if any.
@@ -24,7 +24,7 @@ pub struct SiteMatcher<'m, 't> {
 
 impl SiteMatcher<'_, '_> {
     /// Returns the pairs of corresponding tokens in two statements or terms.
-    pub fn align(&self, [left, right]: [FragmentId; 2]) -> Vec<SitePair> {
+    pub(super) fn align(&self, [left, right]: [FragmentId; 2]) -> Vec<SitePair> {
         let (left, right) = (&self.file.fragments[left], &self.file.fragments[right]);
         let mut pairs = Vec::with_capacity(left.sites.len());
         self.nodes(left.root, right.root, &mut pairs);

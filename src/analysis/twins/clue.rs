@@ -7,7 +7,7 @@ use std::fmt;
 /// the value that the suspect has, and "expected" is the value that it should have. corpus/fit_twins reads the names
 /// and their order from this list.
 #[derive(Clone, Copy, Debug)]
-pub enum Clue {
+pub(super) enum Clue {
     // The support of the prediction: the first ten count the sources of the same names.
     Repetition,
     Part,
@@ -166,7 +166,7 @@ const CLUE_COUNT: usize = Clue::ExpectedReadNext as usize + 1;
 
 /// The count of each clue, up to 255.
 #[derive(Debug)]
-pub struct ClueCounts([u8; CLUE_COUNT]);
+pub(super) struct ClueCounts([u8; CLUE_COUNT]);
 
 impl Default for ClueCounts {
     fn default() -> Self {
@@ -175,11 +175,11 @@ impl Default for ClueCounts {
 }
 
 impl ClueCounts {
-    pub fn count(&mut self, clue: Clue, count: usize) {
+    pub(super) fn count(&mut self, clue: Clue, count: usize) {
         self.0[clue as usize] = u8::try_from(count).unwrap_or(u8::MAX);
     }
 
-    pub fn flag(&mut self, clue: Clue, holds: bool) {
+    pub(super) fn flag(&mut self, clue: Clue, holds: bool) {
         self.0[clue as usize] = holds.into();
     }
 }
@@ -193,14 +193,14 @@ impl fmt::Display for ClueCounts {
 
 /// A condition on the count of a clue.
 #[derive(Clone, Copy, Debug)]
-pub enum ClueTest {
+pub(super) enum ClueTest {
     AtLeast(Clue, u8),
     Below(Clue, u8),
 }
 
 impl ClueTest {
     #[inline]
-    pub fn holds(self, counts: &ClueCounts) -> bool {
+    pub(super) fn holds(self, counts: &ClueCounts) -> bool {
         match self {
             ClueTest::AtLeast(clue, limit) => counts.0[clue as usize] >= limit,
             ClueTest::Below(clue, limit) => counts.0[clue as usize] < limit,

@@ -18,7 +18,7 @@ const SEARCH_RADIUS: usize = 100;
 const CROWD_RADIUS: usize = 8;
 
 /// Measures the evidence for and against the suspicion that a token is wrong.
-pub fn measure(context: &TwinContext<'_, '_>, found: &FileSuspicions, suspicion: &TwinSuspicion) -> ClueCounts {
+pub(super) fn measure(context: &TwinContext<'_, '_>, found: &FileSuspicions, suspicion: &TwinSuspicion) -> ClueCounts {
     let (suspect, model) = (context.site(suspicion.suspect), context.site(suspicion.model));
     let renaming = |(_, old, new): (usize, OffsetIndex, OffsetIndex)| {
         old.name().zip(new.name()).filter(|(old, new)| old != new && suspect.kind != SiteKind::Number)

@@ -11,7 +11,7 @@ use crate::source::Span;
 use crate::syntax::{Name, Reference, StatementId, Tree, UnitId};
 
 /// A file under analysis: its statements reduced to fragments, the comparisons between them, and its usage counts.
-pub struct TwinContext<'c, 't> {
+pub(super) struct TwinContext<'c, 't> {
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
     pub file: &'c FileFragments<'t>,
@@ -21,27 +21,27 @@ pub struct TwinContext<'c, 't> {
 }
 
 impl<'c, 't> TwinContext<'c, 't> {
-    pub fn site(&self, id: SiteId) -> &'c TwinSite<'t> {
+    pub(super) fn site(&self, id: SiteId) -> &'c TwinSite<'t> {
         &self.file.sites[id]
     }
 
-    pub fn unit_of(&self, site: SiteId) -> UnitId {
+    pub(super) fn unit_of(&self, site: SiteId) -> UnitId {
         self.file.fragments[self.file.owners[site]].unit
     }
 
-    pub fn location(&self, span: Span) -> Location {
+    pub(super) fn location(&self, span: Span) -> Location {
         Location::from_span(&self.tree.source.texts, span)
     }
 
     /// Returns the location of a token for the trace log, from which corpus/fit_twins learns the weights.
-    pub fn describe(&self, site: SiteId) -> String {
+    pub(super) fn describe(&self, site: SiteId) -> String {
         let Location { path, start, end } = self.location(self.site(site).span);
         format!("{}:{}:{}:{}:{}", path.display(), start.line, start.column, end.line, end.column)
     }
 
     /// Returns the source text of a part of a statement, if it can be quoted and copied: it lies on one line, and no
     /// macro is used in the statement.
-    pub fn verbatim(&self, statement: StatementId, span: Span) -> Option<String> {
+    pub(super) fn verbatim(&self, statement: StatementId, span: Span) -> Option<String> {
         if self.tree.is_from_macro(statement) {
             return None;
         }
@@ -51,7 +51,7 @@ impl<'c, 't> TwinContext<'c, 't> {
 
     /// Returns whether `value` is a valid replacement for a token: the names in `value` are in scope, and a variable
     /// keeps its type and rank.
-    pub fn admits(&self, id: SiteId, value: &SiteValue) -> bool {
+    pub(super) fn admits(&self, id: SiteId, value: &SiteValue) -> bool {
         let site = self.site(id);
         let mut changes = site.value.iter().zip(value).filter(|(old, new)| old.base != new.base);
         changes.all(|(old, new)| match (site.kind, old.name(), new.name()) {

@@ -6,7 +6,7 @@ use super::suspicion::TwinSuspicion;
 use crate::source::Span;
 
 /// Returns the source text that should replace the suspect token, if it can be written safely.
-pub fn corrected(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Option<String> {
+pub(super) fn corrected(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Option<String> {
     let (suspect, expected) = (context.site(suspicion.suspect), suspicion.expected.as_ref()?);
     if suspect.kind != SiteKind::Indices {
         return Some(spelling(context, suspicion, expected[0]));
@@ -78,7 +78,7 @@ fn written_base(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, base: 
 }
 
 /// Returns the text of a number or name. A name gets the letter case of its nearest occurrence.
-pub fn spelling(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, value: OffsetIndex) -> String {
+pub(super) fn spelling(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, value: OffsetIndex) -> String {
     let Some(name) = value.name() else { return value.offset.to_string() };
     let text = context.tree.names.text(name);
     let mut occurrences = nearest_first(context, suspicion).filter(|site| site.value[..] == [value]);

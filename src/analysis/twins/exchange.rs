@@ -11,11 +11,11 @@ const MAX_AXES: usize = 3;
 
 /// Two loop variables that swap roles between similar statements, as `i` and `j` do in `a(i+1,j)` and `a(i,j+1)`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct AxisExchange(pub Name, pub Name);
+pub(super) struct AxisExchange(pub Name, pub Name);
 
 /// Whether swapping the roles of two loop variables explains the difference between two lists of subscripts.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Mirroring {
+pub(super) enum Mirroring {
     /// The offsets differ, and the exchange explains the difference.
     Mirrored,
     /// The exchange does not affect these subscripts.
@@ -27,7 +27,7 @@ pub enum Mirroring {
 impl AxisExchange {
     /// Returns the possible exchanges. Each pairs a variable that has an offset in the `left` sites with a variable
     /// that has an offset in the `right` sites.
-    pub fn candidates(left: &[TwinSite<'_>], right: &[TwinSite<'_>]) -> SmallVec<[Self; 3]> {
+    pub(super) fn candidates(left: &[TwinSite<'_>], right: &[TwinSite<'_>]) -> SmallVec<[Self; 3]> {
         let (mut exchanges, on_right) = (SmallVec::new(), shifted_variables(right));
         for one in shifted_variables(left) {
             for &other in on_right.iter().filter(|&&other| other != one) {
@@ -41,7 +41,7 @@ impl AxisExchange {
 
     /// Returns the variable that the exchange swaps with the variable of `index`, or `None` if the exchange does not
     /// affect `index`.
-    pub fn partner(self, index: OffsetIndex) -> Option<Name> {
+    pub(super) fn partner(self, index: OffsetIndex) -> Option<Name> {
         let name = index.name()?;
         [(self.0, self.1), (self.1, self.0)].into_iter().find(|pair| pair.0 == name).map(|pair| pair.1)
     }
@@ -49,7 +49,7 @@ impl AxisExchange {
     /// Returns the subscripts of `copy` with the offsets of `model` moved to the other axis: `(i,j+1)` for a model
     /// `(i+1,j)`. An array without the other axis, such as a layer thickness, cannot be transposed and keeps its
     /// subscript.
-    pub fn transposed(self, model: &TwinSite<'_>, copy: &TwinSite<'_>) -> SiteValue {
+    pub(super) fn transposed(self, model: &TwinSite<'_>, copy: &TwinSite<'_>) -> SiteValue {
         let predict = |(&old, &new): (&OffsetIndex, &OffsetIndex)| match self.partner(old) {
             Some(partner) if new.base == IndexBase::Word(partner) => OffsetIndex { offset: old.offset, ..new },
             Some(partner) => model.offset(partner).map_or(new, |offset| OffsetIndex { offset, ..old }),
@@ -59,7 +59,7 @@ impl AxisExchange {
     }
 
     /// Compares the subscripts of `copy` with the subscripts that this exchange predicts from `model`.
-    pub fn test(self, model: &TwinSite<'_>, copy: &TwinSite<'_>) -> Mirroring {
+    pub(super) fn test(self, model: &TwinSite<'_>, copy: &TwinSite<'_>) -> Mirroring {
         let mut mirroring = Mirroring::Neutral;
         for ((old, new), predicted) in model.value.iter().zip(&copy.value).zip(self.transposed(model, copy)) {
             let is_exchanged = self.partner(*old).is_some();

@@ -35,7 +35,7 @@ type NodeList = SmallVec<[SkeletonId; 4]>;
 
 /// The kind of operation at a node of a fragment's tree.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum SkeletonLabel {
+pub(super) enum SkeletonLabel {
     Assignment,
     /// A one-line IF or WHERE, with its condition and its action.
     Guard,
@@ -59,14 +59,14 @@ pub enum SkeletonLabel {
 }
 
 impl SkeletonLabel {
-    pub fn is_commutative(self) -> bool {
+    pub(super) fn is_commutative(self) -> bool {
         matches!(self, Self::Sum | Self::Product | Self::Extremum | Self::Logical)
     }
 }
 
 /// A node in the simplified expression tree of a statement or term.
 #[derive(Debug)]
-pub struct SkeletonNode {
+pub(super) struct SkeletonNode {
     pub label: SkeletonLabel,
     pub skeleton: u64,
     /// The token that names the variable or procedure. The token for its indices is the `companion` of that token.
@@ -82,7 +82,7 @@ pub struct SkeletonNode {
 /// A piece of code that is compared with similar pieces: a statement, a term of a sum, or one array of a declaration or
 /// allocation.
 #[derive(Debug)]
-pub struct Fragment {
+pub(super) struct Fragment {
     pub root: SkeletonId,
     /// The range of ids of the fragment's tokens (sites).
     pub sites: Range<usize>,
@@ -98,7 +98,7 @@ pub struct Fragment {
 
 /// The fragments of a file. They are ordered by statement, and a term precedes the fragment that contains it.
 #[derive(Debug, Default)]
-pub struct FileFragments<'t> {
+pub(super) struct FileFragments<'t> {
     pub sites: IndexVec<SiteId, TwinSite<'t>>,
     pub nodes: IndexVec<SkeletonId, SkeletonNode>,
     pub fragments: IndexVec<FragmentId, Fragment>,
@@ -108,7 +108,7 @@ pub struct FileFragments<'t> {
 
 impl<'t> FileFragments<'t> {
     /// Builds the fragments for all statements of a file.
-    pub fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
+    pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
         let (neighbours, mut file) = (NeighbourNames::new(tree), FileFragments::default());
         for (statement, unit) in tree.unit_of.iter_enumerated() {
             let Some(unit) = *unit else { continue };
@@ -118,11 +118,11 @@ impl<'t> FileFragments<'t> {
         file
     }
 
-    pub fn sites_of(&self, fragment: FragmentId) -> &[TwinSite<'t>] {
+    pub(super) fn sites_of(&self, fragment: FragmentId) -> &[TwinSite<'t>] {
         &self.sites.raw[self.fragments[fragment].sites.clone()]
     }
 
-    pub fn root(&self, fragment: FragmentId) -> &SkeletonNode {
+    pub(super) fn root(&self, fragment: FragmentId) -> &SkeletonNode {
         &self.nodes[self.fragments[fragment].root]
     }
 }

@@ -9,11 +9,11 @@ use crate::syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Name, S
 
 /// The scalars that hold a loop variable plus a constant, such as `ip` after `ip = i + 1` or `ip = min(i + 1, n)`.
 #[derive(Default, Debug)]
-pub struct NeighbourNames(FxHashMap<(UnitId, Name), Option<OffsetIndex>>);
+pub(super) struct NeighbourNames(FxHashMap<(UnitId, Name), Option<OffsetIndex>>);
 
 impl NeighbourNames {
     /// Collects the scalars for which every assignment in a unit gives the same variable plus the same constant.
-    pub fn new(tree: &Tree) -> Self {
+    pub(super) fn new(tree: &Tree) -> Self {
         let mut names = FxHashMap::default();
         for (id, statement) in tree.statements.iter_enumerated() {
             let (Some(unit), StatementKind::Assignment { target, value }) = (tree.unit_of[id], &statement.kind) else {
@@ -48,7 +48,7 @@ fn neighbour(tree: &Tree, value: &Expression) -> Option<OffsetIndex> {
 
 /// A list of indices that is being built.
 #[derive(Default)]
-pub struct IndexList<'t> {
+pub(super) struct IndexList<'t> {
     pub value: SiteValue,
     pub written: SmallVec<[WrittenIndex; 3]>,
     /// The indices that are more complex than a scalar plus a constant. The tokens inside them are compared too.
@@ -58,7 +58,7 @@ pub struct IndexList<'t> {
 impl<'t> IndexList<'t> {
     /// Returns the subscripts of a reference in `unit`. A scalar such as `ip` is replaced by `i + 1` if the unit always
     /// assigns it that value.
-    pub fn of_subscripts(items: &'t [Argument], neighbours: &NeighbourNames, unit: UnitId) -> Self {
+    pub(super) fn of_subscripts(items: &'t [Argument], neighbours: &NeighbourNames, unit: UnitId) -> Self {
         let mut list = IndexList::default();
         for item in items {
             if let ArgumentValue::Section(section) = &item.value {
@@ -80,7 +80,7 @@ impl<'t> IndexList<'t> {
     }
 
     /// Returns the bounds of an object of an ALLOCATE statement.
-    pub fn of_allocation(items: &'t [Argument]) -> Self {
+    pub(super) fn of_allocation(items: &'t [Argument]) -> Self {
         let mut list = IndexList::default();
         for item in items {
             match &item.value {
@@ -92,7 +92,7 @@ impl<'t> IndexList<'t> {
     }
 
     /// Appends the bounds of a loop or dimension. A missing bound is 1.
-    pub fn push_range(&mut self, lower: Option<&'t Expression>, upper: Option<&'t Expression>) {
+    pub(super) fn push_range(&mut self, lower: Option<&'t Expression>, upper: Option<&'t Expression>) {
         self.push_bound(lower, OffsetIndex::constant(1));
         self.push_bound(upper, OffsetIndex::constant(1));
     }

@@ -36,7 +36,7 @@ struct TwinPair<'t> {
 
 /// A pair of similar fragments in which one (the *model*) is taken to be right, and the other (the *copy*) is examined.
 #[derive(Debug)]
-pub struct TwinComparison<'p, 't> {
+pub(super) struct TwinComparison<'p, 't> {
     pub model: FragmentId,
     pub copy: FragmentId,
     pub substitution: &'p TwinSubstitution<'t>,
@@ -52,13 +52,13 @@ pub struct TwinComparison<'p, 't> {
 
 impl TwinComparison<'_, '_> {
     /// Returns each site of the model with its counterpart in the copy.
-    pub fn sites(&self) -> impl ExactSizeIterator<Item = SitePair> {
+    pub(super) fn sites(&self) -> impl ExactSizeIterator<Item = SitePair> {
         self.sites.iter().map(|&[left, right]| if self.model < self.copy { [left, right] } else { [right, left] })
     }
 }
 
 /// The pairs of similar statements and terms in a file.
-pub struct TwinPairs<'f, 't> {
+pub(super) struct TwinPairs<'f, 't> {
     file: &'f FileFragments<'t>,
     names: &'t NameTable,
     pairs: Vec<TwinPair<'t>>,
@@ -69,7 +69,7 @@ pub struct TwinPairs<'f, 't> {
 }
 
 impl<'f, 't> TwinPairs<'f, 't> {
-    pub fn new(file: &'f FileFragments<'t>, names: &'t NameTable) -> Self {
+    pub(super) fn new(file: &'f FileFragments<'t>, names: &'t NameTable) -> Self {
         let of_statement = file.fragments.iter_enumerated().map(|(id, fragment)| (fragment.statement, id)).collect();
         let mut pairs = TwinPairs { file, names, pairs: Vec::new(), tried: FxHashMap::default(), of_statement };
         let mut earlier: FxHashMap<u64, SmallVec<[FragmentId; 4]>> = FxHashMap::default();
@@ -214,7 +214,7 @@ impl<'f, 't> TwinPairs<'f, 't> {
 
     /// Returns two comparisons for each pair, one with each fragment as the original. The comparisons `2n` and `2n + 1`
     /// belong to the same pair.
-    pub fn comparisons(&self) -> Vec<TwinComparison<'_, 't>> {
+    pub(super) fn comparisons(&self) -> Vec<TwinComparison<'_, 't>> {
         let mut comparisons = Vec::with_capacity(2 * self.pairs.len());
         for pair in &self.pairs {
             let own = &pair.substitutions[0];

@@ -5,13 +5,13 @@ use smallvec::SmallVec;
 /// The letters that conventionally name the three axes.
 const AXIS_LETTERS: [&[u8; 3]; 3] = [b"xyz", b"uvw", b"ijk"];
 /// The conventional loop variables of the three axes.
-pub const AXIS_VARIABLES: [&str; 3] = ["i", "j", "k"];
+pub(super) const AXIS_VARIABLES: [&str; 3] = ["i", "j", "k"];
 /// The maximum number of axis letters in one name that are changed independently.
 const MAX_AXIS_LETTERS: usize = 4;
 
 /// An edit within a name, such as `x` to `y`, that can be applied to many names.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum NameChange<'t> {
+pub(super) enum NameChange<'t> {
     /// The second substring replaces the first. One of them may be empty.
     Part(&'t str, &'t str),
     /// The letters of the second axis replace those of the first: `u` to `v` implies `x` to `y` and `i` to `j`. Axes
@@ -21,7 +21,7 @@ pub enum NameChange<'t> {
 
 impl<'t> NameChange<'t> {
     /// Returns the changes that turn one name into another.
-    pub fn between(old: &'t str, new: &'t str) -> SmallVec<[Self; 3]> {
+    pub(super) fn between(old: &'t str, new: &'t str) -> SmallVec<[Self; 3]> {
         let mut changes = SmallVec::new();
         let Some((from, to)) = differing_parts(old, new) else { return changes };
         if from.len() == to.len() {
@@ -45,7 +45,7 @@ impl<'t> NameChange<'t> {
     }
 
     /// Returns the change of names that matches a change of a one-digit constant: `x1` to `x2` for `x(1)` to `x(2)`.
-    pub fn of_digits(old: i64, new: i64) -> Option<Self> {
+    pub(super) fn of_digits(old: i64, new: i64) -> Option<Self> {
         let digit = |value| usize::try_from(value).ok().and_then(|at| "0123456789".get(at..=at));
         Some(NameChange::Part(digit(old)?, digit(new)?))
     }
@@ -59,7 +59,7 @@ impl<'t> NameChange<'t> {
         AXIS_LETTERS.iter().find_map(|letters| Some(NameChange::Axes(axis(letters, from)?, axis(letters, to)?)))
     }
 
-    pub fn reversed(self) -> Self {
+    pub(super) fn reversed(self) -> Self {
         match self {
             NameChange::Part(from, to) => NameChange::Part(to, from),
             NameChange::Axes(from, to) => NameChange::Axes(to, from),
@@ -67,7 +67,7 @@ impl<'t> NameChange<'t> {
     }
 
     /// Applies the change to an integer constant: 1 becomes 2 if `x1` becomes `x2`, or if `x` becomes `y`.
-    pub fn apply_to_constant(self, constant: i64) -> Option<i64> {
+    pub(super) fn apply_to_constant(self, constant: i64) -> Option<i64> {
         let (from, to) = match self {
             NameChange::Part(from, to) => (from.parse().ok()?, to.parse().ok()?),
             NameChange::Axes(from, to) => (i64::try_from(from + 1).ok()?, i64::try_from(to + 1).ok()?),
@@ -76,7 +76,7 @@ impl<'t> NameChange<'t> {
     }
 
     /// Calls `visit` with each name that can result from applying the change to `name`.
-    pub fn apply(self, name: &str, visit: &mut dyn FnMut(&str)) {
+    pub(super) fn apply(self, name: &str, visit: &mut dyn FnMut(&str)) {
         match self {
             NameChange::Part(from, to) => {
                 let (mut result, mut count) = (String::new(), 0);
@@ -130,7 +130,7 @@ fn differing_parts<'t>(old: &'t str, new: &'t str) -> Option<(&'t str, &'t str)>
 
 /// Returns how alike two names are: 3 if equal, 2 if they differ in one letter, 1 if they share half of their letters,
 /// and otherwise 0.
-pub fn likeness(old: &str, new: &str) -> u32 {
+pub(super) fn likeness(old: &str, new: &str) -> u32 {
     let Some((from, to)) = differing_parts(old, new) else { return if old == new { 3 } else { 0 } };
     match from.len().max(to.len()) {
         1 => 2,
@@ -140,7 +140,7 @@ pub fn likeness(old: &str, new: &str) -> u32 {
 
 /// Returns a hash of a name that does not distinguish digits or axis letters, so that `dudx` and `dvdy` have the same
 /// hash.
-pub fn stem(name: &str) -> u64 {
+pub(super) fn stem(name: &str) -> u64 {
     let is_variable = |letter: u8| matches!(letter, b'0'..=b'9' | b'i'..=b'k' | b'u'..=b'z');
     name.bytes().fold(0, |hash: u64, letter| {
         hash.wrapping_mul(131).wrapping_add(if is_variable(letter) { 1 } else { letter.into() })

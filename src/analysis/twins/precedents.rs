@@ -18,7 +18,7 @@ const MAX_OUTCOMES: usize = 4;
 
 /// A value that replaces a given original value in some copied statements.
 #[derive(Clone, Copy, Debug)]
-pub struct PrecedentOutcome {
+pub(super) struct PrecedentOutcome {
     /// The first token that has the replacement value.
     pub example: SiteId,
     /// The number of statements that make this replacement.
@@ -29,7 +29,7 @@ pub struct PrecedentOutcome {
 /// For each original value and each `SubstitutionCause`, the values that replace the original value in the file's
 /// copied statements.
 #[derive(Default)]
-pub struct TwinPrecedents {
+pub(super) struct TwinPrecedents {
     outcomes: FxHashMap<u64, SmallVec<[PrecedentOutcome; 1]>>,
     /// For each comparison, its characteristic changes (causes), such as `u` to `v`, that also occur in other
     /// statements.
@@ -37,7 +37,7 @@ pub struct TwinPrecedents {
 }
 
 impl TwinPrecedents {
-    pub fn new(file: &FileFragments<'_>, comparisons: &[TwinComparison<'_, '_>]) -> Self {
+    pub(super) fn new(file: &FileFragments<'_>, comparisons: &[TwinComparison<'_, '_>]) -> Self {
         let mut precedents = TwinPrecedents { causes: shared_causes(file, comparisons), ..TwinPrecedents::default() };
         // The comparisons of one copy are visited together, so that its statement counts once.
         let mut order: Vec<(usize, usize)> =
@@ -65,7 +65,7 @@ impl TwinPrecedents {
     /// Returns each characteristic change (cause) of a comparison, such as `u` to `v`. Each comes with the values that
     /// replace the original value in all statement pairs with that cause, including this pair. `keys` are the hashes of
     /// one token in the original and in the copy. The change of that token itself does not count as a cause.
-    pub fn outcomes(
+    pub(super) fn outcomes(
         &self,
         comparison: usize,
         keys: [u64; 2],

@@ -14,7 +14,7 @@ use crate::syntax::Name;
 
 /// A reason to expect a particular value for a token in a copied statement.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum PredictionSource {
+pub(super) enum PredictionSource {
     /// The value occurs elsewhere in the original statement, and those occurrences change in the predicted way.
     Repetition,
     /// The same substring changes in other names of the two compared statements.
@@ -44,34 +44,34 @@ pub enum PredictionSource {
 
 /// For each `PredictionSource`, the number of sites, renamings or statements that support a prediction.
 #[derive(Clone, Copy, Default, Debug)]
-pub struct PredictionSupport([u8; PredictionSource::Progression as usize + 1]);
+pub(super) struct PredictionSupport([u8; PredictionSource::Progression as usize + 1]);
 
 impl PredictionSupport {
-    pub fn get(&self, source: PredictionSource) -> usize {
+    pub(super) fn get(&self, source: PredictionSource) -> usize {
         self.0[source as usize].into()
     }
 
     /// Raises the count of a source to at least `count`.
-    pub fn raise(&mut self, source: PredictionSource, count: usize) {
+    pub(super) fn raise(&mut self, source: PredictionSource, count: usize) {
         let known = &mut self.0[source as usize];
         *known = u8::try_from(count).unwrap_or(u8::MAX).max(*known);
     }
 
     /// Returns whether some of the support comes from the two compared statements themselves, and not only from other
     /// statements.
-    pub fn is_direct(&self) -> bool {
+    pub(super) fn is_direct(&self) -> bool {
         self.0[..=PredictionSource::Transposition as usize].iter().any(|&count| count > 0)
     }
 
     /// Returns the sum of all counts, each capped at 3.
-    pub fn total(&self) -> usize {
+    pub(super) fn total(&self) -> usize {
         self.0.iter().map(|&count| usize::from(count.min(3))).sum()
     }
 }
 
 /// The result of comparing one token of a copied statement with the values that are predicted for it.
 #[derive(Default)]
-pub struct SitePrediction {
+pub(super) struct SitePrediction {
     /// Whether the token differs from the original statement in the predicted way.
     pub is_explained: bool,
     /// The predicted values that the token does not have.
@@ -79,7 +79,7 @@ pub struct SitePrediction {
 }
 
 impl SitePrediction {
-    pub fn add(&mut self, value: SiteValue, source: PredictionSource, count: usize) {
+    pub(super) fn add(&mut self, value: SiteValue, source: PredictionSource, count: usize) {
         let known = self.alternatives.iter().position(|(known, _)| *known == value);
         let at = known.unwrap_or_else(|| {
             self.alternatives.push((value, PredictionSupport::default()));
@@ -90,7 +90,7 @@ impl SitePrediction {
 }
 
 /// Predicts the tokens of copied statements. It handles one comparison at a time.
-pub struct SitePredictor<'c, 't> {
+pub(super) struct SitePredictor<'c, 't> {
     context: &'c TwinContext<'c, 't>,
     comparison: usize,
     /// The changes that the neighbouring statement pairs of the current comparison make.
@@ -101,7 +101,7 @@ pub struct SitePredictor<'c, 't> {
 }
 
 impl<'c, 't> SitePredictor<'c, 't> {
-    pub fn new(context: &'c TwinContext<'c, 't>) -> Self {
+    pub(super) fn new(context: &'c TwinContext<'c, 't>) -> Self {
         SitePredictor {
             context,
             comparison: 0,
@@ -112,7 +112,7 @@ impl<'c, 't> SitePredictor<'c, 't> {
     }
 
     /// Starts predicting for the comparison with this index.
-    pub fn begin(&mut self, comparison: usize) {
+    pub(super) fn begin(&mut self, comparison: usize) {
         let comparisons = &self.context.comparisons;
         (self.comparison, self.block) = (comparison, TwinSubstitution::default());
         comparisons[comparison].block.iter().for_each(|&other| self.block.merge(comparisons[other].substitution));
@@ -121,7 +121,7 @@ impl<'c, 't> SitePredictor<'c, 't> {
 
     /// Compares a token of the copied statement with the values that are predicted from its counterpart in the
     /// original.
-    pub fn predict(&mut self, pair: SitePair) -> SitePrediction {
+    pub(super) fn predict(&mut self, pair: SitePair) -> SitePrediction {
         let [model, copy] = pair.map(|site| self.context.site(site));
         let mut prediction = SitePrediction::default();
         self.predict_whole(model, copy, &mut prediction);
@@ -263,7 +263,7 @@ impl<'c, 't> SitePredictor<'c, 't> {
 
 /// Returns the two loop variables that swap roles in a comparison. If the comparison itself transposes no reference,
 /// the exchange is derived from the neighbouring statement pairs, or from a renaming such as `u` to `v`.
-pub fn expected_exchange(context: &TwinContext<'_, '_>, comparison: usize) -> Option<AxisExchange> {
+pub(super) fn expected_exchange(context: &TwinContext<'_, '_>, comparison: usize) -> Option<AxisExchange> {
     let comparison = &context.comparisons[comparison];
     let own = comparison.substitution;
     let of_block = || comparison.block.iter().find_map(|&other| context.comparisons[other].substitution.exchange);

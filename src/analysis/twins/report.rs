@@ -23,7 +23,7 @@ struct SlipWording {
 }
 
 /// Returns the finding for a token that differs from the value that a similar statement predicts.
-pub fn finding(context: &TwinContext<'_, '_>, found: &FileSuspicions, accusation: &Accusation<'_>) -> Finding {
+pub(super) fn finding(context: &TwinContext<'_, '_>, found: &FileSuspicions, accusation: &Accusation<'_>) -> Finding {
     let suspicion = accusation.suspicion;
     let (suspect, wording) = (context.site(suspicion.suspect), wording(context, found, suspicion));
     let statement = context.location(context.tree.statements[suspect.statement].span);

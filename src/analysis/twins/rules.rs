@@ -8,7 +8,7 @@ pub const RULES: &[&Rule] = &[&TWIN_OFFSET_DIFFERS, &TWIN_NAME_NOT_RENAMED, &TWI
 const TWIN_RULE: Rule = Rule { level: Level::Warning, commands: &["lint", "infer"], ..Rule::DEFAULT };
 
 /// The rule T001, `twin-offset-differs`.
-pub static TWIN_OFFSET_DIFFERS: Rule = Rule {
+pub(super) static TWIN_OFFSET_DIFFERS: Rule = Rule {
     code: "T001",
     name: "twin-offset-differs",
     explanation: "\
@@ -52,7 +52,7 @@ end subroutine
 };
 
 /// The rule T002, `twin-name-not-renamed`.
-pub static TWIN_NAME_NOT_RENAMED: Rule = Rule {
+pub(super) static TWIN_NAME_NOT_RENAMED: Rule = Rule {
     code: "T002",
     name: "twin-name-not-renamed",
     explanation: "\
@@ -88,7 +88,7 @@ end subroutine
 };
 
 /// The rule T003, `twin-range-differs`.
-pub static TWIN_RANGE_DIFFERS: Rule = Rule {
+pub(super) static TWIN_RANGE_DIFFERS: Rule = Rule {
     code: "T003",
     name: "twin-range-differs",
     explanation: "\
@@ -127,7 +127,7 @@ end subroutine
 };
 
 /// The rule T004, `odd-one-out`.
-pub static ODD_ONE_OUT: Rule = Rule {
+pub(super) static ODD_ONE_OUT: Rule = Rule {
     code: "T004",
     name: "odd-one-out",
     explanation: "\

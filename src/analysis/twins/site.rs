@@ -17,7 +17,7 @@ define_index_type! {
 
 /// The base of an index or other value: the part to which an integer constant is added, such as `i` in `i+1`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum IndexBase {
+pub(super) enum IndexBase {
     /// The value is an integer constant.
     Zero,
     /// A bound that is not written, as in `a(:)`.
@@ -30,42 +30,42 @@ pub enum IndexBase {
 
 /// A base plus a constant: `i+1` has the base `i` and the offset 1.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct OffsetIndex {
+pub(super) struct OffsetIndex {
     pub base: IndexBase,
     pub offset: i64,
 }
 
 impl OffsetIndex {
-    pub const fn word(name: Name) -> Self {
+    pub(super) const fn word(name: Name) -> Self {
         OffsetIndex { base: IndexBase::Word(name), offset: 0 }
     }
 
-    pub const fn constant(offset: i64) -> Self {
+    pub(super) const fn constant(offset: i64) -> Self {
         OffsetIndex { base: IndexBase::Zero, offset }
     }
 
-    pub fn name(self) -> Option<Name> {
+    pub(super) fn name(self) -> Option<Name> {
         if let IndexBase::Word(name) = self.base { Some(name) } else { None }
     }
 }
 
 /// The content of a token. A name, a numeric literal and a subscript each contribute one element, and a range
 /// contributes two.
-pub type SiteValue = SmallVec<[OffsetIndex; 3]>;
+pub(super) type SiteValue = SmallVec<[OffsetIndex; 3]>;
 
 /// Returns a hash that stands for a value, or for a combination of such hashes.
-pub fn key_of(value: impl Hash) -> u64 {
+pub(super) fn key_of(value: impl Hash) -> u64 {
     FxBuildHasher.hash_one(value)
 }
 
 /// Returns the amount that a token at `position` adds to the hash of its reference or statement. These hashes are sums,
 /// so the hash after a correction can be computed from the hash before it.
-pub fn summand(position: usize, key: u64) -> u64 {
+pub(super) fn summand(position: usize, key: u64) -> u64 {
     key_of((position, key, key >> 32))
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum SiteKind {
+pub(super) enum SiteKind {
     Variable,
     Procedure,
     Number,
@@ -77,7 +77,7 @@ pub enum SiteKind {
 
 /// The way in which one element of a list of indices is written.
 #[derive(Clone, Copy, Debug)]
-pub struct WrittenIndex {
+pub(super) struct WrittenIndex {
     /// The span of the index, or `None` for an omitted bound.
     pub span: Option<Span>,
     pub is_bound: bool,
@@ -87,7 +87,7 @@ pub struct WrittenIndex {
 
 /// The variable reference, such as `a(i)%b`, that a token belongs to.
 #[derive(Clone, Copy, Default, Debug)]
-pub struct SiteReference {
+pub(super) struct SiteReference {
     /// The hash of the names in the reference.
     pub variable: u64,
     /// The hash of the names and subscripts in the reference.
@@ -100,7 +100,7 @@ pub struct SiteReference {
 
 /// One token of a statement that an edit may change.
 #[derive(Debug)]
-pub struct TwinSite<'t> {
+pub(super) struct TwinSite<'t> {
     pub kind: SiteKind,
     pub value: SiteValue,
     /// The hash of `value`.
@@ -118,7 +118,7 @@ pub struct TwinSite<'t> {
 }
 
 impl TwinSite<'_> {
-    pub fn new(kind: SiteKind, value: SiteValue, statement: StatementId, span: Span) -> Self {
+    pub(super) fn new(kind: SiteKind, value: SiteValue, statement: StatementId, span: Span) -> Self {
         let (key, reference) = (key_of(&value), SiteReference::default());
         TwinSite {
             kind,
@@ -134,7 +134,7 @@ impl TwinSite<'_> {
     }
 
     /// Returns the constant offset of the first index that is based on `variable`: 1 for `i+1`.
-    pub fn offset(&self, variable: Name) -> Option<i64> {
+    pub(super) fn offset(&self, variable: Name) -> Option<i64> {
         self.value.iter().find(|index| index.base == IndexBase::Word(variable)).map(|index| index.offset)
     }
 }

@@ -13,7 +13,7 @@ use crate::syntax::NameTable;
 const MAX_CAUSES: [usize; 2] = [3, 2];
 
 /// Distinct items in the order of their first occurrence, each with its number of occurrences.
-pub type ChangeCounts<T> = Vec<(T, usize)>;
+pub(super) type ChangeCounts<T> = Vec<(T, usize)>;
 
 fn count<T: PartialEq>(items: &mut ChangeCounts<T>, item: T) {
     match items.iter_mut().find(|(known, _)| *known == item) {
@@ -25,7 +25,7 @@ fn count<T: PartialEq>(items: &mut ChangeCounts<T>, item: T) {
 /// A token of the original statement and its counterpart in the copy, which has a different value. Two changes are
 /// equal if their old and new values are equal.
 #[derive(Clone, Copy, Debug)]
-pub struct SiteChange {
+pub(super) struct SiteChange {
     pub keys: [u64; 2],
     pub sites: SitePair,
 }
@@ -39,7 +39,7 @@ impl PartialEq for SiteChange {
 /// A characteristic change between two statements, such as `u` to `v`. Statement pairs that share a cause are expected
 /// to make the same other changes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum SubstitutionCause {
+pub(super) enum SubstitutionCause {
     /// A whole token changes from one value to another, such as `uwind` to `vwind`.
     Site(u64),
     /// A part of a name changes, as `u` to `v`.
@@ -49,7 +49,7 @@ pub enum SubstitutionCause {
 /// The changes from an original statement to its copy: changes of whole tokens, of single names or indices, and of
 /// parts of names.
 #[derive(Clone, Default, Debug)]
-pub struct TwinSubstitution<'t> {
+pub(super) struct TwinSubstitution<'t> {
     pub sites: ChangeCounts<SiteChange>,
     /// The changes of single names, numbers and indices, without those that `exchange` explains.
     pub elements: ChangeCounts<[OffsetIndex; 2]>,
@@ -70,7 +70,7 @@ pub struct TwinSubstitution<'t> {
 
 impl<'t> TwinSubstitution<'t> {
     /// Derives the changes that turn the left token of each pair into the right token.
-    pub fn new(
+    pub(super) fn new(
         file: &FileFragments<'_>,
         names: &'t NameTable,
         pairs: &[SitePair],
@@ -143,7 +143,7 @@ impl<'t> TwinSubstitution<'t> {
     }
 
     /// Returns the inverse substitution, from the copy to the original.
-    pub fn reversed(&self) -> Self {
+    pub(super) fn reversed(&self) -> Self {
         let mut reversed = self.clone();
         for (change, _) in &mut reversed.sites {
             change.keys.reverse();
@@ -155,14 +155,14 @@ impl<'t> TwinSubstitution<'t> {
     }
 
     /// Adds the changes of another substitution, counting each of them once.
-    pub fn merge(&mut self, other: &Self) {
+    pub(super) fn merge(&mut self, other: &Self) {
         other.sites.iter().for_each(|&(change, _)| count(&mut self.sites, change));
         other.elements.iter().for_each(|&(change, _)| count(&mut self.elements, change));
         other.parts.iter().for_each(|&(change, _)| count(&mut self.parts, change));
     }
 
     /// Whether two substitutions have a change in common.
-    pub fn overlaps(&self, other: &Self) -> bool {
+    pub(super) fn overlaps(&self, other: &Self) -> bool {
         self.parts.iter().any(|(part, _)| other.parts.iter().any(|(known, _)| known == part))
             || self.sites.iter().any(|(site, _)| other.sites.iter().any(|(known, _)| known == site))
             || self.exchange.is_some() && other.exchange.is_some()
@@ -170,13 +170,13 @@ impl<'t> TwinSubstitution<'t> {
 
     /// Returns the complexity of the substitution, as the length of its description. The best alignment has the lowest
     /// complexity.
-    pub fn complexity(&self) -> usize {
+    pub(super) fn complexity(&self) -> usize {
         self.elements.len() + self.unrelated + self.dissimilar + 2 * self.contradicted
     }
 
     /// Returns the changes that characterise this substitution: the first few changes of whole tokens, and the most
     /// frequent changes of parts of names.
-    pub fn causes(&self) -> SmallVec<[SubstitutionCause; 5]> {
+    pub(super) fn causes(&self) -> SmallVec<[SubstitutionCause; 5]> {
         let sites = self.sites.iter().take(MAX_CAUSES[0]);
         let mut causes: SmallVec<_> = sites.map(|(change, _)| SubstitutionCause::Site(key_of(change.keys))).collect();
         let most = self.parts.iter().map(|(_, count)| *count).max();

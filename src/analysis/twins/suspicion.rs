@@ -13,7 +13,7 @@ use crate::syntax::StatementId;
 
 /// The hypothesis that a token in a copied statement should have a different value.
 #[derive(Clone, Debug)]
-pub struct TwinSuspicion {
+pub(super) struct TwinSuspicion {
     pub suspect: SiteId,
     /// The expected value. It is `None` if the token is only expected to differ from the original, because it differs
     /// in other similar statements nearby.
@@ -37,7 +37,7 @@ impl TwinSuspicion {
 
     /// Returns each position at which the suspect differs from the expected value, with the actual and the expected
     /// element.
-    pub fn corrections<'s>(
+    pub(super) fn corrections<'s>(
         &'s self,
         context: &TwinContext<'s, '_>,
     ) -> impl Iterator<Item = (usize, OffsetIndex, OffsetIndex)> + use<'s> {
@@ -46,7 +46,7 @@ impl TwinSuspicion {
     }
 
     /// Whether the expected value changes a bound of a loop, section, declaration or allocation.
-    pub fn corrects_bound(&self, context: &TwinContext<'_, '_>) -> bool {
+    pub(super) fn corrects_bound(&self, context: &TwinContext<'_, '_>) -> bool {
         let written = &context.site(self.suspect).written;
         self.corrections(context).any(|(at, ..)| written.get(at).is_some_and(|index| index.is_bound))
     }
@@ -54,7 +54,7 @@ impl TwinSuspicion {
     /// Returns the keys under which similar suspicions are counted, because a deviation that recurs is probably
     /// deliberate. Suspicions are similar if they have the same correction, or concern the same position in the same
     /// formula in one unit.
-    pub fn habits(&self, context: &TwinContext<'_, '_>) -> [Option<u64>; 2] {
+    pub(super) fn habits(&self, context: &TwinContext<'_, '_>) -> [Option<u64>; 2] {
         let correction = [context.site(self.suspect).key, self.expected.as_ref().map_or(0, key_of)];
         let copy = context.comparisons[self.comparison].copy;
         let position = self.suspect.index() - context.file.fragments[copy].sites.start;
@@ -65,7 +65,7 @@ impl TwinSuspicion {
 
 /// Counts of how a token compares with its counterparts in all similar statements (twins).
 #[derive(Clone, Copy, Default, Debug)]
-pub struct SiteRecord {
+pub(super) struct SiteRecord {
     /// The number of twins that have the same value at this token, although they differ at other tokens.
     pub kept: usize,
     /// The number of siblings (nearby fragments with the same structure) that have the same value at this token. The
@@ -81,7 +81,7 @@ pub struct SiteRecord {
 }
 
 /// The suspicions of a file, with the counts that are needed to weigh them.
-pub struct FileSuspicions {
+pub(super) struct FileSuspicions {
     pub suspicions: Vec<TwinSuspicion>,
     pub records: IndexVec<SiteId, SiteRecord>,
     /// For each comparison, the number of values that the copied statement does not change as predicted.
@@ -94,7 +94,7 @@ pub struct FileSuspicions {
 }
 
 impl FileSuspicions {
-    pub fn new(context: &TwinContext<'_, '_>) -> Self {
+    pub(super) fn new(context: &TwinContext<'_, '_>) -> Self {
         let (suspicions, faults, habits, irregular) = Default::default();
         let mut found = FileSuspicions { suspicions, records: site_records(context), faults, habits, irregular };
         let (mut predictor, mut known) = (SitePredictor::new(context), FxHashMap::default());
@@ -121,7 +121,7 @@ impl FileSuspicions {
     }
 
     /// Returns whether a suspect token belongs to a series of three or more similar statements, in which it varies.
-    pub fn is_in_series(&self, suspicion: &TwinSuspicion) -> bool {
+    pub(super) fn is_in_series(&self, suspicion: &TwinSuspicion) -> bool {
         self.records[suspicion.model].changed_by_siblings + self.records[suspicion.suspect].changed_by_siblings >= 3
     }
 

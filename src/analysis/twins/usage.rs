@@ -13,7 +13,7 @@ use crate::syntax::{Name, StatementId, UnitId};
 
 /// A context in which the occurrences of a token's value are counted over the file.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum SiteSetting {
+pub(super) enum SiteSetting {
     /// The value alone.
     Alone,
     /// The whole reference, with its subscripts.
@@ -34,14 +34,14 @@ impl SiteSetting {
 
 /// One access to a variable or element.
 #[derive(Clone, Copy, Debug)]
-pub struct SiteAccess {
+pub(super) struct SiteAccess {
     pub statement: StatementId,
     pub is_write: bool,
 }
 
 /// The accesses of a unit to one variable or element, relative to one statement.
 #[derive(Clone, Copy, Default, Debug)]
-pub struct AccessHistory {
+pub(super) struct AccessHistory {
     pub reads: usize,
     pub writes: usize,
     /// The last access before the statement, and the first after it.
@@ -56,7 +56,7 @@ struct AccessList {
 }
 
 /// The counts of how often one file uses each name, array element and combination of tokens.
-pub struct SiteUsage<'f, 't> {
+pub(super) struct SiteUsage<'f, 't> {
     file: &'f FileFragments<'t>,
     /// For each fragment, a hash of all its sites, and the site of its first variable.
     summaries: IndexVec<FragmentId, (u64, Option<SiteId>)>,
@@ -66,7 +66,7 @@ pub struct SiteUsage<'f, 't> {
 }
 
 impl<'f, 't> SiteUsage<'f, 't> {
-    pub fn new(file: &'f FileFragments<'t>) -> Self {
+    pub(super) fn new(file: &'f FileFragments<'t>) -> Self {
         let summary = |fragment| {
             let (sites, start) = (file.sites_of(fragment), file.fragments[fragment].sites.start);
             let key = sites.iter().enumerate().fold(0_u64, |sum, (at, site)| sum.wrapping_add(summand(at, site.key)));
@@ -147,7 +147,7 @@ impl<'f, 't> SiteUsage<'f, 't> {
     }
 
     /// Returns how many other tokens occur in the same context (`setting`) and have a value with the hash `value`.
-    pub fn occurrences(&self, site: SiteId, value: u64, setting: SiteSetting) -> usize {
+    pub(super) fn occurrences(&self, site: SiteId, value: u64, setting: SiteSetting) -> usize {
         let count = self.setting_key(site, value, setting).and_then(|key| self.settings.get(&key));
         count.map_or(0, |count| count.saturating_sub(usize::from(value == self.file.sites[site].key)))
     }
@@ -158,23 +158,23 @@ impl<'f, 't> SiteUsage<'f, 't> {
 
     /// Returns how many other subscript lists of the same array, or bounds of the same loop variable, have `index` at
     /// position `at`.
-    pub fn index_occurrences(&self, site: &TwinSite<'_>, at: usize, index: OffsetIndex) -> usize {
+    pub(super) fn index_occurrences(&self, site: &TwinSite<'_>, at: usize, index: OffsetIndex) -> usize {
         let count = self.settings.get(&self.index_key(site, at, index)).copied().unwrap_or(0);
         count.saturating_sub(usize::from(site.value[at] == index))
     }
 
     /// Whether a value occurs anywhere in the file.
-    pub fn occurs(&self, value: u64) -> bool {
+    pub(super) fn occurs(&self, value: u64) -> bool {
         self.settings.contains_key(&key_of((SiteSetting::Alone, 0_u64, value)))
     }
 
     /// Returns the number of occurrences of a name in a unit, apart from its declaration.
-    pub fn uses(&self, unit: UnitId, name: Name) -> usize {
+    pub(super) fn uses(&self, unit: UnitId, name: Name) -> usize {
         self.names.get(&(unit, name)).copied().unwrap_or(0)
     }
 
     /// Returns the accesses before and after a statement to the variable or element with the hash `key`.
-    pub fn history(&self, unit: UnitId, key: u64, statement: StatementId) -> AccessHistory {
+    pub(super) fn history(&self, unit: UnitId, key: u64, statement: StatementId) -> AccessHistory {
         let Some(AccessList { accesses, writes }) = self.accesses.get(&(unit, key)) else {
             return AccessHistory::default();
         };
@@ -185,11 +185,11 @@ impl<'f, 't> SiteUsage<'f, 't> {
 }
 
 /// Returns the hash of a variable without subscripts or components.
-pub fn scalar_key(name: Name) -> u64 {
+pub(super) fn scalar_key(name: Name) -> u64 {
     summand(0, key_of(SiteValue::from_slice(&[OffsetIndex::word(name)])))
 }
 
 /// Returns the hash of a reference or statement after the hash of its token at `position` changes from `old` to `new`.
-pub fn replaced(key: u64, position: usize, old: u64, new: u64) -> u64 {
+pub(super) fn replaced(key: u64, position: usize, old: u64, new: u64) -> u64 {
     key.wrapping_sub(summand(position, old)).wrapping_add(summand(position, new))
 }

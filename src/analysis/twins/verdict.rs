@@ -28,7 +28,7 @@ const NEST_DEPTH: usize = 2;
 
 /// A suspicion that is reported.
 #[derive(Debug)]
-pub struct Accusation<'s> {
+pub(super) struct Accusation<'s> {
     pub suspicion: &'s TwinSuspicion,
     pub severity: Severity,
     /// Whether the evidence against the original statement is nearly as strong as the evidence against its copy.
@@ -37,7 +37,7 @@ pub struct Accusation<'s> {
 
 /// Returns the suspicions that are reported: at most one for each fragment. The strongest are taken first. Two tokens
 /// that disagree give only one finding: no token is both blamed in one finding and used as the original in another.
-pub fn accusations<'s>(context: &TwinContext<'_, '_>, found: &'s FileSuspicions) -> Vec<Accusation<'s>> {
+pub(super) fn accusations<'s>(context: &TwinContext<'_, '_>, found: &'s FileSuspicions) -> Vec<Accusation<'s>> {
     let mut weighed = Vec::new();
     for suspicion in found.suspicions.iter().filter(|suspicion| !moves_same_target(context, suspicion)) {
         let clues = measure(context, found, suspicion);

@@ -8,7 +8,7 @@ use super::clue::Clue::*;
 use super::clue::ClueTest::{self, AtLeast, Below};
 
 /// The scoring rules. Each row adds its points to the score of a suspect token if all the row's tests hold.
-pub const WEIGHTS: &[(i32, &[ClueTest])] = &[
+pub(super) const WEIGHTS: &[(i32, &[ClueTest])] = &[
     (-630, &[]),
     (40, &[AtLeast(Repetition, 2)]),
     (45, &[AtLeast(Axis, 1)]),

@@ -22,7 +22,7 @@ enum AllocationStatus<'a> {
 }
 
 /// Returns a finding on the first access that contradicts the allocation status.
-pub fn finding(variable: &TrackedVariable<'_>, solver: &mut ConditionSolver) -> Option<Finding> {
+pub(super) fn finding(variable: &TrackedVariable<'_>, solver: &mut ConditionSolver) -> Option<Finding> {
     if !variable.symbol.is_allocatable {
         return None;
     }

@@ -16,7 +16,7 @@ use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess, UnitAcces
 const MAX_WRITES: usize = 32;
 
 /// Returns a finding on the first read that lacks a guard which all definitions of the variable have.
-pub fn finding(variable: &TrackedVariable<'_>) -> Option<Finding> {
+pub(super) fn finding(variable: &TrackedVariable<'_>) -> Option<Finding> {
     if limits::exceeds!(variable.writes.len(), MAX_WRITES) {
         return None;
     }

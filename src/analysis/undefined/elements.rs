@@ -50,7 +50,7 @@ struct ArrayRead<'v, 'a> {
 }
 
 /// Returns a finding on the first read of elements that are not defined. A warning is preferred to a note.
-pub fn finding(variable: &TrackedVariable<'_>, solver: &mut ConditionSolver) -> Option<Finding> {
+pub(super) fn finding(variable: &TrackedVariable<'_>, solver: &mut ConditionSolver) -> Option<Finding> {
     let declared = variable.unit.bounds.get(&variable.id)?;
     if limits::exceeds!(variable.writes.len(), MAX_WRITES) {
         return None;

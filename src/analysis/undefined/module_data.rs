@@ -11,7 +11,7 @@ use crate::syntax::{Attribute, ConstructKind, Name, Prefix, StatementKind, UnitI
 use crate::values::accesses::{AccessKind, DataAccess, FileAccesses};
 
 /// Returns a finding on the first read of each private variable that its module never defines.
-pub fn findings(file: &FileAccesses<'_>) -> Vec<Finding> {
+pub(super) fn findings(file: &FileAccesses<'_>) -> Vec<Finding> {
     let tree = file.procedures.tree;
     let modules = tree.units.iter_enumerated().filter(|(_, unit)| unit.kind == UnitKind::Module);
     modules.flat_map(|(module, _)| module_findings(file, module)).collect()

@@ -8,7 +8,7 @@ use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess};
 
 /// The reads that are considered.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum ReadSelection {
+pub(super) enum ReadSelection {
     All,
     /// All reads, except a read in a loop that later defines other elements of the same array. For such a read, U002
     /// can name the undefined elements.
@@ -16,7 +16,7 @@ pub enum ReadSelection {
 }
 
 /// Returns a finding on the first read that no definition can precede.
-pub fn finding(variable: &TrackedVariable<'_>, selection: ReadSelection) -> Option<Finding> {
+pub(super) fn finding(variable: &TrackedVariable<'_>, selection: ReadSelection) -> Option<Finding> {
     let mut passed = None;
     for (position, &access) in variable.accesses.iter().enumerate() {
         if access.kind.may_write() && access.guard == Condition::True && !is_update(variable, position) {

@@ -8,7 +8,7 @@ pub const RULES: &[&Rule] = &[&NEVER_DEFINED, &ELEMENTS_NOT_DEFINED, &CONDITIONA
 const UNDEFINED_RULE: Rule = Rule { level: Level::Error, commands: &["lint"], ..Rule::DEFAULT };
 
 /// The rule U001, `never-defined`.
-pub static NEVER_DEFINED: Rule = Rule {
+pub(super) static NEVER_DEFINED: Rule = Rule {
     code: "U001",
     name: "never-defined",
     explanation: "\
@@ -51,7 +51,7 @@ end subroutine
 };
 
 /// The rule U002, `elements-not-defined`.
-pub static ELEMENTS_NOT_DEFINED: Rule = Rule {
+pub(super) static ELEMENTS_NOT_DEFINED: Rule = Rule {
     code: "U002",
     name: "elements-not-defined",
     level: Level::Warning,
@@ -99,7 +99,7 @@ end subroutine
 };
 
 /// The rule U003, `conditionally-defined`.
-pub static CONDITIONALLY_DEFINED: Rule = Rule {
+pub(super) static CONDITIONALLY_DEFINED: Rule = Rule {
     code: "U003",
     name: "conditionally-defined",
     level: Level::Note,
@@ -137,7 +137,7 @@ end subroutine
 };
 
 /// The rule U004, `not-allocated`.
-pub static NOT_ALLOCATED: Rule = Rule {
+pub(super) static NOT_ALLOCATED: Rule = Rule {
     code: "U004",
     name: "not-allocated",
     explanation: "\

@@ -10,7 +10,7 @@ use crate::syntax::{Identifier, Intent, Tree, UnitId};
 use crate::values::accesses::{AccessKind, DataAccess, FileAccesses, UnitAccesses};
 
 /// A variable with its accesses in one unit.
-pub struct TrackedVariable<'a> {
+pub(super) struct TrackedVariable<'a> {
     pub tree: &'a Tree,
     pub resolved: &'a Resolved,
     pub unit: &'a UnitAccesses,
@@ -28,7 +28,7 @@ pub struct TrackedVariable<'a> {
 
 /// Returns the local variables and dummy arguments that nothing but the visible statements of a unit can change, in
 /// the order of their first accesses.
-pub fn own_variables<'a>(file: &'a FileAccesses<'_>, id: UnitId) -> Vec<TrackedVariable<'a>> {
+pub(super) fn own_variables<'a>(file: &'a FileAccesses<'_>, id: UnitId) -> Vec<TrackedVariable<'a>> {
     let (tree, resolved, unit) = (file.procedures.tree, file.procedures.resolved, file.unit(id));
     // Statements outside any procedure are a fragment that another file includes.
     if unit.has_entry || tree.units[id].opening.is_none() {
@@ -72,7 +72,7 @@ fn is_dead(unit: &UnitAccesses, access: &DataAccess) -> bool {
 /// Tests whether a symbol is a variable of intrinsic type that is not empty and has no alias.
 ///
 /// Derived types are excluded because they may have default values and defined assignments.
-pub fn is_plain_data(symbol: &Symbol) -> bool {
+pub(super) fn is_plain_data(symbol: &Symbol) -> bool {
     let is_intrinsic = symbol.type_.is_some_and(|type_| {
         type_.derived().is_none() && !matches!(type_.base, BaseType::Unknown | BaseType::Unlimited)
     });
@@ -84,7 +84,7 @@ pub fn is_plain_data(symbol: &Symbol) -> bool {
 
 impl<'a> TrackedVariable<'a> {
     /// Creates the record for a variable of a unit. The variable is undefined on entry and has no accesses yet.
-    pub fn new(file: &'a FileAccesses<'_>, unit: UnitId, id: SymbolId) -> Self {
+    pub(super) fn new(file: &'a FileAccesses<'_>, unit: UnitId, id: SymbolId) -> Self {
         let (tree, resolved) = (file.procedures.tree, file.procedures.resolved);
         TrackedVariable {
             tree,
@@ -100,13 +100,13 @@ impl<'a> TrackedVariable<'a> {
     }
 
     /// Returns the writes that some execution may perform before the access at a position, with their positions.
-    pub fn preceding_writes(&self, position: usize) -> impl Iterator<Item = (usize, &'a DataAccess)> {
+    pub(super) fn preceding_writes(&self, position: usize) -> impl Iterator<Item = (usize, &'a DataAccess)> {
         let writes = self.writes.iter().map(|&write| (write, self.accesses[write]));
         writes.filter(move |&(write, _)| self.may_precede(write, position))
     }
 
     /// Tests whether some execution may perform the access at one position before the access at another.
-    pub fn may_precede(&self, first: usize, second: usize) -> bool {
+    pub(super) fn may_precede(&self, first: usize, second: usize) -> bool {
         let (unit, earlier, later) = (self.unit, self.accesses[first], self.accesses[second]);
         if let Some(cycle) = unit.cycle_around(earlier.statement) {
             let is_in_loop_around = unit.chain(later.innermost).any(|id| unit.loops[id].last >= *cycle.start());
@@ -121,7 +121,7 @@ impl<'a> TrackedVariable<'a> {
     }
 
     /// Tests whether a read only serves to assign a scalar that is overwritten before anything reads it.
-    pub fn is_dead_store(&self, read: &DataAccess) -> bool {
+    pub(super) fn is_dead_store(&self, read: &DataAccess) -> bool {
         let unit = self.unit;
         let Some((store, _)) = unit.assignment_of(self.tree, read) else { return false };
         let mut later = unit.accesses.iter().filter(|one| one.statement > read.statement);
@@ -137,7 +137,7 @@ impl<'a> TrackedVariable<'a> {
     /// Tests whether a read only copies the undefined variable, as in `old = x`, and the copy may never be used. This
     /// is so if a procedure may overwrite the copy, or if the copy holds the previous iteration's value, which the
     /// first iteration may ignore.
-    pub fn is_idle_copy(&self, read: &DataAccess) -> bool {
+    pub(super) fn is_idle_copy(&self, read: &DataAccess) -> bool {
         let unit = self.unit;
         let Some((copy, _)) = unit.assignment_of(self.tree, read).filter(|(_, value)| value.span == read.span) else {
             return false;
@@ -155,19 +155,19 @@ impl<'a> TrackedVariable<'a> {
     }
 
     /// Returns the name of the variable as an access spells it.
-    pub fn name(&self, access: &DataAccess) -> String {
+    pub(super) fn name(&self, access: &DataAccess) -> String {
         let length = self.tree.names.text(self.symbol.name).len() as u32;
         let span = Span::new(access.span.start, access.span.end.min(access.span.start + length));
         self.tree.spelling(access.statement, Identifier { name: self.symbol.name, span }).into_owned()
     }
 
     /// Returns the location of a span.
-    pub fn location(&self, span: Span) -> Location {
+    pub(super) fn location(&self, span: Span) -> Location {
         Location::from_span(&self.tree.source.texts, span)
     }
 
     /// Returns a finding on the statement of an access, with a label on the reference.
-    pub fn finding(&self, rule: &'static Rule, access: &DataAccess, verdict: UndefinedUse<'_>) -> Finding {
+    pub(super) fn finding(&self, rule: &'static Rule, access: &DataAccess, verdict: UndefinedUse<'_>) -> Finding {
         let statement = self.location(self.tree.statements[access.statement].span);
         let mut finding = Finding::new(rule, statement, verdict.message);
         finding.severity = verdict.severity;
@@ -179,7 +179,7 @@ impl<'a> TrackedVariable<'a> {
     }
 
     /// Adds a label on the declaration, if there is one.
-    pub fn cite_declaration(&self, finding: &mut Finding, label: &str) {
+    pub(super) fn cite_declaration(&self, finding: &mut Finding, label: &str) {
         if let Some(declared) = self.symbol.declared {
             finding.cite(self.location(declared), label);
         }
@@ -187,7 +187,7 @@ impl<'a> TrackedVariable<'a> {
 }
 
 /// The severity and the message of a finding.
-pub struct UndefinedUse<'l> {
+pub(super) struct UndefinedUse<'l> {
     pub severity: Severity,
     pub message: String,
     pub label: &'l str,

@@ -8,7 +8,7 @@ use crate::analysis::survey::render::SurveyFormat;
 use crate::cli::arguments::{ExcludeArguments, SourceArguments};
 
 /// The examples at the end of `camfort-rs survey --help`.
-pub const SURVEY_EXAMPLES: &str = "\
+pub(crate) const SURVEY_EXAMPLES: &str = "\
 Examples:
   camfort-rs survey src/                           print the tables for one package
   camfort-rs survey --packages --format json all/  survey each directory in all/, and add the totals
@@ -19,7 +19,7 @@ Exit status: 0 done, 2 the run failed or a path could not be read.";
 
 /// Arguments of `survey`.
 #[derive(Args, Debug)]
-pub struct SurveyArguments {
+pub(crate) struct SurveyArguments {
     /// What to do instead.
     #[command(subcommand)]
     pub command: Option<SurveyCommand>,
@@ -53,14 +53,14 @@ pub struct SurveyArguments {
 
 /// What `survey` can do instead.
 #[derive(Subcommand, Debug)]
-pub enum SurveyCommand {
+pub(crate) enum SurveyCommand {
     /// Merge partial results; a file that appears in several of them is counted once
     Merge(MergeArguments),
 }
 
 /// Arguments of `survey merge`.
 #[derive(Args, Debug)]
-pub struct MergeArguments {
+pub(crate) struct MergeArguments {
     /// The partial results files
     #[arg(required = true, value_name = "FILE")]
     pub files: Vec<PathBuf>,
@@ -74,7 +74,7 @@ pub struct MergeArguments {
 /// How a study is printed.
 #[derive(Args, Debug)]
 #[command(next_help_heading = "Output")]
-pub struct SurveyOutput {
+pub(crate) struct SurveyOutput {
     /// Set the output format: tables as text, JSON, CSV or an HTML page with charts; or `rows` for one CSV line per
     /// array computation (`parquet` writes the rows as Apache Parquet, in builds with the feature `parquet`)
     #[arg(
@@ -99,7 +99,7 @@ pub struct SurveyOutput {
 
 /// The subset of the files that `--share` selects: the files whose index modulo `of` equals `number`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Share {
+pub(crate) struct Share {
     /// The index of the share, from 0.
     pub number: usize,
     /// The number of shares.

@@ -3,7 +3,7 @@
 //! A file is analysed against the modules of its own package only. So a survey can be split by package, or by
 //! `--share`, without changing its result. Only the counts of a file are retained.
 
-pub mod arguments;
+pub(super) mod arguments;
 
 use std::io::{self, BufWriter};
 use std::ops::ControlFlow;
@@ -36,7 +36,7 @@ use crate::workspace::{Coverage, Driver, FileFailure, FileView, OtherFiles, Sour
 use arguments::{MergeArguments, Share, SurveyArguments, SurveyCommand, SurveyOutput};
 
 /// Runs the command.
-pub fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     if let Some(SurveyCommand::Merge(arguments)) = &arguments.command {
         return merge(arguments, terminal);
     }

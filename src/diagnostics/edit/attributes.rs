@@ -11,7 +11,7 @@ const ACCESS_LIST: &str = "system.posix_acl_access";
 
 /// Metadata that could not be copied to the replacement of a file.
 #[derive(Debug)]
-pub enum Lost {
+pub(super) enum Lost {
     /// The owner or group, which only the superuser can change.
     Owner,
     /// An extended attribute.
@@ -23,7 +23,7 @@ pub enum Lost {
 /// # Errors
 ///
 /// If a system call fails for another reason.
-pub fn transfer(old: &Path, metadata: &Metadata, new: &File) -> io::Result<Option<Lost>> {
+pub(super) fn transfer(old: &Path, metadata: &Metadata, new: &File) -> io::Result<Option<Lost>> {
     if !give_owner(new, metadata)? {
         return Ok(Some(Lost::Owner));
     }

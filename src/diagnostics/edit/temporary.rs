@@ -29,14 +29,14 @@ pub fn remove_all() {
 
 /// A temporary file that can atomically replace another file.
 #[derive(Debug)]
-pub struct Temporary {
+pub(super) struct Temporary {
     file: NamedTempFile,
     _entry: Registration,
 }
 
 impl Temporary {
     /// Creates a temporary file in `directory`. Without `permissions`, only its owner can access it.
-    pub fn new_in(directory: &Path, permissions: Option<Permissions>) -> io::Result<Self> {
+    pub(super) fn new_in(directory: &Path, permissions: Option<Permissions>) -> io::Result<Self> {
         let mut builder = tempfile::Builder::new();
         builder.prefix(".camfort-rs-").suffix(".tmp");
         if let Some(permissions) = permissions {
@@ -49,12 +49,12 @@ impl Temporary {
         Ok(Temporary { file, _entry: Registration(path) })
     }
 
-    pub fn as_file(&self) -> &File {
+    pub(super) fn as_file(&self) -> &File {
         self.file.as_file()
     }
 
     /// Flushes the file to disk and renames it to `path`, replacing any existing file.
-    pub fn persist(self, path: &Path) -> io::Result<()> {
+    pub(super) fn persist(self, path: &Path) -> io::Result<()> {
         self.as_file().sync_all()?;
         self.file.persist(path).map(drop).map_err(|error| error.error)
     }

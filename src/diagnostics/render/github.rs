@@ -6,7 +6,7 @@ use std::path::Path;
 use crate::diagnostics::{Finding, Severity, paths};
 
 /// Returns the command for a finding.
-pub fn command(root: &Path, finding: &Finding) -> String {
+pub(super) fn command(root: &Path, finding: &Finding) -> String {
     let kind = match finding.severity {
         Severity::Error => "error",
         Severity::Warning => "warning",

@@ -8,9 +8,9 @@ use super::json;
 use crate::diagnostics::{Finding, Severity, paths};
 
 /// The text before the issues.
-pub const HEAD: &str = "[\n";
+pub(super) const HEAD: &str = "[\n";
 /// The text after the issues.
-pub const TAIL: &str = "\n]\n";
+pub(super) const TAIL: &str = "\n]\n";
 
 #[derive(Serialize)]
 struct Issue {
@@ -34,7 +34,7 @@ struct LinesRecord {
 }
 
 /// Returns the issue for a finding, as JSON.
-pub fn issue(root: &Path, finding: &Finding, fingerprint: String) -> String {
+pub(super) fn issue(root: &Path, finding: &Finding, fingerprint: String) -> String {
     let Finding { rule, location, .. } = finding;
     json::text(&Issue {
         description: format!("{}: {}", rule.code, finding.text()),

@@ -9,12 +9,12 @@ use super::quotation::printable;
 use crate::diagnostics::{Finding, Severity, paths};
 
 /// Returns the name of the JUnit test suite for a source file.
-pub fn name(root: &Path, path: &Path) -> String {
+pub(super) fn name(root: &Path, path: &Path) -> String {
     xml(&printable(&paths::relative_text(root, path)))
 }
 
 /// Returns the JUnit test suite for one source file.
-pub fn suite(name: &str, cases: Vec<TestCase>) -> TestSuite {
+pub(super) fn suite(name: &str, cases: Vec<TestCase>) -> TestSuite {
     let mut suite = TestSuite::new(name);
     if cases.is_empty() {
         let mut clean = TestCase::new("camfort-rs", TestCaseStatus::success());
@@ -26,7 +26,7 @@ pub fn suite(name: &str, cases: Vec<TestCase>) -> TestSuite {
     suite
 }
 
-pub fn case(root: &Path, finding: &Finding) -> TestCase {
+pub(super) fn case(root: &Path, finding: &Finding) -> TestCase {
     let (at, rule) = (&finding.location, finding.rule);
     let mut status = match finding.severity {
         // A note requires no action, so it is not a failure.
@@ -57,7 +57,7 @@ fn xml(text: &str) -> String {
 }
 
 /// Renders the whole document.
-pub fn render(suites: Vec<TestSuite>) -> String {
+pub(super) fn render(suites: Vec<TestSuite>) -> String {
     let mut report = Report::new("camfort-rs");
     report.add_test_suites(suites);
     let mut text = report.to_string().expect("what an XmlString holds can always be written");

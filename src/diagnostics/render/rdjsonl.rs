@@ -57,7 +57,7 @@ struct SuggestionRecord {
 }
 
 /// Returns the diagnostic for a finding, as a line of JSON.
-pub fn diagnostic(root: &Path, texts: Option<&SourceTexts>, finding: &Finding) -> String {
+pub(super) fn diagnostic(root: &Path, texts: Option<&SourceTexts>, finding: &Finding) -> String {
     let Location { path, start, end } = &finding.location;
     let text = texts.and_then(|texts| texts.of_path(path));
     let position = |at: &LineColumn| Position { line: at.line, column: byte_column(text, *at) };

@@ -20,7 +20,7 @@ const SCHEMA: &str = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/os/schemas/
 const FINGERPRINT: &str = "lineText/v1";
 
 /// The text after the results.
-pub const TAIL: &str = "\n]}]}\n";
+pub(super) const TAIL: &str = "\n]}]}\n";
 
 /// `tool` (section 3.18), which has one component.
 #[derive(Serialize)]
@@ -147,7 +147,7 @@ struct ArtifactContent {
 }
 
 /// Returns the text before the results: the tool, its rules and the unit of columns.
-pub fn head(registry: Registry) -> String {
+pub(super) fn head(registry: Registry) -> String {
     let version = env!("CARGO_PKG_VERSION");
     let rules = registry.rules().map(descriptor).collect();
     let tool = Tool { driver: ToolComponent { name: "camfort-rs", version, semantic_version: version, rules } };
@@ -175,7 +175,7 @@ fn descriptor(rule: &Rule) -> ReportingDescriptor {
 }
 
 /// Returns the result for a finding, as JSON.
-pub fn result(
+pub(super) fn result(
     registry: Registry,
     root: &Path,
     texts: Option<&SourceTexts>,

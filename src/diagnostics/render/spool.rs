@@ -10,7 +10,7 @@ const CHUNK: usize = 64 << 10;
 
 /// Lines that are written once and then read once.
 #[derive(Debug, Default)]
-pub struct Spool {
+pub(super) struct Spool {
     /// The bytes that have not been written to the file yet.
     buffer: Vec<u8>,
     file: Option<File>,
@@ -24,7 +24,7 @@ impl Spool {
     /// # Errors
     ///
     /// If the temporary file cannot be written, for example because the disk is full.
-    pub fn push(&mut self, text: &str) -> io::Result<()> {
+    pub(super) fn push(&mut self, text: &str) -> io::Result<()> {
         self.buffer.extend_from_slice(text.as_bytes());
         if self.buffer.len() < BUFFERED || self.is_confined {
             return Ok(());
@@ -47,7 +47,7 @@ impl Spool {
     /// # Errors
     ///
     /// If `print` fails, or the temporary file cannot be read.
-    pub fn replay<E: From<io::Error>>(self, mut print: impl FnMut(&str) -> Result<(), E>) -> Result<(), E> {
+    pub(super) fn replay<E: From<io::Error>>(self, mut print: impl FnMut(&str) -> Result<(), E>) -> Result<(), E> {
         let Spool { buffer, file, .. } = self;
         let written: Box<dyn Read> = match file {
             None => Box::new(io::empty()),

@@ -15,7 +15,7 @@ const MAX_SIZE: u32 = 200;
 
 /// Rewrites each test of a character's code as a short list of the characters that pass or fail the test. This makes a
 /// case-insensitive comparison of letters readable.
-pub fn with_characters(condition: &Formula) -> Formula {
+pub(super) fn with_characters(condition: &Formula) -> Formula {
     if !condition.has_code() {
         return condition.clone();
     }

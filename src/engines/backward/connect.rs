@@ -73,10 +73,10 @@ pub fn implies(left: &Formula, right: &Formula) -> bool {
 }
 
 /// A condition with a sign: `(c, false)` represents `.not. c` without building that formula.
-pub type SignedCondition<'f> = (&'f Formula, bool);
+pub(super) type SignedCondition<'f> = (&'f Formula, bool);
 
 /// Returns whether the first signed condition syntactically implies the second.
-pub fn entails(known @ (left, is): SignedCondition<'_>, wanted @ (right, should): SignedCondition<'_>) -> bool {
+pub(super) fn entails(known @ (left, is): SignedCondition<'_>, wanted @ (right, should): SignedCondition<'_>) -> bool {
     if left == right {
         return is == should;
     }
@@ -346,7 +346,7 @@ pub fn for_all(variable: &Formula, name: &str, range: [Formula; 3], body: &Formu
 }
 
 /// Builds the condition that a DO loop with these bounds runs at least once.
-pub fn runs(first: &Formula, last: &Formula, step: &Formula) -> Formula {
+pub(super) fn runs(first: &Formula, last: &Formula, step: &Formula) -> Formula {
     match step.as_integer() {
         Some(1..) => compare(RelationalOperator::LessEqual, first.clone(), last.clone()),
         Some(_) => compare(RelationalOperator::GreaterEqual, first.clone(), last.clone()),
@@ -367,7 +367,7 @@ pub fn runs(first: &Formula, last: &Formula, step: &Formula) -> Formula {
 }
 
 /// Returns the counter's value in the last iteration of a non-empty loop, or `None` if that value is unknown.
-pub fn last_value(first: &Formula, last: &Formula, step: &Formula) -> Option<Formula> {
+pub(super) fn last_value(first: &Formula, last: &Formula, step: &Formula) -> Option<Formula> {
     let step = step.as_integer()?;
     if step.abs() == 1 {
         return Some(last.clone());

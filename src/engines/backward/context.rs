@@ -10,7 +10,7 @@ use crate::limits;
 const MAX_SIZE: u32 = 500;
 
 /// Removes each unknown subcondition whose truth value follows from the rest of the condition.
-pub fn without_undecisive(condition: &Formula) -> Formula {
+pub(super) fn without_undecisive(condition: &Formula) -> Formula {
     if limits::exceeds!(condition.size(), MAX_SIZE) {
         condition.clone()
     } else {

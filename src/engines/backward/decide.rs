@@ -23,7 +23,7 @@ const MAX_SIZE: u32 = 400;
 
 /// A satisfiability solver for formulas.
 #[derive(Debug)]
-pub struct Decider {
+pub(super) struct Decider {
     solver: RefCell<ConditionSolver>,
     /// The cached answer for each formula that has been decided.
     known: RefCell<FxHashMap<Formula, Option<bool>>>,
@@ -31,18 +31,18 @@ pub struct Decider {
 
 impl Decider {
     /// Creates a solver that uses the given decision procedure. `answers` is the cache that all files share.
-    pub fn new(procedure: DecisionProcedure, answers: &Arc<SharedAnswers>) -> Self {
+    pub(super) fn new(procedure: DecisionProcedure, answers: &Arc<SharedAnswers>) -> Self {
         let solver = ConditionSolver::new(procedure, Arc::clone(answers));
         Decider { solver: RefCell::new(solver), known: RefCell::default() }
     }
 
     /// Returns whether a condition is proved to be unsatisfiable.
-    pub fn is_impossible(&self, formula: &Formula) -> bool {
+    pub(super) fn is_impossible(&self, formula: &Formula) -> bool {
         self.answer(formula) == Some(false)
     }
 
     /// Returns whether a condition is proved to be satisfiable.
-    pub fn is_possible(&self, formula: &Formula) -> bool {
+    pub(super) fn is_possible(&self, formula: &Formula) -> bool {
         self.answer(formula) == Some(true)
     }
 

@@ -15,12 +15,12 @@ pub fn base(designator: &Formula) -> Option<VariableRoot> {
 }
 
 /// Like [`base`], but returns `None` for a substring, which changes with its parent string.
-pub fn variable_of(node: &Formula) -> Option<VariableRoot> {
+pub(super) fn variable_of(node: &Formula) -> Option<VariableRoot> {
     if matches!(node.kind(), Kind::Substring(..)) { None } else { base(node) }
 }
 
 /// The way in which a designator overlaps another designator, which a statement changes.
-pub enum Overlap {
+pub(super) enum Overlap {
     /// The two designators are disjoint.
     None,
     /// The designator lies within the changed designator, as `a%b(i)` lies within `a`. The list holds the additional
@@ -34,7 +34,7 @@ pub enum Overlap {
 
 /// Applies `change` to each reference to the variable `root` or to a part of it. Inquiries such as `size(a)` are
 /// unchanged.
-pub fn change_variable(
+pub(super) fn change_variable(
     formula: &Formula,
     root: &VariableRoot,
     change: &mut dyn FnMut(&Formula) -> Option<Formula>,
@@ -51,7 +51,7 @@ pub fn change_variable(
 }
 
 /// Returns the prefixes of a designator that end in a subscript list or a component: `a(i)` and `a(i)%b` for `a(i)%b`.
-pub fn path(designator: &Formula) -> Vec<Formula> {
+pub(super) fn path(designator: &Formula) -> Vec<Formula> {
     let mut steps = Vec::new();
     let mut at = designator.clone();
     while let Kind::Component(of, _) | Kind::Element(of, _) | Kind::Substring(of, ..) = at.kind() {
@@ -64,7 +64,7 @@ pub fn path(designator: &Formula) -> Vec<Formula> {
 }
 
 /// Returns how the designator `part` overlaps the designator `changed`.
-pub fn overlap(changed: &Formula, part: &Formula) -> Overlap {
+pub(super) fn overlap(changed: &Formula, part: &Formula) -> Overlap {
     if base(changed) != base(part) {
         return Overlap::None;
     }
@@ -127,7 +127,7 @@ fn same_subscripts(left: &[FormulaSubscript], right: &[FormulaSubscript]) -> Opt
 
 /// Returns the value that an assignment gives to a part of its target: `y%b` for `x%b` after `x = y`. `steps` holds the
 /// subscripts and components that select the part, and `rank` is the rank of the target.
-pub fn part_of(value: &Formula, steps: &[Formula], rank: u8) -> Option<Formula> {
+pub(super) fn part_of(value: &Formula, steps: &[Formula], rank: u8) -> Option<Formula> {
     let mut made = value.clone();
     for step in steps {
         made = match step.kind() {

@@ -11,7 +11,7 @@ use crate::names::SymbolKind;
 use crate::syntax::{Reference, StatementId, StatementKind};
 
 /// Returns the statements of a unit that may end the program without a failure.
-pub fn normal_ends(unit: &BackwardUnit<'_>, failures: &Failures) -> Vec<NormalEnd> {
+pub(super) fn normal_ends(unit: &BackwardUnit<'_>, failures: &Failures) -> Vec<NormalEnd> {
     let mut found = Vec::new();
     for position in unit.flow.statements.indices() {
         let id = unit.flow.statements[position];
@@ -72,7 +72,7 @@ fn of_callee(unit: &BackwardUnit<'_>, callee: &Callee<'_>) -> Option<Formula> {
 impl Failures {
     /// Weakens the precondition of a statement that may end the program, because the following code is then not
     /// reached.
-    pub fn unless_ended(&self, unit: &BackwardUnit<'_>, position: FlowPosition, need: Formula) -> Formula {
+    pub(super) fn unless_ended(&self, unit: &BackwardUnit<'_>, position: FlowPosition, need: Formula) -> Formula {
         let first = self.ends.partition_point(|end| end.position < position);
         let mut made = need;
         for end in self.ends[first..].iter().take_while(|end| end.position == position) {

@@ -8,7 +8,7 @@ use crate::flow::FlowPosition;
 
 /// A point where the program may fail, with the condition that must hold there to avoid the failure.
 #[derive(Clone, Debug)]
-pub struct Failure {
+pub(super) struct Failure {
     /// The position of the statement that may fail.
     pub position: FlowPosition,
     /// Whether the failure is in the action of a one-line IF rather than in the IF's condition.
@@ -28,20 +28,20 @@ pub struct Failure {
 
 impl Failure {
     /// Builds the requirement that `condition` holds, with this failure's location and message.
-    pub fn requirement(&self, condition: Formula) -> Requirement {
+    pub(super) fn requirement(&self, condition: Formula) -> Requirement {
         let Failure { at, message, via, is_one_of_several, .. } = self.clone();
         Requirement { condition, at, message, via, is_one_of_several }
     }
 
     /// Converts this failure to an `Undecided` entry, which has a reason in place of the condition.
-    pub fn undecided(&self, reason: GivenUp) -> Undecided {
+    pub(super) fn undecided(&self, reason: GivenUp) -> Undecided {
         Undecided { at: self.at.clone(), message: self.message.clone(), via: self.via.clone(), reason }
     }
 }
 
 /// A statement that may end the program without a failure.
 #[derive(Clone, Debug)]
-pub struct NormalEnd {
+pub(super) struct NormalEnd {
     /// The position of the statement.
     pub position: FlowPosition,
     /// Whether the program ends in the action of a one-line IF rather than in the IF's condition.
@@ -54,7 +54,7 @@ pub struct NormalEnd {
 
 /// The failures of a unit, by statement.
 #[derive(Clone, Debug, Default)]
-pub struct Failures {
+pub(super) struct Failures {
     /// All failures, in statement order.
     pub all: Vec<Failure>,
     /// The statements that certainly fail. The value is `true` if only the action of a one-line IF fails.
@@ -68,7 +68,7 @@ pub struct Failures {
 
 impl Failures {
     /// Records a failure.
-    pub fn add(&mut self, failure: Failure) {
+    pub(super) fn add(&mut self, failure: Failure) {
         if failure.condition.is_logical(false) {
             let is_in_action = self.certain.entry(failure.position).or_insert(failure.is_in_action);
             *is_in_action &= failure.is_in_action;

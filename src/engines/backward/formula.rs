@@ -489,12 +489,12 @@ impl Formula {
 }
 
 /// Returns whether a function inquires about a variable without reading its value.
-pub fn is_inquiry(name: &str) -> bool {
+pub(super) fn is_inquiry(name: &str) -> bool {
     matches!(name, "size" | "shape" | "lbound" | "ubound" | "len" | "present" | "allocated" | "associated" | "kind")
 }
 
 /// Returns the bit that represents a variable in a formula's 64-bit Bloom filter of variables.
-pub fn root_bit(root: &VariableRoot) -> u64 {
+pub(super) fn root_bit(root: &VariableRoot) -> u64 {
     let mut hasher = FxHasher::default();
     root.hash(&mut hasher);
     bit(hasher.finish())

@@ -7,7 +7,7 @@ use super::intrinsic::extent_of_subscript;
 use super::substitute::substitute;
 
 /// Like [`substitute`], but in an inquiry such as `size(a(i)%b)` only the subscripts are passed to `change`.
-pub fn substitute_values(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<Formula>) -> Formula {
+pub(super) fn substitute_values(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<Formula>) -> Formula {
     substitute(formula, &mut |node| match node.kind() {
         Kind::Call(name, arguments)
             if is_inquiry(name)
@@ -23,7 +23,7 @@ pub fn substitute_values(formula: &Formula, change: &mut dyn FnMut(&Formula) -> 
 }
 
 /// Applies `change` to the subscripts of a designator, or to the whole of any other expression.
-pub fn with_subscripts(designator: &Formula, change: &mut dyn FnMut(&Formula) -> Formula) -> Formula {
+pub(super) fn with_subscripts(designator: &Formula, change: &mut dyn FnMut(&Formula) -> Formula) -> Formula {
     match designator.kind() {
         Kind::Value(_) => designator.clone(),
         Kind::Component(object, member) => build::component(with_subscripts(object, change), member.clone()),
@@ -40,7 +40,7 @@ pub fn with_subscripts(designator: &Formula, change: &mut dyn FnMut(&Formula) ->
 
 /// Rewrites the inquiries about `object` with the results that they have after an ALLOCATE or DEALLOCATE. For ALLOCATE,
 /// the subscripts of `object` are the new bounds.
-pub fn before_allocation(formula: &Formula, object: &Formula, is_allocated: bool) -> Formula {
+pub(super) fn before_allocation(formula: &Formula, object: &Formula, is_allocated: bool) -> Formula {
     let (object, bounds) = match object.kind() {
         Kind::Element(array, bounds) => (array, bounds.as_slice()),
         _ => (object, &[][..]),

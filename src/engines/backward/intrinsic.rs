@@ -11,7 +11,7 @@ use crate::{intrinsics, limits};
 const MAX_ELEMENTS: usize = 32;
 
 /// Simplifies a reference to an intrinsic function, or returns `None` if no simplification applies.
-pub fn fold(name: &str, arguments: &[Formula]) -> Option<Formula> {
+pub(super) fn fold(name: &str, arguments: &[Formula]) -> Option<Formula> {
     match (name, arguments) {
         ("merge", [one, other, mask]) if matches!(mask.kind(), Kind::Logical(_)) => Some(merge(mask, one, other)),
         ("all" | "any", [mask]) => reduce(name == "all", mask),
@@ -159,7 +159,7 @@ fn extent(array: &Formula, dimension: i64) -> Option<Formula> {
 }
 
 /// Returns the number of indices that a subscript selects.
-pub fn extent_of_subscript(subscript: &FormulaSubscript) -> Option<Formula> {
+pub(super) fn extent_of_subscript(subscript: &FormulaSubscript) -> Option<Formula> {
     match subscript {
         FormulaSubscript::Index(index) if index.rank() == 0 => Some(integer(1)),
         FormulaSubscript::Index(index) => size(index),

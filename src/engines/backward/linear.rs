@@ -6,7 +6,7 @@ use crate::limits;
 
 /// A linear sum `c1*x1 + c2*x2 + ... + constant` with non-zero coefficients. The terms are in source order.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Linear {
+pub(super) struct Linear {
     /// The terms, each with its coefficient.
     pub terms: Vec<(Formula, i64)>,
     /// The constant term.
@@ -18,7 +18,7 @@ const MAX_TERMS: usize = 12;
 
 impl Linear {
     /// Converts an integer expression to a sum. Returns `None` for any other expression, or on overflow.
-    pub fn new(formula: &Formula) -> Option<Linear> {
+    pub(super) fn new(formula: &Formula) -> Option<Linear> {
         let mut sum = Linear { terms: Vec::new(), constant: 0 };
         sum.add(formula, 1)?;
         sum.terms.retain(|(_, factor)| *factor != 0);
@@ -26,7 +26,7 @@ impl Linear {
     }
 
     /// Returns the difference of two expressions.
-    pub fn difference(left: &Formula, right: &Formula) -> Option<Linear> {
+    pub(super) fn difference(left: &Formula, right: &Formula) -> Option<Linear> {
         let mut sum = Linear::new(left)?;
         sum.add(right, -1)?;
         sum.terms.retain(|(_, factor)| *factor != 0);
@@ -69,12 +69,12 @@ impl Linear {
     }
 
     /// Returns the coefficient of `atom` in the sum.
-    pub fn factor(&self, atom: &Formula) -> i64 {
+    pub(super) fn factor(&self, atom: &Formula) -> i64 {
         self.terms.iter().find(|(other, _)| other == atom).map_or(0, |(_, factor)| *factor)
     }
 
     /// Returns the sum as an expression.
-    pub fn formula(&self) -> Formula {
+    pub(super) fn formula(&self) -> Formula {
         let mut made: Option<Formula> = None;
         let raw = |operator, left, right| Formula::new(Kind::Arithmetic(operator, left, right));
         // Positive terms come first: `n - k`, not `-k + n`.

@@ -26,11 +26,11 @@ use crate::limits;
 use crate::syntax::StatementKind;
 
 /// The precondition at a point, or `None` if all paths from there fail elsewhere.
-pub type Precondition = Option<Formula>;
+pub(super) type Precondition = Option<Formula>;
 
 /// The condition or value that is propagated backward to the entry of a unit.
 #[derive(Clone, Debug)]
-pub struct Goal {
+pub(super) struct Goal {
     /// The target statement's position, whether the target is the action of a one-line IF, and the condition that must
     /// hold there.
     pub at: Option<(FlowPosition, bool, Formula)>,
@@ -44,24 +44,24 @@ pub struct Goal {
 
 impl Goal {
     /// Creates the goal that a condition holds whenever a statement is executed.
-    pub fn condition(position: FlowPosition, is_in_action: bool, condition: Formula) -> Self {
+    pub(super) fn condition(position: FlowPosition, is_in_action: bool, condition: Formula) -> Self {
         let at = Some((position, is_in_action, condition));
         Goal { at, at_return: build::logical(true), counts_all_ways: false, is_all_or_nothing: false }
     }
 
     /// Creates the goal that a failure does not happen.
-    pub fn avoiding(failure: &Failure) -> Self {
+    pub(super) fn avoiding(failure: &Failure) -> Self {
         Goal::condition(failure.position, failure.is_in_action, failure.condition.clone())
     }
 
     /// Creates the goal of computing the value that an expression has when the unit returns.
-    pub fn value(value: Formula) -> Self {
+    pub(super) fn value(value: Formula) -> Self {
         Goal { at: None, at_return: value, counts_all_ways: false, is_all_or_nothing: false }
     }
 
     /// Makes the goal consider all paths, including paths that fail elsewhere.
     #[must_use]
-    pub fn counting_all_ways(mut self) -> Self {
+    pub(super) fn counting_all_ways(mut self) -> Self {
         self.counts_all_ways = true;
         self
     }
@@ -82,7 +82,7 @@ const MAX_WORK_OF_UNIT: u64 = 300_000;
 const MAX_DEPTH: usize = 3_000;
 
 /// The data that all backward propagations in one unit share, whichever condition they propagate.
-pub struct BackwardAnalysis<'u> {
+pub(super) struct BackwardAnalysis<'u> {
     pub(super) unit: &'u BackwardUnit<'u>,
     pub(super) failures: &'u Failures,
     pub(super) loops: LoopForest,
@@ -125,7 +125,7 @@ pub(super) struct Propagation<'b> {
 
 impl<'u> BackwardAnalysis<'u> {
     /// Prepares the analysis of a unit with the given failure points.
-    pub fn new(unit: &'u BackwardUnit<'u>, failures: &'u Failures) -> Self {
+    pub(super) fn new(unit: &'u BackwardUnit<'u>, failures: &'u Failures) -> Self {
         let loops = LoopForest::new(&unit.flow.control);
         let mut made = BackwardAnalysis {
             unit,
@@ -143,12 +143,12 @@ impl<'u> BackwardAnalysis<'u> {
     }
 
     /// Returns whether the unit never returns, whatever its input.
-    pub fn always_fails(&self) -> bool {
+    pub(super) fn always_fails(&self) -> bool {
         self.fails.contains(0)
     }
 
     /// Returns the given positions and all positions that are reachable from them.
-    pub fn at_or_after(&self, positions: &[FlowPosition]) -> FixedBitSet {
+    pub(super) fn at_or_after(&self, positions: &[FlowPosition]) -> FixedBitSet {
         let control = &self.unit.flow.control;
         let mut found = FixedBitSet::with_capacity(self.unit.flow.statements.len());
         let mut later: Vec<BlockId> = Vec::new();
@@ -162,7 +162,7 @@ impl<'u> BackwardAnalysis<'u> {
     }
 
     /// Returns whether control may reach a statement and continue after it without failing.
-    pub fn may_pass(&self, position: FlowPosition) -> bool {
+    pub(super) fn may_pass(&self, position: FlowPosition) -> bool {
         !self.fails.contains(self.unit.flow.control.block_of[position].index())
     }
 
@@ -193,7 +193,7 @@ impl<'u> BackwardAnalysis<'u> {
 
     /// Returns whether control may leave a block before position `end` through a one-line IF. The IF's action must be a
     /// RETURN, or a STOP that is not a certain failure.
-    pub fn may_leave_in_action(&self, block: BlockId, end: FlowPosition) -> bool {
+    pub(super) fn may_leave_in_action(&self, block: BlockId, end: FlowPosition) -> bool {
         let of = self.unit.flow.control.blocks[block];
         (of.first.index()..=of.last.index()).map(FlowPosition::new).take_while(|&at| at < end).any(|position| {
             let id = self.unit.flow.statements[position];
@@ -207,13 +207,13 @@ impl<'u> BackwardAnalysis<'u> {
     }
 
     /// Returns the precondition on entry to the unit, or `None` if it cannot be computed.
-    pub fn on_entry(&self, question: &Goal) -> Option<Precondition> {
+    pub(super) fn on_entry(&self, question: &Goal) -> Option<Precondition> {
         self.on_entry_in_part(question).ok().map(|(need, _)| need)
     }
 
     /// Returns the precondition on entry to the unit and, if part of it became unknown, the reason. Returns an error if
     /// the whole precondition became unknown.
-    pub fn on_entry_in_part(&self, question: &Goal) -> Result<(Precondition, Option<GivenUp>), GivenUp> {
+    pub(super) fn on_entry_in_part(&self, question: &Goal) -> Result<(Precondition, Option<GivenUp>), GivenUp> {
         let control = &self.unit.flow.control;
         if control.blocks.is_empty() || limits::reached!(MAX_WORK_OF_UNIT, self.work_left.get() == 0) {
             return Err(GivenUp::TooLarge);

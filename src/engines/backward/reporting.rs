@@ -15,7 +15,7 @@ use crate::syntax::{Intent, StatementId, StatementKind, UnitKind};
 /// There are three kinds: a procedure that only stops, a subroutine without lasting side effects, and an error handler.
 /// An error handler flushes logs and shuts down MPI, so the side effects of the procedures that it calls do not count.
 /// It is recognised by having no result, taking a message and assigning only its own variables.
-pub fn only_reports(unit: &BackwardUnit<'_>, procedure: &ProcedureContract) -> bool {
+pub(super) fn only_reports(unit: &BackwardUnit<'_>, procedure: &ProcedureContract) -> bool {
     if procedure.only_stops {
         return true;
     }
@@ -31,13 +31,13 @@ pub fn only_reports(unit: &BackwardUnit<'_>, procedure: &ProcedureContract) -> b
 }
 
 /// Returns whether a procedure seems to take a message: a character argument that none of its requirements mentions.
-pub fn takes_message(procedure: &ProcedureContract) -> bool {
+pub(super) fn takes_message(procedure: &ProcedureContract) -> bool {
     let is_checked = |at| procedure.requirements.iter().any(|it| it.condition.mentions(&VariableRoot::Dummy(at)));
     (0..).zip(&procedure.dummies).any(|(at, dummy)| matches!(dummy.type_, Type::Character(_)) && !is_checked(at))
 }
 
 /// Returns whether a unit is a procedure that stops the program on every path, without computing a result first.
-pub fn only_stops(unit: &BackwardUnit<'_>, failures: &Failures) -> bool {
+pub(super) fn only_stops(unit: &BackwardUnit<'_>, failures: &Failures) -> bool {
     let control = &unit.flow.control;
     if failures.all.is_empty() || unit.tree.subprogram(unit.flow.unit).is_none() {
         return false;

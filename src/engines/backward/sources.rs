@@ -24,7 +24,7 @@ use crate::syntax::{
 const MAX_CALL_DEPTH: usize = 32;
 
 /// Returns the failure points of a unit.
-pub fn failures(unit: &BackwardUnit<'_>, options: &FailureOptions) -> Failures {
+pub(super) fn failures(unit: &BackwardUnit<'_>, options: &FailureOptions) -> Failures {
     let mut found = Failures::default();
     let mut texts: Vec<Failure> = Vec::new();
     for position in unit.flow.statements.indices() {

@@ -81,7 +81,7 @@ pub fn substitute(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<
 }
 
 /// Returns whether the substituted formulas `made` are the same nodes as the original `parts`.
-pub fn are_same<'f>(made: &[Formula], parts: impl IntoIterator<Item = &'f Formula>) -> bool {
+pub(super) fn are_same<'f>(made: &[Formula], parts: impl IntoIterator<Item = &'f Formula>) -> bool {
     made.iter().zip(parts).all(|(one, other)| one.is_same(other))
 }
 

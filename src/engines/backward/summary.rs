@@ -72,7 +72,7 @@ const MAX_FAILURES: usize = 400;
 ///
 /// `recursive` lists the statements that may lead to a call of the unit itself, whose requirements are not modelled.
 /// Failures that occur before these statements are not affected.
-pub fn summarise(
+pub(super) fn summarise(
     unit: &BackwardUnit<'_>,
     failures: &Failures,
     recursive: &[FlowPosition],
@@ -248,7 +248,7 @@ fn failing_calls(
 }
 
 /// Returns the condition under which a unit ends the program normally.
-pub fn ends_of(unit: &BackwardUnit<'_>, backward: &BackwardAnalysis<'_>, failures: &Failures) -> Ends {
+pub(super) fn ends_of(unit: &BackwardUnit<'_>, backward: &BackwardAnalysis<'_>, failures: &Failures) -> Ends {
     let mut conditions = Vec::new();
     for end in &failures.ends {
         let question = Goal::condition(end.position, end.is_in_action, end.passes.clone()).counting_all_ways();

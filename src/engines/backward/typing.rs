@@ -4,7 +4,7 @@ use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, Type};
 use crate::intrinsics::{self, ResultShape, ResultType};
 
 /// Returns the type and the rank of the expression whose top node is `kind`.
-pub fn type_and_rank(kind: &Kind) -> (Type, u8) {
+pub(super) fn type_and_rank(kind: &Kind) -> (Type, u8) {
     match kind {
         Kind::Integer(_) | Kind::Bound(_) => (Type::Integer(4), 0),
         Kind::Real(real) => (Type::Real(real.kind), 0),

@@ -11,7 +11,7 @@ use super::store::Places;
 
 /// The exits of a unit and the conditions under which its calls return, as found so far by symbolic execution.
 #[derive(Default)]
-pub struct UnitExits {
+pub(super) struct UnitExits {
     /// The path condition and the state at each exit of the unit.
     pub paths: Vec<(Condition, SymbolicState)>,
     /// For each call, the condition under which it is executed. The key is the Boolean variable that means "the call
@@ -25,23 +25,28 @@ pub struct UnitExits {
 
 impl UnitExits {
     /// Records a condition that holds because a call returned.
-    pub fn note_return(&mut self, condition: &Condition) {
+    pub(super) fn note_return(&mut self, condition: &Condition) {
         self.came_back.extend(condition.conjuncts().iter().cloned());
     }
 
     /// Records that a statement may end the program under unknown conditions.
-    pub fn note_unmodelled_end(&mut self, id: StatementId) {
+    pub(super) fn note_unmodelled_end(&mut self, id: StatementId) {
         self.unmodelled_end = Some(self.unmodelled_end.map_or(id, |first| first.min(id)));
     }
 
     /// Returns whether a statement before this one may end the program under unknown conditions.
-    pub fn may_end_before(&self, id: StatementId) -> bool {
+    pub(super) fn may_end_before(&self, id: StatementId) -> bool {
         self.unmodelled_end.is_some_and(|first| first < id)
     }
 
     /// Removes the conjuncts of a path condition that hold only because calls returned and that depend on the
     /// iterations of `loops`.
-    pub fn in_each_iteration(&self, places: &Places, condition: &Condition, loops: &[LoopRegionId]) -> Condition {
+    pub(super) fn in_each_iteration(
+        &self,
+        places: &Places,
+        condition: &Condition,
+        loops: &[LoopRegionId],
+    ) -> Condition {
         let is_of_loop = |part: &Condition| part.any_place(&mut |place| loops.contains(&places.info(place).region));
         let is_kept = |part: &&Condition| !is_of_loop(part) || !self.came_back.contains(*part);
         Condition::all(condition.conjuncts().iter().filter(is_kept).cloned())

@@ -101,11 +101,11 @@ impl Iteration {
 }
 
 /// Iterations of nested loops, outermost first.
-pub type Iterations = SmallVec<[Iteration; 4]>;
+pub(super) type Iterations = SmallVec<[Iteration; 4]>;
 
 /// A substitution that gives symbolic variables their values in selected loop iterations.
 #[derive(Debug, Default)]
-pub struct Replacement {
+pub(super) struct Replacement {
     /// The selected iterations. The variables of these loops and of their inner loops are substituted.
     pub iterations: Iterations,
     /// The term for each variable.
@@ -118,7 +118,7 @@ pub struct Replacement {
 
 /// The path condition of a statement in selected loop iterations.
 #[derive(Debug)]
-pub struct ReachedThere {
+pub(super) struct ReachedThere {
     /// The condition that holds in the selected iterations if the statement is reached in any iteration.
     pub around: Condition,
     /// The condition that the statement is nevertheless not reached in the selected iterations.
@@ -134,7 +134,7 @@ define_index_type! {
 
 /// The substitutions of a unit, one for each combination of loop iterations that has been examined.
 #[derive(Debug, Default)]
-pub struct Replacements {
+pub(super) struct Replacements {
     /// The substitutions.
     pub all: IndexVec<ReplacementId, Replacement>,
     /// The substitution for each list of iterations, or `None` if it cannot be expressed.
@@ -286,13 +286,13 @@ fn note_exits(tree: &Tree, flow: &UnitFlow, regions: &mut LoopRegions) {
 }
 
 /// Returns the regions around a position, outermost first, excluding the unit itself.
-pub fn chain(regions: &LoopRegions, position: FlowPosition) -> Vec<LoopRegionId> {
+pub(super) fn chain(regions: &LoopRegions, position: FlowPosition) -> Vec<LoopRegionId> {
     // Inner regions come later, and the regions around one position are nested.
     let around = regions.iter_enumerated().skip(1);
     around.filter(|(_, region)| region.first <= position && position <= region.end).map(|(id, _)| id).collect()
 }
 
 /// Returns whether `region` is `around` or lies inside it.
-pub fn is_within(regions: &LoopRegions, region: LoopRegionId, around: LoopRegionId) -> bool {
+pub(super) fn is_within(regions: &LoopRegions, region: LoopRegionId, around: LoopRegionId) -> bool {
     std::iter::successors(Some(region), |&id| regions[id].parent).any(|id| id == around)
 }

@@ -31,7 +31,7 @@ pub type Dimensions = Rc<[DimensionBounds]>;
 
 /// An element of one version of an array. Any change to the array creates a new version.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct ArrayElement {
+pub(super) struct ArrayElement {
     pub array: ArrayKey,
     /// The term that identifies the version, or `None` for the values on entry.
     pub values: Option<Term>,
@@ -78,7 +78,7 @@ pub fn from_extent(lower: Term, extent: Term) -> Option<DimensionBounds> {
 }
 
 /// Creates dimensions with these extents and lower bounds of 1.
-pub fn dimensions_of_extents(extents: Vec<Term>) -> Option<Dimensions> {
+pub(super) fn dimensions_of_extents(extents: Vec<Term>) -> Option<Dimensions> {
     let made: Option<Vec<DimensionBounds>> =
         extents.into_iter().map(|extent| from_extent(constant(1), extent)).collect();
     made.map(Rc::from)

@@ -6,7 +6,7 @@ use crate::syntax::{Reference, StatementId};
 use crate::workspace::FileView;
 
 /// The call sites of a file, with the procedures that they name according to the declarations in scope.
-pub struct DesignatedCalls<'t> {
+pub(crate) struct DesignatedCalls<'t> {
     /// The procedures that the file defines.
     pub procedures: FileProcedures<'t>,
     /// The call sites, in statement order.
@@ -15,7 +15,7 @@ pub struct DesignatedCalls<'t> {
 
 impl<'t> DesignatedCalls<'t> {
     /// Finds the call sites of a file.
-    pub fn new(view: &'t FileView<'_>) -> Self {
+    pub(crate) fn new(view: &'t FileView<'_>) -> Self {
         let procedures = FileProcedures::new(view.tree(), view.names());
         let mut finder = SiteFinder::new(&procedures);
         let sites = view.tree().statements.indices().flat_map(|statement| finder.sites(statement)).collect();
@@ -30,7 +30,7 @@ impl<'t> DesignatedCalls<'t> {
 
     /// Returns the [qualified names](qualified_name) of the procedures that a reference may call, or `None` if the
     /// declarations do not determine all of them.
-    pub fn callees(&self, statement: StatementId, reference: &Reference) -> Option<Vec<String>> {
+    pub(crate) fn callees(&self, statement: StatementId, reference: &Reference) -> Option<Vec<String>> {
         let (site, designations) = self.sites(statement).iter().find(|(site, _)| site.is_made_by(reference))?;
         let is_doubtful = site.symbol.is_some_and(|symbol| self.procedures.resolved.symbol(symbol).is_doubtful);
         let name = |designation: &Designation<'_>| match *designation {
@@ -43,7 +43,7 @@ impl<'t> DesignatedCalls<'t> {
 }
 
 /// Returns the name of a procedure with the names of its module and its hosts, as in `grid::refine`.
-pub fn qualified_name(procedures: &FileProcedures<'_>, location: ProcedureLocation<'_>) -> String {
+pub(crate) fn qualified_name(procedures: &FileProcedures<'_>, location: ProcedureLocation<'_>) -> String {
     match location {
         ProcedureLocation::Here(unit) => procedures.tree.unit_path(unit),
         ProcedureLocation::OtherFile { module: Some(module), name, .. } => format!("{module}::{name}"),

@@ -15,7 +15,7 @@ use crate::syntax::{
 };
 
 /// Evaluates the values and extents of the actual arguments of the calls in one file.
-pub struct ActualEvaluator<'e, 't> {
+pub(super) struct ActualEvaluator<'e, 't> {
     pub sums: &'e SumEvaluator<'t>,
     specs: FxHashMap<SymbolId, (StatementId, &'t ArraySpec)>,
     /// The cached extents of local arrays.
@@ -24,7 +24,7 @@ pub struct ActualEvaluator<'e, 't> {
 
 impl<'e, 't> ActualEvaluator<'e, 't> {
     /// Indexes the array declarations of a file.
-    pub fn new(sums: &'e SumEvaluator<'t>) -> Self {
+    pub(super) fn new(sums: &'e SumEvaluator<'t>) -> Self {
         let mut specs = FxHashMap::default();
         for (id, statement) in sums.tree.statements.iter_enumerated() {
             for (entity, spec) in statement.kind.shapes() {
@@ -38,7 +38,7 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
 
     /// Returns the integer values and array extents that a call passes. Returns `None` if the callee's interface cannot
     /// have an assumed-shape dummy argument.
-    pub fn actuals(&mut self, id: StatementId, call: &Reference) -> Option<ActualSizes> {
+    pub(super) fn actuals(&mut self, id: StatementId, call: &Reference) -> Option<ActualSizes> {
         let sums = self.sums;
         let symbol = sums.scan.symbol(id, call).filter(|_| call.parts.len() == 1)?;
         let interface = sums.resolved.symbol(symbol).kind.interface()?;
@@ -66,7 +66,7 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
 
     /// Returns the extents of the array operands of an expression that is assigned to `target`. Each operand has the
     /// shape of the expression. Returns `None` if the expression is certainly a scalar.
-    pub fn operand_extents(
+    pub(super) fn operand_extents(
         &mut self,
         id: StatementId,
         target: &Reference,

@@ -10,7 +10,12 @@ use crate::program::effects::ProgramEffects;
 
 /// Adds the extents of assumed-shape dummy arguments that hold in all calls of their procedure. `has_main` indicates
 /// whether the project contains all callers of its public procedures.
-pub fn add_caller_facts(program: &DataProcedures<'_>, effects: &ProgramEffects, has_main: bool, facts: &mut DataFacts) {
+pub(super) fn add_caller_facts(
+    program: &DataProcedures<'_>,
+    effects: &ProgramEffects,
+    has_main: bool,
+    facts: &mut DataFacts,
+) {
     let graph = program.graph;
     let has_known_calls = |&node: &usize| {
         let (procedure, name) = (&program.nodes[node], graph.name(node));

@@ -15,7 +15,7 @@ use crate::syntax::{StatementId, UnitId, UnitKind};
 
 /// Lists the declarations, definitions and calls of a file. `is_primary` indicates whether the scan is of the file's
 /// primary preprocessor configuration.
-pub fn collect(scan: &FileScan<'_>, is_primary: bool) -> FileData {
+pub(crate) fn collect(scan: &FileScan<'_>, is_primary: bool) -> FileData {
     let sums = SumEvaluator::new(scan);
     let mut collector = DefinitionCollector {
         sums: &sums,

@@ -10,14 +10,14 @@ use crate::syntax::{
 };
 
 /// Returns the line of a statement.
-pub fn line_of(tree: &Tree, id: StatementId) -> DataLine {
+pub(super) fn line_of(tree: &Tree, id: StatementId) -> DataLine {
     let texts = &tree.source.texts;
     let (path, start, _) = texts.locate(tree.statements[id].span);
     DataLine { included: (path != texts.root().path).then(|| path.to_path_buf()), number: start.line }
 }
 
 /// Returns the declarations of integer scalars and of ALLOCATABLE or POINTER arrays in the modules of a file.
-pub fn declarations(scan: &FileScan<'_>) -> Vec<DataDeclaration> {
+pub(super) fn declarations(scan: &FileScan<'_>) -> Vec<DataDeclaration> {
     let (tree, resolved) = (scan.tree, scan.resolved);
     let mut found: Vec<DataDeclaration> = Vec::new();
     let mut initialised = Vec::new();

@@ -21,18 +21,18 @@ pub enum DataClass {
 }
 
 /// Returns the data name of a component, such as `grid::field%h`.
-pub fn component_name(module: &str, type_: &str, component: &str) -> String {
+pub(super) fn component_name(module: &str, type_: &str, component: &str) -> String {
     format!("{module}::{type_}%{component}")
 }
 
 /// Returns the last part of a data name: `nx` for the variable `grid::nx`, and `%h` for the component `grid::field%h`.
-pub fn last_name(name: &str) -> &str {
+pub(super) fn last_name(name: &str) -> &str {
     let start = name.rfind('%').or_else(|| Some(name.rfind(':')? + 1));
     &name[start.unwrap_or(0)..]
 }
 
 /// Returns the type name in the data name of a component: `field` for `grid::field%h`.
-pub fn type_name(name: &str) -> Option<&str> {
+pub(super) fn type_name(name: &str) -> Option<&str> {
     Some(name.split_once("::")?.1.split_once('%')?.0)
 }
 

@@ -19,11 +19,11 @@ use super::procedures::DataProcedures;
 use super::record::{DataChange, DataDefinition, DataFormula};
 
 /// A statement that may change a size or array bounds, with the index of the procedure that contains it.
-pub type PlacedDefinition<'f> = (usize, &'f DataDefinition);
+pub(super) type PlacedDefinition<'f> = (usize, &'f DataDefinition);
 
 /// All statements that set one size or the bounds of one array, such as `allocate (x(n))`. Each change to an operand of
 /// these formulas, here `n`, is checked against them.
-pub struct FormulaSites<'g, 'f> {
+pub(super) struct FormulaSites<'g, 'f> {
     program: &'g DataProcedures<'f>,
     definitions: &'g [PlacedDefinition<'f>],
     formulas: Vec<(PlacedDefinition<'f>, &'f DataFormula)>,
@@ -34,7 +34,7 @@ pub struct FormulaSites<'g, 'f> {
 
 impl<'g, 'f> FormulaSites<'g, 'f> {
     /// Creates the set from all definitions of one size or array.
-    pub fn new(program: &'g DataProcedures<'f>, definitions: &'g [PlacedDefinition<'f>]) -> Self {
+    pub(super) fn new(program: &'g DataProcedures<'f>, definitions: &'g [PlacedDefinition<'f>]) -> Self {
         let formula = |&(node, definition): &PlacedDefinition<'f>| match &definition.change {
             DataChange::Formula(formula) => Some(((node, definition), &**formula)),
             _ => None,
@@ -45,7 +45,7 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
 
     /// Returns whether the formulas, such as the bounds in `allocate (x(n))`, still hold after a statement changes
     /// their operand `n`.
-    pub fn survive(&self, (node, definition): PlacedDefinition<'_>) -> bool {
+    pub(super) fn survive(&self, (node, definition): PlacedDefinition<'_>) -> bool {
         if self.is_repaired(node, definition) {
             return true;
         }

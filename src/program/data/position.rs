@@ -9,7 +9,7 @@ use crate::syntax::{ConstructKind, StatementId, StatementKind, Tree, UnitId};
 
 /// The position of a statement in the control structure of its procedure. All numbers are statement indices.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-pub struct ControlPosition {
+pub(super) struct ControlPosition {
     /// The index of the statement.
     pub index: u32,
     /// The outermost loop around the statement.
@@ -22,7 +22,7 @@ pub struct ControlPosition {
 
 impl ControlPosition {
     /// Returns whether this statement may be executed before `other` in the same call of their procedure.
-    pub fn may_precede(&self, other: &ControlPosition) -> bool {
+    pub(super) fn may_precede(&self, other: &ControlPosition) -> bool {
         if let (Some(own), Some(others)) = (&self.repeated, &other.repeated)
             && own.start < others.end
             && others.start < own.end
@@ -33,24 +33,24 @@ impl ControlPosition {
     }
 
     /// Returns whether two statements are in different branches of one construct.
-    pub fn excludes(&self, other: &ControlPosition) -> bool {
+    pub(super) fn excludes(&self, other: &ControlPosition) -> bool {
         let (first, second) = if self.index < other.index { (self, other) } else { (other, self) };
         second.alternatives.iter().any(|branch| branch.contains(&first.index))
     }
 
     /// Returns whether this statement is executed whenever `other` is, unless the procedure returns early.
-    pub fn accompanies(&self, other: &ControlPosition) -> bool {
+    pub(super) fn accompanies(&self, other: &ControlPosition) -> bool {
         self.block.as_ref().is_none_or(|block| block.contains(&other.index))
     }
 
     /// Returns whether the statement is outside all branches and loops.
-    pub fn is_unconditional(&self) -> bool {
+    pub(super) fn is_unconditional(&self) -> bool {
         self.block.is_none()
     }
 }
 
 /// Computes the position of each statement of a file in the loops and branches of its procedure.
-pub struct ControlPositions<'t> {
+pub(super) struct ControlPositions<'t> {
     tree: &'t Tree,
     /// For each unit with labels and jumps, the statements from the first label to the last jump.
     jump_ranges: FxHashMap<UnitId, Range<u32>>,
@@ -58,7 +58,7 @@ pub struct ControlPositions<'t> {
 
 impl<'t> ControlPositions<'t> {
     /// Finds the statements of a file that a jump may repeat.
-    pub fn new(tree: &'t Tree) -> Self {
+    pub(super) fn new(tree: &'t Tree) -> Self {
         let mut jump_ranges: FxHashMap<UnitId, Range<u32>> = FxHashMap::default();
         for (id, statement) in tree.statements.iter_enumerated() {
             let Some(unit) = tree.unit_of[id] else { continue };
@@ -80,7 +80,7 @@ impl<'t> ControlPositions<'t> {
     }
 
     /// Returns the position of a statement.
-    pub fn position(&self, id: StatementId) -> ControlPosition {
+    pub(super) fn position(&self, id: StatementId) -> ControlPosition {
         let (tree, index) = (self.tree, id.raw());
         let jumps = tree.unit_of[id].and_then(|unit| self.jump_ranges.get(&unit));
         let mut position = ControlPosition {

@@ -9,7 +9,7 @@ use super::record::{DataCall, FileData, ProcedureData};
 use crate::program::graph::CallGraph;
 
 /// The data of one procedure.
-pub struct PlacedProcedure<'f> {
+pub(super) struct PlacedProcedure<'f> {
     pub path: &'f Path,
     pub data: &'f ProcedureData,
     /// The calls that may invoke the procedure, each with its caller. Calls in procedures that may run at an unknown
@@ -19,7 +19,7 @@ pub struct PlacedProcedure<'f> {
 }
 
 /// The procedures of the program, by their indices in the call graph.
-pub struct DataProcedures<'f> {
+pub(super) struct DataProcedures<'f> {
     pub graph: &'f CallGraph,
     pub nodes: Vec<PlacedProcedure<'f>>,
     /// The procedures that may run at an unknown time, for example through a procedure pointer.
@@ -28,7 +28,7 @@ pub struct DataProcedures<'f> {
 
 impl<'f> DataProcedures<'f> {
     /// Indexes the data of all files, which must be in the same order as in the graph.
-    pub fn new(graph: &'f CallGraph, files: &[(&'f Path, &'f FileData)]) -> Self {
+    pub(super) fn new(graph: &'f CallGraph, files: &[(&'f Path, &'f FileData)]) -> Self {
         let mut nodes = Vec::with_capacity(graph.procedure_count());
         for &(path, file) in files {
             let node = |data| PlacedProcedure { path, data, callers: Vec::new(), ancestors: OnceCell::new() };
@@ -46,12 +46,12 @@ impl<'f> DataProcedures<'f> {
     }
 
     /// Returns whether a call in `caller` may directly invoke a procedure for which `is_wanted` holds.
-    pub fn calls_any(&self, caller: usize, call: &DataCall, is_wanted: &dyn Fn(usize) -> bool) -> bool {
+    pub(super) fn calls_any(&self, caller: usize, call: &DataCall, is_wanted: &dyn Fn(usize) -> bool) -> bool {
         self.graph.targets(caller, call.callee).procedures.iter().any(|&callee| is_wanted(callee))
     }
 
     /// Returns `procedures` and their direct and indirect callers, using only the calls that `is_followed` accepts.
-    pub fn callers_of(&self, procedures: Vec<usize>, is_followed: &dyn Fn(&DataCall) -> bool) -> FixedBitSet {
+    pub(super) fn callers_of(&self, procedures: Vec<usize>, is_followed: &dyn Fn(&DataCall) -> bool) -> FixedBitSet {
         self.graph.closure(procedures, &|node, pending| {
             let calls = self.nodes[node].callers.iter().filter(|(_, call)| is_followed(call));
             pending.extend(calls.map(|(caller, _)| caller));
@@ -59,7 +59,7 @@ impl<'f> DataProcedures<'f> {
     }
 
     /// Returns a procedure and all procedures that may call it, directly or indirectly.
-    pub fn ancestors(&self, procedure: usize) -> &FixedBitSet {
+    pub(super) fn ancestors(&self, procedure: usize) -> &FixedBitSet {
         self.nodes[procedure].ancestors.get_or_init(|| self.callers_of(vec![procedure], &|_| true))
     }
 }

@@ -10,7 +10,7 @@ use crate::program::scan::{CalleeId, PassedArgument};
 
 /// The declarations of sizes and arrays in one file, the statements that may change them, and the file's calls.
 #[derive(Clone, Default, Debug, Serialize, Deserialize)]
-pub struct FileData {
+pub(crate) struct FileData {
     pub(super) declarations: Vec<DataDeclaration>,
     /// The procedures and main programs, followed by the untimed procedure (a placeholder for code that may run at any
     /// time).
@@ -24,14 +24,14 @@ pub struct FileData {
 
 /// A line of the file or of a file that it includes.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-pub struct DataLine {
+pub(super) struct DataLine {
     pub included: Option<PathBuf>,
     pub number: u32,
 }
 
 /// The declaration of an integer scalar, or of an ALLOCATABLE or POINTER array, that cannot change through an alias.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct DataDeclaration {
+pub(super) struct DataDeclaration {
     pub name: String,
     pub initial: InitialData,
     /// Whether the variable or component is accessible only in its own module.
@@ -41,7 +41,7 @@ pub struct DataDeclaration {
 
 /// The initial value of an integer scalar, or the initial target of a pointer.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum InitialData {
+pub(super) enum InitialData {
     Undefined,
     Constant(i64),
     Unknown,
@@ -49,7 +49,7 @@ pub enum InitialData {
 
 /// A procedure or a main program.
 #[derive(Clone, Default, Debug, Serialize, Deserialize)]
-pub struct ProcedureData {
+pub(super) struct ProcedureData {
     pub line: DataLine,
     pub is_main: bool,
     /// Whether the procedure is PRIVATE or internal.
@@ -59,11 +59,11 @@ pub struct ProcedureData {
 }
 
 /// The extent of each dimension of an array, where it is known. A negative sum means the extent 0.
-pub type KnownExtents = Vec<Option<SizeSum>>;
+pub(super) type KnownExtents = Vec<Option<SizeSum>>;
 
 /// A reference to a procedure.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-pub struct DataCall {
+pub(super) struct DataCall {
     pub callee: CalleeId,
     pub position: ControlPosition,
     /// The values and extents of the actual arguments, if the callee may have assumed-shape dummy arguments.
@@ -72,7 +72,7 @@ pub struct DataCall {
 
 /// The integer values and array extents that a call passes, keyed by the names of the dummy arguments.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-pub struct ActualSizes {
+pub(super) struct ActualSizes {
     pub line: DataLine,
     /// The values of integer scalars.
     pub scalars: Vec<(String, SizeSum)>,
@@ -83,7 +83,7 @@ pub struct ActualSizes {
 
 /// A statement that may change the value of an integer scalar or the bounds of an array.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-pub struct DataDefinition {
+pub(super) struct DataDefinition {
     pub subject: DataSubject,
     pub change: DataChange,
     pub position: ControlPosition,
@@ -93,7 +93,7 @@ pub struct DataDefinition {
 
 /// The variables or components that a statement may change.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-pub enum DataSubject {
+pub(super) enum DataSubject {
     /// The variable or component with this data name, such as `grid::nx`.
     Exact(String),
     /// All data whose name ends in this variable or component name, such as `nx` or `%nx`.
@@ -104,7 +104,7 @@ pub enum DataSubject {
 
 /// The effect of a statement on a size (an integer scalar) or on an ALLOCATABLE or POINTER array.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-pub enum DataChange {
+pub(super) enum DataChange {
     /// The statement assigns a size or allocates an array.
     Formula(Box<DataFormula>),
     /// The statement changes the value of a size, or the elements of an array but not its bounds.
@@ -122,7 +122,7 @@ pub enum DataChange {
 /// The value of a size, or the bounds of an array, in terms of module variables and other components of the same
 /// object.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-pub struct DataFormula {
+pub(super) struct DataFormula {
     /// The value of an integer scalar as one sum, or the lower and upper bound of each dimension of an array.
     pub sums: Vec<Option<SizeSum>>,
     /// The first statement that reads an operand of the formula. That statement may precede the defining statement, as

@@ -24,7 +24,10 @@ pub type SizeSum = Affine<SizeOperand>;
 /// Converts an expression to a sum. `leaf` converts constants and variables; it is tried on every subexpression first.
 /// Returns `None` if the expression is not linear.
 #[expect(clippy::wildcard_enum_match_arm, reason = "any other expression is not a sum")]
-pub fn linear_sum(expression: &Expression, leaf: &mut dyn FnMut(&Expression) -> Option<SizeSum>) -> Option<SizeSum> {
+pub(super) fn linear_sum(
+    expression: &Expression,
+    leaf: &mut dyn FnMut(&Expression) -> Option<SizeSum>,
+) -> Option<SizeSum> {
     if let Some(sum) = leaf(expression) {
         return Some(sum);
     }
@@ -51,7 +54,10 @@ pub fn linear_sum(expression: &Expression, leaf: &mut dyn FnMut(&Expression) -> 
 }
 
 /// Replaces every operand of a sum. Returns `None` if `replace` returns `None`, or on overflow.
-pub fn replace_operands(sum: &SizeSum, replace: &mut dyn FnMut(&SizeOperand) -> Option<SizeSum>) -> Option<SizeSum> {
+pub(super) fn replace_operands(
+    sum: &SizeSum,
+    replace: &mut dyn FnMut(&SizeOperand) -> Option<SizeSum>,
+) -> Option<SizeSum> {
     let mut result = SizeSum::constant(sum.constant_term());
     for (operand, factor) in sum.terms() {
         result = result.checked_add_multiple(&replace(operand)?, factor)?;
@@ -60,12 +66,12 @@ pub fn replace_operands(sum: &SizeSum, replace: &mut dyn FnMut(&SizeOperand) -> 
 }
 
 /// Returns `upper - lower + 1`, which is the extent of a dimension unless it is negative.
-pub fn bounds_distance(lower: &SizeSum, upper: &SizeSum) -> Option<SizeSum> {
+pub(super) fn bounds_distance(lower: &SizeSum, upper: &SizeSum) -> Option<SizeSum> {
     upper.clone().checked_add_multiple(lower, -1)?.checked_add_constant(1)
 }
 
 /// Solves `name = value` for `operand`, if `value` is that operand plus a constant.
-pub fn solve_for(operand: &SizeOperand, name: SizeOperand, value: &SizeSum) -> Option<SizeSum> {
+pub(super) fn solve_for(operand: &SizeOperand, name: SizeOperand, value: &SizeSum) -> Option<SizeSum> {
     (value.single_term()? == (operand, 1)).then_some(())?;
     SizeSum::atom(name).checked_add_constant(value.constant_term().checked_neg()?)
 }

@@ -18,7 +18,7 @@ const MAX_RELATIONS: usize = 6;
 
 /// Derives the facts about the sizes and array bounds of a program. `files` must be in the same order as in the call
 /// graph.
-pub fn solve(files: &[(&Path, &FileData)], effects: &ProgramEffects) -> DataFacts {
+pub(crate) fn solve(files: &[(&Path, &FileData)], effects: &ProgramEffects) -> DataFacts {
     let procedures = DataProcedures::new(&effects.graph, files);
     let program = DataProgram::new(files, &procedures, effects);
     let mut facts = DataFacts::default();

@@ -21,7 +21,7 @@ use crate::values::ExpressionContext;
 const MAX_COPIES: usize = 4;
 
 /// Evaluates the integer expressions of one file as linear sums of sizes.
-pub struct SumEvaluator<'t> {
+pub(super) struct SumEvaluator<'t> {
     pub scan: &'t FileScan<'t>,
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
@@ -41,7 +41,7 @@ struct SumContext<'c> {
 
 impl<'t> SumEvaluator<'t> {
     /// Indexes the assignments to sizes in a file.
-    pub fn new(scan: &'t FileScan<'t>) -> Self {
+    pub(super) fn new(scan: &'t FileScan<'t>) -> Self {
         let (tree, resolved, positions) = (scan.tree, scan.resolved, ControlPositions::new(scan.tree));
         let mut evaluator = SumEvaluator { scan, tree, resolved, positions, stores: FxHashMap::default() };
         for write in &scan.text.writes {
@@ -55,20 +55,20 @@ impl<'t> SumEvaluator<'t> {
     }
 
     /// Returns the context of the expressions of a statement.
-    pub fn context(&self, statement: StatementId) -> ExpressionContext<'t> {
+    pub(super) fn context(&self, statement: StatementId) -> ExpressionContext<'t> {
         ExpressionContext { tree: self.tree, resolved: self.resolved, statement, paper: false }
     }
 
     /// Returns whether a designator is a tracked integer scalar, ALLOCATABLE array or POINTER array, with its data
     /// name.
-    pub fn class(&self, statement: StatementId, reference: &Reference) -> DataClass {
+    pub(super) fn class(&self, statement: StatementId, reference: &Reference) -> DataClass {
         let Some(symbol) = self.scan.symbol(statement, reference) else { return DataClass::Unresolved };
         let components: Vec<Name> = reference.parts[1..].iter().map(|part| part.name.name).collect();
         data_class(self.tree, self.resolved, symbol, &components)
     }
 
     /// Returns the source text of a component's object (`g` for `g%nx`), or an empty string for a plain variable.
-    pub fn object(&self, statement: StatementId, reference: &Reference) -> String {
+    pub(super) fn object(&self, statement: StatementId, reference: &Reference) -> String {
         let context = self.context(statement);
         let mut text = String::new();
         for part in reference.parts.split_last().map_or(&[][..], |(_, object)| object) {
@@ -80,7 +80,7 @@ impl<'t> SumEvaluator<'t> {
     }
 
     /// Returns whether a symbol is a variable that the unit of a statement declares.
-    pub fn is_own_variable(&self, statement: StatementId, symbol: SymbolId) -> bool {
+    pub(super) fn is_own_variable(&self, statement: StatementId, symbol: SymbolId) -> bool {
         let variable = self.resolved.symbol(symbol);
         let ScopeKind::Unit(unit) = self.resolved.scope_kind(variable.scope) else { return false };
         Some(unit) == self.tree.unit_of[statement]
@@ -89,7 +89,7 @@ impl<'t> SumEvaluator<'t> {
     }
 
     /// Returns whether a local variable cannot change from `statement` on.
-    pub fn is_settled(&self, statement: StatementId, symbol: SymbolId) -> bool {
+    pub(super) fn is_settled(&self, statement: StatementId, symbol: SymbolId) -> bool {
         let variable = self.resolved.symbol(symbol);
         let Some(writes) = self.scan.writes_of(symbol) else { return false };
         let position = self.positions.position(statement);
@@ -103,7 +103,7 @@ impl<'t> SumEvaluator<'t> {
     }
 
     /// Evaluates an expression in terms of module variables and local variables.
-    pub fn sum(&self, statement: StatementId, expression: &Expression) -> Option<SizeSum> {
+    pub(super) fn sum(&self, statement: StatementId, expression: &Expression) -> Option<SizeSum> {
         self.evaluate(statement, expression, &mut SumContext { object: "", since: statement, depth: 0 })
     }
 
@@ -166,7 +166,7 @@ impl<'t> SumEvaluator<'t> {
 
     /// Evaluates the value or the bounds that a write sets. An entry `None` in `expressions` is an omitted lower bound,
     /// which is 1.
-    pub fn formula(&self, write: &VariableWrite<'_>, expressions: &[Option<&Expression>]) -> DataFormula {
+    pub(super) fn formula(&self, write: &VariableWrite<'_>, expressions: &[Option<&Expression>]) -> DataFormula {
         let id = write.statement;
         let object = self.object(id, &write.reference);
         let position = self.positions.position(id);
@@ -228,7 +228,7 @@ fn mentions(tree: &Tree, expression: &Expression, local: &SizeOperand) -> bool {
 }
 
 /// Returns the lower and the upper bound of each dimension in ALLOCATE. `None` is an omitted lower bound.
-pub fn allocation_bounds(items: &[Argument]) -> Option<Vec<Option<&Expression>>> {
+pub(super) fn allocation_bounds(items: &[Argument]) -> Option<Vec<Option<&Expression>>> {
     let mut bounds = Vec::new();
     for item in items {
         bounds.extend(match &item.value {

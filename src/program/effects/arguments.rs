@@ -7,7 +7,7 @@ use crate::program::scan::{CalleeForm, PassedArgument};
 
 /// An actual argument of a call whose possible callees have been looked up in the call graph.
 #[derive(Clone, Copy)]
-pub struct LinkedArgument<'a> {
+pub(crate) struct LinkedArgument<'a> {
     pub(super) targets: &'a CallTargets,
     /// The argument's position in the call, counted from 0.
     pub(super) position: usize,
@@ -18,7 +18,7 @@ pub struct LinkedArgument<'a> {
 
 impl<'a> LinkedArgument<'a> {
     /// Looks up the possible callees for an argument of a call in `caller`.
-    pub fn new(graph: &'a CallGraph, caller: usize, argument: &'a PassedArgument) -> Self {
+    pub(crate) fn new(graph: &'a CallGraph, caller: usize, argument: &'a PassedArgument) -> Self {
         let PassedArgument { callee, position, keyword, count } = argument;
         let targets = graph.targets(caller, *callee);
         LinkedArgument { targets, position: *position, keyword: keyword.as_deref(), count: *count }
@@ -39,7 +39,7 @@ impl<'a> LinkedArgument<'a> {
 
 /// The effects of the procedures of the program on their dummy arguments.
 #[derive(Debug, Default)]
-pub struct DummyEffects {
+pub(crate) struct DummyEffects {
     /// The name of each procedure, and its dummy arguments if they are known.
     procedures: Vec<(String, Option<Vec<DummyEffect>>)>,
 }
@@ -80,13 +80,13 @@ impl DummyEffects {
     }
 
     /// Returns whether a procedure leaves a dummy argument unchanged.
-    pub fn keeps_dummy(&self, procedure: usize, name: &str) -> bool {
+    pub(crate) fn keeps_dummy(&self, procedure: usize, name: &str) -> bool {
         self.procedures[procedure].1.iter().flatten().any(|dummy| dummy.name == name && !dummy.is_changed)
     }
 
     /// Returns whether a call may change an argument. If `is_integer` is set, a callee of a generic name or binding is
     /// ignored if its dummy argument is not an integer.
-    pub fn may_change(&self, argument: LinkedArgument<'_>, is_integer: bool) -> bool {
+    pub(crate) fn may_change(&self, argument: LinkedArgument<'_>, is_integer: bool) -> bool {
         let CallTargets { name, form, .. } = argument.targets;
         let is_changed = |procedure: &str, dummy: &DummyEffect| {
             // A call by a generic name or a binding has an explicit interface, so the types agree.
@@ -97,12 +97,12 @@ impl DummyEffects {
     }
 
     /// Returns whether a call may change the bounds of an array argument.
-    pub fn may_reshape(&self, argument: LinkedArgument<'_>) -> bool {
+    pub(crate) fn may_reshape(&self, argument: LinkedArgument<'_>) -> bool {
         self.any_dummy(argument, &|_, dummy| dummy.is_reshaped, &|name| library_procedure(name).is_none())
     }
 
     /// Returns whether a procedure outside the project may change the components of a structure argument.
-    pub fn may_overwrite(&self, argument: LinkedArgument<'_>) -> bool {
+    pub(crate) fn may_overwrite(&self, argument: LinkedArgument<'_>) -> bool {
         self.any_dummy(argument, &|_, _| false, &|name| argument.is_changed_by_library(name))
     }
 

@@ -15,5 +15,5 @@ mod record;
 mod summary;
 
 pub(super) use arguments::LinkedArgument;
-pub use record::FileEffects;
+pub(super) use record::FileEffects;
 pub use summary::{CallChanges, ProgramEffects};

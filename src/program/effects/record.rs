@@ -11,7 +11,7 @@ use crate::syntax::{Attribute, DummyArgument, Intent, StatementKind, UnitId};
 
 /// The contribution of one file to the side effects of the program.
 #[derive(Debug, Default, Serialize, Deserialize)]
-pub struct FileEffects {
+pub(crate) struct FileEffects {
     pub(super) variables: Vec<ModuleVariable>,
     /// The procedures and main programs, followed by the untimed procedure (a placeholder for code that may run at any
     /// time).
@@ -74,7 +74,7 @@ pub(super) struct DummyEffect {
 
 impl FileEffects {
     /// Lists the module variables of a file, and the effects of its procedures.
-    pub fn collect(scan: &FileScan<'_>) -> Self {
+    pub(crate) fn collect(scan: &FileScan<'_>) -> Self {
         let own = |&unit: &UnitId| OwnEffects { dummies: dummies(scan, unit), changes: Vec::new() };
         let mut procedures: Vec<OwnEffects> = scan.units.iter().map(own).chain([OwnEffects::default()]).collect();
         let untimed = scan.units.len();

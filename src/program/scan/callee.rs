@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 /// How a call names its procedure.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-pub enum CalleeForm {
+pub(crate) enum CalleeForm {
     /// By a specific or generic name.
     Direct,
     /// As a binding of an object, which may be an additional argument.
@@ -18,7 +18,7 @@ pub enum CalleeForm {
 
 /// The name in a call, and the procedures to which it resolves.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-pub struct CalleeName {
+pub(crate) struct CalleeName {
     /// The name as it is written, in lower case.
     pub name: String,
     pub form: CalleeForm,
@@ -28,32 +28,32 @@ pub struct CalleeName {
 
 impl CalleeName {
     /// Creates the callee for a name that may or may not be a procedure.
-    pub fn unresolved(name: &str) -> Self {
+    pub(crate) fn unresolved(name: &str) -> Self {
         CalleeName { name: name.to_owned(), form: CalleeForm::ArrayOrFunction, resolved: Vec::new() }
     }
 }
 
 /// The index of a [`CalleeName`] among those of its file.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-pub struct CalleeId(u32);
+pub(crate) struct CalleeId(u32);
 
 impl CalleeId {
     /// Returns the index, from 0.
-    pub fn index(self) -> usize {
+    pub(crate) fn index(self) -> usize {
         self.0 as usize
     }
 }
 
 /// The distinct callees of a file.
 #[derive(Default)]
-pub struct CalleeTable {
+pub(super) struct CalleeTable {
     pub names: Vec<CalleeName>,
     ids: FxHashMap<CalleeName, CalleeId>,
 }
 
 impl CalleeTable {
     /// Returns the id of a callee, after adding the callee to the table if it is new.
-    pub fn intern(&mut self, callee: CalleeName) -> CalleeId {
+    pub(super) fn intern(&mut self, callee: CalleeName) -> CalleeId {
         *self.ids.entry(callee).or_insert_with_key(|callee| {
             self.names.push(callee.clone());
             CalleeId(self.names.len() as u32 - 1)
@@ -63,7 +63,7 @@ impl CalleeTable {
 
 /// The position of a variable in the argument list of a call.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-pub struct PassedArgument {
+pub(crate) struct PassedArgument {
     pub callee: CalleeId,
     /// The argument's position, counted from 0.
     pub position: usize,

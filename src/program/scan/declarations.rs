@@ -18,7 +18,7 @@ pub fn variable_name(tree: &Tree, resolved: &Resolved, symbol: SymbolId) -> Opti
 }
 
 /// Returns whether an expression is a reference to NULL.
-pub fn is_null(tree: &Tree, expression: &Expression) -> bool {
+pub(crate) fn is_null(tree: &Tree, expression: &Expression) -> bool {
     let ExpressionKind::Reference(reference) = &expression.kind else { return false };
     matches!(reference.parts.as_slice(), [part] if tree.names.text(part.name.name) == "null" && !part.lists.is_empty())
 }
@@ -40,7 +40,7 @@ pub fn data_values(set: &DataSet) -> Vec<(Identifier, &Expression)> {
 
 /// The aliases through which the procedures and variables of a file may be referenced.
 #[derive(Default)]
-pub struct DeclaredAliases {
+pub(super) struct DeclaredAliases {
     /// Pairs of an alias and a name that it may stand for. Aliases are generic names, bindings and renames.
     pub named: Vec<(String, String)>,
     /// The procedures that are called without being named: final procedures, defined operations and assignments.
@@ -50,7 +50,7 @@ pub struct DeclaredAliases {
 impl DeclaredAliases {
     /// Adds the aliases that a tree declares.
     #[expect(clippy::wildcard_enum_match_arm, reason = "only these declarations introduce another name")]
-    pub fn add(&mut self, tree: &Tree) {
+    pub(super) fn add(&mut self, tree: &Tree) {
         let text = |name: Name| tree.names.text(name).to_owned();
         let mut add = |alias: Option<Name>, target: Name| match alias {
             Some(alias) if alias == target => {}

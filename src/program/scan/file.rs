@@ -13,7 +13,7 @@ use crate::syntax::{
 };
 
 /// The writes and the references to procedures in a file, including its inactive text, in statement order.
-pub struct ScannedText<'t> {
+pub(crate) struct ScannedText<'t> {
     tree: &'t Tree,
     resolved: &'t Resolved,
     pub callees: Vec<CalleeName>,
@@ -26,7 +26,7 @@ pub struct ScannedText<'t> {
 
 impl<'t> ScannedText<'t> {
     /// Scans a file for writes and procedure references. `calls` holds the file's call sites.
-    pub fn new(calls: &DesignatedCalls<'t>) -> Self {
+    pub(crate) fn new(calls: &DesignatedCalls<'t>) -> Self {
         let (tree, resolved) = (calls.procedures.tree, calls.procedures.resolved);
         let mut callees = CalleeTable::default();
         let inactive = inactive_tree(tree);
@@ -39,13 +39,13 @@ impl<'t> ScannedText<'t> {
     }
 
     /// Returns the callee with the given id.
-    pub fn callee(&self, id: CalleeId) -> &CalleeName {
+    pub(crate) fn callee(&self, id: CalleeId) -> &CalleeName {
         &self.callees[id.index()]
     }
 }
 
 /// A scanned file, with its writes indexed for lookup.
-pub struct FileScan<'t> {
+pub(crate) struct FileScan<'t> {
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
     pub text: &'t ScannedText<'t>,
@@ -61,7 +61,7 @@ pub struct FileScan<'t> {
 
 impl<'t> FileScan<'t> {
     /// Indexes a scanned file.
-    pub fn new(text: &'t ScannedText<'t>) -> Self {
+    pub(crate) fn new(text: &'t ScannedText<'t>) -> Self {
         use UnitKind::{Function, MainProgram, ModuleProcedure, Subroutine};
         let ScannedText { tree, resolved, .. } = *text;
         let is_procedure =
@@ -89,43 +89,43 @@ impl<'t> FileScan<'t> {
     }
 
     /// Returns the index in [`Self::units`] of the procedure that contains a statement.
-    pub fn procedure_of(&self, statement: StatementId) -> Option<usize> {
+    pub(crate) fn procedure_of(&self, statement: StatementId) -> Option<usize> {
         self.units.binary_search(&self.tree.unit_of[statement]?).ok()
     }
 
     /// Returns whether a name is PRIVATE in a module of this file.
-    pub fn is_private(&self, module: Name, name: Name) -> bool {
+    pub(crate) fn is_private(&self, module: Name, name: Name) -> bool {
         let module = self.modules.iter().find(|summary| summary.name == self.tree.names.text(module));
         module.is_some_and(|module| !module.access.is_public(self.tree.names.text(name)))
     }
 
     /// Returns whether a module variable can be changed only by its own module. `declaration` is the variable's type
     /// declaration statement.
-    pub fn is_protected(&self, module: Name, declaration: StatementId, variable: Name) -> bool {
+    pub(crate) fn is_protected(&self, module: Name, declaration: StatementId, variable: Name) -> bool {
         let kind = &self.tree.statements[declaration].kind;
         matches!(kind, StatementKind::TypeDeclaration(it) if it.attributes.contains(&Attribute::Protected))
             || self.is_private(module, variable)
     }
 
     /// Returns whether an include file is missing, other than that of a known library.
-    pub fn is_incomplete(&self) -> bool {
+    pub(crate) fn is_incomplete(&self) -> bool {
         self.tree.source.missing_includes.iter().any(|(_, file)| names::external::external_include(file).is_none())
     }
 
     /// Returns the symbol of the first name in a reference: `a` in `a(i)%b`.
-    pub fn symbol(&self, statement: StatementId, reference: &Reference) -> Option<SymbolId> {
+    pub(crate) fn symbol(&self, statement: StatementId, reference: &Reference) -> Option<SymbolId> {
         self.resolved.symbol_at(statement, reference.parts.first()?.name.name)
     }
 
     /// Returns the variable that a write changes, in whole or in part.
-    pub fn written_symbol(&self, write: &VariableWrite<'_>) -> Option<SymbolId> {
+    pub(crate) fn written_symbol(&self, write: &VariableWrite<'_>) -> Option<SymbolId> {
         let (statement, reference) = self.selector(write.statement, &write.reference);
         self.symbol(statement, reference)
     }
 
     /// Returns the designator that an associate name stands for, with the statement that contains that designator. Any
     /// other reference is returned unchanged.
-    pub fn selector<'r>(&self, statement: StatementId, reference: &'r Reference) -> (StatementId, &'r Reference)
+    pub(crate) fn selector<'r>(&self, statement: StatementId, reference: &'r Reference) -> (StatementId, &'r Reference)
     where
         't: 'r,
     {
@@ -143,7 +143,7 @@ impl<'t> FileScan<'t> {
 
     /// Returns the writes of a variable that does not belong to a module, or `None` if the variable may have other,
     /// unknown writes.
-    pub fn writes_of(&self, symbol: SymbolId) -> Option<&[&'t VariableWrite<'t>]> {
+    pub(crate) fn writes_of(&self, symbol: SymbolId) -> Option<&[&'t VariableWrite<'t>]> {
         let variable = self.resolved.symbol(symbol);
         if variable.is_dummy && variable.intent == Some(Intent::In) && !variable.is_pointer {
             return Some(&[]);

@@ -9,7 +9,7 @@ use crate::syntax::{ExpressionKind, Reference, StatementKind, Tree, nesting};
 
 /// A write to a designator whose declaration is unknown, so that only its names identify it.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub struct UnresolvedWrite {
+pub(crate) struct UnresolvedWrite {
     /// The last name in the designator: `nx` for a variable and `%nx` for a component.
     pub name: String,
     pub change: UnresolvedChange,
@@ -17,7 +17,7 @@ pub struct UnresolvedWrite {
 
 /// The effect of an [`UnresolvedWrite`].
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub enum UnresolvedChange {
+pub(crate) enum UnresolvedChange {
     /// The statement may change the value or the bounds.
     Any,
     /// The statement may change the value, but not the bounds.
@@ -32,7 +32,7 @@ pub enum UnresolvedChange {
 
 impl UnresolvedWrite {
     /// Describes a write only by the names in its designator, without resolving them.
-    pub fn new(tree: &Tree, reference: &Reference, kind: &WriteKind<'_>) -> Option<Self> {
+    pub(crate) fn new(tree: &Tree, reference: &Reference, kind: &WriteKind<'_>) -> Option<Self> {
         let last = reference.parts.last()?;
         let is_whole = last.lists.is_empty();
         let change = match kind {
@@ -52,7 +52,7 @@ impl UnresolvedWrite {
 
 /// The writes and calls in a file's hidden text: inactive `#if` branches, `!$` lines and unparsed statements.
 #[derive(Default)]
-pub struct HiddenAccesses {
+pub(crate) struct HiddenAccesses {
     /// The writes, each listed once.
     pub writes: Vec<UnresolvedWrite>,
     /// The names that may be called. They include procedures that are called implicitly, such as final procedures, or

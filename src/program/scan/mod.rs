@@ -12,8 +12,9 @@ mod file;
 mod hidden;
 mod writes;
 
-pub use callee::{CalleeForm, CalleeId, CalleeName, PassedArgument};
-pub use declarations::{data_values, is_null, variable_name};
-pub use file::{FileScan, ScannedText};
-pub use hidden::{UnresolvedChange, UnresolvedWrite};
-pub use writes::{VariableWrite, WriteKind};
+pub(super) use callee::{CalleeForm, CalleeId, CalleeName, PassedArgument};
+pub(super) use declarations::is_null;
+pub use declarations::{data_values, variable_name};
+pub(super) use file::{FileScan, ScannedText};
+pub(super) use hidden::{UnresolvedChange, UnresolvedWrite};
+pub(super) use writes::{VariableWrite, WriteKind};

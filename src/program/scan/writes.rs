@@ -14,14 +14,14 @@ use crate::syntax::{
 };
 
 /// A designator that a statement may change.
-pub struct VariableWrite<'t> {
+pub(crate) struct VariableWrite<'t> {
     pub statement: StatementId,
     pub reference: Cow<'t, Reference>,
     pub kind: WriteKind<'t>,
 }
 
 /// How a statement changes a designator.
-pub enum WriteKind<'t> {
+pub(crate) enum WriteKind<'t> {
     Assigned(&'t Expression),
     /// ALLOCATE, with the expression of SOURCE= or MOLD=.
     Allocated(Option<&'t Expression>),
@@ -39,7 +39,7 @@ pub enum WriteKind<'t> {
 }
 
 /// A reference that may call a procedure.
-pub struct ProcedureMention<'t> {
+pub(crate) struct ProcedureMention<'t> {
     pub statement: StatementId,
     pub reference: &'t Reference,
     pub callee: CalleeId,

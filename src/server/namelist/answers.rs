@@ -14,7 +14,7 @@ use crate::server::lines::{LineIndex, PositionMap};
 use crate::workspace::Files;
 
 /// A namelist file with the groups of its project.
-pub struct NamelistDocument<'d> {
+pub(crate) struct NamelistDocument<'d> {
     pub text: &'d str,
     pub catalogue: &'d Catalogue,
 }
@@ -28,7 +28,7 @@ enum NamelistEntity<'c> {
 
 impl<'d> NamelistDocument<'d> {
     /// Returns the names that are valid at a position. The editor filters them by the letters typed so far.
-    pub fn completions(&self, position: Position) -> Vec<CompletionItem> {
+    pub(crate) fn completions(&self, position: Position) -> Vec<CompletionItem> {
         let Some((range, path)) = self.name_at(position) else { return Vec::new() };
         let mut candidates: Vec<NamelistEntity<'_>> = match path.split_last() {
             Some((_, [])) | None => self.catalogue.groups().iter().map(NamelistEntity::Group).collect(),
@@ -43,7 +43,7 @@ impl<'d> NamelistDocument<'d> {
     }
 
     /// Describes the name at a position, once for each different declaration.
-    pub fn hover(&self, position: Position) -> Option<Hover> {
+    pub(crate) fn hover(&self, position: Position) -> Option<Hover> {
         let (range, path) = self.name_at(position)?;
         let mut texts: Vec<String> = self.entities(&path).into_iter().map(NamelistEntity::description).collect();
         texts.dedup();
@@ -53,7 +53,7 @@ impl<'d> NamelistDocument<'d> {
 
     /// Returns the declarations of the name at a position. For a variable without a declaration, returns the
     /// declaration of its group.
-    pub fn declarations(&self, position: Position, files: &Files) -> Vec<PlaceOfFile> {
+    pub(crate) fn declarations(&self, position: Position, files: &Files) -> Vec<PlaceOfFile> {
         let Some((_, path)) = self.name_at(position) else { return Vec::new() };
         let mut found = Vec::new();
         for group in self.groups(&path) {

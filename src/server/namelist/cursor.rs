@@ -7,7 +7,7 @@ use crate::source::is_name_byte;
 
 /// A name at the cursor. The name is empty if the user could type one there but has not started.
 #[derive(PartialEq, Eq, Debug)]
-pub struct CursorName {
+pub(super) struct CursorName {
     /// The byte offsets of the name.
     pub range: Range<usize>,
     /// The lower-case names from the group down to this one: `["run", "grid", "nx"]` for `grid%nx` in the group `run`,
@@ -16,7 +16,7 @@ pub struct CursorName {
 }
 
 /// Returns the name at a byte offset, or `None` in a value, in a comment and between groups.
-pub fn name_at(text: &[u8], offset: usize) -> Option<CursorName> {
+pub(super) fn name_at(text: &[u8], offset: usize) -> Option<CursorName> {
     let end = offset + text[offset..].iter().take_while(|&&byte| is_name_byte(byte)).count();
     let line_start = text[..offset].iter().rposition(|&byte| byte == b'\n').map_or(0, |at| at + 1);
     let (mut before, name) = split_name(&text[line_start..end]);

@@ -4,7 +4,7 @@ use crate::analysis::inputs::namelists::{CodeRange, GroupMember, NamelistGroup};
 use crate::diagnostics::counts::counted;
 
 /// Describes a group by its number of variables and the statements that read it.
-pub fn group_text(group: &NamelistGroup) -> String {
+pub(super) fn group_text(group: &NamelistGroup) -> String {
     let reads: Vec<String> = group.reads.iter().map(file_and_line).collect();
     let variables = counted(group.members.len(), "variable");
     format!("Namelist group **{}** with {variables}, read at {}", escaped(&group.name), reads.join(", "))
@@ -12,7 +12,7 @@ pub fn group_text(group: &NamelistGroup) -> String {
 
 /// Describes a namelist variable or component: a declaration with its type and default, its comment, and the conditions
 /// that its value must satisfy.
-pub fn member_text(member: &GroupMember) -> String {
+pub(super) fn member_text(member: &GroupMember) -> String {
     let default = member.default.as_ref().map(|value| format!(" = {value}")).unwrap_or_default();
     let mut paragraphs = vec![format!("```fortran\n{} :: {}{default}\n```", member.full_type(), member.spelling)];
     if !member.comment.is_empty() {

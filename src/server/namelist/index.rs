@@ -11,24 +11,24 @@ use crate::analysis::inputs::namelists::Catalogue;
 /// is open, and only after a source file has changed on disk. Until the build has finished, the previous catalogue
 /// stays in use.
 #[derive(Debug, Default)]
-pub struct NamelistIndex {
+pub(crate) struct NamelistIndex {
     catalogue: Mutex<Option<Arc<Catalogue>>>,
     is_current: AtomicBool,
 }
 
 impl NamelistIndex {
     /// Returns the latest catalogue of namelist groups, or `None` until the first catalogue is built.
-    pub fn catalogue(&self) -> Option<Arc<Catalogue>> {
+    pub(crate) fn catalogue(&self) -> Option<Arc<Catalogue>> {
         self.catalogue.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// Records that the sources have changed.
-    pub fn invalidate(&self) {
+    pub(crate) fn invalidate(&self) {
         self.is_current.store(false, Ordering::SeqCst);
     }
 
     /// Replaces the catalogue if the sources have changed, and returns whether it did.
-    pub fn update(&self, build: impl FnOnce() -> Catalogue) -> bool {
+    pub(crate) fn update(&self, build: impl FnOnce() -> Catalogue) -> bool {
         // The flag is set first, so that a change during the build causes another one.
         if self.is_current.swap(true, Ordering::SeqCst) {
             return false;

@@ -8,5 +8,5 @@ mod cursor;
 mod hover;
 mod index;
 
-pub use answers::NamelistDocument;
-pub use index::NamelistIndex;
+pub(super) use answers::NamelistDocument;
+pub(super) use index::NamelistIndex;

@@ -22,7 +22,7 @@ pub enum Satisfiable {
 
 /// Converts the values of a linear problem's variables to a model of `condition`. Returns `None` if the values do not
 /// satisfy the condition.
-pub fn model(problem: &Problem, condition: &Condition, values: &[i64]) -> Option<Model> {
+pub(super) fn model(problem: &Problem, condition: &Condition, values: &[i64]) -> Option<Model> {
     let value = |place: SymbolicVariable| problem.variable_of(place).map_or(0, |variable| values[variable as usize]);
     let holds = condition.conjuncts().iter().all(|part| part.holds(&value) == Some(true));
     holds.then(|| problem.places().map(|(place, variable)| (place, values[variable as usize])).collect())
@@ -41,7 +41,7 @@ pub enum Effort {
 
 /// The values to prefer if there are several models.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Preference {
+pub(super) enum Preference {
     /// Small values, which are easy to read in a message.
     Small,
     /// Distinct values, so that no equality holds by coincidence.
@@ -49,7 +49,7 @@ pub enum Preference {
 }
 
 /// Returns the value to assign to a variable that no constraint restricts.
-pub fn preferred(variable: u32, preference: Preference) -> i64 {
+pub(super) fn preferred(variable: u32, preference: Preference) -> i64 {
     match preference {
         Preference::Small => 1,
         Preference::Different => 3 + i64::from(variable % 7),

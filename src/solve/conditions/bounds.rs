@@ -4,7 +4,7 @@ use super::conjunction::Conjunction;
 use super::linear::{LinearFormula, Row, Variable};
 
 /// The lower and upper bound of each variable.
-pub struct VariableBounds {
+pub(super) struct VariableBounds {
     of: Vec<(i64, i64)>,
     /// Whether some variable has no possible value.
     pub is_empty: bool,
@@ -15,7 +15,7 @@ const FAR: i64 = 1 << 40;
 
 impl VariableBounds {
     /// Computes the bounds on each variable that follow from the linear constraints of a conjunction.
-    pub fn new(conjunction: &Conjunction<'_>, variable_count: usize) -> Self {
+    pub(super) fn new(conjunction: &Conjunction<'_>, variable_count: usize) -> Self {
         let mut bounds = VariableBounds { of: vec![(-FAR, FAR); variable_count], is_empty: false };
         for _ in 0..4 {
             let mut changed = false;
@@ -101,7 +101,7 @@ impl VariableBounds {
     }
 
     /// Returns whether a formula is true or false, or `None` if the bounds of its variables do not determine that.
-    pub fn decide(&self, formula: &LinearFormula) -> Option<bool> {
+    pub(super) fn decide(&self, formula: &LinearFormula) -> Option<bool> {
         match formula {
             LinearFormula::NotNegative(row) => {
                 if self.is_always_negative(row, 1) {

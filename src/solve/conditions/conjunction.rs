@@ -5,11 +5,11 @@ use smallvec::SmallVec;
 use super::linear::{LinearFormula, Row, Variable};
 
 /// The alternatives of a disjunction. Each case of the search has its own copy of the list.
-pub type Alternatives<'p> = SmallVec<[&'p LinearFormula; 4]>;
+pub(super) type Alternatives<'p> = SmallVec<[&'p LinearFormula; 4]>;
 
 /// A conjunction of linear equalities, linear inequalities, and disjunctions that have not been split into cases yet.
 #[derive(Clone, Default)]
-pub struct Conjunction<'p> {
+pub(super) struct Conjunction<'p> {
     /// The linear expressions that must equal 0.
     pub zero: Vec<&'p Row>,
     /// The linear expressions that must be at least 0.
@@ -20,7 +20,7 @@ pub struct Conjunction<'p> {
 
 impl<'p> Conjunction<'p> {
     /// Adds a formula to the conjunction. Returns `false` if the conjunction is then evidently unsatisfiable.
-    pub fn assume(&mut self, formula: &'p LinearFormula) -> bool {
+    pub(super) fn assume(&mut self, formula: &'p LinearFormula) -> bool {
         match formula {
             LinearFormula::All(parts) => parts.iter().all(|part| self.assume(part)),
             LinearFormula::Any(parts) => match parts.as_slice() {
@@ -49,7 +49,7 @@ impl<'p> Conjunction<'p> {
     }
 
     /// Splits the conjunction into independent conjunctions that share no variables, ordered by their first constraint.
-    pub fn parts(self, variable_count: usize) -> Vec<Self> {
+    pub(super) fn parts(self, variable_count: usize) -> Vec<Self> {
         let mut sets = Sets((0..variable_count as Variable).collect());
         for row in self.zero.iter().chain(&self.not_negative) {
             let first = row.atoms().next().copied();

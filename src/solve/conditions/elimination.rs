@@ -13,7 +13,7 @@ const MAX_ROWS: usize = 120;
 
 /// The result of eliminating all variables from a set of linear constraints.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Eliminated {
+pub(super) enum Eliminated {
     /// The constraints are unsatisfiable.
     Impossible,
     /// The constraints hold for the values that were assigned to their variables.
@@ -32,7 +32,7 @@ enum EliminationStep {
 
 /// Solves the linear constraints of a conjunction by eliminating their variables, and stores a solution in `values`.
 /// The entries of `values` for other variables are unchanged.
-pub fn eliminate(conjunction: &Conjunction<'_>, values: &mut [i64], preference: Preference) -> Eliminated {
+pub(super) fn eliminate(conjunction: &Conjunction<'_>, values: &mut [i64], preference: Preference) -> Eliminated {
     let mut zero: Vec<Row> = conjunction.zero.iter().map(|&row| row.clone()).collect();
     let mut sums = Inequalities::default();
     for &row in &conjunction.not_negative {

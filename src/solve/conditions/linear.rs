@@ -8,14 +8,14 @@ use crate::limits;
 use crate::symbolic::{Affine, Applied, Atom, Condition, Operation, Relation, SymbolicVariable, Term};
 
 /// The index of a solver variable in a linear `Problem`.
-pub type Variable = u32;
+pub(super) type Variable = u32;
 
 /// A linear expression over solver variables.
-pub type Row = Affine<Variable, 4>;
+pub(super) type Row = Affine<Variable, 4>;
 
 /// A Boolean combination of linear equalities and inequalities.
 #[derive(Clone, Debug)]
-pub enum LinearFormula {
+pub(super) enum LinearFormula {
     /// The linear expression is at least 0.
     NotNegative(Row),
     /// The linear expression equals 0.
@@ -28,7 +28,7 @@ pub enum LinearFormula {
 
 impl LinearFormula {
     /// Returns the first variable that occurs in the formula, or `None` if the formula has no variables.
-    pub fn first_variable(&self) -> Option<Variable> {
+    pub(super) fn first_variable(&self) -> Option<Variable> {
         match self {
             LinearFormula::NotNegative(row) | LinearFormula::Zero(row) => row.atoms().next().copied(),
             LinearFormula::All(parts) | LinearFormula::Any(parts) => {
@@ -41,7 +41,7 @@ impl LinearFormula {
 /// A linear relaxation of a condition. The relaxation is satisfiable whenever the condition is, but not always the
 /// reverse.
 #[derive(Debug)]
-pub struct Problem {
+pub(super) struct Problem {
     /// The linear formulas for the condition itself, and the formulas that constrain the results of its non-linear
     /// operations.
     pub formulas: Vec<LinearFormula>,
@@ -69,7 +69,7 @@ const MAX_PRODUCTS: usize = 3;
 
 impl Problem {
     /// Converts a condition to a linear problem. Returns `None` on overflow.
-    pub fn new(condition: &Condition) -> Option<Self> {
+    pub(super) fn new(condition: &Condition) -> Option<Self> {
         let mut problem = Problem {
             formulas: Vec::new(),
             variables: FxHashMap::default(),
@@ -85,18 +85,18 @@ impl Problem {
     }
 
     /// Returns the number of variables.
-    pub fn variable_count(&self) -> usize {
+    pub(super) fn variable_count(&self) -> usize {
         self.count as usize
     }
 
     /// Returns the solver variable for a symbolic variable. If the symbolic variable is also used as a Boolean, the
     /// result stands for its numeric value.
-    pub fn variable_of(&self, place: SymbolicVariable) -> Option<Variable> {
+    pub(super) fn variable_of(&self, place: SymbolicVariable) -> Option<Variable> {
         self.variables.get(&Atom::SymbolicVariable(place)).or_else(|| self.truths.get(&place)).copied()
     }
 
     /// Returns the symbolic variables with their solver variables.
-    pub fn places(&self) -> impl Iterator<Item = (SymbolicVariable, Variable)> + '_ {
+    pub(super) fn places(&self) -> impl Iterator<Item = (SymbolicVariable, Variable)> + '_ {
         let numbers = self.variables.iter().filter_map(|(atom, &variable)| match atom {
             Atom::SymbolicVariable(place) => Some((*place, variable)),
             Atom::Applied(_) => None,
@@ -109,7 +109,7 @@ impl Problem {
     /// Returns a special case of the problem in which every operation is linear. Each divisor is fixed at its entry in
     /// `values`. In each product, all operands but one are fixed in the same way; the free operand is the first if
     /// `first` is set, and otherwise the last. Returns `None` if the problem is already linear, or on overflow.
-    pub fn linearised(&self, values: &[i64], first: bool) -> Option<Problem> {
+    pub(super) fn linearised(&self, values: &[i64], first: bool) -> Option<Problem> {
         if self.inexact.is_empty() {
             return None;
         }
@@ -310,7 +310,7 @@ impl Problem {
 }
 
 /// Evaluates a linear expression for the given values of its variables. Returns `None` on overflow.
-pub fn value_of(row: &Row, values: &[i64]) -> Option<i64> {
+pub(super) fn value_of(row: &Row, values: &[i64]) -> Option<i64> {
     row.terms().try_fold(row.constant_term(), |sum, (&variable, factor)| {
         sum.checked_add(factor.checked_mul(*values.get(variable as usize)?)?)
     })

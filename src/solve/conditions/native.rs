@@ -21,7 +21,7 @@ const FEWEST_CASES: u32 = 10;
 const WORK_FOR_NO: usize = 60_000;
 
 /// The answer of the native procedure, and the work that it took.
-pub struct Decided {
+pub(super) struct Decided {
     pub answer: Satisfiable,
     /// Whether the linear relaxation of the condition is satisfiable, so that it cannot prove the condition
     /// unsatisfiable.
@@ -31,7 +31,7 @@ pub struct Decided {
 }
 
 /// Decides whether a condition is satisfiable. `problem` is its linearisation.
-pub fn decide(problem: &Problem, condition: &Condition, effort: Effort) -> Decided {
+pub(super) fn decide(problem: &Problem, condition: &Condition, effort: Effort) -> Decided {
     let most_cases = match effort {
         Effort::Refute => {
             let variables = problem.variable_count().max(1);

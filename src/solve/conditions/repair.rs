@@ -16,16 +16,16 @@ const KEPT: usize = 2;
 
 /// A value for each symbolic variable.
 #[derive(Debug, Default)]
-pub struct Valuation(Vec<i64>);
+pub(super) struct Valuation(Vec<i64>);
 
 impl Valuation {
     /// Returns the value of a variable. Unassigned variables have distinct default values.
-    pub fn value(&self, place: SymbolicVariable) -> i64 {
+    pub(super) fn value(&self, place: SymbolicVariable) -> i64 {
         self.0.get(place.0 as usize).copied().unwrap_or_else(|| preferred(place.0, Preference::Different))
     }
 
     /// Sets the value of a variable, and returns its previous value.
-    pub fn replace(&mut self, place: SymbolicVariable, value: i64) -> i64 {
+    pub(super) fn replace(&mut self, place: SymbolicVariable, value: i64) -> i64 {
         while self.0.len() <= place.0 as usize {
             self.0.push(preferred(self.0.len() as u32, Preference::Different));
         }
@@ -33,12 +33,12 @@ impl Valuation {
     }
 
     /// Returns whether these values satisfy a condition.
-    pub fn holds(&self, condition: &Condition) -> bool {
+    pub(super) fn holds(&self, condition: &Condition) -> bool {
         condition.holds(&|place| self.value(place)) == Some(true)
     }
 
     /// Tries to change a few values so that all the conditions hold. Leaves the values unchanged on failure.
-    pub fn repair(&mut self, parts: &[&Condition]) -> bool {
+    pub(super) fn repair(&mut self, parts: &[&Condition]) -> bool {
         let mut before = Vec::new();
         let is_repaired = self.search(parts, &mut before).is_some();
         if !is_repaired {

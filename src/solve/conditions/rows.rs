@@ -10,14 +10,14 @@ use super::linear::{Row, Variable};
 /// A set of inequalities of the form `row >= 0`, each with a hash of its variable terms. Among inequalities that differ
 /// only in their constant, only the strictest is stored.
 #[derive(Default)]
-pub struct Inequalities {
+pub(super) struct Inequalities {
     hashes: Vec<u64>,
     sums: Vec<Row>,
 }
 
 impl Inequalities {
     /// Adds the inequality `sum >= 0`. Returns `None` if the inequality is unsatisfiable.
-    pub fn add(&mut self, sum: Row) -> Option<()> {
+    pub(super) fn add(&mut self, sum: Row) -> Option<()> {
         // If the divisor overflows, leaving the row undivided is also correct.
         let divisor = sum.divisor().unwrap_or(1);
         if divisor == 0 {
@@ -40,16 +40,16 @@ impl Inequalities {
     }
 
     /// Returns the number of inequalities.
-    pub fn len(&self) -> usize {
+    pub(super) fn len(&self) -> usize {
         self.sums.len()
     }
 
-    pub fn iter(&self) -> impl Iterator<Item = &Row> {
+    pub(super) fn iter(&self) -> impl Iterator<Item = &Row> {
         self.sums.iter()
     }
 
     /// Removes and returns the inequalities in which a variable occurs.
-    pub fn take(&mut self, variable: Variable) -> Vec<Row> {
+    pub(super) fn take(&mut self, variable: Variable) -> Vec<Row> {
         let mut kept = 0;
         for at in 0..self.sums.len() {
             if self.sums[at].coefficient(&variable) != 0 {
@@ -65,7 +65,7 @@ impl Inequalities {
 
     /// Returns the variable whose elimination creates the fewest new inequalities. `counts` is scratch space with one
     /// entry per variable.
-    pub fn cheapest(&self, counts: &mut [(usize, usize)]) -> Option<Variable> {
+    pub(super) fn cheapest(&self, counts: &mut [(usize, usize)]) -> Option<Variable> {
         counts.iter_mut().for_each(|count| *count = (0, 0));
         for (&variable, factor) in self.sums.iter().flat_map(Row::terms) {
             let count = &mut counts[variable as usize];

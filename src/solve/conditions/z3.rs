@@ -21,7 +21,7 @@ const STACK: usize = 8 << 20;
 ///
 /// Z3's progress and models depend on the earlier queries in its context, and would therefore depend on thread
 /// scheduling. A context belongs to a thread, so each query runs on a new thread.
-pub fn decide(problem: &Problem, condition: &Condition) -> Satisfiable {
+pub(super) fn decide(problem: &Problem, condition: &Condition) -> Satisfiable {
     let ask = || decide_in_this_context(problem, condition);
     thread::scope(|scope| match thread::Builder::new().stack_size(STACK).spawn_scoped(scope, ask) {
         Ok(asking) => asking.join().unwrap_or_else(|reason| panic::resume_unwind(reason)),

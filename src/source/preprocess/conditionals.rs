@@ -26,7 +26,7 @@ pub(in crate::source) struct Conditional {
 
 impl Conditional {
     /// Returns whether the current branch is active.
-    pub fn is_active(&self) -> bool {
+    pub(crate) fn is_active(&self) -> bool {
         self.active
     }
 }

@@ -51,7 +51,7 @@ pub(super) enum ListEnd {
 
 impl ArgumentScan {
     /// Continues scanning the argument list in the next piece of text.
-    pub fn read(&mut self, text: &[u8]) -> ListEnd {
+    pub(super) fn read(&mut self, text: &[u8]) -> ListEnd {
         let mut at = 0;
         if self.depth == 0 {
             let Some(skip) = first_nonblank(text) else { return ListEnd::Further };
@@ -136,7 +136,7 @@ pub(super) fn unquoted_name(text: &[u8]) -> Option<&[u8]> {
 
 impl MacroTable {
     /// Expands all macros in `text`.
-    pub fn expand_text(&mut self, text: &[u8]) -> Result<Vec<u8>, ExpansionError> {
+    pub(super) fn expand_text(&mut self, text: &[u8]) -> Result<Vec<u8>, ExpansionError> {
         let mut expansion =
             MacroExpansion { table: self, hidden: Vec::new(), depth: 0, left: USE_LIMIT.min(self.fuel) };
         let limit = expansion.left;
@@ -148,7 +148,7 @@ impl MacroTable {
 
     /// Expands the macro whose name ends at `name_end`, and returns the result with the index after its arguments. If
     /// `may_go_on` is set, more text may follow, and a macro use that needs more text is reported as incomplete.
-    pub fn expand_use(
+    pub(super) fn expand_use(
         &mut self,
         definition: &Rc<Macro>,
         text: &[u8],

@@ -4,12 +4,12 @@ use crate::source::classes::first_nonblank;
 use crate::source::prescanned::is_name_byte;
 
 /// Returns whether a byte can be part of a macro's name.
-pub fn is_word_byte(byte: u8) -> bool {
+pub(super) fn is_word_byte(byte: u8) -> bool {
     is_name_byte(byte) && !matches!(byte, b'$' | b'@')
 }
 
 /// Splits `text` into its first word and the rest, skipping leading blanks.
-pub fn split_word(text: &[u8]) -> (&[u8], &[u8]) {
+pub(super) fn split_word(text: &[u8]) -> (&[u8], &[u8]) {
     let text = &text[first_nonblank(text).unwrap_or(text.len())..];
     let length = text.iter().take_while(|&&byte| is_word_byte(byte)).count();
     text.split_at(length)

@@ -11,12 +11,12 @@ use crate::source::form::form_of_extension;
 pub const HIDDEN_STATEMENT: &[u8] = b"__hidden__";
 
 /// Returns whether a file is fypp input, judging by its name or by a line that begins with `#:`.
-pub fn is_fypp(path: &Path, bytes: &[u8]) -> bool {
+pub(super) fn is_fypp(path: &Path, bytes: &[u8]) -> bool {
     has_extension(path, "fypp") || memmem::find_iter(bytes, b"#:").any(|at| begins_line(bytes, at))
 }
 
 /// Returns whether a file is pFUnit input, judging by its name or by a free-form line that begins with `@test`.
-pub fn is_pfunit(path: &Path, bytes: &[u8]) -> bool {
+pub(super) fn is_pfunit(path: &Path, bytes: &[u8]) -> bool {
     let begins_test = |at: usize| {
         bytes.get(at..at + 5).is_some_and(|word| word.eq_ignore_ascii_case(b"@test")) && begins_line(bytes, at)
     };

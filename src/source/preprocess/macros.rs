@@ -32,12 +32,12 @@ pub(super) struct Macro {
 
 impl Macro {
     /// Creates an object-like macro.
-    pub fn object(name: &[u8], body: &[u8]) -> Macro {
+    pub(super) fn object(name: &[u8], body: &[u8]) -> Macro {
         Macro { name: name.to_vec(), parameters: None, variadic: false, body: parse_body(body, &[]) }
     }
 
     /// Parses the name, parameters and body after `#define`.
-    pub fn parse(text: &[u8]) -> Result<Macro, &'static str> {
+    pub(super) fn parse(text: &[u8]) -> Result<Macro, &'static str> {
         let length = text.iter().take_while(|&&byte| is_word_byte(byte)).count();
         let (name, rest) = text.split_at(length);
         if name.first().is_none_or(u8::is_ascii_digit) {
@@ -169,7 +169,7 @@ impl Default for MacroTable {
 
 impl MacroTable {
     /// Adds a macro, replacing any earlier macro of the same name.
-    pub fn define(&mut self, definition: Macro) {
+    pub(super) fn define(&mut self, definition: Macro) {
         if !definition.name.is_empty() {
             self.note_name(&definition.name);
             self.macros.insert(definition.name.clone(), Rc::new(definition));
@@ -177,49 +177,49 @@ impl MacroTable {
     }
 
     /// Defines a macro that has a value in `#if` conditions but is not expanded in Fortran text.
-    pub fn define_example(&mut self, name: &[u8], value: i64) {
+    pub(super) fn define_example(&mut self, name: &[u8], value: i64) {
         self.macros.remove(name);
         self.examples.insert(name.to_vec(), value);
     }
 
     /// Returns the value of a macro that [`MacroTable::define_example`] defined.
-    pub fn example(&self, name: &[u8]) -> Option<i64> {
+    pub(super) fn example(&self, name: &[u8]) -> Option<i64> {
         self.examples.get(name).copied()
     }
 
     /// Removes a macro.
-    pub fn undefine(&mut self, name: &[u8]) {
+    pub(super) fn undefine(&mut self, name: &[u8]) {
         self.examples.remove(name);
         self.macros.remove(name);
     }
 
     /// Returns whether a macro of this name is defined.
-    pub fn is_defined(&self, name: &[u8]) -> bool {
+    pub(super) fn is_defined(&self, name: &[u8]) -> bool {
         self.macros.contains_key(name) || self.examples.contains_key(name) || name == b"__LINE__" || name == b"__FILE__"
     }
 
     /// Enables `__LINE__` and `__FILE__`.
-    pub fn enable_places(&mut self) {
+    pub(super) fn enable_places(&mut self) {
         self.note_name(b"__LINE__");
     }
 
     /// Sets the value of `__LINE__`.
-    pub fn set_line(&mut self, line: u32) {
+    pub(super) fn set_line(&mut self, line: u32) {
         self.line = line;
     }
 
     /// Sets the value of `__FILE__`.
-    pub fn set_file(&mut self, path: &Path) {
+    pub(super) fn set_file(&mut self, path: &Path) {
         self.file = path.to_string_lossy().replace('"', "\"\"").into_bytes();
     }
 
     /// Limits the total size of all expansions in proportion to the size of the source.
-    pub fn set_fuel(&mut self, source_size: usize) {
+    pub(super) fn set_fuel(&mut self, source_size: usize) {
         self.fuel = (1 << 22) + source_size.saturating_mul(4);
     }
 
     /// Returns the macro of this name.
-    pub fn get(&self, name: &[u8]) -> Option<Rc<Macro>> {
+    pub(super) fn get(&self, name: &[u8]) -> Option<Rc<Macro>> {
         if !self.may_be_macro(name) {
             return None;
         }
@@ -240,7 +240,7 @@ impl MacroTable {
     }
 
     /// Returns whether any name in the text, quoted or not, is a macro.
-    pub fn is_used_in(&self, text: &[u8]) -> bool {
+    pub(super) fn is_used_in(&self, text: &[u8]) -> bool {
         let is_macro_at = |at: usize| {
             let begins_word = at == 0 || !is_word_byte(text[at - 1]);
             begins_word && {

@@ -70,7 +70,7 @@ pub(super) struct Preprocessor {
 
 impl Preprocessor {
     /// Initialises the state before the first line.
-    pub fn prepare(&mut self, path: &Path, bytes: &[u8], options: &PrescanOptions) {
+    pub(super) fn prepare(&mut self, path: &Path, bytes: &[u8], options: &PrescanOptions) {
         self.is_fypp = is_fypp(path, bytes);
         self.is_pfunit = is_pfunit(path, bytes);
         self.is_used = self.is_fypp || is_preprocessed(path, bytes);
@@ -98,7 +98,7 @@ impl Preprocessor {
     }
 
     /// Records that the following lines belong to the file at `path`.
-    pub fn enter(&mut self, path: &Path) {
+    pub(super) fn enter(&mut self, path: &Path) {
         self.macros.set_file(path);
     }
 
@@ -108,12 +108,12 @@ impl Preprocessor {
     }
 
     /// Returns whether a piece of text may use a macro.
-    pub fn uses_macro(&self, text: &[u8]) -> bool {
+    pub(super) fn uses_macro(&self, text: &[u8]) -> bool {
         self.macros.is_used_in(text)
     }
 
     /// Returns `text` with its macros expanded, or `None` if it uses no macros or they cannot be expanded.
-    pub fn expansion(&mut self, text: &[u8]) -> Option<Vec<u8>> {
+    pub(super) fn expansion(&mut self, text: &[u8]) -> Option<Vec<u8>> {
         if !self.uses_macro(text) {
             return None;
         }

@@ -10,7 +10,7 @@ use crate::syntax::parse::lexical::{Input, ParseContext, ParsedStatements, keywo
 
 /// The role of a statement in the block structure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum BlockRole {
+pub(super) enum BlockRole {
     /// A statement that does not affect nesting. Outside all units, it begins a main program.
     Plain,
     /// A statement that does not affect nesting and never begins a main program: an unparsed statement, or a macro that
@@ -39,7 +39,7 @@ pub enum BlockRole {
     Template,
 }
 
-pub fn block_role(tree: &Tree, id: StatementId) -> BlockRole {
+pub(super) fn block_role(tree: &Tree, id: StatementId) -> BlockRole {
     match &tree.statements[id].kind {
         StatementKind::Program(_) => BlockRole::Unit(UnitKind::MainProgram),
         StatementKind::Module(_) => BlockRole::Unit(UnitKind::Module),
@@ -130,7 +130,7 @@ pub fn block_role(tree: &Tree, id: StatementId) -> BlockRole {
 }
 
 /// Returns the kinds of construct that this kind of END can close. The list is empty if it closes a program unit.
-pub fn construct_kinds(of: EndOf) -> &'static [ConstructKind] {
+pub(super) fn construct_kinds(of: EndOf) -> &'static [ConstructKind] {
     match of {
         EndOf::Program
         | EndOf::Module
@@ -160,7 +160,7 @@ pub fn construct_kinds(of: EndOf) -> &'static [ConstructKind] {
 }
 
 /// Returns the kind of END that a construct needs.
-pub fn end_of(kind: ConstructKind) -> EndOf {
+pub(super) fn end_of(kind: ConstructKind) -> EndOf {
     match kind {
         ConstructKind::Associate => EndOf::Associate,
         ConstructKind::Block => EndOf::Block,

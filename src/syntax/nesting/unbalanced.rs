@@ -5,7 +5,7 @@ use crate::syntax::ast::statement::{EndOf, StatementKind};
 use crate::syntax::ast::tree::{ConstructId, ConstructKind, Tree, UnitId, UnitKind};
 
 /// Returns the keywords for a kind of END statement, as shown in messages.
-pub fn end_text(of: EndOf) -> &'static str {
+pub(crate) fn end_text(of: EndOf) -> &'static str {
     match of {
         EndOf::Program => "END PROGRAM",
         EndOf::Module => "END MODULE",
@@ -36,7 +36,7 @@ pub fn end_text(of: EndOf) -> &'static str {
 }
 
 /// Describes a construct, with its name if it has one.
-pub fn construct_text(tree: &Tree, id: ConstructId) -> String {
+pub(crate) fn construct_text(tree: &Tree, id: ConstructId) -> String {
     let construct = &tree.constructs[id];
     let keywords = match construct.kind {
         ConstructKind::Associate => "ASSOCIATE",
@@ -61,7 +61,7 @@ pub fn construct_text(tree: &Tree, id: ConstructId) -> String {
 }
 
 /// Returns a construct's name. For a type definition, this is the name of the type.
-pub fn construct_name(tree: &Tree, id: ConstructId) -> Option<Name> {
+pub(crate) fn construct_name(tree: &Tree, id: ConstructId) -> Option<Name> {
     let opening = *tree.constructs[id].headers.first()?;
     let statement = &tree.statements[opening];
     let identifier = if let StatementKind::DerivedType { name, .. } | StatementKind::EnumerationType { name, .. } =
@@ -77,7 +77,7 @@ pub fn construct_name(tree: &Tree, id: ConstructId) -> Option<Name> {
 }
 
 /// Describes a unit, with its name if it has one.
-pub fn unit_text(tree: &Tree, id: UnitId) -> String {
+pub(crate) fn unit_text(tree: &Tree, id: UnitId) -> String {
     let unit = &tree.units[id];
     let opening = tree.opening(id);
     let keywords = match unit.kind {

@@ -15,7 +15,7 @@ enum AllocationItem {
 }
 
 /// Parses R927 allocate-stmt, after the keyword. An object's bounds are stored as its last parenthesised list.
-pub fn allocate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn allocate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     parenthesised(cx, input, |inner| {
         let (rest, type_spec) = optional_type_spec(cx, inner)?;
         let (rest, (objects, options)) = items(cx, rest)?;
@@ -24,7 +24,7 @@ pub fn allocate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, State
 }
 
 /// Parses R941 deallocate-stmt, after the keyword.
-pub fn deallocate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn deallocate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     parenthesised(cx, input, |inner| {
         let (rest, (objects, options)) = items(cx, inner)?;
         Ok((rest, StatementKind::Deallocate { objects, options }))
@@ -32,7 +32,7 @@ pub fn deallocate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Sta
 }
 
 /// Parses R939 nullify-stmt, after the keyword.
-pub fn nullify<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn nullify<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     parenthesised(cx, input, |inner| {
         let (rest, objects) = comma_list(inner, |item| reference(cx, item))?;
         Ok((rest, StatementKind::Nullify(objects)))

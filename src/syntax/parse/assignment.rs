@@ -12,7 +12,7 @@ use crate::syntax::ast::statement::{ConcurrentControl, ConcurrentHeader, Stateme
 
 /// Parses an assignment (R1032) or a pointer assignment (R1033). A statement function (R1544) is parsed as an
 /// assignment.
-pub fn assignment<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn assignment<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, target) = reference(cx, input)?;
     if let Some(behind) = rest.strip_prefix(b"=>") {
         let (rest, value) = expression(cx, behind)?;
@@ -37,7 +37,7 @@ fn governed_assignment<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i
 }
 
 /// Parses R1041 where-stmt, R1043 where-construct-stmt, after the keyword.
-pub fn where_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn where_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, mask) = parenthesised(cx, input, |inner| expression(cx, inner))?;
     if rest.is_empty() {
         return Ok((rest, StatementKind::WhereConstruct(mask)));
@@ -47,7 +47,7 @@ pub fn where_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i
 }
 
 /// Parses R1047 masked-elsewhere-stmt, R1048 elsewhere-stmt, after the keyword.
-pub fn elsewhere<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn elsewhere<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, mask) = match input.first() {
         Some(b'(') => {
             let (rest, mask) = parenthesised(cx, input, |inner| expression(cx, inner))?;
@@ -60,7 +60,7 @@ pub fn elsewhere<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stat
 }
 
 /// Parses a construct name at the end of a statement, if there is one.
-pub fn optional_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Identifier>> {
+pub(super) fn optional_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Identifier>> {
     if input.is_empty() {
         return Ok((input, None));
     }
@@ -69,7 +69,7 @@ pub fn optional_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
 }
 
 /// Parses R1055 forall-stmt, R1051 forall-construct-stmt, after the keyword.
-pub fn forall<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn forall<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, header) = concurrent_header(cx, input)?;
     let header = Box::new(header);
     if rest.is_empty() {
@@ -80,7 +80,7 @@ pub fn forall<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stateme
 }
 
 /// Parses R1125 concurrent-header: `([type ::] controls [, mask])`.
-pub fn concurrent_header<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ConcurrentHeader> {
+pub(super) fn concurrent_header<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ConcurrentHeader> {
     parenthesised(cx, input, |inner| {
         let (mut rest, type_spec) = optional_type_spec(cx, inner)?;
         let mut controls = Vec::new();
@@ -100,7 +100,7 @@ pub fn concurrent_header<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<
 }
 
 /// Parses R702 type-spec with the `::` after it, if there is one.
-pub fn optional_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<TypeSpec>> {
+pub(super) fn optional_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<TypeSpec>> {
     if !super::classify::type_spec_ahead(input) {
         return Ok((input, None));
     }
@@ -110,7 +110,7 @@ pub fn optional_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed
 }
 
 /// Parses R702 type-spec, in which a derived type is written without `type(…)`.
-pub fn bare_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
+pub(super) fn bare_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
     if type_spec_ahead(cx, input) {
         return type_spec(cx, input);
     }
@@ -130,7 +130,7 @@ fn concurrent_control<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i,
 }
 
 /// Parses `separator` followed by an expression. Yields `None` and consumes nothing if the separator is absent.
-pub fn optional_expression<'i>(
+pub(super) fn optional_expression<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
     separator: &[u8],

@@ -10,7 +10,7 @@ use super::lexical::{Input, ParseContext, Parsed, comma_list, fail, identifier, 
 use crate::syntax::ast::expression::{Expression, ExpressionKind, ImpliedDo};
 
 /// Parses an expression that begins with `(` and is not an array constructor.
-pub fn bracketed<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
+pub(super) fn bracketed<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     let (rest, kind) = parenthesised(cx, input, |inner| inside(cx, inner))?;
     Ok((rest, Expression { kind, span: cx.span(input, rest) }))
 }
@@ -85,7 +85,7 @@ fn conditional<'i>(cx: &ParseContext<'_>, input: Input<'i>, first: Expression) -
 }
 
 /// Parses R769 array-constructor between `open` and `close`.
-pub fn array_constructor<'i>(
+pub(super) fn array_constructor<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
     open: &'static str,

@@ -10,7 +10,7 @@ use crate::source::is_name_byte;
 
 /// Returns whether a statement is an assignment or a pointer assignment (or a statement function, which looks the
 /// same).
-pub fn is_assignment(text: &[u8]) -> bool {
+pub(crate) fn is_assignment(text: &[u8]) -> bool {
     // Most other statements have no `=` at all.
     if memchr::memchr(b'=', text).is_none() {
         return false;
@@ -24,7 +24,7 @@ pub fn is_assignment(text: &[u8]) -> bool {
 
 /// Returns whether an executable statement, or the action of a one-line IF, is a CALL, READ, WRITE, PRINT, OPEN or
 /// CLOSE, or is not recognised. Other I/O statements are not detected.
-pub fn calls_or_transfers(text: &[u8]) -> bool {
+pub(crate) fn calls_or_transfers(text: &[u8]) -> bool {
     const BEGINNINGS: [&[u8]; 6] = [b"call", b"read", b"write(", b"print", b"open(", b"close("];
     if is_assignment(text) {
         return false;
@@ -55,7 +55,7 @@ fn designator_end(text: &[u8]) -> Option<usize> {
 }
 
 /// Returns the offset after the parenthesis that closes the one at `at`.
-pub fn behind_brackets(text: &[u8], at: usize) -> Option<usize> {
+pub(crate) fn behind_brackets(text: &[u8], at: usize) -> Option<usize> {
     let mut depth = 0usize;
     // Everything before this offset has been scanned.
     let mut from = at;
@@ -94,7 +94,7 @@ fn has_top_level_comma(text: &[u8]) -> bool {
 }
 
 /// Returns whether a type specification and `::` come next, before the first comma or closing parenthesis of the list.
-pub fn type_spec_ahead(text: &[u8]) -> bool {
+pub(crate) fn type_spec_ahead(text: &[u8]) -> bool {
     if !text.first().is_some_and(|&byte| byte.is_ascii_alphabetic() || byte == b'_') {
         return false;
     }

@@ -15,7 +15,7 @@ use crate::syntax::ast::expression::ExpressionKind;
 use crate::syntax::ast::statement::StatementKind;
 
 /// Parses R1135 if-then-stmt, R1139 if-stmt, or Fortran 77's arithmetic IF.
-pub fn if_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn if_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, condition) = parenthesised(cx, input, |inner| expression(cx, inner))?;
     if let Some(behind) = rest.strip_prefix(b"then") {
         // A label after THEN is an old mistake that compilers accept.
@@ -39,7 +39,7 @@ pub fn if_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, S
 }
 
 /// Parses R1136 else-if-stmt.
-pub fn else_if<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn else_if<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, condition) = parenthesised(cx, input, |inner| expression(cx, inner))?;
     let (rest, ()) = keyword(cx, "then", rest)?;
     let (rest, name) = optional_name(cx, rest)?;
@@ -47,13 +47,13 @@ pub fn else_if<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Statem
 }
 
 /// Parses R1137 else-stmt.
-pub fn else_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn else_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, name) = optional_name(cx, input)?;
     Ok((rest, StatementKind::Else(name)))
 }
 
 /// Parses R1157 goto-stmt, R1158 computed-goto-stmt, Fortran 77's assigned GO TO.
-pub fn go_to<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn go_to<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     match input.first() {
         Some(b'0'..=b'9') => {
             let (rest, target) = label(input)?;
@@ -78,7 +78,7 @@ pub fn go_to<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Statemen
 }
 
 /// Parses the Fortran 77 statement `assign label to variable`.
-pub fn assign<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn assign<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, target) = label(input)?;
     let (rest, ()) = keyword(cx, "to", rest)?;
     let (rest, variable) = identifier(cx, rest)?;
@@ -86,35 +86,35 @@ pub fn assign<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stateme
 }
 
 /// Parses R1159 continue-stmt.
-pub fn continue_statement<'i>(_: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn continue_statement<'i>(_: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     Ok((input, StatementKind::Continue))
 }
 
 /// Parses R1133 cycle-stmt.
-pub fn cycle<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn cycle<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, name) = optional_name(cx, input)?;
     Ok((rest, StatementKind::Cycle(name)))
 }
 
 /// Parses R1156 exit-stmt.
-pub fn exit<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn exit<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, name) = optional_name(cx, input)?;
     Ok((rest, StatementKind::Exit(name)))
 }
 
 /// Parses R1542 return-stmt.
-pub fn return_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn return_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, value) = expression_or_end(cx, input)?;
     Ok((rest, StatementKind::Return(value)))
 }
 
 /// Parses R1160 stop-stmt.
-pub fn stop<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn stop<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     stop_or_error_stop(cx, input, false)
 }
 
 /// Parses R1161 error-stop-stmt.
-pub fn error_stop<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn error_stop<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     stop_or_error_stop(cx, input, true)
 }
 
@@ -125,7 +125,7 @@ fn stop_or_error_stop<'i>(cx: &ParseContext<'_>, input: Input<'i>, error: bool) 
 }
 
 /// Parses the Fortran 77 statement PAUSE.
-pub fn pause<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn pause<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, value) = expression_or_end(cx, input)?;
     Ok((rest, StatementKind::Pause(value)))
 }
@@ -142,19 +142,19 @@ fn expression_or_end<'i>(
 }
 
 /// Parses R1521 call-stmt.
-pub fn call<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn call<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, procedure) = reference(cx, input)?;
     Ok((rest, StatementKind::Call { procedure }))
 }
 
 /// Parses R1108 block-stmt.
-pub fn block<'i>(_: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn block<'i>(_: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = end_of_statement(input)?;
     Ok((rest, StatementKind::Block))
 }
 
 /// Parses R1117 critical-stmt.
-pub fn critical<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn critical<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     if input.is_empty() {
         return Ok((input, StatementKind::Critical(None)));
     }
@@ -163,7 +163,7 @@ pub fn critical<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, State
 }
 
 /// Parses R1103 associate-stmt.
-pub fn associate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn associate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, associations) = parenthesised(cx, input, |inner| {
         if inner.first() == Some(&b')') {
             return Ok((inner, Vec::new()));
@@ -213,7 +213,7 @@ fn coshape<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, crate::syn
 }
 
 /// Parses R1112 change-team-stmt.
-pub fn change_team<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn change_team<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     parenthesised(cx, input, |inner| {
         let (mut rest, team) = expression(cx, inner)?;
         let (mut associations, mut options) = (Vec::new(), Vec::new());

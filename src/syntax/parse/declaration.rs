@@ -104,7 +104,10 @@ const LEADS: &[DeclarationKeyword] = &[
 /// keyword.
 ///
 /// `input` is the whole statement without its label and construct name. It must not be an assignment.
-pub fn specification_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
+pub(super) fn specification_statement<'i>(
+    cx: &ParseContext<'_>,
+    input: Input<'i>,
+) -> Option<Parsed<'i, StatementKind>> {
     if let Some(parsed) = template_statement(cx, input) {
         return Some(parsed.and_then(|(rest, kind)| end_of_statement(rest).map(|(rest, ())| (rest, kind))));
     }
@@ -124,7 +127,7 @@ pub fn specification_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> O
 
 /// Parses a declaration whose type is a macro. Either the user has configured the macro as a type, or the source is in
 /// fixed form and the macro's name begins with a keyword.
-pub fn declaration_by_macro<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
+pub(super) fn declaration_by_macro<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
     declaration_of_named_type(cx, input).or_else(|| macro_led_by_keyword(cx, input, is_leading_keyword))
 }
 

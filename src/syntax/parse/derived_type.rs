@@ -13,7 +13,7 @@ use crate::syntax::ast::names::Identifier;
 use crate::syntax::ast::statement::{StatementKind, TypeSpecOrName};
 
 /// Parses R727 derived-type-stmt.
-pub fn derived_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn derived_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "type", input)?;
     let (rest, attributes) = attributes_and_colons(cx, rest)?;
     let (rest, name) = identifier(cx, rest)?;
@@ -25,7 +25,7 @@ pub fn derived_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, S
 }
 
 /// Parses R731 sequence-stmt.
-pub fn sequence<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn sequence<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "sequence", input)?;
     Ok((rest, StatementKind::Sequence))
 }
@@ -36,7 +36,7 @@ pub fn sequence<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, State
 /// A statement with an interface in parentheses is a declaration, unless it has DEFERRED, which makes it a binding.
 /// `procedure [::] names` in an interface block (R1506) is parsed as a binding here. The block builder knows the
 /// context, and turns it into a [`StatementKind::ModuleProcedure`].
-pub fn procedure<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn procedure<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "procedure", input)?;
     let bracketed = rest.first() == Some(&b'(');
     let (rest, interface) = match rest {
@@ -86,7 +86,7 @@ fn binding<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Binding> {
 }
 
 /// Parses R751 type-bound-generic-stmt, R1510 generic-stmt.
-pub fn generic<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn generic<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "generic", input)?;
     let (rest, attributes) = attributes_and_colons(cx, rest)?;
     let (rest, spec) = generic_spec(cx, rest)?;
@@ -96,7 +96,7 @@ pub fn generic<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Statem
 }
 
 /// Parses R753 final-procedure-stmt.
-pub fn finaliser<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn finaliser<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "final", input)?;
     let (rest, _) = optional("::", rest);
     let (rest, names) = comma_list(rest, |item| identifier(cx, item))?;
@@ -104,7 +104,7 @@ pub fn finaliser<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stat
 }
 
 /// Parses R760 enum-def-stmt.
-pub fn enumeration<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn enumeration<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "enum", input)?;
     let (mut rest, mut attributes) = (rest, Vec::new());
     while let Some(behind) = rest.strip_prefix(b",") {
@@ -121,7 +121,7 @@ pub fn enumeration<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, St
 }
 
 /// Parses R761 enumerator-def-stmt, F2023 R768 enumeration-enumerator-stmt.
-pub fn enumerator<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn enumerator<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "enumerator", input)?;
     let (rest, _) = optional("::", rest);
     let (rest, enumerators) = comma_list(rest, |item| enumerator_value(cx, item))?;
@@ -137,7 +137,7 @@ fn enumerator_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (
 }
 
 /// Parses F2023 R767 enumeration-type-stmt.
-pub fn enumeration_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn enumeration_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "enumeration type", input)?;
     let (rest, attributes) = attributes_and_colons(cx, rest)?;
     let (rest, name) = identifier(cx, rest)?;
@@ -146,7 +146,7 @@ pub fn enumeration_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
 
 /// Parses the DEC STRUCTURE statement: a name between slashes and, if the structure is nested, the fields that have its
 /// type.
-pub fn structure<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn structure<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "structure", input)?;
     let (rest, name) = match rest.strip_prefix(b"/") {
         Some(behind) => {
@@ -164,13 +164,13 @@ pub fn structure<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stat
 }
 
 /// Parses the DEC statement UNION.
-pub fn union<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn union<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "union", input)?;
     Ok((rest, StatementKind::Union))
 }
 
 /// Parses the DEC statement MAP.
-pub fn map<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn map<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "map", input)?;
     Ok((rest, StatementKind::Map))
 }

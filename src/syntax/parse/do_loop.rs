@@ -9,7 +9,7 @@ use super::reference::reference;
 use crate::syntax::ast::statement::{DoControl, Locality, StatementKind};
 
 /// Parses R1122 nonlabel-do-stmt, R1121 label-do-stmt, after the keyword.
-pub fn do_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn do_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, label) = match input.first() {
         Some(b'0'..=b'9') => {
             let (rest, label) = label(input)?;

@@ -41,7 +41,7 @@ const ENDS: &[(&str, EndOf)] = &[
 /// Parses any END statement. The rules are R1403, R1406, R1419, R1422, R1533, R1537, R1540, R1504, R730, R763, R1106,
 /// R1110, R1114, R1118, R1132, R1138, R1143, R1151, R1155, R1049, R1054 and F2023 R769. The DEC extensions are END
 /// STRUCTURE, END UNION and END MAP.
-pub fn end_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(crate) fn end_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let Some((rest, of)) = end_ahead(cx, input) else { return fail(input, "END") };
     let Some(of) = of else { return Ok((rest, StatementKind::End { of: None, options: None, name: None })) };
     // R1114 end-change-team-stmt has a list before its name.
@@ -61,7 +61,7 @@ pub fn end_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
 
 /// Recognises an END statement by its keywords. Returns `None` for any other statement, and `Some((_, None))` for a
 /// bare END.
-pub fn end_ahead<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Input<'i>, Option<EndOf>)> {
+pub(crate) fn end_ahead<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Input<'i>, Option<EndOf>)> {
     let rest = blank(input.strip_prefix(b"end")?);
     if rest.is_empty() {
         return Some((rest, None));

@@ -14,7 +14,7 @@ use crate::syntax::ast::expression::{Expression, ExpressionKind};
 use crate::syntax::ast::names::Identifier;
 
 /// Parses R803 entity-decl, R739 component-decl, with the initial values of R805 and the DEC form `/ … /`.
-pub fn entity<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Entity> {
+pub(crate) fn entity<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Entity> {
     let (rest, mut entity) = plain_entity(cx, input)?;
     let (rest, initial) = initializer(cx, rest)?;
     entity.initial = initial;
@@ -37,7 +37,7 @@ fn skip_initializer_macro<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option
 
 /// Parses an entity without an initial value: R803 up to its char-length, R874 common-block-object. DEC and other
 /// compilers also allow the length before the shape (`name*8(3)`).
-pub fn plain_entity<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Entity> {
+pub(crate) fn plain_entity<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Entity> {
     let (rest, name) = entity_name(cx, input)?;
     let (rest, leading) = length_behind(cx, rest)?;
     let (rest, shape) = optional_shape(cx, rest)?;
@@ -86,7 +86,7 @@ fn initializer<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option
 }
 
 /// Parses a list of values between slashes, such as `/1, 2*0/` (R838).
-pub fn slashed_values<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Expression>> {
+pub(crate) fn slashed_values<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Expression>> {
     let (rest, ()) = symbol("/", input)?;
     let (rest, values) = comma_list(rest, |value| data_value(cx, value))?;
     let (rest, ()) = symbol("/", rest)?;
@@ -111,7 +111,7 @@ fn optional_shape<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Opt
 }
 
 /// Parses R815 array-spec with its parentheses.
-pub fn array_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ArraySpec> {
+pub(crate) fn array_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ArraySpec> {
     let (rest, assumed_rank) = match input.strip_prefix(b"(..)") {
         Some(rest) => (blank(rest), true),
         None => (input, false),
@@ -132,7 +132,7 @@ fn optional_coshape<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, O
 }
 
 /// Parses R809 coarray-spec with its square brackets.
-pub fn coarray_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Coshape> {
+pub(crate) fn coarray_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Coshape> {
     let (rest, ()) = symbol("[", input)?;
     let (rest, dimensions) = cx.nested(rest, |inner| comma_list(inner, |item| dimension_spec(cx, item)))?;
     let (rest, ()) = symbol("]", rest)?;
@@ -160,7 +160,7 @@ fn dimension_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Dim
 
 /// Parses R802 attr-spec, R738 component-attr-spec, R728 type-attr-spec, R742, R752 binding-attr, and extensions. An
 /// unknown attribute is taken to be a macro.
-pub fn attribute<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Attribute> {
+pub(crate) fn attribute<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Attribute> {
     let (rest, name) = identifier(cx, input)?;
     let word = &input[..input.iter().position(|byte| !is_name_byte(*byte)).unwrap_or(input.len())];
     if let Some(attribute) = simple_attribute(word) {
@@ -237,7 +237,7 @@ fn simple_attribute(word: &[u8]) -> Option<Attribute> {
 }
 
 /// Parses R826 intent-spec with its parentheses.
-pub fn intent_spec(input: Input<'_>) -> Parsed<'_, Intent> {
+pub(crate) fn intent_spec(input: Input<'_>) -> Parsed<'_, Intent> {
     let forms: [(&[u8], Intent); 4] =
         [(b"(in)", Intent::In), (b"(out)", Intent::Out), (b"(inout)", Intent::InOut), (b"(in out)", Intent::InOut)];
     match forms.into_iter().find_map(|(text, intent)| input.strip_prefix(text).map(|rest| (blank(rest), intent))) {
@@ -248,7 +248,7 @@ pub fn intent_spec(input: Input<'_>) -> Parsed<'_, Intent> {
 
 /// Parses `, attribute` repeatedly, and then `::`. A statement without `::` has no attributes. In a preprocessed file,
 /// a name without a preceding comma is an undefined macro that may supply the comma: `real ALLOCATABLE_ :: a(:)`.
-pub fn attributes_and_colons<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Attribute>> {
+pub(crate) fn attributes_and_colons<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Attribute>> {
     let mut attributes = Vec::new();
     let mut rest = input;
     let macro_ahead = |rest: Input<'_>| cx.preprocessed() && rest.first().is_some_and(|&byte| is_name_byte(byte));
@@ -266,7 +266,7 @@ pub fn attributes_and_colons<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Par
 }
 
 /// Returns whether the text has `::` outside parentheses and character constants.
-pub fn has_double_colon(input: Input<'_>) -> bool {
+pub(crate) fn has_double_colon(input: Input<'_>) -> bool {
     let mut depth = 0usize;
     let mut at = 0;
     while let Some(&byte) = input.get(at) {
@@ -287,7 +287,7 @@ pub fn has_double_colon(input: Input<'_>) -> bool {
 }
 
 /// Parses R1508 generic-spec.
-pub fn generic_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, GenericSpec> {
+pub(crate) fn generic_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, GenericSpec> {
     if let Some(behind) = input.strip_prefix(b"operator(") {
         let length = behind.iter().position(|&byte| byte == b')').unwrap_or(0);
         if length == 0 {

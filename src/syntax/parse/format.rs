@@ -5,7 +5,7 @@ use super::literal::quoted_length;
 use crate::syntax::ast::statement::StatementKind;
 
 /// Parses R1301 format-stmt, after the keyword.
-pub fn format<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn format<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (inner, ()) = symbol("(", input)?;
     let Some(length) = closing_bracket(inner) else {
         return fail(&input[input.len()..], "the closing parenthesis of the format");

@@ -11,7 +11,7 @@ use crate::syntax::ast::statement::StatementKind;
 macro_rules! image_control {
     ($($(#[$doc:meta])* $name:ident = $keywords:literal, $list:expr;)*) => {
         $($(#[$doc])*
-        pub fn $name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+        pub(super) fn $name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
             image_control(cx, input, $keywords, $list)
         })*
     };
@@ -71,7 +71,7 @@ fn image_control<'i>(
 
 /// Parses R1181 unlock-stmt, or the DEC statement that unlocks an I/O unit. The DEC form has no parentheses, or has a
 /// number or `unit=` in them.
-pub fn unlock<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn unlock<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     if input.first() != Some(&b'(') || input.starts_with(b"(unit=") {
         return unlock_file(cx, input);
     }

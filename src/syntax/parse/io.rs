@@ -18,7 +18,7 @@ use crate::syntax::ast::statement::StatementKind;
 macro_rules! input_output {
     ($($(#[$doc:meta])* $name:ident = $operation:ident, $form:ident;)*) => {
         $($(#[$doc])*
-        pub fn $name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+        pub(crate) fn $name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
             $form(cx, input, IoOperation::$operation)
         })*
     };
@@ -81,7 +81,7 @@ fn bare_statement(operation: IoOperation, value: Expression, items: Vec<Expressi
 }
 
 /// Builds the DEC output statement `type group`, which prints a namelist group.
-pub fn type_output_of(group: Identifier) -> StatementKind {
+pub(crate) fn type_output_of(group: Identifier) -> StatementKind {
     let kind = ExpressionKind::Reference(Reference::of_name(group));
     bare_statement(IoOperation::Type, Expression { kind, span: group.span }, Vec::new())
 }
@@ -216,7 +216,7 @@ fn is_lone_name(input: Input<'_>) -> bool {
 
 /// DEC `define file unit(records, length, u, variable), …`. The units form the control list, and the parenthesised
 /// values form the items.
-pub fn define_file<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(crate) fn define_file<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let mut control = Vec::new();
     let mut items = Vec::new();
     let (rest, _) = comma_list(input, |unit_input| {

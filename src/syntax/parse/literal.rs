@@ -32,7 +32,7 @@ fn kind_suffix(input: Input<'_>) -> Input<'_> {
 
 /// Parses R708 int-literal-constant, R714 real-literal-constant, a Hollerith constant, or a character constant whose
 /// kind is a number. `input` begins with a digit, or with a point and a digit.
-pub fn number<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
+pub(super) fn number<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     let count = digit_count(input);
     let behind = &input[count..];
     match behind {
@@ -93,7 +93,7 @@ fn hollerith<'i>(cx: &ParseContext<'_>, input: Input<'i>, digits: usize, text: I
 }
 
 /// Parses R724 char-literal-constant without a kind prefix. It also accepts the suffixed forms `'0101'b` and `'text'c`.
-pub fn character<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
+pub(super) fn character<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     match input.first() {
         Some(&quote @ (b'\'' | b'"')) => character_behind(cx, input, input, quote),
         _ => fail(input, "a character constant"),
@@ -126,7 +126,7 @@ fn character_behind<'i>(
 
 /// Returns the length of a quoted string including both quotes, or `None` if the string is not closed. A doubled quote
 /// does not close the string.
-pub fn quoted_length(quoted: Input<'_>, quote: u8) -> Option<usize> {
+pub(super) fn quoted_length(quoted: Input<'_>, quote: u8) -> Option<usize> {
     let mut at = 1;
     loop {
         at += memchr::memchr(quote, quoted.get(at..)?)? + 1;
@@ -139,7 +139,7 @@ pub fn quoted_length(quoted: Input<'_>, quote: u8) -> Option<usize> {
 
 /// Parses a constant with letters directly before its quote: a BOZ constant such as `z'ff'` (R764), or a character
 /// constant with a named kind such as `c_'x'`. Returns `None` if `input` begins with neither.
-pub fn named_constant_prefix<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, Expression>> {
+pub(super) fn named_constant_prefix<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, Expression>> {
     let length = input.iter().position(|&byte| !is_name_byte(byte))?;
     let quoted = &input[length..];
     let &quote @ (b'\'' | b'"') = quoted.first()? else { return None };
@@ -155,6 +155,11 @@ pub fn named_constant_prefix<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Opt
 
 /// Parses a logical literal (R725). `input` begins with `.true.` or `.false.`, and `behind` is the text after the
 /// second dot.
-pub fn logical<'i>(cx: &ParseContext<'_>, input: Input<'i>, behind: Input<'i>, value: bool) -> Parsed<'i, Expression> {
+pub(super) fn logical<'i>(
+    cx: &ParseContext<'_>,
+    input: Input<'i>,
+    behind: Input<'i>,
+    value: bool,
+) -> Parsed<'i, Expression> {
     literal(cx, input, kind_suffix(behind), LiteralKind::Logical(value))
 }

@@ -6,41 +6,41 @@
 use super::lexical::{Input, word_length};
 
 /// A condition on the text after a keyword.
-pub type Lookahead = fn(Input<'_>) -> bool;
+pub(super) type Lookahead = fn(Input<'_>) -> bool;
 
 /// Accepts any text.
-pub fn any(_: Input<'_>) -> bool {
+pub(super) fn any(_: Input<'_>) -> bool {
     true
 }
 
 /// Accepts only the end of the statement.
-pub fn end(rest: Input<'_>) -> bool {
+pub(super) fn end(rest: Input<'_>) -> bool {
     rest.is_empty()
 }
 
 /// Accepts text that starts with an opening parenthesis.
-pub fn bracket(rest: Input<'_>) -> bool {
+pub(super) fn bracket(rest: Input<'_>) -> bool {
     rest.first() == Some(&b'(')
 }
 
 /// Accepts the end of the statement, or an opening parenthesis.
-pub fn end_or_bracket(rest: Input<'_>) -> bool {
+pub(super) fn end_or_bracket(rest: Input<'_>) -> bool {
     end(rest) || bracket(rest)
 }
 
 /// Accepts text that starts with a digit.
-pub fn number(rest: Input<'_>) -> bool {
+pub(super) fn number(rest: Input<'_>) -> bool {
     rest.first().is_some_and(u8::is_ascii_digit)
 }
 
 /// Accepts anything except the rest of `double precision` or `double complex` in fixed form.
-pub fn not_double(rest: Input<'_>) -> bool {
+pub(super) fn not_double(rest: Input<'_>) -> bool {
     !(rest.starts_with(b"ubleprecision") || rest.starts_with(b"ublecomplex"))
 }
 
 /// Accepts the text after TYPE in the DEC output statement, but not in a type declaration or definition. That text is a
 /// format (`*`, a label or a character constant) with an optional comma, or a name followed by a comma and items.
-pub fn output_list(rest: Input<'_>) -> bool {
+pub(super) fn output_list(rest: Input<'_>) -> bool {
     let length = word_length(rest);
     match rest.first() {
         Some(b'*' | b'\'' | b'"' | b'0'..=b'9') => true,
@@ -50,13 +50,13 @@ pub fn output_list(rest: Input<'_>) -> bool {
 }
 
 /// Accepts text that starts with a slash.
-pub fn slash(rest: Input<'_>) -> bool {
+pub(super) fn slash(rest: Input<'_>) -> bool {
     rest.first() == Some(&b'/')
 }
 
 /// Accepts the text after TYPE in a type definition: `type name`, `type :: name` or `type, attributes :: name`. Rejects
 /// `type is (…)` and the DEC output statements `type *, x` and `type 10, x`.
-pub fn type_definition(rest: Input<'_>) -> bool {
+pub(super) fn type_definition(rest: Input<'_>) -> bool {
     let guard = rest.strip_prefix(b"is").is_some_and(bracket);
     let name = rest.first().is_some_and(|byte| byte.is_ascii_alphabetic() || *byte == b'_');
     let length = word_length(rest);

@@ -18,7 +18,7 @@ use crate::syntax::ast::statement::{StatementKind, TypeDeclaration};
 
 /// Parses a statement that begins with an undefined macro. Returns `None` if it does not begin with a macro, or begins
 /// with a word that `is_keyword` accepts.
-pub fn macro_led<'i>(
+pub(super) fn macro_led<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
     is_keyword: fn(&[u8]) -> bool,
@@ -44,7 +44,10 @@ pub fn macro_led<'i>(
 }
 
 /// Parses a declaration whose type is a macro that the user has configured as a type.
-pub fn declaration_of_named_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
+pub(super) fn declaration_of_named_type<'i>(
+    cx: &ParseContext<'_>,
+    input: Input<'i>,
+) -> Option<Parsed<'i, StatementKind>> {
     let ends_word = |length: usize| match input.get(length) {
         Some(b' ' | b'*' | b',' | b':') => true,
         Some(_) => gap_in_name(cx, input, word_length(input)) == Some(length),
@@ -66,7 +69,7 @@ pub fn declaration_of_named_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) ->
 
 /// Like [`macro_led`], for a fixed-form statement whose macro name starts with a keyword. For example, `REAL_T X`
 /// declares `X` with the type `REAL_T`, and not a REAL variable `_TX`.
-pub fn macro_led_by_keyword<'i>(
+pub(super) fn macro_led_by_keyword<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
     is_keyword: fn(&[u8]) -> bool,

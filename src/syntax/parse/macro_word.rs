@@ -5,7 +5,7 @@ use crate::syntax::ast::names::Identifier;
 
 /// Returns the name at the start of a statement and the remaining text, if another name or a length such as `*8`
 /// follows. In fixed form, the name ends at the first blank in the source.
-pub fn macro_word<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Identifier, Input<'i>)> {
+pub(super) fn macro_word<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Identifier, Input<'i>)> {
     let length = word_length(input);
     let end = match input.get(length) {
         Some(b'*') if !cx.fixed_form() || gap_in_name(cx, input, length).is_none() => length,
@@ -20,7 +20,7 @@ pub fn macro_word<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Identi
 
 /// Returns the offset at which the source has a blank inside the first name of a fixed-form statement. The cooked text
 /// has lost that blank: `KPP_REAL X` becomes one name.
-pub fn gap_in_name(cx: &ParseContext<'_>, input: Input<'_>, length: usize) -> Option<usize> {
+pub(super) fn gap_in_name(cx: &ParseContext<'_>, input: Input<'_>, length: usize) -> Option<usize> {
     if !cx.fixed_form() {
         return None;
     }

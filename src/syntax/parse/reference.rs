@@ -16,7 +16,7 @@ use crate::syntax::ast::names::Identifier;
 
 /// Parses R901 designator, R911 data-ref, R1520 function-reference, R1522 procedure-designator: parts joined by `%` or
 /// by `.` (a DEC extension).
-pub fn reference<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Reference> {
+pub(crate) fn reference<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Reference> {
     let (mut rest, first) = part(cx, input)?;
     let mut parts = smallvec![first];
     loop {
@@ -90,12 +90,12 @@ fn component_behind_point(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
 }
 
 /// Parses R924 image-selector.
-pub fn image_selector<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ArgumentList> {
+pub(crate) fn image_selector<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ArgumentList> {
     list_between(cx, input, "[", "]")
 }
 
 /// Parses a possibly empty parenthesised list of subscripts (R920), arguments (R1523) or a substring range (R910).
-pub fn argument_list<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ArgumentList> {
+pub(crate) fn argument_list<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ArgumentList> {
     list_between(cx, input, "(", ")")
 }
 
@@ -133,7 +133,7 @@ fn arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ThinVec<
 }
 
 /// Parses R1523 actual-arg-spec, R919 section-subscript.
-pub fn argument<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Argument> {
+pub(crate) fn argument<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Argument> {
     // Most arguments are a single name, which needs no operator parsing.
     if input.first().is_some_and(u8::is_ascii_alphabetic) && matches!(input.get(word_length(input)), Some(b',' | b')'))
     {
@@ -191,7 +191,7 @@ fn argument_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Arg
 }
 
 /// Parses a lone `*`, which stands for a list-directed format, the default unit or an assumed length.
-pub fn star<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
+pub(crate) fn star<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     let (rest, ()) = symbol("*", input)?;
     match rest.first() {
         None | Some(b',' | b')' | b']') => {
@@ -202,7 +202,7 @@ pub fn star<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expressio
 }
 
 /// Parses R921 subscript-triplet or R910 substring-range. Everything except the first colon is optional.
-pub fn section<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Section> {
+pub(crate) fn section<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Section> {
     let (rest, lower) = bound(cx, input)?;
     section_behind(cx, rest, lower)
 }

@@ -10,13 +10,13 @@ use super::lexical::{
 use crate::syntax::ast::statement::{CaseRange, RankCase, Selector, StatementKind, TypeGuard};
 
 /// Parses R1141 select-case-stmt, after the keywords.
-pub fn select_case<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn select_case<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, selector) = parenthesised(cx, input, |inner| expression(cx, inner))?;
     Ok((rest, StatementKind::SelectCase(selector)))
 }
 
 /// Parses R1142 case-stmt with R1145 case-selector.
-pub fn case<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn case<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ranges) = match input.first() {
         Some(b'(') => parenthesised(cx, input, |inner| comma_list(inner, |item| case_range(cx, item)))?,
         _ => {
@@ -44,13 +44,13 @@ fn case_range<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, CaseRan
 }
 
 /// Parses R1153 select-type-stmt.
-pub fn select_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn select_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, selector) = selector(cx, input)?;
     Ok((rest, StatementKind::SelectType(Box::new(selector))))
 }
 
 /// Parses R1149 select-rank-stmt.
-pub fn select_rank<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn select_rank<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, selector) = selector(cx, input)?;
     Ok((rest, StatementKind::SelectRank(Box::new(selector))))
 }
@@ -72,19 +72,19 @@ fn selector<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Selector>
 }
 
 /// Parses R1154 type-guard-stmt `type is (…)`.
-pub fn type_is<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn type_is<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, guard) = parenthesised(cx, input, |inner| bare_type_spec(cx, inner))?;
     guarded(cx, rest, TypeGuard::TypeIs(guard))
 }
 
 /// Parses R1154 type-guard-stmt `class is (…)`.
-pub fn class_is<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn class_is<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, guard) = parenthesised(cx, input, |inner| bare_type_spec(cx, inner))?;
     guarded(cx, rest, TypeGuard::ClassIs(guard))
 }
 
 /// Parses R1154 type-guard-stmt `class default`.
-pub fn class_default<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn class_default<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     guarded(cx, input, TypeGuard::Default)
 }
 
@@ -94,7 +94,7 @@ fn guarded<'i>(cx: &ParseContext<'_>, input: Input<'i>, guard: TypeGuard) -> Par
 }
 
 /// Parses R1150 select-rank-case-stmt.
-pub fn rank<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn rank<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, case) = if input.starts_with(b"(*)") {
         (super::lexical::blank(&input[3..]), RankCase::Star)
     } else if input.first() == Some(&b'(') {

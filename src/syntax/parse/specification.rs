@@ -18,7 +18,7 @@ use crate::syntax::ast::names::Identifier;
 use crate::syntax::ast::statement::{ImplicitRule, StatementKind};
 
 /// Parses R851 parameter-stmt, or the DEC form without parentheses.
-pub fn parameter<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn parameter<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "parameter", input)?;
     let list = |inner| comma_list(inner, |item| named_constant(cx, item));
     let (rest, constants) = match rest.first() {
@@ -37,7 +37,7 @@ fn named_constant<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Id
 }
 
 /// Parses R837 data-stmt.
-pub fn data<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn data<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (mut rest, ()) = keyword(cx, "data", input)?;
     let mut sets = Vec::new();
     loop {
@@ -58,14 +58,14 @@ fn data_set<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, DataSet> 
 }
 
 /// Parses R873 common-stmt.
-pub fn common<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn common<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "common", input)?;
     let (rest, groups) = named_groups(cx, rest)?;
     Ok((rest, StatementKind::Common(groups)))
 }
 
 /// Parses R868 namelist-stmt.
-pub fn namelist<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn namelist<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "namelist", input)?;
     let (rest, groups) = named_groups(cx, rest)?;
     Ok((rest, StatementKind::Namelist(groups)))
@@ -107,7 +107,7 @@ fn group_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<
 }
 
 /// Parses R870 equivalence-stmt.
-pub fn equivalence<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn equivalence<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "equivalence", input)?;
     let (rest, sets) = comma_list(rest, |set| equivalence_set(cx, set))?;
     Ok((rest, StatementKind::Equivalence(sets)))
@@ -119,7 +119,7 @@ fn equivalence_set<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Eq
 }
 
 /// Parses R863 implicit-stmt. The older `implicit undefined (a-z)` means the same as IMPLICIT NONE.
-pub fn implicit<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn implicit<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "implicit", input)?;
     if let Ok((rest, ())) = keyword(cx, "none", rest) {
         let (rest, restricted) = match rest {
@@ -159,7 +159,7 @@ fn letter_range(input: Input<'_>) -> Parsed<'_, (u8, u8)> {
 }
 
 /// Parses R1409 use-stmt.
-pub fn use_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn use_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "use", input)?;
     let (rest, nature) = match rest.strip_prefix(b",") {
         Some(behind) => {
@@ -191,7 +191,7 @@ fn use_item<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, UseItem> 
 }
 
 /// Parses R867 import-stmt.
-pub fn import<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn import<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "import", input)?;
     let Some(behind) = rest.strip_prefix(b",") else {
         let (rest, _) = optional("::", rest);
@@ -210,7 +210,7 @@ pub fn import<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stateme
 }
 
 /// Parses the pairs of a Cray POINTER statement, `pointer (p, x), (q, y(10))`, starting at the first parenthesis.
-pub fn cray_pointers<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn cray_pointers<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, pointers) = comma_list(input, |item| parenthesised(cx, item, |inner| cray_pointer(cx, inner)))?;
     Ok((rest, StatementKind::CrayPointer(pointers)))
 }

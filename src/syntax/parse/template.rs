@@ -14,7 +14,7 @@ use crate::syntax::ast::names::Name;
 use crate::syntax::ast::statement::StatementKind;
 
 /// Parses a statement that belongs to templates or begins a generic subprogram. Returns `None` for any other statement.
-pub fn template_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
+pub(super) fn template_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
     if cx.fixed_form() || !matches!(input.first(), Some(b't' | b'r' | b'i' | b'd' | b'g')) {
         return None;
     }

@@ -25,7 +25,7 @@ const INTRINSIC_TYPES: &[(&str, IntrinsicType)] = &[
 ];
 
 /// Parses R702 type-spec, R703 declaration-type-spec.
-pub fn type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
+pub(crate) fn type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
     if let Some(generic) = generic_type(cx, input) {
         return Ok(generic);
     }
@@ -38,7 +38,7 @@ pub fn type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Type
 
 /// Parses the type in an IMPLICIT statement (R864). Parentheses belong to the type only if another pair follows, so
 /// `(a-h)` in `real (a-h)` is not taken for a kind.
-pub fn implicit_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
+pub(crate) fn implicit_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
     match intrinsic_keyword(cx, input) {
         Some((rest, base)) if rest.first() == Some(&b'(') && !bracket_behind_bracket(rest) => {
             let kind = TypeSpecKind::Intrinsic { base, kind: None, length: None };
@@ -64,13 +64,13 @@ fn implicit_macro_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(I
 }
 
 /// Parses an undefined macro in the position of a type, with optional arguments.
-pub fn macro_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
+pub(crate) fn macro_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
     let (rest, (name, arguments)) = name_with_arguments(cx, input)?;
     Ok((rest, TypeSpec { kind: TypeSpecKind::Macro(name, arguments), span: cx.span(input, rest) }))
 }
 
 /// Parses a name, perhaps with a list in parentheses: a derived type (R754 derived-type-spec) or a macro.
-pub fn name_with_arguments<'i>(
+pub(crate) fn name_with_arguments<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
 ) -> Parsed<'i, (Identifier, Option<ArgumentList>)> {
@@ -84,7 +84,7 @@ pub fn name_with_arguments<'i>(
 
 /// Returns whether the text begins with a type, and not merely with a name that starts with a type keyword. This
 /// distinguishes `procedure(real)` from `procedure(realise)`.
-pub fn type_spec_ahead(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
+pub(crate) fn type_spec_ahead(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     let begins = |words| keyword(cx, words, input).is_ok_and(|(rest, ())| rest.first() == Some(&b'('));
     let intrinsic =
         intrinsic_keyword(cx, input).is_some_and(|(rest, _)| !rest.first().is_some_and(|&byte| is_name_byte(byte)));
@@ -187,7 +187,7 @@ fn char_selector_items<'i>(
 }
 
 /// Parses R723 char-length: digits, or `( type-param-value )`.
-pub fn char_length<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Length> {
+pub(crate) fn char_length<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Length> {
     match input.first() {
         Some(b'(') => parenthesised(cx, input, |inner| type_param_value(cx, inner)),
         Some(b'*') => Ok((blank(&input[1..]), Length::Assumed)),
@@ -243,7 +243,7 @@ fn derived<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpecKi
 }
 
 /// Parses the `/structure/` after the DEC keyword RECORD.
-pub fn record_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
+pub(crate) fn record_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
     let (rest, ()) = symbol("/", input)?;
     let (rest, name) = identifier(cx, rest)?;
     let (rest, ()) = symbol("/", rest)?;

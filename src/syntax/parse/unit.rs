@@ -30,7 +30,7 @@ const PREFIXES: &[(&str, Prefix)] = &[
 ];
 
 /// Parses R1402 program-stmt. A list of files after the name (a CDC extension) is ignored.
-pub fn program<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn program<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "program", input)?;
     let (rest, name) = identifier(cx, rest)?;
     let rest = match rest.first() {
@@ -42,7 +42,7 @@ pub fn program<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Statem
 
 /// Parses a statement that begins with MODULE: R1405 module-stmt, R1506 or R1539 MODULE PROCEDURE, or a subprogram with
 /// that prefix.
-pub fn module<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn module<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "module", input)?;
     if let Ok((behind, ())) = keyword(cx, "procedure", rest) {
         let (behind, _) = optional("::", behind);
@@ -61,7 +61,7 @@ pub fn module<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stateme
 }
 
 /// Parses R1417 submodule-stmt.
-pub fn submodule<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn submodule<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "submodule", input)?;
     let (rest, (ancestor, parent)) = parenthesised(cx, rest, |inner| {
         let (rest, ancestor) = identifier(cx, inner)?;
@@ -74,7 +74,7 @@ pub fn submodule<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stat
 }
 
 /// Parses R1421 block-data-stmt.
-pub fn block_data<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn block_data<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "block data", input)?;
     if rest.is_empty() {
         return Ok((rest, StatementKind::BlockData(None)));
@@ -84,7 +84,7 @@ pub fn block_data<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Sta
 }
 
 /// Parses R1503 interface-stmt.
-pub fn interface<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn interface<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     if let Ok((rest, ())) = keyword(cx, "abstract interface", input) {
         return Ok((rest, StatementKind::Interface { is_abstract: true, generic: None }));
     }
@@ -97,13 +97,13 @@ pub fn interface<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Stat
 }
 
 /// Parses R1543 contains-stmt.
-pub fn contains<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn contains<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "contains", input)?;
     Ok((rest, StatementKind::Contains))
 }
 
 /// Parses R1541 entry-stmt.
-pub fn entry<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn entry<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "entry", input)?;
     let (rest, name) = identifier(cx, rest)?;
     let (rest, dummies) = dummy_arguments(cx, rest)?;
@@ -112,7 +112,7 @@ pub fn entry<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Statemen
 }
 
 /// Parses R1530 function-stmt, R1535 subroutine-stmt, from the first prefix on.
-pub fn header<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+pub(super) fn header<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, (prefixes, result_type)) = prefixes(cx, input)?;
     let (rest, is_function) = match (keyword(cx, "function", rest), keyword(cx, "subroutine", rest)) {
         (Ok((rest, ())), _) => (rest, true),
@@ -174,7 +174,7 @@ fn prefixes<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Vec<Pref
 
 /// Returns whether the text after a prefix such as PURE is the rest of a subprogram header: further prefixes, perhaps a
 /// type, and FUNCTION or SUBROUTINE with a name.
-pub fn header_behind_prefix(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
+pub(super) fn header_behind_prefix(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     let rest = behind_prefixes(cx, input);
     // A module's name is a plain name, so there is no need to look for a type in it.
     let name_only = rest.iter().all(|&byte| is_name_byte(byte));
@@ -182,7 +182,7 @@ pub fn header_behind_prefix(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
 }
 
 /// Returns whether the text after a type is the rest of a FUNCTION statement.
-pub fn header_behind_type(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
+pub(super) fn header_behind_type(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     subprogram_ahead(cx, behind_prefixes(cx, input))
 }
 

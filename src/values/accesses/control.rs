@@ -73,7 +73,7 @@ pub(super) struct ControlState<'a, 't> {
 
 impl<'a, 't> ControlState<'a, 't> {
     /// Returns the state on entry to a unit.
-    pub fn new(scalars: ScalarState<'a, 't>) -> Self {
+    pub(super) fn new(scalars: ScalarState<'a, 't>) -> Self {
         ControlState { scalars, guard: Condition::True, loops: IndexVec::new(), frames: Vec::new(), jumps: Vec::new() }
     }
 
@@ -90,7 +90,7 @@ impl<'a, 't> ControlState<'a, 't> {
     }
 
     /// Adds a condition to the current path condition.
-    pub fn assume(&mut self, condition: Condition) {
+    pub(super) fn assume(&mut self, condition: Condition) {
         self.guard = self.bounded(Condition::all([self.guard.clone(), condition]));
     }
 
@@ -99,7 +99,7 @@ impl<'a, 't> ControlState<'a, 't> {
     }
 
     /// Begins a construct with alternative branches. No branch is entered yet.
-    pub fn open_branches(&mut self, last: StatementId) {
+    pub(super) fn open_branches(&mut self, last: StatementId) {
         let remaining = self.guard.clone();
         self.open(
             last,
@@ -109,7 +109,7 @@ impl<'a, 't> ControlState<'a, 't> {
     }
 
     /// Ends the current branch, and continues on the path on which no branch has been taken.
-    pub fn leave_branch(&mut self) {
+    pub(super) fn leave_branch(&mut self) {
         if let Some(ControlFrame {
             mark, kind: ControlFrameKind::Branches { remaining, start, ends, has_jump }, ..
         }) = self.frames.last_mut()
@@ -121,7 +121,7 @@ impl<'a, 't> ControlState<'a, 't> {
     }
 
     /// Enters the next branch, which is taken if a condition holds and no earlier branch was taken.
-    pub fn enter_branch(&mut self, condition: Condition) {
+    pub(super) fn enter_branch(&mut self, condition: Condition) {
         let rest = self.bounded(Condition::all([self.guard.clone(), condition.not()]));
         self.assume(condition);
         if let Some(ControlFrame { kind: ControlFrameKind::Branches { remaining, start, .. }, .. }) =
@@ -132,7 +132,7 @@ impl<'a, 't> ControlState<'a, 't> {
     }
 
     /// Begins a loop whose body may change the given variables.
-    pub fn open_loop(
+    pub(super) fn open_loop(
         &mut self,
         statements: RangeInclusive<StatementId>,
         counter: Option<CounterStart>,
@@ -151,17 +151,17 @@ impl<'a, 't> ControlState<'a, 't> {
     }
 
     /// Returns the number of open constructs.
-    pub fn depth(&self) -> usize {
+    pub(super) fn depth(&self) -> usize {
         self.frames.len()
     }
 
     /// Returns the last statement of the innermost open construct, and whether that construct is a loop.
-    pub fn innermost(&self) -> Option<(StatementId, bool)> {
+    pub(super) fn innermost(&self) -> Option<(StatementId, bool)> {
         self.frames.last().map(|frame| (frame.last, matches!(frame.kind, ControlFrameKind::Loop { .. })))
     }
 
     /// Ends the innermost open construct.
-    pub fn close(&mut self) {
+    pub(super) fn close(&mut self) {
         self.leave_branch();
         let Some(frame) = self.frames.pop() else { return };
         match frame.kind {
@@ -181,7 +181,7 @@ impl<'a, 't> ControlState<'a, 't> {
     }
 
     /// Ends the current path with a jump to `target`, or with an exit from the unit if there is no target.
-    pub fn jump(&mut self, from: StatementId, target: Option<StatementId>) {
+    pub(super) fn jump(&mut self, from: StatementId, target: Option<StatementId>) {
         let mut guard = std::mem::replace(&mut self.guard, Condition::False);
         let current = self.scalars.scope;
         for frame in self.frames.iter_mut().rev() {
@@ -203,7 +203,7 @@ impl<'a, 't> ControlState<'a, 't> {
     }
 
     /// Ends the current path with a CYCLE of the loop that starts at `header`, or with an EXIT if `is_exit` is set.
-    pub fn leave_iteration(&mut self, header: StatementId, is_exit: bool) {
+    pub(super) fn leave_iteration(&mut self, header: StatementId, is_exit: bool) {
         self.guard = Condition::False;
         let current = self.scalars.scope;
         for frame in self.frames.iter_mut().rev() {
@@ -221,7 +221,7 @@ impl<'a, 't> ControlState<'a, 't> {
     }
 
     /// Merges the paths that jump to `statement` into the current path.
-    pub fn arrive(&mut self, statement: StatementId) {
+    pub(super) fn arrive(&mut self, statement: StatementId) {
         while let Some(index) = self.jumps.iter().rposition(|jump| jump.target <= statement) {
             let jump = self.jumps.remove(index);
             self.scalars.forget_since(jump.mark);
@@ -233,7 +233,7 @@ impl<'a, 't> ControlState<'a, 't> {
     }
 
     /// Tests whether a forward jump has a target within the given statements.
-    pub fn is_entered(&self, statements: &RangeInclusive<StatementId>) -> bool {
+    pub(super) fn is_entered(&self, statements: &RangeInclusive<StatementId>) -> bool {
         self.jumps.iter().any(|jump| statements.contains(&jump.target))
     }
 }
@@ -249,7 +249,7 @@ pub(super) struct UnitLabels {
 
 impl UnitLabels {
     /// Finds the labels and the backward jumps among the statements of a unit.
-    pub fn new(tree: &Tree, own: &[StatementId]) -> Self {
+    pub(super) fn new(tree: &Tree, own: &[StatementId]) -> Self {
         let statements = own.iter().filter_map(|&id| Some((tree.statements[id].label?, id))).collect();
         let mut labels = UnitLabels { statements, backward_targets: Vec::new(), cycles: Vec::new() };
         for &id in if labels.statements.is_empty() { &[] } else { own } {
@@ -271,7 +271,7 @@ impl UnitLabels {
 
     /// Returns the labelled statements to which a statement may jump, in order.
     #[allow(clippy::wildcard_enum_match_arm, reason = "the language gains no new statements that refer to labels")]
-    pub fn targets(&self, tree: &Tree, kind: &StatementKind) -> Vec<StatementId> {
+    pub(super) fn targets(&self, tree: &Tree, kind: &StatementKind) -> Vec<StatementId> {
         let labels: Vec<u32> = match kind {
             StatementKind::GoTo(label) => vec![*label],
             StatementKind::AssignedGoTo(_, labels) if labels.is_empty() => self.statements.keys().copied().collect(),

@@ -22,12 +22,12 @@ pub(super) struct AccessRecorder<'t> {
 
 impl<'t> AccessRecorder<'t> {
     /// Returns a recorder without accesses.
-    pub fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
+    pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
         AccessRecorder { tree, resolved, accesses: Vec::new(), bounds: FxHashMap::default() }
     }
 
     /// Records the declared bounds of an array.
-    pub fn declare(&mut self, state: &mut ScalarState<'_, '_>, symbol: SymbolId, shape: &ArraySpec) {
+    pub(super) fn declare(&mut self, state: &mut ScalarState<'_, '_>, symbol: SymbolId, shape: &ArraySpec) {
         let variable = self.resolved.symbol(symbol);
         let mut ranges = Vec::new();
         for dimension in &shape.dimensions {
@@ -45,7 +45,7 @@ impl<'t> AccessRecorder<'t> {
     }
 
     /// Evaluates the subscripts of one use of a variable, and records the resulting accesses.
-    pub fn record(&mut self, state: &mut ScalarState<'_, '_>, guard: &Condition, used: &VariableUse<'t>) {
+    pub(super) fn record(&mut self, state: &mut ScalarState<'_, '_>, guard: &Condition, used: &VariableUse<'t>) {
         let summarised =
             used.callee.as_ref().filter(|_| used.kind == AccessKind::Read).and_then(SummarisedCall::sections);
         let access = DataAccess {

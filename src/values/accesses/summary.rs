@@ -47,7 +47,7 @@ pub(super) struct DummySections {
 
 impl DummySections {
     /// Summarises the accesses of a procedure to one dummy argument.
-    pub fn new(unit: &UnitAccesses, symbol: SymbolId, is_assumed_shape: bool) -> Self {
+    pub(super) fn new(unit: &UnitAccesses, symbol: SymbolId, is_assumed_shape: bool) -> Self {
         let bounds = unit.bounds.get(&symbol).cloned().unwrap_or_default();
         let own: Vec<&DataAccess> = unit.accesses.iter().filter(|access| access.variable.symbol == symbol).collect();
         let anything = AccessSection { ranges: vec![SymbolicRange::default(); bounds.len()], is_exact: false };
@@ -85,7 +85,7 @@ impl DummySections {
     /// `actual` holds the subscripts of the actual argument, with the bounds of the array filled in where they are
     /// known. `inputs` returns the caller's value for a symbolic variable of the callee. Returns `None` if the
     /// dimensions of the two arrays are not known to correspond.
-    pub fn translate(
+    pub(super) fn translate(
         &self,
         section: &AccessSection,
         actual: &[AccessSubscript],

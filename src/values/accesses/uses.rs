@@ -47,7 +47,7 @@ pub(super) struct SummarisedCall<'t> {
 
 impl SummarisedCall<'_> {
     /// Returns the sections of the corresponding dummy argument that the callee reads and writes, if they are known.
-    pub fn sections(&self) -> Option<&DummySections> {
+    pub(super) fn sections(&self) -> Option<&DummySections> {
         self.summary.dummies.get(self.dummy)?.as_ref()?.accesses.as_ref()
     }
 }

@@ -79,7 +79,7 @@ pub(super) struct ScalarState<'a, 't> {
 
 impl<'a, 't> ScalarState<'a, 't> {
     /// Returns the state on entry to a unit.
-    pub fn new(
+    pub(super) fn new(
         procedures: &'a FileProcedures<'t>,
         unit: UnitId,
         changed_inside: &'a FxHashSet<SymbolId>,
@@ -104,12 +104,12 @@ impl<'a, 't> ScalarState<'a, 't> {
     }
 
     /// Returns the current point in the history of changes.
-    pub fn mark(&self) -> ChangeMark {
+    pub(super) fn mark(&self) -> ChangeMark {
         ChangeMark { trail: self.trail.len(), log: self.log.len() }
     }
 
     /// Restores the values that the variables had at a mark.
-    pub fn undo(&mut self, mark: ChangeMark) {
+    pub(super) fn undo(&mut self, mark: ChangeMark) {
         while self.trail.len() > mark.trail
             && let Some((storage, version)) = self.trail.pop()
         {
@@ -118,7 +118,7 @@ impl<'a, 't> ScalarState<'a, 't> {
     }
 
     /// Gives an unknown value to each variable that was changed on any path since a mark.
-    pub fn forget_since(&mut self, mark: ChangeMark) {
+    pub(super) fn forget_since(&mut self, mark: ChangeMark) {
         // After many jumps over the same statements, the log names each variable many times.
         let changed: Vec<ChangedStorage> = if self.log.len() - mark.log > self.last_changes.len() {
             let mut positions: Vec<usize> = self.last_changes.values().copied().filter(|&at| at >= mark.log).collect();
@@ -131,7 +131,7 @@ impl<'a, 't> ScalarState<'a, 't> {
     }
 
     /// Gives an unknown value to the given variables, other than the counters of active loops.
-    pub fn forget(&mut self, changed: &[ChangedStorage]) {
+    pub(super) fn forget(&mut self, changed: &[ChangedStorage]) {
         let first_new = self.versions.len();
         for &storage in changed {
             let version = self.own_version(storage);
@@ -142,7 +142,7 @@ impl<'a, 't> ScalarState<'a, 't> {
     }
 
     /// Gives a value to a variable.
-    pub fn set(&mut self, storage: ChangedStorage, value: KnownValue) {
+    pub(super) fn set(&mut self, storage: ChangedStorage, value: KnownValue) {
         let replaced = self.current.insert(storage, self.versions.len()).unwrap_or(0);
         self.versions.push((self.scope, value));
         self.trail.push((storage, replaced));
@@ -151,7 +151,7 @@ impl<'a, 't> ScalarState<'a, 't> {
     }
 
     /// Tests whether a change of a variable may also change a variable with another name.
-    pub fn has_aliases(&self, symbol: SymbolId) -> bool {
+    pub(super) fn has_aliases(&self, symbol: SymbolId) -> bool {
         let variable = self.procedures.resolved.symbol(symbol);
         let is_associate_name = matches!(variable.kind, SymbolKind::AssociateName { .. });
         variable.is_pointer || variable.is_target || variable.equivalenced || is_associate_name
@@ -176,12 +176,12 @@ impl<'a, 't> ScalarState<'a, 't> {
     }
 
     /// Creates a symbolic variable that may differ in each iteration of the current loop.
-    pub fn fresh(&mut self, origin: ValueOrigin, text: String) -> SymbolicVariable {
+    pub(super) fn fresh(&mut self, origin: ValueOrigin, text: String) -> SymbolicVariable {
         self.push(ValueInfo { origin, scope: self.scope, text, operands: Vec::new() })
     }
 
     /// Creates an unknown condition that stands for unmodelled control flow.
-    pub fn unknown_condition(&mut self) -> Condition {
+    pub(super) fn unknown_condition(&mut self) -> Condition {
         Condition::Logical(self.fresh(ValueOrigin::Control, String::new()), true)
     }
 
@@ -191,7 +191,7 @@ impl<'a, 't> ScalarState<'a, 't> {
     }
 
     /// Makes messages call a symbolic value by the name of a variable that holds it: `ie` after `ie = grid%iec`.
-    pub fn rename(&mut self, term: &Term, symbol: SymbolId) {
+    pub(super) fn rename(&mut self, term: &Term, symbol: SymbolId) {
         if let Some((&Atom::SymbolicVariable(variable), 1)) = term.single_term()
             && term.constant_term() == 0
             && let value = &mut self.values[variable.0 as usize]
@@ -202,14 +202,14 @@ impl<'a, 't> ScalarState<'a, 't> {
     }
 
     /// Returns the variable that a reference names, with its components.
-    pub fn key(&self, reference: &Reference) -> Option<ArrayKey> {
+    pub(super) fn key(&self, reference: &Reference) -> Option<ArrayKey> {
         let resolved = self.procedures.resolved;
         let symbol = resolved.symbol_at(self.statement, reference.parts.first()?.name.name)?;
         Some(ArrayKey::new(canonical(resolved, symbol), &reference.parts))
     }
 
     /// Returns the value of an integer scalar variable or component.
-    pub fn integer_variable(&mut self, key: ArrayKey) -> Term {
+    pub(super) fn integer_variable(&mut self, key: ArrayKey) -> Term {
         match &self.versions[self.version(key.symbol)].1 {
             KnownValue::Integer(term) => term.clone(),
             KnownValue::Counter(variable) => place_term(*variable),
@@ -279,12 +279,12 @@ impl<'a, 't> ScalarState<'a, 't> {
     }
 
     /// Returns the value of an expression that is used as a scalar integer.
-    pub fn integer(&mut self, expression: &Expression) -> Term {
+    pub(super) fn integer(&mut self, expression: &Expression) -> Term {
         self.term(expression).unwrap_or_else(|| place_term(self.opaque(&[expression], "")))
     }
 
     /// Returns the value of an expression if it is known to be a scalar integer.
-    pub fn term(&mut self, expression: &Expression) -> Option<Term> {
+    pub(super) fn term(&mut self, expression: &Expression) -> Option<Term> {
         match &expression.kind {
             ExpressionKind::Literal(literal) => {
                 if let LiteralKind::Integer(value) = literal.kind {
@@ -388,7 +388,7 @@ impl<'a, 't> ScalarState<'a, 't> {
     }
 
     /// Returns the value of an expression that is used as a scalar logical.
-    pub fn condition(&mut self, expression: &Expression) -> Condition {
+    pub(super) fn condition(&mut self, expression: &Expression) -> Condition {
         self.modelled_condition(expression).unwrap_or_else(|| Condition::Logical(self.opaque(&[expression], ""), true))
     }
 
@@ -448,7 +448,7 @@ impl<'a, 't> ScalarState<'a, 't> {
     }
 
     /// Returns the value that an assignment gives to a scalar variable.
-    pub fn assigned(&mut self, symbol: SymbolId, value: &Expression) -> KnownValue {
+    pub(super) fn assigned(&mut self, symbol: SymbolId, value: &Expression) -> KnownValue {
         let variable = self.procedures.resolved.symbol(symbol);
         match variable.type_.filter(|_| variable.is_scalar_variable() && !variable.is_volatile) {
             Some(type_) if type_.is_integer() => self.term(value).map_or(KnownValue::Unknown, KnownValue::Integer),

@@ -8,7 +8,7 @@ use crate::workspace::forms::FixedLineLength;
 
 /// The options with which a file is compiled. All paths are absolute.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub struct CompilerOptions {
+pub(crate) struct CompilerOptions {
     /// Macros, as `NAME` or `NAME=VALUE`.
     pub defines: Vec<String>,
     pub include_directories: Vec<PathBuf>,
@@ -22,7 +22,7 @@ pub struct CompilerOptions {
 
 impl CompilerOptions {
     /// Reads the arguments of a compiler that runs in `directory`. Unknown options are ignored.
-    pub fn parse(arguments: &[String], directory: &Path) -> Self {
+    pub(crate) fn parse(arguments: &[String], directory: &Path) -> Self {
         let mut options = CompilerOptions::default();
         let path = |text: &str| paths::real(&directory.join(text));
         let mut arguments = arguments.iter().map(String::as_str).peekable();
@@ -51,7 +51,7 @@ impl CompilerOptions {
 }
 
 /// Returns the name in `NAME` or `NAME=VALUE`.
-pub fn macro_name(define: &str) -> &str {
+pub(crate) fn macro_name(define: &str) -> &str {
     define.split_once('=').map_or(define, |(name, _)| name).trim()
 }
 
@@ -83,7 +83,7 @@ fn line_length(argument: &str, next: &str) -> Option<FixedLineLength> {
 }
 
 /// Splits a command into arguments, as a POSIX shell does with quotes and backslashes. Nothing is expanded.
-pub fn split_command(command: &str) -> Vec<String> {
+pub(super) fn split_command(command: &str) -> Vec<String> {
     let (mut arguments, mut current, mut quote) = (Vec::new(), None::<String>, None);
     let mut characters = command.chars().peekable();
     while let Some(character) = characters.next() {

@@ -36,7 +36,7 @@ impl TryFrom<DatabaseEntry> for CheckedEntry {
 
 /// Returns the path of a project's compilation database. The project root is searched first, then its `build*`
 /// directories.
-pub fn find(project: &Path) -> Option<PathBuf> {
+pub(super) fn find(project: &Path) -> Option<PathBuf> {
     let entries = std::fs::read_dir(project).into_iter().flatten().flatten();
     let is_build = |name: &str| name.trim_start_matches('_').starts_with("build");
     let builds = entries.filter(|entry| is_build(&entry.file_name().to_string_lossy()));
@@ -51,7 +51,7 @@ pub fn find(project: &Path) -> Option<PathBuf> {
 /// # Errors
 ///
 /// When the text is not a compilation database. The message names the file and the position.
-pub fn parse(path: &Path, bytes: &[u8]) -> anyhow::Result<Vec<(PathBuf, CompilerOptions)>> {
+pub(super) fn parse(path: &Path, bytes: &[u8]) -> anyhow::Result<Vec<(PathBuf, CompilerOptions)>> {
     let entries: Vec<CheckedEntry> = serde_json::from_slice(bytes).map_err(|error| {
         let text = error.to_string().replace('`', "'");
         let reason = text.rsplit_once(" at line ").map_or(text.as_str(), |(reason, _)| reason);

@@ -8,7 +8,7 @@ use super::command_line::CompilerOptions;
 use crate::source::FormChoice;
 
 /// Returns the options for all files of the package in `directory`, or `None` if the manifest is not valid TOML.
-pub fn parse(directory: &Path, manifest: &str) -> Option<CompilerOptions> {
+pub(super) fn parse(directory: &Path, manifest: &str) -> Option<CompilerOptions> {
     let manifest = Value::Table(manifest.parse::<Table>().ok()?);
     let value = |keys: &[&str]| keys.iter().try_fold(&manifest, |table, key| table.get(key));
     let version = value(&["version"]).and_then(Value::as_str).unwrap_or("0");

@@ -124,7 +124,7 @@ impl FactKind {
 
 /// Returns the name in `names` that is most similar to `found`, ignoring case. Returns `None` if no name is similar
 /// enough to be the intended name.
-pub fn nearest_name<'n>(found: &str, names: &mut dyn Iterator<Item = &'n str>) -> Option<&'n str> {
+pub(crate) fn nearest_name<'n>(found: &str, names: &mut dyn Iterator<Item = &'n str>) -> Option<&'n str> {
     let found = found.to_ascii_lowercase();
     let (distance, name) =
         names.map(|name| (strsim::damerau_levenshtein(&found, &name.to_ascii_lowercase()), name)).min()?;

@@ -13,7 +13,7 @@ pub fn findings(plan: &Plan, data: &[DataPath], facts: &[DataFault]) -> Vec<Find
 }
 
 /// Returns the rule and the message for a fault. `found` is the text at the fault.
-pub fn fault_message(kind: &FactKind, found: &str) -> (&'static Rule, String) {
+pub(crate) fn fault_message(kind: &FactKind, found: &str) -> (&'static Rule, String) {
     match kind {
         FactKind::NotAValue(name, Some(of)) => (
             &rules::NOT_A_VALUE_OF_ITS_TYPE,

@@ -8,6 +8,8 @@ mod named;
 mod read;
 
 pub use checker::{CheckedData, check};
-pub use facts::{Catches, DataFault, DataPath, FactKind, nearest_name};
-pub use findings::{fault_message, findings};
+pub(super) use facts::{Catches, nearest_name};
+pub use facts::{DataFault, DataPath, FactKind};
+pub(super) use findings::fault_message;
+pub use findings::findings;
 pub use named::{data_path, files, split};

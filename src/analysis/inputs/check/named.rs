@@ -7,7 +7,7 @@ use crate::analysis::inputs::plan::Plan;
 
 /// An input file of a reading plan: the file's index in the plan, its I/O unit and its name. The unit and the name may
 /// be empty.
-pub type NamedFile<'p> = (usize, &'p str, &'p str);
+pub(super) type NamedFile<'p> = (usize, &'p str, &'p str);
 
 /// Returns the input files of a reading plan.
 pub fn files(plan: &Plan) -> Vec<NamedFile<'_>> {

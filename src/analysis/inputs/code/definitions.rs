@@ -4,7 +4,7 @@ use super::graph::{InputItem, NodeKind, ReadForm, ReadStatement};
 use crate::analysis::inputs::expression::{DataExpression, DataVariableId};
 
 /// Returns the variables that a READ may define.
-pub fn defined_variables(read: &ReadStatement) -> Vec<DataVariableId> {
+pub(crate) fn defined_variables(read: &ReadStatement) -> Vec<DataVariableId> {
     let mut found = Vec::new();
     if let ReadForm::Namelist(_, variables) = &read.form {
         found.extend(variables.iter().map(|it| it.variable));
@@ -25,7 +25,7 @@ fn add(item: &InputItem, found: &mut Vec<DataVariableId>) {
 }
 
 /// Returns the variables that a node may change.
-pub fn changed_variables(kind: &NodeKind) -> Vec<DataVariableId> {
+pub(crate) fn changed_variables(kind: &NodeKind) -> Vec<DataVariableId> {
     match kind {
         NodeKind::Assign(place, ..) => variable_of(place).into_iter().collect(),
         NodeKind::Forget(variables, _) => variables.clone(),
@@ -38,7 +38,7 @@ pub fn changed_variables(kind: &NodeKind) -> Vec<DataVariableId> {
 }
 
 /// Returns the variable that a reference names: `a` for `a`, `a(i)` or `a(1:n)`.
-pub fn variable_of(place: &DataExpression) -> Option<DataVariableId> {
+pub(crate) fn variable_of(place: &DataExpression) -> Option<DataVariableId> {
     match place {
         DataExpression::Variable(variable)
         | DataExpression::Element(variable, _)

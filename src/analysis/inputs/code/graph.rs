@@ -19,7 +19,7 @@ pub struct CodeLine {
 }
 
 /// A node of the graph of a procedure, by its index.
-pub type CodeNodeId = usize;
+pub(crate) type CodeNodeId = usize;
 
 /// The scope or storage to which a variable belongs.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -245,7 +245,7 @@ pub enum ReadForm {
 }
 
 /// The input form for a namelist group whose variables are unknown.
-pub const UNKNOWN_GROUP: ReadForm = ReadForm::Other("a namelist group");
+pub(crate) const UNKNOWN_GROUP: ReadForm = ReadForm::Other("a namelist group");
 
 /// A variable of a namelist group.
 #[derive(Clone, PartialEq, Debug)]
@@ -385,7 +385,7 @@ pub enum ActualArgument {
 }
 
 /// Returns the successors of a node.
-pub fn successors(kind: &NodeKind) -> SmallVec<[CodeNodeId; 3]> {
+pub(crate) fn successors(kind: &NodeKind) -> SmallVec<[CodeNodeId; 3]> {
     match kind {
         NodeKind::Pass(next)
         | NodeKind::Assign(_, _, next)
@@ -403,7 +403,7 @@ pub fn successors(kind: &NodeKind) -> SmallVec<[CodeNodeId; 3]> {
 }
 
 /// Returns the nodes that are reachable from `entry`, in topological order apart from loops.
-pub fn in_order(nodes: &[CodeNode], entry: CodeNodeId) -> Vec<CodeNodeId> {
+pub(crate) fn in_order(nodes: &[CodeNode], entry: CodeNodeId) -> Vec<CodeNodeId> {
     let mut is_met = vec![false; nodes.len()];
     let mut order = Vec::new();
     let mut pending = vec![(entry, false)];

@@ -4,10 +4,11 @@ mod definitions;
 mod graph;
 mod renaming;
 
-pub use definitions::{changed_variables, defined_variables, variable_of};
-pub use graph::{
-    ActualArgument, CallKind, CodeLine, CodeNode, CodeNodeId, CodeVariable, DoLoop, FileCode, GroupVariable, InputItem,
+pub(super) use definitions::{changed_variables, defined_variables, variable_of};
+pub use graph::FileCode;
+pub(super) use graph::{
+    ActualArgument, CallKind, CodeLine, CodeNode, CodeNodeId, CodeVariable, DoLoop, GroupVariable, InputItem,
     Invocation, Module, NodeKind, Open, Owner, Positioning, Presence, ProcedureCode, ReadForm, ReadStatement,
     UNKNOWN_GROUP, UsedGroup, in_order, successors,
 };
-pub use renaming::{is_alike, renamed, renamed_by, renamed_item};
+pub(super) use renaming::{is_alike, renamed, renamed_by, renamed_item};

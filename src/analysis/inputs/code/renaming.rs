@@ -5,7 +5,7 @@ use crate::analysis::inputs::expression::{DataExpression, DataSubscript, DataTyp
 
 /// Returns whether two declarations agree in type and rank, and put each array element at the same position in array
 /// element order.
-pub fn is_alike(one: &DataVariable, other: &DataVariable) -> bool {
+pub(crate) fn is_alike(one: &DataVariable, other: &DataVariable) -> bool {
     let is_bound_alike = |one: Option<i64>, other: Option<i64>| one == other || one.is_none() || other.is_none();
     let types = match (one.data_type, other.data_type) {
         (Some(DataType::Character(None)), Some(DataType::Character(_)))
@@ -20,12 +20,15 @@ pub fn is_alike(one: &DataVariable, other: &DataVariable) -> bool {
 }
 
 /// Rewrites an expression of a procedure in terms of the variables of the inlined program.
-pub fn renamed(expression: &DataExpression, mapped: &[DataVariableId]) -> DataExpression {
+pub(crate) fn renamed(expression: &DataExpression, mapped: &[DataVariableId]) -> DataExpression {
     renamed_by(expression, &|it| mapped.get(it.index()).copied().unwrap_or(it))
 }
 
 /// Renames the variables of an expression.
-pub fn renamed_by(expression: &DataExpression, variable: &dyn Fn(DataVariableId) -> DataVariableId) -> DataExpression {
+pub(crate) fn renamed_by(
+    expression: &DataExpression,
+    variable: &dyn Fn(DataVariableId) -> DataVariableId,
+) -> DataExpression {
     let each = |parts: &[DataExpression]| parts.iter().map(|part| renamed_by(part, variable)).collect();
     expression.replaced(&|part| match part {
         DataExpression::Variable(it) => Some(DataExpression::Variable(variable(*it))),
@@ -42,7 +45,7 @@ pub fn renamed_by(expression: &DataExpression, variable: &dyn Fn(DataVariableId)
     })
 }
 
-pub fn renamed_item(item: &InputItem, mapped: &[DataVariableId]) -> InputItem {
+pub(crate) fn renamed_item(item: &InputItem, mapped: &[DataVariableId]) -> InputItem {
     match item {
         InputItem::Reference(place, of) => InputItem::Reference(renamed(place, mapped), *of),
         InputItem::Loop { variable, lower, upper, step, items } => InputItem::Loop {

@@ -425,7 +425,7 @@ impl ListReader {
 }
 
 /// Truncates a string to the length of its variable, and reports whether characters were lost.
-pub fn fitted(text: &[u8], length: Option<u32>) -> (Option<Value>, Option<Loss>) {
+pub(super) fn fitted(text: &[u8], length: Option<u32>) -> (Option<Value>, Option<Loss>) {
     match length {
         Some(length) if text.len() > length as usize => {
             let (kept, cut) = text.split_at(length as usize);

@@ -4,7 +4,7 @@ use crate::analysis::inputs::expression::{DataType, Value};
 
 /// The reason why a string is not a valid number of a type.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum NumberFault {
+pub(super) enum NumberFault {
     /// The syntax is wrong.
     Malformed,
     /// The integer does not fit into its kind.
@@ -16,7 +16,7 @@ pub enum NumberFault {
 /// # Errors
 ///
 /// When the value does not fit into that kind.
-pub fn integer(digits: &[u8], is_negative: bool, kind: u8) -> Result<i128, NumberFault> {
+pub(super) fn integer(digits: &[u8], is_negative: bool, kind: u8) -> Result<i128, NumberFault> {
     let largest = DataType::largest_integer(kind);
     let mut value: i128 = 0;
     for digit in digits {
@@ -38,7 +38,7 @@ pub fn integer(digits: &[u8], is_negative: bool, kind: u8) -> Result<i128, Numbe
 /// # Errors
 ///
 /// When the text is not a number.
-pub fn real(text: &[u8], kind: u8) -> Result<Option<f64>, NumberFault> {
+pub(super) fn real(text: &[u8], kind: u8) -> Result<Option<f64>, NumberFault> {
     let text = std::str::from_utf8(text).map_err(|_| NumberFault::Malformed)?;
     let value = match kind {
         4 => text.parse::<f32>().map(f64::from),
@@ -49,11 +49,11 @@ pub fn real(text: &[u8], kind: u8) -> Result<Option<f64>, NumberFault> {
 }
 
 /// Returns whether a finite number in the text overflowed to infinity in the conversion.
-pub fn is_overflow(value: f64, text: &[u8]) -> bool {
+pub(super) fn is_overflow(value: f64, text: &[u8]) -> bool {
     value.is_infinite() && text.iter().any(u8::is_ascii_digit)
 }
 
 /// Converts a real of the given kind to a `Value`.
-pub fn real_value(value: Option<f64>, kind: u8) -> Option<Value> {
+pub(super) fn real_value(value: Option<f64>, kind: u8) -> Option<Value> {
     value.map(|value| Value::Real(value, kind))
 }

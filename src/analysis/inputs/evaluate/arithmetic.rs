@@ -9,7 +9,7 @@ use crate::intrinsics::{IntegerOperation, compare_strings};
 
 /// A scalar or array value. The elements of an array are in array element order.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub enum Data {
+pub(crate) enum Data {
     /// A scalar, if it is known.
     Scalar(Option<Value>),
     /// The elements of an array.
@@ -17,7 +17,7 @@ pub enum Data {
 }
 
 /// Applies a function to a scalar, or to each element of an array.
-pub fn each(data: Data, function: &impl Fn(&Value) -> Option<Value>) -> Data {
+pub(crate) fn each(data: Data, function: &impl Fn(&Value) -> Option<Value>) -> Data {
     match data {
         Data::Scalar(value) => Data::Scalar(value.as_ref().and_then(function)),
         Data::Array(values) => Data::Array(values.iter().map(|value| value.as_ref().and_then(function)).collect()),
@@ -25,7 +25,7 @@ pub fn each(data: Data, function: &impl Fn(&Value) -> Option<Value>) -> Data {
 }
 
 /// Applies a binary function to two values, element by element for arrays.
-pub fn both(left: Data, right: Data, function: &impl Fn(&Value, &Value) -> Option<Value>) -> Data {
+pub(crate) fn both(left: Data, right: Data, function: &impl Fn(&Value, &Value) -> Option<Value>) -> Data {
     let pair = |left: &Option<Value>, right: &Option<Value>| function(left.as_ref()?, right.as_ref()?);
     match (left, right) {
         (Data::Scalar(left), Data::Scalar(right)) => Data::Scalar(pair(&left, &right)),
@@ -48,7 +48,7 @@ fn real_kind(left: &Value, right: &Value) -> u8 {
 }
 
 /// Converts a number to a real of the given kind.
-pub fn as_real(value: &Value, kind: u8) -> Option<f64> {
+pub(super) fn as_real(value: &Value, kind: u8) -> Option<f64> {
     match *value {
         Value::Integer(value) => Some(if kind == 4 { f64::from(value as f32) } else { value as f64 }),
         Value::Real(value, _) => Some(value),
@@ -57,12 +57,12 @@ pub fn as_real(value: &Value, kind: u8) -> Option<f64> {
 }
 
 /// Rounds a real result to the precision of the given kind.
-pub fn rounded(value: f64, kind: u8) -> Value {
+pub(super) fn rounded(value: f64, kind: u8) -> Value {
     Value::Real(if kind == 4 { f64::from(value as f32) } else { value }, kind)
 }
 
 /// Applies unary minus.
-pub fn negative(value: &Value) -> Option<Value> {
+pub(crate) fn negative(value: &Value) -> Option<Value> {
     Some(match value {
         Value::Integer(value) => Value::Integer(-value),
         Value::Real(value, kind) => Value::Real(-value, *kind),
@@ -72,7 +72,7 @@ pub fn negative(value: &Value) -> Option<Value> {
 }
 
 /// Applies an operator to two values. Returns `None` if the result is not known exactly.
-pub fn operation(operator: DataOperator, left: &Value, right: &Value) -> Option<Value> {
+pub(crate) fn operation(operator: DataOperator, left: &Value, right: &Value) -> Option<Value> {
     if let (Value::Integer(left), Value::Integer(right)) = (left, right)
         && let Some(value) = integer_operation(operator, *left, *right)
     {

@@ -9,7 +9,7 @@ const MAX_ELEMENTS: usize = 1 << 24;
 
 /// The location from which a value was read.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct ReadOrigin {
+pub(crate) struct ReadOrigin {
     /// The value's sequence number among all values read.
     pub order: u64,
     /// The index of the data file.
@@ -20,7 +20,7 @@ pub struct ReadOrigin {
 
 /// The state of a scalar variable or of one array element.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Cell {
+pub(crate) struct Cell {
     /// The value, if it is known.
     pub value: Option<Value>,
     /// The location from which the value was read, if it came from a data file.
@@ -39,7 +39,7 @@ enum Storage {
 
 /// The state of all variables.
 #[derive(Clone, Debug)]
-pub struct Store {
+pub(crate) struct Store {
     storage: Vec<Storage>,
     /// The lower and upper bounds of each variable's dimensions.
     bounds: Vec<Vec<[Option<i64>; 2]>>,
@@ -47,7 +47,7 @@ pub struct Store {
 
 impl Store {
     /// Creates a store in which all values are unknown.
-    pub fn new(variables: &[DataVariable]) -> Self {
+    pub(crate) fn new(variables: &[DataVariable]) -> Self {
         let storage = |variable: &DataVariable| {
             if variable.bounds.is_empty() { Storage::Scalar(Cell::default()) } else { Storage::Array(Vec::new()) }
         };
@@ -58,12 +58,12 @@ impl Store {
     }
 
     /// Returns the bounds of a variable.
-    pub fn bounds(&self, variable: DataVariableId) -> &[[Option<i64>; 2]] {
+    pub(crate) fn bounds(&self, variable: DataVariableId) -> &[[Option<i64>; 2]] {
         self.bounds.get(variable.index()).map_or(&[], Vec::as_slice)
     }
 
     /// Sets the bounds of an array and makes its elements unknown.
-    pub fn allocate(&mut self, variable: DataVariableId, bounds: Vec<[Option<i64>; 2]>) {
+    pub(crate) fn allocate(&mut self, variable: DataVariableId, bounds: Vec<[Option<i64>; 2]>) {
         self.forget(variable);
         if let Some(there) = self.bounds.get_mut(variable.index()).filter(|there| there.len() == bounds.len()) {
             *there = bounds;
@@ -71,7 +71,7 @@ impl Store {
     }
 
     /// Returns the scalar or array element of `variable` that holds the value read at `origin`.
-    pub fn find(&mut self, variable: DataVariableId, origin: ReadOrigin) -> Option<&mut Cell> {
+    pub(crate) fn find(&mut self, variable: DataVariableId, origin: ReadOrigin) -> Option<&mut Cell> {
         let cells = match self.storage.get_mut(variable.index())? {
             Storage::Scalar(cell) => std::slice::from_mut(cell),
             Storage::Array(cells) => cells.as_mut_slice(),
@@ -80,7 +80,7 @@ impl Store {
     }
 
     /// Returns an element by its index in array element order, or `None` if it was never defined.
-    pub fn element(&self, variable: DataVariableId, number: usize) -> Option<&Cell> {
+    pub(crate) fn element(&self, variable: DataVariableId, number: usize) -> Option<&Cell> {
         match self.storage.get(variable.index())? {
             Storage::Array(cells) => cells.get(number),
             Storage::Scalar(cell) => (number == 0).then_some(cell),
@@ -88,7 +88,7 @@ impl Store {
     }
 
     /// Returns a scalar or element for modification, or `None` if its index exceeds `MAX_ELEMENTS`.
-    pub fn cell_mut(&mut self, variable: DataVariableId, number: usize) -> Option<&mut Cell> {
+    pub(crate) fn cell_mut(&mut self, variable: DataVariableId, number: usize) -> Option<&mut Cell> {
         match self.storage.get_mut(variable.index())? {
             Storage::Scalar(cell) => Some(cell),
             Storage::Array(cells) => {
@@ -104,7 +104,7 @@ impl Store {
     }
 
     /// Makes the value of a variable unknown.
-    pub fn forget(&mut self, variable: DataVariableId) {
+    pub(crate) fn forget(&mut self, variable: DataVariableId) {
         match self.storage.get_mut(variable.index()) {
             Some(Storage::Scalar(cell)) => *cell = Cell::default(),
             Some(Storage::Array(cells)) => cells.clear(),
@@ -114,7 +114,7 @@ impl Store {
 }
 
 /// Returns an element's index in array element order, if the subscripts are within the bounds.
-pub fn element_number(bounds: &[[Option<i64>; 2]], subscripts: &[i128]) -> Option<usize> {
+pub(crate) fn element_number(bounds: &[[Option<i64>; 2]], subscripts: &[i128]) -> Option<usize> {
     if bounds.len() != subscripts.len() {
         return None;
     }

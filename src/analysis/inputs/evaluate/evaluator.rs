@@ -20,7 +20,7 @@ const MAX_ELEMENTS: i128 = 1 << 22;
 
 /// Evaluates expressions on the values that have been read from data files.
 #[derive(Clone, Copy, Debug)]
-pub struct DataEvaluator<'c> {
+pub(crate) struct DataEvaluator<'c> {
     /// The declarations of the program's variables.
     pub variables: &'c [DataVariable],
     /// The known values of the variables.
@@ -33,7 +33,7 @@ pub struct DataEvaluator<'c> {
 
 /// The current value of the counter of a `DataExpression::All` condition.
 #[derive(Clone, Copy, Debug)]
-pub struct BoundVariable<'b> {
+pub(crate) struct BoundVariable<'b> {
     variable: DataVariableId,
     value: i64,
     outer: Option<&'b BoundVariable<'b>>,
@@ -66,7 +66,7 @@ impl<'c> DataEvaluator<'c> {
     }
 
     /// Evaluates a condition, if its value is known.
-    pub fn truth(&self, condition: &DataExpression) -> Option<bool> {
+    pub(crate) fn truth(&self, condition: &DataExpression) -> Option<bool> {
         match condition {
             DataExpression::And(parts) => self.connected(parts, false),
             DataExpression::Or(parts) => self.connected(parts, true),
@@ -119,7 +119,7 @@ impl<'c> DataEvaluator<'c> {
     }
 
     /// Evaluates a scalar expression, if its value is known.
-    pub fn scalar(&self, expression: &DataExpression) -> Option<Value> {
+    pub(crate) fn scalar(&self, expression: &DataExpression) -> Option<Value> {
         match self.data(expression) {
             Data::Scalar(value) => value,
             Data::Array(_) => None,
@@ -127,7 +127,7 @@ impl<'c> DataEvaluator<'c> {
     }
 
     /// Evaluates an integer expression, if its value is known.
-    pub fn integer(&self, expression: &DataExpression) -> Option<i128> {
+    pub(crate) fn integer(&self, expression: &DataExpression) -> Option<i128> {
         match self.scalar(expression)? {
             Value::Integer(value) => Some(value),
             _ => None,
@@ -145,13 +145,13 @@ impl<'c> DataEvaluator<'c> {
     }
 
     /// Returns the index in array element order of the element with the given subscripts, if the subscripts are known.
-    pub fn element_of(&self, variable: DataVariableId, subscripts: &[DataExpression]) -> Option<usize> {
+    pub(crate) fn element_of(&self, variable: DataVariableId, subscripts: &[DataExpression]) -> Option<usize> {
         let subscripts: Option<SmallVec<[i128; 4]>> = subscripts.iter().map(|it| self.integer(it)).collect();
         element_number(self.cells.bounds(variable), &subscripts?)
     }
 
     /// Returns the indices of the elements that a reference denotes, if they are known.
-    pub fn element_numbers(&self, reference: &DataExpression) -> Option<Vec<usize>> {
+    pub(crate) fn element_numbers(&self, reference: &DataExpression) -> Option<Vec<usize>> {
         match reference {
             DataExpression::Variable(variable) => {
                 let bounds = self.cells.bounds(*variable);
@@ -205,7 +205,7 @@ impl<'c> DataEvaluator<'c> {
     }
 
     /// Evaluates an expression of any rank.
-    pub fn data(&self, expression: &DataExpression) -> Data {
+    pub(crate) fn data(&self, expression: &DataExpression) -> Data {
         match expression {
             DataExpression::Constant(value) => Data::Scalar(Some(value.clone())),
             DataExpression::Variable(variable) if self.variable(*variable).is_some_and(|it| it.bounds.is_empty()) => {
@@ -273,7 +273,7 @@ impl<'c> DataEvaluator<'c> {
 
     /// Returns the origin of the value to blame for a false condition: the most recently read value that makes it
     /// false.
-    pub fn witness(&self, condition: &DataExpression) -> Option<ReadOrigin> {
+    pub(crate) fn witness(&self, condition: &DataExpression) -> Option<ReadOrigin> {
         match condition {
             // One false part makes the conjunction false.
             DataExpression::And(parts) => {
@@ -348,7 +348,7 @@ impl<'c> DataEvaluator<'c> {
 }
 
 /// Returns the trip count of a loop.
-pub fn trip_count(lower: i128, upper: i128, step: i128) -> Option<i128> {
+pub(crate) fn trip_count(lower: i128, upper: i128, step: i128) -> Option<i128> {
     let distance = upper.checked_sub(lower)?.checked_add(step)?;
     distance.checked_div(step).map(|count| count.max(0))
 }

@@ -5,7 +5,7 @@ use crate::analysis::inputs::expression::{CONCATENATE, DataOperator, DataType, V
 use crate::intrinsics;
 
 /// Evaluates an intrinsic function, given by its lower-case name.
-pub fn call(name: &str, arguments: Vec<Data>) -> Data {
+pub(crate) fn call(name: &str, arguments: Vec<Data>) -> Data {
     let name = generic_name(name);
     match (name, arguments.as_slice()) {
         (CONCATENATE, [Data::Scalar(left), Data::Scalar(length), Data::Scalar(right)]) => {
@@ -62,7 +62,7 @@ fn concatenated(left: Option<&Value>, length: Option<&Value>, right: Option<&Val
 }
 
 /// Returns the characters of a string from one position to another, or to its end.
-pub fn substring(text: &Value, from: i128, to: Option<i128>) -> Option<Value> {
+pub(crate) fn substring(text: &Value, from: i128, to: Option<i128>) -> Option<Value> {
     let Value::Character(text) = text else { return None };
     let from = usize::try_from(from).ok()?.checked_sub(1)?;
     let to = to.map_or(Some(text.len()), |to| usize::try_from(to.max(0)).ok())?;
@@ -211,7 +211,7 @@ fn integer(value: f64) -> Option<Value> {
 }
 
 /// Converts a value to the type of the variable to which it is assigned.
-pub fn assigned_value(value: &Value, to: DataType) -> Option<Value> {
+pub(crate) fn assigned_value(value: &Value, to: DataType) -> Option<Value> {
     Some(match (to, value) {
         (DataType::Integer(kind), Value::Integer(_) | Value::Real(..)) => integer_of_kind(value, kind)?,
         (DataType::Real(kind @ (4 | 8)), Value::Integer(_) | Value::Real(..)) => rounded(as_real(value, kind)?, kind),

@@ -4,13 +4,13 @@ use crate::analysis::inputs::data::{Cursor, FormatSpecification, FormatSteps, Fo
 use crate::analysis::inputs::expression::{InternalRead, Value};
 
 /// The value of IOSTAT at the end of a file.
-pub const END_OF_FILE: i64 = -1;
+pub(crate) const END_OF_FILE: i64 = -1;
 /// The value that IOSTAT is given after an error.
-pub const READ_ERROR: i64 = 5010;
+pub(crate) const READ_ERROR: i64 = 5010;
 
 /// Reads items from a string until one fails. Returns the index and the result of the last item that was tried, or
 /// `None` if the format is not supported.
-pub fn scan_text(read: &InternalRead, text: &[u8]) -> Option<(usize, Scanned)> {
+pub(crate) fn scan_text(read: &InternalRead, text: &[u8]) -> Option<(usize, Scanned)> {
     let format = match &read.format {
         Some(format) => Some(FormatSteps::new(&FormatSpecification::parse(format)?)),
         None => None,
@@ -34,7 +34,7 @@ pub fn scan_text(read: &InternalRead, text: &[u8]) -> Option<(usize, Scanned)> {
 
 /// Executes a READ from a string. Returns its IOSTAT if `read.is_status` is set, and otherwise the value of its last
 /// item.
-pub fn read_from_text(read: &InternalRead, text: &Value) -> Option<Value> {
+pub(super) fn read_from_text(read: &InternalRead, text: &Value) -> Option<Value> {
     let Value::Character(text) = text else { return None };
     match (scan_text(read, text)?.1, read.is_status) {
         (Scanned::Value(_) | Scanned::Null, true) => Some(Value::Integer(0)),

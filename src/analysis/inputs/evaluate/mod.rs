@@ -6,8 +6,8 @@ mod evaluator;
 mod functions;
 mod internal;
 
-pub use arithmetic::{Data, both, each, negative, operation};
-pub use cells::{Cell, ReadOrigin, Store, element_number};
-pub use evaluator::{DataEvaluator, trip_count};
-pub use functions::{assigned_value, call as call_intrinsic, substring};
-pub use internal::{END_OF_FILE, READ_ERROR, scan_text};
+pub(super) use arithmetic::{Data, both, each, negative, operation};
+pub(super) use cells::{Cell, ReadOrigin, Store, element_number};
+pub(super) use evaluator::{DataEvaluator, trip_count};
+pub(super) use functions::{assigned_value, call as call_intrinsic, substring};
+pub(super) use internal::{END_OF_FILE, READ_ERROR, scan_text};

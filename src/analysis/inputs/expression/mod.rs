@@ -7,8 +7,9 @@ mod tree;
 mod types;
 mod value;
 
-pub use simplify::simplified;
-pub use text::text;
-pub use tree::{CONCATENATE, DataExpression, DataOperator, DataSubscript, DataVariable, DataVariableId, InternalRead};
-pub use types::{converted, type_of};
+pub(super) use simplify::simplified;
+pub(super) use text::text;
+pub(super) use tree::CONCATENATE;
+pub use tree::{DataExpression, DataOperator, DataSubscript, DataVariable, DataVariableId, InternalRead};
+pub(super) use types::{converted, type_of};
 pub use value::{DataType, Value, trimmed};

@@ -5,7 +5,7 @@ use super::types::type_of;
 use super::value::{DataType, Value};
 
 /// Simplifies a condition.
-pub fn simplified(condition: &DataExpression, variables: &[DataVariable]) -> DataExpression {
+pub(crate) fn simplified(condition: &DataExpression, variables: &[DataVariable]) -> DataExpression {
     Simplifier { variables }.condition(condition)
 }
 

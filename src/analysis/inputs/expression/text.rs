@@ -4,7 +4,7 @@ use super::tree::{CONCATENATE, DataExpression, DataOperator, DataSubscript, Data
 use crate::engines::backward::BindingStrength;
 
 /// Formats an expression. With `is_loose`, a negated comparison is written as its opposite, ignoring NaNs.
-pub fn text(expression: &DataExpression, variables: &[DataVariable], is_loose: bool) -> String {
+pub(crate) fn text(expression: &DataExpression, variables: &[DataVariable], is_loose: bool) -> String {
     Printer { variables, is_loose }.text(expression, BindingStrength::Equivalence)
 }
 

@@ -90,7 +90,7 @@ pub enum DataExpression {
 
 /// The name of the pseudo-function that represents `//`. The arguments are the left operand, that operand's length, and
 /// the right operand.
-pub const CONCATENATE: &str = "concatenate";
+pub(crate) const CONCATENATE: &str = "concatenate";
 
 /// A READ of scalars from a string.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]

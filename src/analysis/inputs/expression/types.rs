@@ -5,7 +5,7 @@ use super::value::{DataType, Value};
 use crate::intrinsics::{self, ResultType};
 
 /// Returns the type of an expression, if it is known.
-pub fn type_of(expression: &DataExpression, variables: &[DataVariable]) -> Option<DataType> {
+pub(crate) fn type_of(expression: &DataExpression, variables: &[DataVariable]) -> Option<DataType> {
     match expression {
         DataExpression::Constant(value) => Some(match value {
             Value::Integer(_) => DataType::Integer(4),
@@ -64,7 +64,7 @@ pub fn type_of(expression: &DataExpression, variables: &[DataVariable]) -> Optio
 }
 
 /// Converts a value to the type of the variable to which it is assigned. The result may be unknown.
-pub fn converted(value: &DataExpression, to: Option<DataType>, variables: &[DataVariable]) -> DataExpression {
+pub(crate) fn converted(value: &DataExpression, to: Option<DataType>, variables: &[DataVariable]) -> DataExpression {
     let Some(from) = type_of(value, variables) else { return DataExpression::Unknown };
     match (to, from) {
         (Some(DataType::Integer(to)), DataType::Integer(from)) if from <= to => value.clone(),

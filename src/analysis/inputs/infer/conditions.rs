@@ -32,7 +32,7 @@ const MAX_SIZE: usize = 200;
 
 /// A condition that must hold after a READ, and the failure that occurs otherwise.
 #[derive(Clone, PartialEq, Debug)]
-pub struct DataCondition {
+pub(crate) struct DataCondition {
     pub condition: DataExpression,
     /// The line of the failure.
     pub site: CodeLine,
@@ -43,10 +43,10 @@ pub struct DataCondition {
 }
 
 /// The conditions that must hold after each READ.
-pub type Needs = FxHashMap<CodeNodeId, Vec<DataCondition>>;
+pub(super) type Needs = FxHashMap<CodeNodeId, Vec<DataCondition>>;
 
 /// An inlined program, with the control-flow information that is needed to compute the conditions on its input.
-pub struct Flow<'p> {
+pub(crate) struct Flow<'p> {
     /// The inlined program.
     pub program: &'p InlinedProgram,
     /// The reachable nodes, in topological order apart from loops.
@@ -75,7 +75,7 @@ struct Rounds {
 
 impl<'p> Flow<'p> {
     /// Analyses the control flow of a program.
-    pub fn new(program: &'p InlinedProgram) -> Self {
+    pub(crate) fn new(program: &'p InlinedProgram) -> Self {
         let order = program.order();
         let mut predecessors = vec![Vec::new(); program.nodes.len()];
         for &node in &order {
@@ -119,7 +119,7 @@ impl<'p> Flow<'p> {
     }
 
     /// Returns the nodes from which `targets` can be reached without passing `without`.
-    pub fn reaching(&self, targets: &[CodeNodeId], without: Option<CodeNodeId>) -> FxHashSet<CodeNodeId> {
+    pub(crate) fn reaching(&self, targets: &[CodeNodeId], without: Option<CodeNodeId>) -> FxHashSet<CodeNodeId> {
         let mut found = FxHashSet::default();
         let mut pending = targets.to_vec();
         while let Some(node) = pending.pop() {
@@ -156,17 +156,17 @@ impl<'p> Flow<'p> {
     }
 
     /// Returns whether the body of a DO loop reads or repositions a file.
-    pub fn reads_in_rounds(&self, head: CodeNodeId) -> bool {
+    pub(crate) fn reads_in_rounds(&self, head: CodeNodeId) -> bool {
         self.loops.get(&head).is_some_and(|rounds| rounds.reads)
     }
 
     /// Returns the variables that the given nodes may change.
-    pub fn changed(&self, nodes: &FxHashSet<CodeNodeId>) -> FxHashSet<DataVariableId> {
+    pub(crate) fn changed(&self, nodes: &FxHashSet<CodeNodeId>) -> FxHashSet<DataVariableId> {
         nodes.iter().flat_map(|&node| changed_variables(&self.program.nodes[node].kind)).collect()
     }
 
     /// Returns whether any of the nodes reads or repositions a file.
-    pub fn has_reads(&self, nodes: &FxHashSet<CodeNodeId>) -> bool {
+    pub(crate) fn has_reads(&self, nodes: &FxHashSet<CodeNodeId>) -> bool {
         nodes.iter().any(|&node| {
             matches!(
                 self.program.nodes[node].kind,
@@ -207,7 +207,7 @@ impl<'p> Flow<'p> {
 
     /// Returns the conditions that must hold after each READ. With `approximate`, partly unknown conditions are
     /// included.
-    pub fn needs(&self, approximate: bool) -> Needs {
+    pub(crate) fn needs(&self, approximate: bool) -> Needs {
         let mut needs = Needs::default();
         let behind_reads = self.behind_reads();
         for (site, nodes) in self.failures() {

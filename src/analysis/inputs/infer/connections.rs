@@ -11,7 +11,7 @@ use crate::analysis::inputs::inline::InlinedProgram;
 
 /// An input/output unit.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum IoUnit {
+pub(super) enum IoUnit {
     /// A unit with a known number.
     Number(i128),
     /// A unit whose number is unknown, such as a unit from NEWUNIT. It is identified by the node that assigned the
@@ -21,12 +21,12 @@ pub enum IoUnit {
 
 impl IoUnit {
     /// Unit 5, which is the same unit as `*` even after an OPEN connects it to another file.
-    pub const STANDARD_INPUT: IoUnit = IoUnit::Number(5);
+    pub(super) const STANDARD_INPUT: IoUnit = IoUnit::Number(5);
 }
 
 /// The origin of a unit's connection.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum ConnectionSource {
+pub(super) enum ConnectionSource {
     /// The unit has not been opened yet.
     Never,
     Open(CodeNodeId),
@@ -36,7 +36,7 @@ pub enum ConnectionSource {
 
 /// The file names in a program's OPEN statements.
 #[derive(Debug, Default)]
-pub struct FileNames {
+pub(super) struct FileNames {
     of: Vec<DataExpression>,
     by_node: FxHashMap<CodeNodeId, usize>,
     by_variable: FxHashMap<DataVariableId, Vec<usize>>,
@@ -44,7 +44,7 @@ pub struct FileNames {
 
 impl FileNames {
     /// Collects the file names of a program.
-    pub fn new(program: &InlinedProgram) -> Self {
+    pub(super) fn new(program: &InlinedProgram) -> Self {
         let mut names = FileNames::default();
         for (node, of) in program.nodes.iter().enumerate() {
             let NodeKind::Open(open) = &of.kind else { continue };
@@ -70,30 +70,30 @@ struct Opened {
 
 /// The OPEN statements that may have connected each I/O unit, at one point of the program.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Connections {
+pub(super) struct Connections {
     units: Rc<BTreeMap<IoUnit, Rc<BTreeSet<ConnectionSource>>>>,
     opened: Rc<BTreeMap<usize, Opened>>,
 }
 
 impl Connections {
     /// Returns the possible origins of a unit's connection.
-    pub fn sources(&self, unit: IoUnit) -> Rc<BTreeSet<ConnectionSource>> {
+    pub(super) fn sources(&self, unit: IoUnit) -> Rc<BTreeSet<ConnectionSource>> {
         self.units.get(&unit).cloned().unwrap_or_else(|| Rc::new([ConnectionSource::Never].into()))
     }
 
-    pub fn connect(&mut self, unit: IoUnit, source: ConnectionSource) {
+    pub(super) fn connect(&mut self, unit: IoUnit, source: ConnectionSource) {
         Rc::make_mut(&mut self.units).insert(unit, Rc::new([source].into()));
     }
 
     /// Marks an I/O unit as never opened.
-    pub fn forget(&mut self, unit: IoUnit) {
+    pub(super) fn forget(&mut self, unit: IoUnit) {
         if self.units.contains_key(&unit) {
             Rc::make_mut(&mut self.units).remove(&unit);
         }
     }
 
     /// Records that the OPEN at `node` connects a unit. `is_constant` is true if the statement's `FILE=` is a constant.
-    pub fn open(&mut self, unit: IoUnit, node: CodeNodeId, is_constant: bool, names: &FileNames) {
+    pub(super) fn open(&mut self, unit: IoUnit, node: CodeNodeId, is_constant: bool, names: &FileNames) {
         self.connect(unit, ConnectionSource::Open(node));
         let Some(&name) = names.by_node.get(&node).filter(|_| !is_constant) else { return };
         let opened = Rc::make_mut(&mut self.opened).entry(name).or_default();
@@ -104,7 +104,7 @@ impl Connections {
     }
 
     /// Records that a variable may have changed.
-    pub fn change(&mut self, variable: DataVariableId, names: &FileNames) {
+    pub(super) fn change(&mut self, variable: DataVariableId, names: &FileNames) {
         for name in names.by_variable.get(&variable).into_iter().flatten() {
             if self.opened.get(name).is_some_and(|opened| !opened.has_changed) {
                 Rc::make_mut(&mut self.opened).entry(*name).or_default().has_changed = true;
@@ -114,7 +114,7 @@ impl Connections {
 
     /// Returns the earlier OPEN statements with the same `FILE=` expression as `node`, or `None` if the expression's
     /// value may have changed since then.
-    pub fn earlier(&self, node: CodeNodeId, names: &FileNames) -> Option<BTreeSet<CodeNodeId>> {
+    pub(super) fn earlier(&self, node: CodeNodeId, names: &FileNames) -> Option<BTreeSet<CodeNodeId>> {
         match self.opened.get(names.by_node.get(&node)?) {
             None => Some(BTreeSet::new()),
             Some(opened) => (!opened.has_changed).then(|| opened.nodes.clone()),
@@ -122,7 +122,7 @@ impl Connections {
     }
 
     /// Merges the unit connections of two control-flow paths.
-    pub fn merge(&self, other: &Connections) -> Connections {
+    pub(super) fn merge(&self, other: &Connections) -> Connections {
         let mut merged = self.clone();
         if self.units != other.units {
             for &unit in other.units.keys().chain(self.units.keys().filter(|unit| !other.units.contains_key(unit))) {

@@ -19,14 +19,14 @@ use crate::analysis::inputs::inline::InlinedProgram;
 use super::conditions::Flow;
 
 /// The values of scalars that are constant on every path.
-pub type ConstantValues = FxHashMap<DataVariableId, Value>;
+pub(super) type ConstantValues = FxHashMap<DataVariableId, Value>;
 
 /// The maximum number of visits to a node.
 const MAX_VISITS: usize = 60;
 
 /// The known values and unit connections before a node.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct ConstantState {
+pub(super) struct ConstantState {
     /// The values of scalars.
     pub values: Rc<ConstantValues>,
     /// The variables that hold an unknown value. Each value is identified by the node and the variable of its first
@@ -38,7 +38,7 @@ pub struct ConstantState {
 
 impl ConstantState {
     /// Returns the unit that an expression denotes, if it is known. No expression means standard input.
-    pub fn unit(&self, program: &InlinedProgram, unit: Option<&DataExpression>) -> Option<IoUnit> {
+    pub(super) fn unit(&self, program: &InlinedProgram, unit: Option<&DataExpression>) -> Option<IoUnit> {
         let Some(unit) = unit else { return Some(IoUnit::STANDARD_INPUT) };
         if let DataExpression::Variable(variable) = unit
             && let Some(&(node, of)) = self.symbols.get(variable)
@@ -173,7 +173,7 @@ impl ConstantFlow<'_> {
 }
 
 /// Returns the value of FILE=, if it is a constant.
-pub fn value_of_name(program: &InlinedProgram, open: &Open, state: &ConstantState) -> Option<String> {
+pub(super) fn value_of_name(program: &InlinedProgram, open: &Open, state: &ConstantState) -> Option<String> {
     match value(program, open.file.as_ref()?, &state.values)? {
         Value::Character(text) => Some(String::from_utf8_lossy(&text).into_owned()),
         _ => None,
@@ -181,7 +181,7 @@ pub fn value_of_name(program: &InlinedProgram, open: &Open, state: &ConstantStat
 }
 
 /// Computes the known values and unit connections before each node.
-pub fn states(graph: &Flow<'_>, names: &FileNames) -> Vec<Option<ConstantState>> {
+pub(super) fn states(graph: &Flow<'_>, names: &FileNames) -> Vec<Option<ConstantState>> {
     let Flow { program, order, position: place, .. } = graph;
     let flow = ConstantFlow { program, names, interesting: interesting(graph, true), units: interesting(graph, false) };
     let mut before: Vec<Option<ConstantState>> = vec![None; program.nodes.len()];
@@ -258,7 +258,7 @@ fn interesting(graph: &Flow<'_>, with_values: bool) -> Vec<bool> {
 
 /// Evaluates an expression with the known values. Only the expression's own variables are copied into the evaluator,
 /// because a program has thousands of variables.
-pub fn evaluated<R>(
+pub(super) fn evaluated<R>(
     program: &InlinedProgram,
     expression: &DataExpression,
     known: &ConstantValues,
@@ -281,7 +281,7 @@ pub fn evaluated<R>(
 }
 
 /// Returns the value of an expression, if it is constant.
-pub fn value(program: &InlinedProgram, expression: &DataExpression, known: &ConstantValues) -> Option<Value> {
+pub(super) fn value(program: &InlinedProgram, expression: &DataExpression, known: &ConstantValues) -> Option<Value> {
     if let DataExpression::Constant(value) = expression {
         return Some(value.clone());
     }

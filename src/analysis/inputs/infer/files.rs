@@ -16,7 +16,7 @@ use crate::analysis::inputs::plan::{PlanFile, Step};
 
 /// The input files of a program, and the file that each READ reads.
 #[derive(Default)]
-pub struct DataFiles {
+pub(super) struct DataFiles {
     pub files: Vec<PlanFile>,
     /// For each file, whether it is a text file that is read from the start.
     is_text: Vec<bool>,
@@ -26,7 +26,7 @@ pub struct DataFiles {
 
 impl DataFiles {
     /// Finds the input files of a program.
-    pub fn new(flow: &Flow<'_>, states: &[Option<ConstantState>], names: &FileNames) -> Self {
+    pub(super) fn new(flow: &Flow<'_>, states: &[Option<ConstantState>], names: &FileNames) -> Self {
         let mut search = FileSearch {
             flow,
             states,
@@ -42,17 +42,17 @@ impl DataFiles {
     }
 
     /// Returns the file that a READ reads, if it is known.
-    pub fn of_read(&self, node: CodeNodeId) -> Option<usize> {
+    pub(super) fn of_read(&self, node: CodeNodeId) -> Option<usize> {
         self.of_read.get(&node).copied()
     }
 
     /// Returns whether a file is a text file that is read from the start.
-    pub fn is_text(&self, file: usize) -> bool {
+    pub(super) fn is_text(&self, file: usize) -> bool {
         self.is_text.get(file).is_some_and(|it| *it)
     }
 
     /// Returns the plan steps for an OPEN or a positioning statement, which describe its effects on the input files.
-    pub fn steps(&self, node: CodeNodeId) -> &[Step] {
+    pub(super) fn steps(&self, node: CodeNodeId) -> &[Step] {
         self.steps.get(&node).map_or(&[], Vec::as_slice)
     }
 }

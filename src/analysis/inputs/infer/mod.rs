@@ -13,6 +13,6 @@ mod reads;
 mod statuses;
 mod structure;
 
-pub use conditions::Flow;
-pub use statuses::thread_statuses;
-pub use structure::plan;
+pub(super) use conditions::Flow;
+pub(super) use statuses::thread_statuses;
+pub(super) use structure::plan;

@@ -15,7 +15,7 @@ const MAX_LOOKED_AT: usize = 2_000;
 
 /// Redirects each path after a READ so that it bypasses the branches whose outcome follows from the IOSTAT value on
 /// that path.
-pub fn thread_statuses(program: &mut InlinedProgram) {
+pub(crate) fn thread_statuses(program: &mut InlinedProgram) {
     for node in 0..program.nodes.len() {
         let NodeKind::Read(read) = &program.nodes[node].kind else { continue };
         let ways = [read.end, read.error].map(|way| certain_failure(program, way?).or(way));

@@ -65,7 +65,7 @@ pub(super) enum Common {
 }
 
 /// Builds the reading plan of a program.
-pub fn plan(name: &str, program: &InlinedProgram, flow: &Flow<'_>, needs: &Needs) -> Plan {
+pub(crate) fn plan(name: &str, program: &InlinedProgram, flow: &Flow<'_>, needs: &Needs) -> Plan {
     let names = FileNames::new(program);
     let states = constants::states(flow, &names);
     let files = DataFiles::new(flow, &states, &names);

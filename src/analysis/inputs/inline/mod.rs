@@ -4,4 +4,4 @@ mod program;
 mod targets;
 mod unfollowed;
 
-pub use program::{InlinedProgram, Sources, assemble};
+pub(super) use program::{InlinedProgram, Sources, assemble};

@@ -28,7 +28,7 @@ const MAX_DEPTH: usize = 24;
 
 /// A main program with its callees inlined.
 #[derive(Clone, Debug, Default)]
-pub struct InlinedProgram {
+pub(crate) struct InlinedProgram {
     /// The source files.
     pub files: Vec<String>,
     /// The variables.
@@ -43,7 +43,7 @@ pub struct InlinedProgram {
 }
 
 /// The lowered code of a project's files. Repeated requests return the same code.
-pub trait Sources {
+pub(crate) trait Sources {
     /// Returns the code of a file.
     fn of_path(&self, path: &str) -> Option<Arc<FileCode>>;
 
@@ -52,7 +52,7 @@ pub trait Sources {
 }
 
 /// Inlines the callees of a main program.
-pub fn assemble(main: &ProcedureCode, sources: &dyn Sources) -> InlinedProgram {
+pub(crate) fn assemble(main: &ProcedureCode, sources: &dyn Sources) -> InlinedProgram {
     let mut assembly = Assembly {
         sources,
         last_read: 0,
@@ -537,7 +537,7 @@ fn is_code(message: &str) -> bool {
 
 impl InlinedProgram {
     /// Returns the reachable nodes, in topological order apart from loops.
-    pub fn order(&self) -> Vec<CodeNodeId> {
+    pub(crate) fn order(&self) -> Vec<CodeNodeId> {
         in_order(&self.nodes, self.entry)
     }
 }

@@ -9,11 +9,11 @@ use crate::syntax::{StatementKind, Tree, UnitId};
 
 /// The COMMON blocks of the units of a file.
 #[derive(Debug, Default)]
-pub struct CommonBlocks(BTreeMap<UnitId, Vec<CommonBlock>>);
+pub(super) struct CommonBlocks(BTreeMap<UnitId, Vec<CommonBlock>>);
 
 /// A COMMON block as one program unit declares it.
 #[derive(Debug)]
-pub struct CommonBlock {
+pub(super) struct CommonBlock {
     /// The block's name; empty for blank COMMON.
     pub name: String,
     /// The types and shapes of the block's variables in order, and whether any of the variables is in an EQUIVALENCE.
@@ -23,14 +23,14 @@ pub struct CommonBlock {
 
 impl CommonBlock {
     /// Returns the position of a variable in the block.
-    pub fn place(&self, symbol: SymbolId) -> Option<usize> {
+    pub(super) fn place(&self, symbol: SymbolId) -> Option<usize> {
         self.members.iter().position(|member| *member == symbol)
     }
 }
 
 impl CommonBlocks {
     /// Collects the blocks of a file. Several statements can continue one block.
-    pub fn new(tree: &Tree, resolved: &Resolved) -> Self {
+    pub(super) fn new(tree: &Tree, resolved: &Resolved) -> Self {
         let mut found: BTreeMap<UnitId, Vec<CommonBlock>> = BTreeMap::new();
         for (id, statement) in tree.statements.iter_enumerated() {
             let StatementKind::Common(groups) = &statement.kind else { continue };
@@ -63,7 +63,7 @@ impl CommonBlocks {
     }
 
     /// Returns the COMMON blocks that a program unit declares.
-    pub fn of_unit(&self, unit: UnitId) -> &[CommonBlock] {
+    pub(super) fn of_unit(&self, unit: UnitId) -> &[CommonBlock] {
         self.0.get(&unit).map_or(&[], Vec::as_slice)
     }
 }

@@ -21,7 +21,7 @@ use crate::syntax::{
 const MAX_DECLARED_VALUE: usize = 20_000;
 
 /// Lowers the expressions of one program unit, and collects its variables.
-pub struct Lowering<'t> {
+pub(super) struct Lowering<'t> {
     pub tree: &'t Tree,
     /// The resolved names of the tree.
     pub resolved: &'t Resolved,
@@ -53,7 +53,7 @@ pub struct Lowering<'t> {
 
 impl<'t> Lowering<'t> {
     /// Starts lowering a unit.
-    pub fn new(
+    pub(super) fn new(
         tree: &'t Tree,
         resolved: &'t Resolved,
         key: String,
@@ -83,7 +83,7 @@ impl<'t> Lowering<'t> {
 
     /// Records whether a statement was parsed, and the upper bound of the last dimension of each dummy array that it
     /// declares.
-    pub fn note_statement(&mut self, id: StatementId) {
+    pub(super) fn note_statement(&mut self, id: StatementId) {
         if let StatementKind::Unparsed(_) = self.tree.statements[id].kind {
             let text = self.tree.source.texts.index_at(self.tree.statements[id].span.start);
             self.has_doubtful_bounds = true;
@@ -104,7 +104,7 @@ impl<'t> Lowering<'t> {
     }
 
     /// Returns the scope or storage to which a symbol belongs, and the symbol's name within that scope or storage.
-    pub fn owner(&self, symbol: SymbolId) -> (Owner, String) {
+    pub(super) fn owner(&self, symbol: SymbolId) -> (Owner, String) {
         let of = self.resolved.symbol(symbol);
         if let Some(&position) = self.dummies.get(&symbol) {
             return (Owner::Dummy(position), String::new());
@@ -133,7 +133,7 @@ impl<'t> Lowering<'t> {
     }
 
     /// Returns the variable that represents a symbol or one of its components, such as `grid%nx`.
-    pub fn variable(
+    pub(super) fn variable(
         &mut self,
         symbol: SymbolId,
         path: &str,
@@ -201,7 +201,7 @@ impl<'t> Lowering<'t> {
     }
 
     /// Returns the initial value of a variable, if its declaration specifies one.
-    pub fn initial_value(&mut self, symbol: SymbolId) -> Option<DataExpression> {
+    pub(super) fn initial_value(&mut self, symbol: SymbolId) -> Option<DataExpression> {
         let value = self.value_of_declaration(symbol)?;
         let mut is_constant = !value.has_unknown();
         value.variables(&mut |_| is_constant = false);
@@ -213,14 +213,14 @@ impl<'t> Lowering<'t> {
     }
 
     /// Returns the variables that have been created so far for a symbol and its components.
-    pub fn variables_of(&self, symbol: SymbolId) -> Vec<DataVariableId> {
+    pub(super) fn variables_of(&self, symbol: SymbolId) -> Vec<DataVariableId> {
         let of_root = self.roots.iter().enumerate().filter(|(_, root)| **root == symbol);
         of_root.map(|(index, _)| DataVariableId(index as u32)).collect()
     }
 
     /// Creates the variables for a symbol that this program unit may change without naming it. They are needed because
     /// other units may use the symbol or its components.
-    pub fn represent(&mut self, symbol: SymbolId) {
+    pub(super) fn represent(&mut self, symbol: SymbolId) {
         let of = self.resolved.symbol(symbol);
         if !matches!(of.kind, SymbolKind::Variable) {
             return;
@@ -235,7 +235,7 @@ impl<'t> Lowering<'t> {
     }
 
     /// Lowers an expression of a statement.
-    pub fn expression(&mut self, at: StatementId, expression: &Syntax) -> DataExpression {
+    pub(super) fn expression(&mut self, at: StatementId, expression: &Syntax) -> DataExpression {
         match &expression.kind {
             ExpressionKind::Literal(literal) => self.literal(at, literal),
             ExpressionKind::Complex(parts) => match (self.expression(at, &parts.0), self.expression(at, &parts.1)) {
@@ -309,7 +309,7 @@ impl<'t> Lowering<'t> {
     }
 
     /// Lowers a designator or a function reference.
-    pub fn reference(&mut self, at: StatementId, reference: &Reference) -> DataExpression {
+    pub(super) fn reference(&mut self, at: StatementId, reference: &Reference) -> DataExpression {
         let first = &reference.parts[0];
         let Some(symbol) = self.resolved.symbol_at(at, first.name.name) else {
             return self.intrinsic(at, reference);
@@ -473,7 +473,7 @@ impl<'t> Lowering<'t> {
     }
 
     /// Returns the derived type of a reference to a structure.
-    pub fn structure(&self, at: StatementId, reference: &Reference) -> Option<TypeId> {
+    pub(super) fn structure(&self, at: StatementId, reference: &Reference) -> Option<TypeId> {
         match self.resolved.type_of(self.tree, at, reference)?.base {
             BaseType::Derived(id) | BaseType::Class(id) => Some(id),
             _ => None,
@@ -482,7 +482,7 @@ impl<'t> Lowering<'t> {
 }
 
 /// Returns the bounds of each dimension of an array shape. The bounds are unknown if only the rank is known.
-pub fn shape_bounds(shape: &Shape) -> impl Iterator<Item = Bounds> + '_ {
+pub(super) fn shape_bounds(shape: &Shape) -> impl Iterator<Item = Bounds> + '_ {
     (0..usize::from(shape.rank))
         .map(|index| shape.bounds.get(index).copied().unwrap_or(Bounds { lower: None, upper: None }))
 }
@@ -496,7 +496,7 @@ fn negated(of: DataExpression) -> DataExpression {
 }
 
 /// Converts an intrinsic type and its kind to a [`DataType`].
-pub fn data_type(type_: SymbolType) -> Option<DataType> {
+pub(crate) fn data_type(type_: SymbolType) -> Option<DataType> {
     let kind = |default: u8| match type_.kind {
         None => Some(default),
         Some(kind) => u8::try_from(kind).ok().filter(|kind| matches!(kind, 1 | 2 | 4 | 8 | 10 | 16)),

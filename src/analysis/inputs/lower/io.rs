@@ -54,7 +54,7 @@ impl<'t> Lower<'t> {
     }
 
     /// Lowers an input or output statement.
-    pub fn input_output(
+    pub(super) fn input_output(
         &mut self,
         id: StatementId,
         at: FlowPosition,

@@ -9,7 +9,7 @@ const MAX_DEPTH: usize = 6;
 
 /// A scalar or array of an intrinsic type that is part of a variable.
 #[derive(Clone, Debug)]
-pub struct Leaf {
+pub(super) struct Leaf {
     /// The component names that follow the variable's name.
     pub path: String,
     pub type_: Option<SymbolType>,
@@ -22,7 +22,7 @@ pub struct Leaf {
 impl Lowering<'_> {
     /// Splits a variable or component into its scalars and arrays of intrinsic type, in order, each with its path.
     /// Returns `None` if any component is unknown.
-    pub fn leaves(&mut self, symbol: SymbolId) -> Option<Vec<Leaf>> {
+    pub(super) fn leaves(&mut self, symbol: SymbolId) -> Option<Vec<Leaf>> {
         let of = self.resolved.symbol(symbol);
         let bounds: Vec<Bounds> = of.shape.as_ref().map_or(Vec::new(), |shape| shape_bounds(shape).collect());
         let mut leaves = Vec::new();

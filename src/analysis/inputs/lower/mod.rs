@@ -13,5 +13,5 @@ mod references;
 mod stops;
 mod unit;
 
-pub use expression::data_type;
-pub use unit::lower_file;
+pub(super) use expression::data_type;
+pub(super) use unit::lower_file;

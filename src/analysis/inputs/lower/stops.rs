@@ -111,7 +111,7 @@ impl Lower<'_> {
     }
 
     /// Returns the text of a character literal.
-    pub fn literal_text(&self, expression: &Syntax) -> Option<String> {
+    pub(super) fn literal_text(&self, expression: &Syntax) -> Option<String> {
         literal_text(self.tree(), expression)
     }
 }

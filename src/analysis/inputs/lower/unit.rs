@@ -26,7 +26,7 @@ use crate::syntax::{
 use crate::workspace::FileView;
 
 /// Lowers a file. `failures` specifies which calls and statements count as failures.
-pub fn lower_file(view: &FileView<'_>, program: &ProgramCalls, failures: &FailureOptions) -> FileCode {
+pub(crate) fn lower_file(view: &FileView<'_>, program: &ProgramCalls, failures: &FailureOptions) -> FileCode {
     let (tree, resolved) = (view.tree(), view.names());
     let calls = FileCalls::new(view, program);
     let (initial, blocks) = (InitialValues::new(tree, resolved), CommonBlocks::new(tree, resolved));
@@ -84,7 +84,7 @@ pub(super) struct Enclosing {
 type OfFile<'t> = (&'t InitialValues<'t>, &'t CommonBlocks, &'t FxHashMap<Name, UnitId>);
 
 /// The state for lowering one program unit.
-pub struct Lower<'t> {
+pub(super) struct Lower<'t> {
     /// The state for lowering the unit's expressions and variables.
     pub lowering: Lowering<'t>,
     /// The nodes that have been built so far.
@@ -162,32 +162,32 @@ impl<'t> Lower<'t> {
     }
 
     /// Returns the syntax tree.
-    pub fn tree(&self) -> &'t Tree {
+    pub(super) fn tree(&self) -> &'t Tree {
         self.lowering.tree
     }
 
     /// Returns the resolved names.
-    pub fn resolved(&self) -> &'t Resolved {
+    pub(super) fn resolved(&self) -> &'t Resolved {
         self.lowering.resolved
     }
 
     /// Returns the text of a name.
-    pub fn text(&self, name: Name) -> &'t str {
+    pub(super) fn text(&self, name: Name) -> &'t str {
         self.tree().names.text(name)
     }
 
     /// Returns the statements of the program unit, without those of contained procedures.
-    pub fn statements(&self) -> &'t [StatementId] {
+    pub(super) fn statements(&self) -> &'t [StatementId] {
         self.own
     }
 
-    pub fn add(&mut self, site: CodeLine, kind: NodeKind) -> CodeNodeId {
+    pub(super) fn add(&mut self, site: CodeLine, kind: NodeKind) -> CodeNodeId {
         self.nodes.push(CodeNode { site, kind });
         self.nodes.len() - 1
     }
 
     /// Returns the line of a statement.
-    pub fn site(&self, id: StatementId) -> CodeLine {
+    pub(super) fn site(&self, id: StatementId) -> CodeLine {
         let (texts, span) = (&self.tree().source.texts, self.tree().statements[id].span);
         let file = u32::try_from(texts.index_at(span.start)).unwrap_or(0);
         CodeLine { file, line: texts.locate(span).1.line }
@@ -286,7 +286,7 @@ impl<'t> Lower<'t> {
     }
 
     /// Returns the node for a label.
-    pub fn label(&mut self, label: u32) -> CodeNodeId {
+    pub(super) fn label(&mut self, label: u32) -> CodeNodeId {
         if let Some(&node) = self.labels.get(&label) {
             return node;
         }
@@ -361,7 +361,7 @@ impl<'t> Lower<'t> {
     }
 
     /// Adds a node that makes the values of the symbols unknown.
-    pub fn forget_symbols(&mut self, site: CodeLine, symbols: Vec<SymbolId>, next: CodeNodeId) -> CodeNodeId {
+    pub(super) fn forget_symbols(&mut self, site: CodeLine, symbols: Vec<SymbolId>, next: CodeNodeId) -> CodeNodeId {
         if symbols.is_empty() {
             return next;
         }
@@ -376,7 +376,7 @@ impl<'t> Lower<'t> {
     }
 
     /// Adds a node that makes unknown every variable that a statement may change, except the symbol `but`.
-    pub fn forget(
+    pub(super) fn forget(
         &mut self,
         id: StatementId,
         position: FlowPosition,
@@ -527,7 +527,7 @@ impl<'t> Lower<'t> {
     }
 
     /// Returns the effect that an I/O statement other than READ or OPEN has on the file position.
-    pub fn position(&mut self, operation: IoOperation) -> Option<Positioning> {
+    pub(super) fn position(&mut self, operation: IoOperation) -> Option<Positioning> {
         match operation {
             IoOperation::Rewind => Some(Positioning::Rewind),
             IoOperation::Close => Some(Positioning::Close),

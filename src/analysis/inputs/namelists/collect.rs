@@ -41,7 +41,7 @@ impl FileNamelists {
     /// Extracts the namelist facts of a file. The usual preprocessor configurations skip the `#if` branches of headers
     /// that contain only declarations. Such branches may declare variables of a group, so they are included if the file
     /// declares or reads a group.
-    pub fn collect(view: &FileView<'_>) -> Self {
+    pub(super) fn collect(view: &FileView<'_>) -> Self {
         let mut facts = FileNamelists::of_configuration(view);
         if view.configuration().is_primary() && view.configurations().iter().any(mentions_group) {
             for further in view.declaration_configurations().iter().map(FileNamelists::of_configuration) {

@@ -15,7 +15,7 @@ pub(super) struct DeclarationComments<'t> {
 }
 
 impl<'t> DeclarationComments<'t> {
-    pub fn new(tree: &'t Tree) -> Self {
+    pub(super) fn new(tree: &'t Tree) -> Self {
         let mut comments = DeclarationComments { tree, by_line: FxHashMap::default(), by_name: FxHashMap::default() };
         for (index, comment) in tree.source.comments.iter().enumerate() {
             let (text, line) = comments.line_of(comment.span);
@@ -32,7 +32,7 @@ impl<'t> DeclarationComments<'t> {
     /// Returns the comment for a name, or an empty string. The result is the first of these that exists: the comment on
     /// the name's line; an entry `name :: text` in a comment; the comment directly above, if the statement declares no
     /// other name (`is_alone`).
-    pub fn describe(&self, name: &str, span: Span, is_alone: bool) -> String {
+    pub(super) fn describe(&self, name: &str, span: Span, is_alone: bool) -> String {
         let (text, line) = self.line_of(span);
         if let Some(index) = self.on_line(text, line) {
             return self.paragraph(index, 1);

@@ -36,7 +36,7 @@ pub(super) struct MemberDeclaration {
 
 impl MemberDeclaration {
     /// Copies the details of this declaration into a member of a namelist group.
-    pub fn describe(&self, member: &mut GroupMember) {
+    pub(super) fn describe(&self, member: &mut GroupMember) {
         member.declaration = Some(self.range.clone());
         member.spelling.clone_from(&self.spelling);
         member.comment.clone_from(&self.comment);

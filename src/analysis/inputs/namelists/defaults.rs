@@ -22,7 +22,7 @@ pub(super) struct PriorAssignment {
 
 impl PriorAssignment {
     /// Makes the assigned value the default of the assigned variable, if that variable is a member of `group`.
-    pub fn apply(&self, group: &mut NamelistGroup) {
+    pub(super) fn apply(&self, group: &mut NamelistGroup) {
         let mut member = group.members.iter_mut().find(|member| member.key.as_ref() == Some(&self.variable));
         for name in &self.components {
             member = member.and_then(|member| member.components.iter_mut().find(|one| one.name == *name));

@@ -22,7 +22,7 @@ pub(super) struct FileMessages<'t> {
 }
 
 impl FileMessages<'_> {
-    pub fn position(self, offset: usize) -> DataPosition {
+    pub(super) fn position(self, offset: usize) -> DataPosition {
         let line = self.text.line_at(offset as u32);
         DataPosition { line, column: offset as u32 - self.text.line_start(line) + 1 }
     }
@@ -37,7 +37,13 @@ impl FileMessages<'_> {
     }
 
     /// Reports a fault that the reader found. The message quotes `found`, or else the text of the range.
-    pub fn fault(self, group: &NamelistGroup, kind: &FactKind, range: &Range<usize>, found: Option<&str>) -> Finding {
+    pub(super) fn fault(
+        self,
+        group: &NamelistGroup,
+        kind: &FactKind,
+        range: &Range<usize>,
+        found: Option<&str>,
+    ) -> Finding {
         let (rule, message) = fault_message(kind, &found.map_or_else(|| self.written(range), str::to_owned));
         let mut finding = Finding::new(rule, self.location(range), message);
         if let FactKind::NotAValue(name, _) | FactKind::Subscript(name, _) | FactKind::Overflows(name, ..) = kind
@@ -55,7 +61,12 @@ impl FileMessages<'_> {
     }
 
     /// Reports an invalid value that the runtime skips without an error.
-    pub fn ignored_value(self, group: &NamelistGroup, variable: &NamelistVariable, range: &Range<usize>) -> Finding {
+    pub(super) fn ignored_value(
+        self,
+        group: &NamelistGroup,
+        variable: &NamelistVariable,
+        range: &Range<usize>,
+    ) -> Finding {
         let kind = FactKind::NotAValue(variable.name.clone(), Some(variable.data_type));
         let mut finding = self.fault(group, &kind, range, None);
         finding.remark("gfortran skips this value without an error, so the variable is not set");
@@ -64,7 +75,12 @@ impl FileMessages<'_> {
     }
 
     /// Reports a variable or component that the group does not have.
-    pub fn unknown_variable(self, catalogue: &Catalogue, group: &NamelistGroup, entry: &OutlineAssignment) -> Finding {
+    pub(super) fn unknown_variable(
+        self,
+        catalogue: &Catalogue,
+        group: &NamelistGroup,
+        entry: &OutlineAssignment,
+    ) -> Finding {
         let path = entry.path();
         let known = (1..path.len()).take_while(|&length| group.member(&path[..length]).is_some()).count();
         let (unknown, parent) = (&entry.names[known], group.member(&path[..known]));
@@ -88,7 +104,7 @@ impl FileMessages<'_> {
 
     /// Reports a string without a closing quote. `fails` is true if the string makes the READ fail, and the finding is
     /// then an error.
-    pub fn unclosed_string(self, entry: &OutlineAssignment, string: &Range<usize>, fails: bool) -> Finding {
+    pub(super) fn unclosed_string(self, entry: &OutlineAssignment, string: &Range<usize>, fails: bool) -> Finding {
         let message = format!("The string for '{}' has no closing quote", entry.path().join("%"));
         let mut finding = Finding::new(&rules::NOT_A_VALUE_OF_ITS_TYPE, self.location(string), message);
         if !fails {
@@ -100,7 +116,7 @@ impl FileMessages<'_> {
     }
 
     /// Reports a `/` that ends the group although it is meant as part of a value, as in `1/3`.
-    pub fn slash_in_value(self, entry: &OutlineAssignment, slash: &Range<usize>) -> Finding {
+    pub(super) fn slash_in_value(self, entry: &OutlineAssignment, slash: &Range<usize>) -> Finding {
         let message = format!("The '/' in the value of '{}' ends the group", entry.path().join("%"));
         let mut finding = Finding::new(&rules::NOT_A_VALUE_OF_ITS_TYPE, self.location(slash), message);
         finding.remark("The rest of the group is not read");
@@ -110,7 +126,7 @@ impl FileMessages<'_> {
     }
 
     /// Reports a namelist group without a terminator. The finding points at the next group or at the end of the file.
-    pub fn unclosed_group(self, group: &OutlineGroup) -> Finding {
+    pub(super) fn unclosed_group(self, group: &OutlineGroup) -> Finding {
         let end = group.range.end;
         let next = if end < self.text.bytes.len() { "the next group" } else { "the end of the file" };
         let message = format!("The namelist group '{}' is not closed before {next}", group.name.text);
@@ -121,7 +137,7 @@ impl FileMessages<'_> {
     }
 
     /// Reports a group that no READ statement uses.
-    pub fn unknown_group(self, catalogue: &Catalogue, group: &OutlineGroup) -> Finding {
+    pub(super) fn unknown_group(self, catalogue: &Catalogue, group: &OutlineGroup) -> Finding {
         let location = self.location(&group.name.range);
         let message = format!("No READ statement uses the namelist group '{}'", group.name.text);
         let mut finding = Finding::new(&rules::UNKNOWN_NAMELIST_GROUP, location.clone(), message);
@@ -133,7 +149,7 @@ impl FileMessages<'_> {
     }
 
     /// Reports a namelist variable that the program uses although neither the file nor the program sets it.
-    pub fn undefined_variable(self, group: &OutlineGroup, member: &GroupMember, used: &CodeRange) -> Finding {
+    pub(super) fn undefined_variable(self, group: &OutlineGroup, member: &GroupMember, used: &CodeRange) -> Finding {
         let message =
             format!("'{}' has no default, and the group '{}' does not set it", member.spelling, group.name.text);
         let mut finding = Finding::new(&rules::NAMELIST_VARIABLE_UNDEFINED, self.location(&group.name.range), message);

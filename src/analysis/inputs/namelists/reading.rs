@@ -30,7 +30,7 @@ pub(super) struct GroupReading {
 
 impl GroupReading {
     /// Returns the number of faults that make the READ fail.
-    pub fn errors(&self) -> usize {
+    pub(super) fn errors(&self) -> usize {
         self.faults.iter().filter(|(_, finding)| finding.severity == Severity::Error).count()
     }
 }
@@ -46,7 +46,7 @@ pub(super) struct GroupMatch<'m> {
 
 impl GroupMatch<'_> {
     /// Reads the group.
-    pub fn read(&self) -> GroupReading {
+    pub(super) fn read(&self) -> GroupReading {
         let variables = self.declared.variables();
         let mut reading = GroupReading::default();
         let mut copy = self.filtered_copy();

@@ -39,7 +39,7 @@ struct ProcedureUsage {
 impl FileUsage {
     /// Collects the definitions and uses of variables in a file. `members` are the variables of the namelist groups
     /// that the file declares.
-    pub fn collect(view: &FileView<'_>, members: &FxHashSet<SymbolId>) -> Self {
+    pub(super) fn collect(view: &FileView<'_>, members: &FxHashSet<SymbolId>) -> Self {
         let (tree, resolved) = (view.tree(), view.names());
         let mut usage = FileUsage::default();
         let mut symbols = FxHashSet::default();
@@ -83,7 +83,7 @@ pub(super) struct ProgramUsage<'f> {
 impl<'f> ProgramUsage<'f> {
     /// Combines the definitions and uses of all files. A callee's uses count only if exactly one procedure has the
     /// callee's name.
-    pub fn new(files: &[&'f FileUsage]) -> Self {
+    pub(super) fn new(files: &[&'f FileUsage]) -> Self {
         let mut pending = Vec::new();
         let mut by_name: FxHashMap<&str, Option<&ProcedureUsage>> = FxHashMap::default();
         for procedure in files.iter().flat_map(|file| &file.procedures) {
@@ -104,7 +104,7 @@ impl<'f> ProgramUsage<'f> {
 
     /// Returns a use of `variable` that is certainly executed, provided that only a namelist READ may define the
     /// variable. `after_read` lists the uses that certainly follow that READ.
-    pub fn undefined_use(&self, variable: &EntityKey, after_read: &[CertainUse]) -> Option<CodeRange> {
+    pub(super) fn undefined_use(&self, variable: &EntityKey, after_read: &[CertainUse]) -> Option<CodeRange> {
         if self.defined.contains(variable.name.as_str()) || self.defined.contains(variable.last_name()) {
             return None;
         }

@@ -4,6 +4,7 @@ mod slice;
 mod steps;
 mod text;
 
-pub use slice::slice;
+pub(super) use slice::slice;
 pub use steps::*;
-pub use text::{is_known, place, plan_text, reads_nothing};
+pub(super) use text::place;
+pub use text::{is_known, plan_text, reads_nothing};

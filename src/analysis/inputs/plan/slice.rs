@@ -10,7 +10,7 @@ use crate::analysis::inputs::expression::{DataExpression, DataVariableId};
 type Wanted = FxHashSet<DataVariableId>;
 
 /// Removes the plan steps that do not affect how the program reads its input.
-pub fn slice(steps: &mut Vec<Step>) {
+pub(crate) fn slice(steps: &mut Vec<Step>) {
     prune(steps);
     keep(steps, &mut Wanted::default());
     forget_once(steps, &mut Wanted::default());

@@ -88,7 +88,7 @@ fn add_item(item: &PlanItem, found: &mut FxHashSet<DataVariableId>) {
 }
 
 /// Formats a source location as `file:line`.
-pub fn place(plan: &Plan, site: PlanSite) -> String {
+pub(crate) fn place(plan: &Plan, site: PlanSite) -> String {
     let source = plan.sources.get(site.source as usize).map_or("?", String::as_str);
     format!("{source}:{}", site.line)
 }

@@ -32,7 +32,7 @@ enum Alarm {
 
 /// Finds the tests that set an error flag or raise an error counter.
 #[derive(Default)]
-pub struct CauseFinder<'f> {
+pub(super) struct CauseFinder<'f> {
     /// The message that the program prints when each condition holds. The causes of a condition inherit its message.
     pub messages: FxHashMap<SymbolicValue, &'f str>,
     known: FxHashMap<(SymbolicValue, Alarm), Option<CauseList>>,
@@ -41,7 +41,7 @@ pub struct CauseFinder<'f> {
 
 impl CauseFinder<'_> {
     /// Returns the causes of a condition. Each cause is a conjunction of tests that implies the condition.
-    pub fn causes(&mut self, builder: &mut ValueBuilder, condition: SymbolicValue) -> Vec<Vec<SymbolicValue>> {
+    pub(super) fn causes(&mut self, builder: &mut ValueBuilder, condition: SymbolicValue) -> Vec<Vec<SymbolicValue>> {
         self.split(builder, condition, Alarm::Is(true)).map_or_else(|| vec![vec![condition]], Rc::unwrap_or_clone)
     }
 

@@ -16,7 +16,7 @@ const MAX_SUSPECTS: usize = 100;
 
 /// A violated condition.
 #[derive(Clone, Copy, Debug)]
-pub struct ViolatedCondition<'a> {
+pub(super) struct ViolatedCondition<'a> {
     /// The condition that is violated.
     pub condition: &'a StartupCondition,
     /// The group that violates the condition.
@@ -42,7 +42,7 @@ enum GroupSource<'a> {
 }
 
 /// The evaluation of a program's conditions on the values in one namelist file.
-pub struct FileEvaluation<'a> {
+pub(super) struct FileEvaluation<'a> {
     program: &'a ProgramConditions,
     /// For each executed namelist READ, the group of the checked file from which it takes its values.
     sources: Vec<GroupSource<'a>>,
@@ -58,7 +58,7 @@ pub struct FileEvaluation<'a> {
 
 impl<'a> FileEvaluation<'a> {
     /// Prepares the evaluation. With `is_promoted`, it models a build in which default reals have double precision.
-    pub fn new(program: &'a ProgramConditions, groups: &'a [GivenGroup], is_promoted: bool) -> Self {
+    pub(super) fn new(program: &'a ProgramConditions, groups: &'a [GivenGroup], is_promoted: bool) -> Self {
         let named = |name: &str| groups.iter().filter(|group| group.name == name).collect::<Vec<_>>();
         let files: FxHashSet<u32> =
             program.reads.iter().filter(|it| !named(&it.group).is_empty()).map(|it| it.file).collect();
@@ -203,17 +203,17 @@ impl<'a> FileEvaluation<'a> {
     }
 
     /// Returns whether a condition depends on the namelist file, and can be evaluated with the file's values.
-    pub fn is_checked(&mut self, condition: &StartupCondition) -> bool {
+    pub(super) fn is_checked(&mut self, condition: &StartupCondition) -> bool {
         condition.inputs.iter().any(|&input| self.given(input).is_some()) && self.all(&condition.tests).is_some()
     }
 
     /// Returns whether all tests that lead to a condition's failure are true.
-    pub fn fails(&mut self, condition: &StartupCondition) -> bool {
+    pub(super) fn fails(&mut self, condition: &StartupCondition) -> bool {
         self.all(&condition.tests) == Some(true)
     }
 
     /// Returns the violation of a condition, if there is one.
-    pub fn violation(&mut self, condition: &'a StartupCondition) -> Option<ViolatedCondition<'a>> {
+    pub(super) fn violation(&mut self, condition: &'a StartupCondition) -> Option<ViolatedCondition<'a>> {
         if !self.all(&condition.tests)? || !self.all(&condition.guards)? || self.all(&[condition.ended]) == Some(true) {
             return None;
         }

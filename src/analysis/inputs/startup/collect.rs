@@ -20,7 +20,7 @@ const MAX_STEPS: usize = 12_000_000;
 impl StartupConditions {
     /// Infers the conditions that a project places on its namelist variables, or takes them from the cache if no source
     /// file has changed.
-    pub fn new(collector: &mut Collector<'_, '_>, failures: &FailureOptions) -> Self {
+    pub(crate) fn new(collector: &mut Collector<'_, '_>, failures: &FailureOptions) -> Self {
         collector.combine(failures, &|collector| {
             let calls = ProgramCalls::new(collector);
             let files = collector.map(&|view| LinkedFile::new(view, &calls, failures));

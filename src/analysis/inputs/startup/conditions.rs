@@ -6,14 +6,14 @@ use super::values::{SymbolicValue, ValueGraph};
 
 /// The conditions that the programs of a project put on the values in their namelist files.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub struct StartupConditions {
+pub(crate) struct StartupConditions {
     pub(super) programs: Vec<ProgramConditions>,
 }
 
 impl StartupConditions {
     /// Returns the Fortran text of each condition that mentions a variable of a group. Both names must be in lower
     /// case, and the variable's name includes its components, as in `grid%nx`.
-    pub fn of_variable(&self, group: &str, variable: &str) -> Vec<String> {
+    pub(crate) fn of_variable(&self, group: &str, variable: &str) -> Vec<String> {
         let mut texts = Vec::new();
         for program in self.programs.iter().filter(|program| program.reads.iter().any(|read| read.group == group)) {
             let is_meant = |&input: &u32| {
@@ -31,7 +31,7 @@ impl StartupConditions {
 /// The conditions on namelist variables for one entry point: a main program, or a procedure that no main program
 /// reaches.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct ProgramConditions {
+pub(super) struct ProgramConditions {
     /// The graph of the symbolic values that the other fields refer to.
     pub graph: ValueGraph,
     /// The executions of namelist READ statements, in order.
@@ -44,7 +44,7 @@ pub struct ProgramConditions {
 
 /// An execution of a namelist READ.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct ExecutedRead {
+pub(super) struct ExecutedRead {
     /// The name of the group.
     pub group: String,
     /// An identifier of the file. Two executions have the same identifier only if they certainly read the same file.
@@ -57,7 +57,7 @@ pub struct ExecutedRead {
 
 /// A variable that a namelist READ may define.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct InputVariable {
+pub(super) struct InputVariable {
     /// The index in `ProgramConditions::reads` of the READ that may define the variable.
     pub read: u32,
     /// The variable's name, including components, such as `grid%nx`.
@@ -68,7 +68,7 @@ pub struct InputVariable {
 
 /// The consequence of a violated condition.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum Consequence {
+pub(super) enum Consequence {
     /// The program stops.
     Stop,
     /// A subscript is outside the bounds of an array whose size does not depend on the input.
@@ -81,7 +81,7 @@ pub enum Consequence {
 
 /// A condition on namelist variables, represented by the tests that lead to a failure when it is violated.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct StartupCondition {
+pub(super) struct StartupCondition {
     /// The condition as Fortran text, or `None` if it is too long or uses values that have no variable name.
     pub text: Option<String>,
     /// The failing statement, as `file:line`.
@@ -110,7 +110,7 @@ pub struct StartupCondition {
 impl StartupCondition {
     /// Returns whether the condition is listed and counted in the output. Some conditions are omitted because a program
     /// has hundreds of conditions on its own allocations, and nearly all of them hold for any sensible value.
-    pub fn is_listed(&self) -> bool {
+    pub(super) fn is_listed(&self) -> bool {
         matches!(self.consequence, Consequence::Stop | Consequence::FixedBound)
     }
 }

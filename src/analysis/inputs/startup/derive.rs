@@ -10,7 +10,7 @@ use super::values::{SymbolicValue, ValueBuilder, ValueOperation};
 use crate::analysis::inputs::expression::DataOperator;
 
 /// Returns the conditions that the namelist variables must satisfy to avoid the failures in `trace`.
-pub fn conditions(mut trace: ExecutionTrace<'_>) -> ProgramConditions {
+pub(super) fn conditions(mut trace: ExecutionTrace<'_>) -> ProgramConditions {
     // The check assumes these to be true if they are unknown.
     let assumed: FxHashSet<SymbolicValue> =
         trace.reads.iter().flat_map(|read| conjuncts(&trace.builder, &read.path)).collect();

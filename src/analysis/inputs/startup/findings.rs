@@ -13,7 +13,7 @@ use crate::source::LineColumn;
 
 /// The result of checking a namelist file against the conditions that the programs place on its values.
 #[derive(Debug)]
-pub struct ConditionFindings {
+pub(crate) struct ConditionFindings {
     /// The findings.
     pub findings: Vec<Finding>,
     /// The position of each reported value, paired with the `file:line` of each statement that fails because of the
@@ -37,7 +37,7 @@ impl StartupConditions {
     ///
     /// Each group is checked against the program that reads most of the file's groups. If there are several such
     /// programs, a value is wrong only if it is wrong for all of them.
-    pub fn check(&self, groups: &[GivenGroup], path: &Path, text: &[u8]) -> ConditionFindings {
+    pub(crate) fn check(&self, groups: &[GivenGroup], path: &Path, text: &[u8]) -> ConditionFindings {
         let verdicts: Vec<ProgramVerdict<'_>> = self.programs.iter().filter_map(|it| verdict(it, groups)).collect();
         let (mut findings, mut reported, mut checked) = (Vec::new(), FxHashSet::default(), FxHashSet::default());
         for verdict in &verdicts {

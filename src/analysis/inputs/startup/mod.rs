@@ -27,4 +27,4 @@ mod run;
 mod text;
 mod values;
 
-pub use conditions::StartupConditions;
+pub(super) use conditions::StartupConditions;

@@ -12,7 +12,7 @@ const MAX_LENGTH: usize = 320;
 
 /// Returns the Fortran text of the condition that at least one of `tests` is false, or `None` if the text is too long
 /// or incomplete. Also returns the names of the variables in the condition.
-pub fn violated_condition(trace: &ExecutionTrace<'_>, tests: &[SymbolicValue]) -> (Option<String>, Vec<String>) {
+pub(super) fn violated_condition(trace: &ExecutionTrace<'_>, tests: &[SymbolicValue]) -> (Option<String>, Vec<String>) {
     let mut writer = ConditionWriter { trace, variables: Vec::new(), written: 0 };
     let mut condition = DataExpression::logical(false);
     for &test in tests {

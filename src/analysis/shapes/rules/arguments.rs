@@ -5,7 +5,7 @@ use crate::diagnostics::{Example, Level, Rule};
 use super::defaults::OF_SHAPES;
 
 /// The rule A003, `argument-too-small`.
-pub static ARGUMENT_TOO_SMALL: Rule = Rule {
+pub(crate) static ARGUMENT_TOO_SMALL: Rule = Rule {
     code: "A003",
     name: "argument-too-small",
     explanation: "\
@@ -54,7 +54,7 @@ end subroutine
 };
 
 /// The rule A007, `dummy-bounds-differ`.
-pub static DUMMY_BOUNDS_DIFFER: Rule = Rule {
+pub(crate) static DUMMY_BOUNDS_DIFFER: Rule = Rule {
     code: "A007",
     name: "dummy-bounds-differ",
     level: Level::Warning,
@@ -101,7 +101,7 @@ end subroutine
 };
 
 /// The rule A009, `count-exceeds-buffer`.
-pub static COUNT_EXCEEDS_BUFFER: Rule = Rule {
+pub(crate) static COUNT_EXCEEDS_BUFFER: Rule = Rule {
     code: "A009",
     name: "count-exceeds-buffer",
     explanation: "\
@@ -137,7 +137,7 @@ end subroutine
 };
 
 /// The rule A013, `permuted-extents`.
-pub static PERMUTED_EXTENTS: Rule = Rule {
+pub(crate) static PERMUTED_EXTENTS: Rule = Rule {
     code: "A013",
     name: "permuted-extents",
     level: Level::Warning,
@@ -181,7 +181,7 @@ end subroutine
 };
 
 /// The rule A021, `call-breaks-assumption`.
-pub static CALL_BREAKS_ASSUMPTION: Rule = Rule {
+pub(crate) static CALL_BREAKS_ASSUMPTION: Rule = Rule {
     code: "A021",
     name: "call-breaks-assumption",
     explanation: "\

@@ -5,7 +5,7 @@ use crate::diagnostics::{Example, Level, Rule};
 use super::defaults::OF_SHAPES;
 
 /// The rule A004, `out-of-bounds`.
-pub static OUT_OF_BOUNDS: Rule = Rule {
+pub(crate) static OUT_OF_BOUNDS: Rule = Rule {
     code: "A004",
     name: "out-of-bounds",
     explanation: "\
@@ -51,7 +51,7 @@ end subroutine
 };
 
 /// The rule A005, `section-out-of-bounds`.
-pub static SECTION_OUT_OF_BOUNDS: Rule = Rule {
+pub(crate) static SECTION_OUT_OF_BOUNDS: Rule = Rule {
     code: "A005",
     name: "section-out-of-bounds",
     explanation: "\
@@ -81,7 +81,7 @@ end subroutine
 };
 
 /// The rule A008, `substring-out-of-bounds`.
-pub static SUBSTRING_OUT_OF_BOUNDS: Rule = Rule {
+pub(crate) static SUBSTRING_OUT_OF_BOUNDS: Rule = Rule {
     code: "A008",
     name: "substring-out-of-bounds",
     explanation: "\
@@ -119,7 +119,7 @@ end subroutine
 };
 
 /// The rule A022, `relies-on-short-circuit`.
-pub static RELIES_ON_SHORT_CIRCUIT: Rule = Rule {
+pub(crate) static RELIES_ON_SHORT_CIRCUIT: Rule = Rule {
     code: "A022",
     name: "relies-on-short-circuit",
     level: Level::Warning,

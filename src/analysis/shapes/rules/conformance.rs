@@ -5,7 +5,7 @@ use crate::diagnostics::{Example, Level, Rule};
 use super::defaults::OF_SHAPES;
 
 /// The rule A001, `shapes-differ`.
-pub static SHAPES_DIFFER: Rule = Rule {
+pub(crate) static SHAPES_DIFFER: Rule = Rule {
     code: "A001",
     name: "shapes-differ",
     explanation: "\
@@ -40,7 +40,7 @@ end subroutine
 };
 
 /// The rule A002, `intrinsic-arguments-differ`.
-pub static INTRINSIC_ARGUMENTS_DIFFER: Rule = Rule {
+pub(crate) static INTRINSIC_ARGUMENTS_DIFFER: Rule = Rule {
     code: "A002",
     name: "intrinsic-arguments-differ",
     explanation: "\
@@ -74,7 +74,7 @@ end subroutine
 };
 
 /// The rule A006, `extent-negative`.
-pub static EXTENT_NEGATIVE: Rule = Rule {
+pub(crate) static EXTENT_NEGATIVE: Rule = Rule {
     code: "A006",
     name: "extent-negative",
     level: Level::Warning,
@@ -106,7 +106,7 @@ end subroutine
 };
 
 /// The rule A012, `contradictory-sizes`.
-pub static CONTRADICTORY_SIZES: Rule = Rule {
+pub(crate) static CONTRADICTORY_SIZES: Rule = Rule {
     code: "A012",
     name: "contradictory-sizes",
     explanation: "\

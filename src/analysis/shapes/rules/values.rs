@@ -5,7 +5,7 @@ use crate::diagnostics::{Example, Level, Rule};
 use super::defaults::OF_SHAPES;
 
 /// The rule A010, `only-when-square`.
-pub static ONLY_WHEN_SQUARE: Rule = Rule {
+pub(crate) static ONLY_WHEN_SQUARE: Rule = Rule {
     code: "A010",
     name: "only-when-square",
     level: Level::Warning,
@@ -50,7 +50,7 @@ end subroutine
 };
 
 /// The rule A011, `only-when-one`.
-pub static ONLY_WHEN_ONE: Rule = Rule {
+pub(crate) static ONLY_WHEN_ONE: Rule = Rule {
     code: "A011",
     name: "only-when-one",
     level: Level::Warning,
@@ -87,7 +87,7 @@ end subroutine
 };
 
 /// The rule A020, `may-fail`.
-pub static MAY_FAIL: Rule = Rule {
+pub(crate) static MAY_FAIL: Rule = Rule {
     code: "A020",
     name: "may-fail",
     level: Level::Warning,
@@ -131,7 +131,7 @@ end program
 };
 
 /// The rule A023, `contradicted-fact`.
-pub static CONTRADICTED_FACT: Rule = Rule {
+pub(crate) static CONTRADICTED_FACT: Rule = Rule {
     code: "A023",
     name: "contradicted-fact",
     options: &["--config", "facts.assume=['halo>=2']"],

@@ -22,7 +22,7 @@ pub fn finding(tree: &Tree, rule: &'static Rule, span: Span, message: impl Into<
 }
 
 /// Returns the comments of a file and of the files that it includes.
-pub fn comment_texts(tree: &Tree) -> Vec<CommentText<'_>> {
+pub(super) fn comment_texts(tree: &Tree) -> Vec<CommentText<'_>> {
     let texts = &tree.source.texts;
     let text_of = |comment: &Comment| CommentText {
         text: texts.bytes(comment.span).get(1..).unwrap_or_default(),
@@ -34,14 +34,14 @@ pub fn comment_texts(tree: &Tree) -> Vec<CommentText<'_>> {
 }
 
 /// Returns the statement that follows a specification.
-pub fn statement_below(comments: &[CommentText<'_>], text: &SpecificationText) -> StatementId {
+pub(super) fn statement_below(comments: &[CommentText<'_>], text: &SpecificationText) -> StatementId {
     comments[text.comments.clone()]
         .last()
         .map_or(StatementId::default(), |comment| StatementId::from_raw(comment.statements_before))
 }
 
 /// Returns the program unit that contains a comment directly above the statement `next`.
-pub fn unit_at(tree: &Tree, next: StatementId) -> Option<UnitId> {
+pub(super) fn unit_at(tree: &Tree, next: StatementId) -> Option<UnitId> {
     let unit = tree.unit_of.get(next).copied().flatten()?;
     let of = &tree.units[unit];
     if of.opening == Some(next) { of.parent } else { Some(unit) }

@@ -8,7 +8,7 @@ use crate::syntax::StatementId;
 
 /// The edits to one comment.
 #[derive(Clone, Debug, Default)]
-pub struct CommentEdit {
+pub(super) struct CommentEdit {
     /// The arrays to remove from the comment, identified by the offsets of their names in its text.
     pub dropped: BTreeSet<usize>,
     /// The specifications to add next to the comment.
@@ -21,12 +21,12 @@ pub struct CommentEdit {
 
 impl CommentEdit {
     /// Returns whether the edit leaves the comment unchanged.
-    pub fn is_empty(&self) -> bool {
+    pub(super) fn is_empty(&self) -> bool {
         self.dropped.is_empty() && self.added.is_empty() && self.region.is_none() && self.old_words.is_empty()
     }
 
     /// Adds the edits that another finding proposes for the same comment.
-    pub fn join(&mut self, other: &CommentEdit) {
+    pub(super) fn join(&mut self, other: &CommentEdit) {
         self.dropped.extend(&other.dropped);
         // Several findings on one array may add the same specification.
         let new = other.added.iter().filter(|text| !self.added.contains(text)).cloned().collect::<Vec<_>>();
@@ -39,10 +39,10 @@ impl CommentEdit {
 }
 
 /// The edit for each comment, keyed by the comment's index among the attached specifications.
-pub type CommentEdits = BTreeMap<usize, CommentEdit>;
+pub(super) type CommentEdits = BTreeMap<usize, CommentEdit>;
 
 /// A finding, with the statement and array that it concerns and the comment edits that would fix it.
-pub struct AttributedFinding {
+pub(super) struct AttributedFinding {
     pub finding: Finding,
     /// The statement below the specifications that the finding concerns.
     pub anchor: Option<StatementId>,
@@ -54,13 +54,17 @@ pub struct AttributedFinding {
 
 impl AttributedFinding {
     /// Creates a finding that concerns the given comments above the statement `anchor`, and proposes no edits yet.
-    pub fn at_statement(finding: Finding, anchor: StatementId, comments: impl IntoIterator<Item = usize>) -> Self {
+    pub(super) fn at_statement(
+        finding: Finding,
+        anchor: StatementId,
+        comments: impl IntoIterator<Item = usize>,
+    ) -> Self {
         let edits = comments.into_iter().map(|number| (number, CommentEdit::default())).collect();
         AttributedFinding { finding, anchor: Some(anchor), array: None, edits }
     }
 
     /// Returns a finding that belongs to no specification.
-    pub fn unattached(finding: Finding) -> Self {
+    pub(super) fn unattached(finding: Finding) -> Self {
         AttributedFinding { finding, anchor: None, array: None, edits: CommentEdits::new() }
     }
 }

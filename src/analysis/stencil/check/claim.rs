@@ -9,7 +9,7 @@ use crate::values::ArrayKey;
 
 /// The part of a specification that describes one array.
 #[derive(Clone, Copy, Debug)]
-pub struct Claim<'s> {
+pub(super) struct Claim<'s> {
     /// The index of the specification among the attached specifications of the file.
     pub number: usize,
     /// The specification that makes this claim.
@@ -23,7 +23,7 @@ pub struct Claim<'s> {
 
 /// A claim together with its region, evaluated for the rank of the array.
 #[derive(Clone, Debug)]
-pub struct DenotedClaim<'s> {
+pub(super) struct DenotedClaim<'s> {
     pub claim: Claim<'s>,
     /// The set of offsets that the claim's region denotes.
     pub meaning: Denotation,
@@ -32,21 +32,21 @@ pub struct DenotedClaim<'s> {
 impl<'s> Claim<'s> {
     /// Returns the array reads that this claim is compared with, or the reason why they cannot be described. For an
     /// `atMost` claim, a dimension with an unknown index may be left unconstrained.
-    pub fn access(&self) -> Result<&'s ArrayAccess, &'s Undescribed> {
+    pub(super) fn access(&self) -> Result<&'s ArrayAccess, &'s Undescribed> {
         let is_upper = self.attached.specification.approximation == Approximation::AtMost;
         self.array.described.or_else(|undescribed| undescribed.at_most().filter(|_| is_upper).ok_or(undescribed))
     }
 }
 
 #[derive(Clone, Copy, Debug)]
-pub struct ComputationArray<'s> {
+pub(super) struct ComputationArray<'s> {
     /// The reads of the array, or the reason why they cannot be described.
     pub described: Result<&'s ArrayAccess, &'s Undescribed>,
 }
 
 impl<'s> ComputationArray<'s> {
     /// Returns the key that identifies the array within its computation.
-    pub fn key(&self) -> &'s ArrayKey {
+    pub(super) fn key(&self) -> &'s ArrayKey {
         match self.described {
             Ok(access) => &access.array,
             Err(undescribed) => &undescribed.array,
@@ -54,7 +54,7 @@ impl<'s> ComputationArray<'s> {
     }
 
     /// The array's name as spelt in the first read.
-    pub fn spelling(&self) -> &str {
+    pub(super) fn spelling(&self) -> &str {
         match self.described {
             Ok(access) => &access.spelling,
             Err(undescribed) => &undescribed.spelling,
@@ -63,12 +63,12 @@ impl<'s> ComputationArray<'s> {
 
     /// Returns the array's name in lower case. Two arrays of a computation may have the same name, if one is declared
     /// in a BLOCK construct and the other outside it.
-    pub fn name(&self) -> String {
+    pub(super) fn name(&self) -> String {
         self.spelling().to_ascii_lowercase()
     }
 }
 
-pub fn arrays(computation: &Computation) -> impl Iterator<Item = ComputationArray<'_>> {
+pub(super) fn arrays(computation: &Computation) -> impl Iterator<Item = ComputationArray<'_>> {
     computation.arrays.iter().map(|array| ComputationArray { described: array.as_ref() })
 }
 
@@ -77,7 +77,7 @@ pub fn arrays(computation: &Computation) -> impl Iterator<Item = ComputationArra
 /// # Errors
 ///
 /// The finding S002 or S005, if the region has an unknown variable or an invalid dimension.
-pub fn denote<'s>(input: CheckInput<'s>, claim: Claim<'s>) -> Result<DenotedClaim<'s>, Box<Finding>> {
+pub(super) fn denote<'s>(input: CheckInput<'s>, claim: Claim<'s>) -> Result<DenotedClaim<'s>, Box<Finding>> {
     let (rank, usual) = match claim.access() {
         Ok(access) => (access.usual.len(), access.usual.as_slice()),
         Err(undescribed) => (undescribed.classified.first().map_or(0, |read| read.coordinates.len()), &[][..]),
@@ -94,7 +94,7 @@ pub fn denote<'s>(input: CheckInput<'s>, claim: Claim<'s>) -> Result<DenotedClai
 /// # Errors
 ///
 /// If a region variable or a dimension is invalid.
-pub fn meaning(
+pub(super) fn meaning(
     input: CheckInput<'_>,
     attached: &Attached,
     rank: usize,

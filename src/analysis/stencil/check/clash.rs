@@ -11,7 +11,7 @@ use crate::solve::{Answer, Comparison, Solver, compare};
 /// Checks whether a claim repeats (S007) or contradicts (S008) an earlier claim on the same array, and if so returns
 /// the finding and the earlier claim. If the solver cannot decide, nothing is reported and each claim is checked
 /// separately.
-pub fn clash(
+pub(super) fn clash(
     input: CheckInput<'_>,
     earlier: &[DenotedClaim<'_>],
     claim: &DenotedClaim<'_>,

@@ -16,7 +16,7 @@ use crate::syntax::Tree;
 
 /// Returns the findings for malformed or unattached specification comments, unused region variables (S004) and obsolete
 /// keywords (S017).
-pub fn findings(input: CheckInput<'_>) -> Vec<AttributedFinding> {
+pub(super) fn findings(input: CheckInput<'_>) -> Vec<AttributedFinding> {
     let tree = input.scopes.tree;
     let mut found: Vec<AttributedFinding> =
         input.specifications.findings.iter().cloned().map(AttributedFinding::unattached).collect();
@@ -49,7 +49,7 @@ pub fn findings(input: CheckInput<'_>) -> Vec<AttributedFinding> {
 
 /// Returns the findings for specifications in inactive preprocessor branches (S009), and the number of `stencil` and
 /// `access` specifications in those branches.
-pub fn in_inactive_branches(tree: &Tree, request: CheckRequest<'_>) -> (Vec<AttributedFinding>, usize) {
+pub(super) fn in_inactive_branches(tree: &Tree, request: CheckRequest<'_>) -> (Vec<AttributedFinding>, usize) {
     let message = "The specification is not checked, because no configuration compiles its branch";
     let texts = &tree.source.texts;
     let is_checked_here = |span: &Span| {
@@ -74,7 +74,7 @@ fn old_words<'t>(
 }
 
 /// If a specification's region can be written more briefly, returns the S021 finding and the shorter region.
-pub fn overlong(input: CheckInput<'_>, claim: &DenotedClaim<'_>) -> Option<(Finding, Region)> {
+pub(super) fn overlong(input: CheckInput<'_>, claim: &DenotedClaim<'_>) -> Option<(Finding, Region)> {
     let region = shorter(&claim.meaning)?;
     let message = format!("The specification can be shortened to '{region}'");
     let span = whole_span(&claim.claim.attached.text);
@@ -83,7 +83,7 @@ pub fn overlong(input: CheckInput<'_>, claim: &DenotedClaim<'_>) -> Option<(Find
 
 /// Returns an S020 finding for each computation that lacks a required specification. `others` holds the findings so
 /// far, so that fixes can avoid the comments that those findings edit.
-pub fn missing(
+pub(super) fn missing(
     input: CheckInput<'_>,
     covered: &Covered,
     require: Require,

@@ -9,7 +9,7 @@ use crate::solve::{Answer, Solver};
 
 /// The properties of an array's reads that a specification describes.
 #[derive(Clone, Copy, Debug)]
-pub struct ArrayReads<'r> {
+pub(super) struct ArrayReads<'r> {
     /// Whether the reads form a `stencil` or an `access`.
     pub kind: ComputationKind,
     /// The reads of the array. There is at least one.
@@ -32,7 +32,7 @@ impl<'r> From<&'r RelativeReads> for ArrayReads<'r> {
 
 /// The way in which the code violates a claim.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Violation {
+pub(super) enum Violation {
     /// A `stencil` is specified as an `access`, or the reverse (S013).
     Kind,
     /// A subscript uses a different loop variable from the one that the specification requires (S024).
@@ -64,7 +64,7 @@ pub enum Violation {
 
 impl Violation {
     /// Returns whether changing the array references in the code could remove the violation.
-    pub fn is_of_reads(&self) -> bool {
+    pub(super) fn is_of_reads(&self) -> bool {
         match self {
             Violation::Direction { .. }
             | Violation::Repeated
@@ -90,7 +90,7 @@ impl Violation {
 
 /// Returns the violation with the highest priority among the claims on one array, and the violated claim. Returns
 /// `None` if all claims hold.
-pub fn first_violation(
+pub(super) fn first_violation(
     reading: ArrayReads<'_>,
     claims: &[DenotedClaim<'_>],
     solver: &mut dyn Solver,
@@ -106,13 +106,17 @@ pub fn first_violation(
 }
 
 /// Returns how an array's reads violate one claim, or `None` if the claim holds.
-pub fn violation_of(reading: ArrayReads<'_>, claim: &DenotedClaim<'_>, solver: &mut dyn Solver) -> Option<Violation> {
+pub(super) fn violation_of(
+    reading: ArrayReads<'_>,
+    claim: &DenotedClaim<'_>,
+    solver: &mut dyn Solver,
+) -> Option<Violation> {
     violation(reading, &claim.claim.attached.specification, &claim.meaning.union, solver)
 }
 
 /// Returns how the reads violate a specification whose region is already evaluated, or `None` if the specification
 /// holds.
-pub fn violation(
+pub(super) fn violation(
     reading: ArrayReads<'_>,
     said: &Specification,
     region: &Unf<Interval>,

@@ -14,7 +14,12 @@ use crate::syntax::{Expression, Identifier, NameTable, Reference, Statement, Sta
 /// Returns a sentence about a name of unknown meaning in the reads of an array, if there is such a name. `of_kind` is
 /// set if the violation is a `stencil` specified as an `access` or the reverse; the assignment's left side is then
 /// searched too.
-pub fn of_described(input: CheckInput<'_>, claim: &Claim<'_>, access: &ArrayAccess, of_kind: bool) -> Option<String> {
+pub(super) fn of_described(
+    input: CheckInput<'_>,
+    claim: &Claim<'_>,
+    access: &ArrayAccess,
+    of_kind: bool,
+) -> Option<String> {
     let in_reads = access.reads.iter().find_map(|read| {
         let is_in_read = |span: Span| read.span.encloses(span);
         doubt(input, claim.computation, read.statement, is_in_read)
@@ -30,7 +35,11 @@ pub fn of_described(input: CheckInput<'_>, claim: &Claim<'_>, access: &ArrayAcce
 
 /// Returns a sentence about a name of unknown meaning that may be the reason why an array's reads cannot be described,
 /// if there is such a name.
-pub fn of_undescribed(input: CheckInput<'_>, computation: &Computation, undescribed: &Undescribed) -> Option<String> {
+pub(super) fn of_undescribed(
+    input: CheckInput<'_>,
+    computation: &Computation,
+    undescribed: &Undescribed,
+) -> Option<String> {
     let blamed = undescribed.span;
     // The reference to a procedure encloses the array that is passed to it.
     let is_blamed = |span: Span| blamed.encloses(span) || span.encloses(blamed);
@@ -44,7 +53,7 @@ pub fn of_undescribed(input: CheckInput<'_>, computation: &Computation, undescri
 
 /// Returns a sentence about a name of unknown meaning that may explain why a computation does not appear to read a
 /// specified array, if there is such a name.
-pub fn of_not_read(
+pub(super) fn of_not_read(
     input: CheckInput<'_>,
     statement: StatementId,
     computation: Option<&Computation>,

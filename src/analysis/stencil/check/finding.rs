@@ -36,7 +36,7 @@ pub struct WitnessRecord {
 }
 
 /// Builds the finding for an array whose reads violate a specification.
-pub fn violation_finding(
+pub(super) fn violation_finding(
     input: CheckInput<'_>,
     claims: &[DenotedClaim<'_>],
     at: usize,
@@ -282,7 +282,7 @@ fn mark_repeated(input: CheckInput<'_>, finding: &mut Finding, access: &ArrayAcc
 
 /// Builds the S018 finding for a claim that cannot be checked. `doubt` describes the name of unknown meaning on which
 /// the verdict depends.
-pub fn not_checked(input: CheckInput<'_>, claim: &Claim<'_>, doubt: &str) -> Finding {
+pub(super) fn not_checked(input: CheckInput<'_>, claim: &Claim<'_>, doubt: &str) -> Finding {
     let message = format!("The specification of '{}' is not checked: {doubt}", claim.variable.text);
     let mut finding = at_computation(input, claim.computation, &rules::NOT_CHECKED, message);
     mark_specification(input, &mut finding, claim, "cannot be verified");
@@ -290,7 +290,7 @@ pub fn not_checked(input: CheckInput<'_>, claim: &Claim<'_>, doubt: &str) -> Fin
 }
 
 /// Reports an array whose reads no specification can describe (S015), or that cannot be checked (S018).
-pub fn not_specifiable(input: CheckInput<'_>, claim: Claim<'_>, undescribed: &Undescribed) -> Finding {
+pub(super) fn not_specifiable(input: CheckInput<'_>, claim: Claim<'_>, undescribed: &Undescribed) -> Finding {
     if let Some(doubt) = doubt::of_undescribed(input, claim.computation, undescribed) {
         let mut finding = not_checked(input, &claim, &doubt);
         mark(input, &mut finding, undescribed.span, undescribed.reason.name(), true);
@@ -309,7 +309,7 @@ pub fn not_specifiable(input: CheckInput<'_>, claim: Claim<'_>, undescribed: &Un
 
 /// Reports a specified array that the computation does not read (S014), or whose specification cannot be checked
 /// (S018).
-pub fn not_read(
+pub(super) fn not_read(
     input: CheckInput<'_>,
     attached: &Attached,
     variable: &SpelledName,

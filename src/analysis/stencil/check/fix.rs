@@ -19,7 +19,7 @@ use crate::diagnostics::{Fix, Rule};
 use crate::syntax::Tree;
 
 /// Returns the edits that remove the array of each given claim from the claim's comment.
-pub fn dropping<'s>(claims: impl IntoIterator<Item = Claim<'s>>) -> CommentEdits {
+pub(super) fn dropping<'s>(claims: impl IntoIterator<Item = Claim<'s>>) -> CommentEdits {
     let mut edits = CommentEdits::new();
     for claim in claims {
         edits.entry(claim.number).or_default().dropped.insert(claim.variable.offset);
@@ -28,7 +28,7 @@ pub fn dropping<'s>(claims: impl IntoIterator<Item = Claim<'s>>) -> CommentEdits
 }
 
 /// Attaches a fix to every finding that can be resolved by editing specification comments.
-pub fn attach_fixes(input: CheckInput<'_>, found: &mut [AttributedFinding]) {
+pub(super) fn attach_fixes(input: CheckInput<'_>, found: &mut [AttributedFinding]) {
     let whole = rewritten(input, &joined(found, |_| true));
     let safe = rewritten(input, &joined(found, |rule| rule.is_fix_safe));
     let attached = &input.specifications.attached;
@@ -75,7 +75,7 @@ fn safe_fix(description: &'static str, change: LineChange) -> Fix {
 }
 
 /// Returns the fix for an old spelling (S017) in the declaration of a region variable.
-pub fn declaration_fix(tree: &Tree, declared: &DeclaredRegion) -> Option<Fix> {
+pub(super) fn declaration_fix(tree: &Tree, declared: &DeclaredRegion) -> Option<Fix> {
     let text = todays_words(&declared.text, declared.old_spellings.iter(), declared.text.text.len());
     let change = lines_instead(tree, &declared.text, &[text.trim_end().to_owned()])?;
     Some(safe_fix(rules::OLD_SPELLING.fix?, change))
@@ -83,7 +83,7 @@ pub fn declaration_fix(tree: &Tree, declared: &DeclaredRegion) -> Option<Fix> {
 
 /// Returns the S020 fix that inserts the missing specifications directly above the statement. This fix is used when the
 /// new specifications cannot be merged into the existing comments.
-pub fn insertion(input: CheckInput<'_>, computation: &InferredComputation, texts: &[String]) -> Option<Fix> {
+pub(super) fn insertion(input: CheckInput<'_>, computation: &InferredComputation, texts: &[String]) -> Option<Fix> {
     let place = insertion_point(input.scopes.tree, computation, '=');
     let lines = texts.iter().map(|text| [place.start.as_slice(), text.as_bytes()].concat()).collect();
     let change = LineChange { first_line: place.line, line_count: 0, lines };

@@ -17,7 +17,7 @@ use crate::syntax::StatementId;
 /// # Errors
 ///
 /// The finding S014 or S006, if there is no such array.
-pub fn locate<'s>(
+pub(super) fn locate<'s>(
     input: CheckInput<'s>,
     number: usize,
     attached: &'s Attached,
@@ -50,7 +50,7 @@ fn above_assignment<'s>(
 
 /// Returns the array computation for an assignment, or `None` if the assignment is not a computation root and has no
 /// specification.
-pub fn computation_of(input: CheckInput<'_>, statement: StatementId) -> Option<&Computation> {
+pub(super) fn computation_of(input: CheckInput<'_>, statement: StatementId) -> Option<&Computation> {
     let computations = input.computations;
     let at = computations.binary_search_by_key(&statement, |computation| computation.statement).ok()?;
     computations.get(at)

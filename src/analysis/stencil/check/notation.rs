@@ -19,7 +19,7 @@ const SOME_FIXED_INDEX: &str = "some fixed index";
 
 /// Puts `noun` ("offset" or "offsets") before a formatted index or set, unless the text already has a noun such as
 /// "fixed index".
-pub fn with_noun(noun: &str, text: &str) -> String {
+pub(super) fn with_noun(noun: &str, text: &str) -> String {
     if text.starts_with(SOME_FIXED_INDEX) {
         text.to_owned()
     } else if text.starts_with(FIXED_INDEX) {
@@ -30,7 +30,7 @@ pub fn with_noun(noun: &str, text: &str) -> String {
 }
 
 /// Describes the indices of a read, with the names of its constants: `offset (0, 1)`, `the fixed index 'np' (32)`.
-pub fn read(access: &ArrayAccess, offsets: &[Option<i64>]) -> String {
+pub(super) fn read(access: &ArrayAccess, offsets: &[Option<i64>]) -> String {
     let component = |(dimension, offset): (usize, &Option<i64>)| {
         let Some(code) = *offset else { return "any".to_owned() };
         match (access.constant_names.get(&(dimension, code)), DecodedIndex::decode(code)) {
@@ -43,7 +43,7 @@ pub fn read(access: &ArrayAccess, offsets: &[Option<i64>]) -> String {
 }
 
 /// Formats a set of indices as `(-1..1, 0) and (0, -1..1)`, with `any` for an unconstrained dimension.
-pub fn set(union: &Unf<IntegerSet>) -> String {
+pub(super) fn set(union: &Unf<IntegerSet>) -> String {
     let boxes: Vec<String> = union.schemes().iter().take(MAX_BOXES).map(box_text).collect();
     let more = union.schemes().len() - boxes.len();
     match (boxes.len(), more) {
@@ -91,7 +91,7 @@ fn range_text(first: i64, last: i64) -> String {
 }
 
 /// Formats one index, given its integer encoding.
-pub fn index(code: i64) -> String {
+pub(super) fn index(code: i64) -> String {
     match DecodedIndex::decode(code) {
         DecodedIndex::Offset(direction, offset) => format!("{offset}{}", along(direction)),
         DecodedIndex::Fixed(value) => format!("{FIXED_INDEX} {value}"),
@@ -114,7 +114,7 @@ pub fn offsets(offsets: &[Option<i64>]) -> String {
 }
 
 /// Formats a vector of encoded indices as a tuple, such as `(-1, 0)`.
-pub fn vector(offsets: &[i64]) -> String {
+pub(super) fn vector(offsets: &[i64]) -> String {
     tuple(offsets.iter().copied().map(index))
 }
 
@@ -128,7 +128,7 @@ fn tuple(components: impl Iterator<Item = String>) -> String {
 
 /// Returns the source text of a span without blanks and continuations, for quoting in a message. Returns `None` if the
 /// text cannot be traced to source lines, as in a macro expansion.
-pub fn compact(tree: &Tree, span: Span) -> Option<String> {
+pub(super) fn compact(tree: &Tree, span: Span) -> Option<String> {
     let bytes = tree.source.texts.bytes(span);
     let is_one_line = memchr::memchr2(b'\n', b'\r', bytes).is_none();
     let statement = || tree.source.statements.iter().find(|statement| statement.span.encloses(span));
@@ -140,7 +140,7 @@ pub fn compact(tree: &Tree, span: Span) -> Option<String> {
 /// Builds the text of a reference, such as `a(i+1,j)`, that reads an array at the given indices. The text is adapted
 /// from an existing read, whose subscript is retained in each dimension where all reads have a fixed index. Returns
 /// `None` for sections and for reads inside functions.
-pub fn reference_at(input: CheckInput<'_>, left: &LeftSide, access: &ArrayAccess, at: &[i64]) -> Option<String> {
+pub(super) fn reference_at(input: CheckInput<'_>, left: &LeftSide, access: &ArrayAccess, at: &[i64]) -> Option<String> {
     let reads = &access.classified;
     let has_section = |read: &ClassifiedRead| {
         read.coordinates.iter().any(|one| matches!(one, Coordinate::Relative(Axis::Section(_), _)))
@@ -185,7 +185,7 @@ pub fn reference_at(input: CheckInput<'_>, left: &LeftSide, access: &ArrayAccess
 }
 
 /// Formats a loop variable plus a constant, such as `i+1`. The variable is spelt as in the source at `spelt_in`.
-pub fn over_axis(input: CheckInput<'_>, axis: Axis, spelt_in: Option<Span>, constant: i64) -> String {
+pub(super) fn over_axis(input: CheckInput<'_>, axis: Axis, spelt_in: Option<Span>, constant: i64) -> String {
     let variable = match axis {
         Axis::Section(_) => return ":".to_owned(),
         Axis::Variable(symbol) => {
@@ -204,7 +204,7 @@ pub fn over_axis(input: CheckInput<'_>, axis: Axis, spelt_in: Option<Span>, cons
 
 /// Returns the text of an array reference with its subscripts replaced and its blanks removed. Returns `None` if the
 /// reference comes from a macro or an included file.
-pub fn reference_with(
+pub(super) fn reference_with(
     tree: &Tree,
     reference: Span,
     written: &[WrittenSubscript],

@@ -15,7 +15,7 @@ use crate::syntax::{StatementId, Tree};
 
 /// The line changes for the specification comments above one statement.
 #[derive(Default)]
-pub struct RewrittenGroup {
+pub(super) struct RewrittenGroup {
     /// The change to each affected comment, keyed by the comment's index among the attached specifications.
     pub changes: BTreeMap<usize, LineChange>,
     /// Whether the changes must be applied together, because text may move between comments.
@@ -23,10 +23,10 @@ pub struct RewrittenGroup {
 }
 
 /// The rewritten groups of comments, keyed by the statement below each group.
-pub type RewrittenGroups = BTreeMap<StatementId, RewrittenGroup>;
+pub(super) type RewrittenGroups = BTreeMap<StatementId, RewrittenGroup>;
 
 /// Converts comment edits to changes of source lines, grouped by the statement below the comments.
-pub fn rewritten(input: CheckInput<'_>, edits: &CommentEdits) -> RewrittenGroups {
+pub(super) fn rewritten(input: CheckInput<'_>, edits: &CommentEdits) -> RewrittenGroups {
     let tree = input.scopes.tree;
     let mut groups: BTreeMap<StatementId, Vec<usize>> = BTreeMap::new();
     for (number, attached) in input.specifications.attached.iter().enumerate() {
@@ -50,7 +50,7 @@ pub fn rewritten(input: CheckInput<'_>, edits: &CommentEdits) -> RewrittenGroups
 /// Returns the index of the last specification comment above a statement, if new specifications can safely be merged
 /// into those comments. The comments must be adjacent and in the form that `infer` writes. None of them may be in
 /// `in_question`, because that comment's own edits would be applied too.
-pub fn last_of_inferred_group(
+pub(super) fn last_of_inferred_group(
     input: CheckInput<'_>,
     statement: StatementId,
     in_question: &BTreeSet<usize>,
@@ -180,7 +180,11 @@ fn texts(attached: &Attached, edit: &CommentEdit) -> Vec<String> {
 }
 
 /// Returns the text of a specification up to the offset `end`, with obsolete keywords replaced by current ones.
-pub fn todays_words<'w>(text: &SpecificationText, words: impl Iterator<Item = &'w OldSpelling>, end: usize) -> String {
+pub(super) fn todays_words<'w>(
+    text: &SpecificationText,
+    words: impl Iterator<Item = &'w OldSpelling>,
+    end: usize,
+) -> String {
     let mut result = Vec::new();
     let mut from = 0;
     for word in words.filter(|word| word.offset + word.old.len() <= end) {
@@ -193,6 +197,6 @@ pub fn todays_words<'w>(text: &SpecificationText, words: impl Iterator<Item = &'
 }
 
 /// Returns the change that replaces a comment of the input file with one line for each of `texts`.
-pub fn lines_instead(tree: &Tree, text: &SpecificationText, texts: &[String]) -> Option<LineChange> {
+pub(super) fn lines_instead(tree: &Tree, text: &SpecificationText, texts: &[String]) -> Option<LineChange> {
     CommentLines::from_text(tree, text).filter(|lines| lines.is_in_root).map(|lines| lines.instead(texts))
 }

@@ -13,7 +13,7 @@ use crate::source::Span;
 
 /// The two sets of indices that are compared for one array: the set that the code reads, and the specified set.
 #[derive(Clone, Debug)]
-pub struct ComparedSets {
+pub(super) struct ComparedSets {
     /// The indices that the code reads.
     pub code: Unf<IntegerSet>,
     /// The indices that the specification describes.
@@ -28,7 +28,7 @@ impl ComparedSets {
     /// Builds the sets for the given reads and a region. A dimension in which every read is fixed is compared only if
     /// the region has fixed indices there. If the region allows any fixed index in a dimension, all fixed indices there
     /// are treated as equal.
-    pub fn new(reads: &[RelativeRead], meaning: &Unf<Interval>) -> Self {
+    pub(super) fn new(reads: &[RelativeRead], meaning: &Unf<Interval>) -> Self {
         let specified = meaning.to_index();
         let components = |dimension: usize| specified.schemes().iter().map(move |scheme| &scheme.components[dimension]);
         let speaks_of_fixed = |dimension: usize| dimension < specified.rank() && components(dimension).any(has_fixed);
@@ -39,7 +39,7 @@ impl ComparedSets {
     }
 
     /// Returns the sets with all fixed indices treated as equal.
-    pub fn with_fixed_alike(&self) -> Self {
+    pub(super) fn with_fixed_alike(&self) -> Self {
         self.clone().made_alike(vec![true; self.specified.rank()])
     }
 
@@ -56,7 +56,7 @@ impl ComparedSets {
     }
 
     /// Returns the positions, in the list of reads, of the reads that are outside the specified set.
-    pub fn outside(&self) -> Vec<usize> {
+    pub(super) fn outside(&self) -> Vec<usize> {
         let mut native = Native::default();
         let is_outside = |at: &usize| {
             let read = union_of(std::iter::once(&self.spoken[*at]), self.specified.rank());
@@ -67,7 +67,7 @@ impl ComparedSets {
 
     /// Prepares an index vector on which the sets differ for use in a message. In each dimension whose fixed indices
     /// are treated as equal, a fixed index is replaced by the unknown fixed index.
-    pub fn reported_witness(&self, mut vector: Vec<i64>) -> Vec<i64> {
+    pub(super) fn reported_witness(&self, mut vector: Vec<i64>) -> Vec<i64> {
         for (place, alike) in vector.iter_mut().zip(&self.alike) {
             if *alike && (ANY_FIXED.0..=ANY_FIXED.1).contains(place) {
                 *place = SOME_FIXED;
@@ -77,14 +77,14 @@ impl ComparedSets {
     }
 
     /// Returns whether either set contains a fixed index.
-    pub fn have_fixed(&self) -> bool {
+    pub(super) fn have_fixed(&self) -> bool {
         let schemes = self.code.schemes().iter().chain(self.specified.schemes());
         schemes.flat_map(|scheme| &scheme.components).any(has_fixed)
     }
 
     /// Returns the first dimension, counted from 0, in which the code uses a different loop variable from the specified
     /// one.
-    pub fn other_direction(&self, approximation: Approximation) -> Option<usize> {
+    pub(super) fn other_direction(&self, approximation: Approximation) -> Option<usize> {
         let differ = |dimension: &usize| {
             let (code, specified) = (directions(&self.code, *dimension), directions(&self.specified, *dimension));
             let both_have_some = !code.is_empty() && !specified.is_empty();
@@ -100,7 +100,7 @@ impl ComparedSets {
 }
 
 /// Returns the directions (the loop variables) of the offsets in one dimension of a union.
-pub fn directions(union: &Unf<IntegerSet>, dimension: usize) -> BTreeSet<Direction> {
+pub(super) fn directions(union: &Unf<IntegerSet>, dimension: usize) -> BTreeSet<Direction> {
     let mut found = BTreeSet::new();
     for scheme in union.schemes() {
         let Some(Component::Within(set)) = scheme.components.get(dimension) else { continue };
@@ -113,7 +113,7 @@ pub fn directions(union: &Unf<IntegerSet>, dimension: usize) -> BTreeSet<Directi
 }
 
 /// Returns the set of all index vectors that the given array reads access.
-pub fn union_of<'r>(reads: impl Iterator<Item = &'r Offsets>, rank: usize) -> Unf<IntegerSet> {
+pub(super) fn union_of<'r>(reads: impl Iterator<Item = &'r Offsets>, rank: usize) -> Unf<IntegerSet> {
     Unf::new(rank, reads.map(scheme)).to_index()
 }
 
@@ -142,7 +142,7 @@ fn with_fixed_alike(union: &Unf<IntegerSet>, dimensions: &[bool]) -> Unf<Integer
 }
 
 /// Returns the groups of two or more references with the same subscripts, in source order.
-pub fn repeated(classified: &[ClassifiedRead]) -> Vec<BTreeSet<Span>> {
+pub(super) fn repeated(classified: &[ClassifiedRead]) -> Vec<BTreeSet<Span>> {
     let mut by_subscripts: BTreeMap<&[Coordinate], BTreeSet<Span>> = BTreeMap::new();
     for read in classified {
         by_subscripts.entry(&read.coordinates).or_default().insert(read.span);

@@ -30,22 +30,22 @@ pub(super) enum Alignments {
 
 impl Alignments {
     /// Returns the alignments of a scalar expression, which has no dimensions.
-    pub fn scalar() -> Self {
+    pub(super) fn scalar() -> Self {
         Alignments::Each(Vec::new())
     }
 
     /// Returns the alignments of an expression that is aligned with the left side without a shift.
-    pub fn aligned(rank: usize) -> Self {
+    pub(super) fn aligned(rank: usize) -> Self {
         Alignments::Each((0..rank).map(|axis| Alignment::Aligned { axis, shift: Ok(0) }).collect())
     }
 
     /// Returns the alignments of an array expression whose correspondence to the left side is unknown in every
     /// dimension.
-    pub fn unclear() -> Self {
+    pub(super) fn unclear() -> Self {
         Alignments::All(Alignment::Unclear(Reason::NonNeighbourIndex))
     }
 
-    pub fn dimension(&self, dimension: usize, rank: usize) -> Alignment {
+    pub(super) fn dimension(&self, dimension: usize, rank: usize) -> Alignment {
         match self {
             Alignments::Each(alignments) if alignments.len() == rank => alignments[dimension].clone(),
             Alignments::Each(_) => Alignment::Unclear(Reason::NonNeighbourIndex),
@@ -53,7 +53,7 @@ impl Alignments {
         }
     }
 
-    pub fn are_scalar(&self) -> bool {
+    pub(super) fn are_scalar(&self) -> bool {
         matches!(self, Alignments::Each(alignments) if alignments.is_empty())
     }
 }

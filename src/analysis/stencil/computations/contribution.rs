@@ -6,11 +6,11 @@ use super::subscript::ArrayReference;
 use crate::flow::{FlowPosition, LoopId, VariableId};
 
 /// An iteration distance, shared by all reads at that distance.
-pub type SharedDistance = Rc<[(LoopId, Option<i64>)]>;
+pub(super) type SharedDistance = Rc<[(LoopId, Option<i64>)]>;
 
 /// An array read whose value flows into the root assignment of a computation.
 #[derive(Clone, Debug)]
-pub struct Contribution {
+pub(super) struct Contribution {
     pub read: Rc<ArrayReference>,
     /// The position of the statement that contains the read.
     pub position: FlowPosition,
@@ -22,7 +22,7 @@ pub struct Contribution {
 
 /// The root assignment of a computation, with all array reads whose values flow into it.
 #[derive(Clone, Debug)]
-pub struct Root {
+pub(super) struct Root {
     /// Position of the assignment.
     pub position: FlowPosition,
     /// Whether the assignment is a computation root, that is, it depends on an array read that varies with a loop or
@@ -48,7 +48,7 @@ pub struct Root {
 
 impl Root {
     /// Creates the root at a position, with no contributions yet.
-    pub fn new(position: FlowPosition) -> Self {
+    pub(super) fn new(position: FlowPosition) -> Self {
         Root {
             position,
             is_root: true,

@@ -39,7 +39,7 @@ pub(super) enum DimensionKind<'e> {
 
 impl ReferenceDimension<'_> {
     /// Returns whether the subscript selects several elements.
-    pub fn is_section(&self) -> bool {
+    pub(super) fn is_section(&self) -> bool {
         matches!(self.kind, DimensionKind::Section(..) | DimensionKind::Vector(_))
     }
 }

@@ -132,7 +132,7 @@ pub struct FunctionIndex {
 }
 
 /// The lower-case names of a module and of a procedure. The module is `None` for an external procedure.
-pub type ProcedureName = (Option<String>, String);
+pub(super) type ProcedureName = (Option<String>, String);
 
 /// The read summaries of the procedures in one file.
 #[derive(Clone, Debug, Default)]
@@ -159,7 +159,7 @@ impl Library for NoLibrary {
 }
 
 /// The read summaries of the procedures that a file can reference.
-pub struct Functions<'t> {
+pub(super) struct Functions<'t> {
     pub procedures: &'t FileProcedures<'t>,
     /// The procedures of other files.
     pub(super) library: &'t dyn Library,
@@ -173,19 +173,19 @@ pub struct Functions<'t> {
 
 impl<'t> Functions<'t> {
     /// Creates the lookup of read summaries for a file. `library` supplies the summaries of procedures in other files.
-    pub fn new(procedures: &'t FileProcedures<'t>, library: &'t dyn Library) -> Self {
+    pub(super) fn new(procedures: &'t FileProcedures<'t>, library: &'t dyn Library) -> Self {
         let bounds = LowerBounds::new(procedures.tree, procedures.resolved);
         let (summaries, of_subroutines) = (Summaries::default(), Summaries::default());
         Functions { procedures, library, bounds, summaries, of_subroutines }
     }
 
     /// Returns the reads of the function that a symbol denotes.
-    pub fn reads_of(&self, symbol: SymbolId) -> Option<Arc<FunctionReads>> {
+    pub(super) fn reads_of(&self, symbol: SymbolId) -> Option<Arc<FunctionReads>> {
         self.reads_at(self.procedures.location(symbol)?)
     }
 
     /// Returns the read summary of the function that is defined at `location`.
-    pub fn reads_at(&self, location: ProcedureLocation<'_>) -> Option<Arc<FunctionReads>> {
+    pub(super) fn reads_at(&self, location: ProcedureLocation<'_>) -> Option<Arc<FunctionReads>> {
         match location {
             ProcedureLocation::Here(unit) => self.summary(unit),
             ProcedureLocation::OtherFile { file, module, name } => {
@@ -195,12 +195,12 @@ impl<'t> Functions<'t> {
     }
 
     /// Returns the reads of the subroutine that a symbol denotes.
-    pub fn subroutine(&self, symbol: SymbolId) -> Option<Arc<SubroutineReads>> {
+    pub(super) fn subroutine(&self, symbol: SymbolId) -> Option<Arc<SubroutineReads>> {
         self.subroutine_at(self.procedures.location(symbol)?)
     }
 
     /// Returns the read summary of the subroutine that is defined at `location`.
-    pub fn subroutine_at(&self, location: ProcedureLocation<'_>) -> Option<Arc<SubroutineReads>> {
+    pub(super) fn subroutine_at(&self, location: ProcedureLocation<'_>) -> Option<Arc<SubroutineReads>> {
         match location {
             ProcedureLocation::Here(unit) => self.subroutine_summary(unit),
             ProcedureLocation::OtherFile { file, module, name } => {

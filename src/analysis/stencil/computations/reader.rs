@@ -8,7 +8,7 @@ use crate::flow::FlowPosition;
 use crate::values::{Evaluator, ExpressionContext, ValueContext};
 
 /// Collects the array reads of one assignment.
-pub struct Reader<'a, 't> {
+pub(super) struct Reader<'a, 't> {
     /// The unit that contains the assignment.
     pub(super) unit: &'a UnitContext<'t>,
     /// The evaluator for the subscripts of the assignment.

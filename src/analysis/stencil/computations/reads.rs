@@ -28,7 +28,7 @@ use crate::values::{ArrayKey, Evaluator, ExpressionContext, Index, OpaqueDepende
 /// Returns the array references of an assignment. The first list has the array that it writes, if any; in paper mode,
 /// it has one entry per subscripted part. The second has the reads in the right side and in the subscripts of both
 /// sides.
-pub fn references(
+pub(super) fn references(
     unit: &UnitContext<'_>,
     position: FlowPosition,
     target: &Reference,
@@ -433,7 +433,7 @@ fn subscripts_on_paper(evaluator: &Evaluator<'_, '_>, part: &Part, class: &PartC
 }
 
 /// Returns whether the target of an assignment is a section or a whole array.
-pub fn is_array_valued(context: ExpressionContext<'_>, target: &Reference) -> bool {
+pub(super) fn is_array_valued(context: ExpressionContext<'_>, target: &Reference) -> bool {
     let classes = context.resolved.classify(context.tree, context.statement, target);
     target.parts.iter().zip(&classes).any(|(part, class)| match (class, part.lists.first()) {
         (PartClass::Array { .. }, None) => true,

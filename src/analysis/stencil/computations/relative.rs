@@ -20,7 +20,7 @@ use crate::syntax::Tree;
 use crate::values::{ArrayKey, ValueContext};
 
 /// Groups the reads that flow to a root assignment by array. The arrays are in the order of their first reads.
-pub fn by_array(root: &Root) -> Vec<(ArrayKey, Vec<&Contribution>)> {
+pub(super) fn by_array(root: &Root) -> Vec<(ArrayKey, Vec<&Contribution>)> {
     let mut found: Vec<(ArrayKey, Vec<&Contribution>)> = Vec::new();
     let mut places: FxHashMap<&ArrayKey, usize> = FxHashMap::default();
     for contribution in &root.contributions {
@@ -35,7 +35,11 @@ pub fn by_array(root: &Root) -> Vec<(ArrayKey, Vec<&Contribution>)> {
 }
 
 /// Describes the reads of each array relative to the left side of the root assignment.
-pub fn relativise(unit: &UnitContext<'_>, root: &Root, by_array: &[(ArrayKey, Vec<&Contribution>)]) -> Computation {
+pub(super) fn relativise(
+    unit: &UnitContext<'_>,
+    root: &Root,
+    by_array: &[(ArrayKey, Vec<&Contribution>)],
+) -> Computation {
     let left = left_side(unit, root);
     let arrays = by_array.iter().map(|(array, contributions)| match mention(unit, root, array.symbol) {
         Some(span) => Err(undescribed(contributions, Reason::UnparsedStatementInFlow, span)),
@@ -48,7 +52,11 @@ pub fn relativise(unit: &UnitContext<'_>, root: &Root, by_array: &[(ArrayKey, Ve
 }
 
 /// Maps the position of each unparsed statement to the symbols of the names in its text.
-pub fn names_in_unparsed(tree: &Tree, resolved: &Resolved, flow: &UnitFlow) -> BTreeMap<FlowPosition, Vec<SymbolId>> {
+pub(super) fn names_in_unparsed(
+    tree: &Tree,
+    resolved: &Resolved,
+    flow: &UnitFlow,
+) -> BTreeMap<FlowPosition, Vec<SymbolId>> {
     let mut found = BTreeMap::new();
     let unparsed = flow.effects.definitions.iter().filter(|definition| definition.kind == DefinitionKind::Unparsed);
     for definition in unparsed {

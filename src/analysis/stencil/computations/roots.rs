@@ -16,7 +16,7 @@ use crate::values::{Index, ValueContext};
 
 /// The assignments to describe in addition to the computation roots.
 #[derive(Clone, Copy, Debug)]
-pub enum Further<'a> {
+pub(super) enum Further<'a> {
     /// The assignments at these positions, whether or not arrays flow to them.
     Wanted(&'a BTreeSet<FlowPosition>),
     /// The assignments whose array reads have no induction variable (paper, section 2.1).
@@ -26,7 +26,7 @@ pub enum Further<'a> {
 impl UnitContext<'_> {
     /// Calls `describe` on each computation root and on each assignment that `further` selects, in source order, and
     /// returns the results. The `Root` values are not retained, because they can be large.
-    pub fn roots<T>(&self, further: Further<'_>, mut describe: impl FnMut(&Root) -> T) -> Vec<T> {
+    pub(super) fn roots<T>(&self, further: Further<'_>, mut describe: impl FnMut(&Root) -> T) -> Vec<T> {
         let flow = self.values.flow;
         let may_be_root = |&position: &FlowPosition| {
             let Some((target, value)) = self.values.assignment(position) else { return false };
@@ -111,7 +111,7 @@ impl UnitContext<'_> {
 
     /// Returns whether a read varies with the root's loops. It does if a subscript has an induction variable of a loop
     /// around both statements, or if a section is aligned with a section on the left side.
-    pub fn is_relative(&self, root: FlowPosition, position: FlowPosition, read: &ArrayReference) -> bool {
+    pub(super) fn is_relative(&self, root: FlowPosition, position: FlowPosition, read: &ArrayReference) -> bool {
         let common = self.values.common_loop(root, position);
         let is_counted =
             |symbol| self.values.flow.induction_variables(common).any(|(_, variable)| variable.symbol == symbol);

@@ -17,7 +17,7 @@ use crate::values::ValueContext;
 const INLINED: usize = 1 << 14;
 
 /// The context for finding the array computations of one program unit.
-pub struct UnitContext<'t> {
+pub(super) struct UnitContext<'t> {
     /// The program unit, with the values of its scalar variables.
     pub values: ValueContext<'t>,
     /// The symbols of the names in each unparsed statement, by its position.
@@ -33,7 +33,7 @@ pub struct UnitContext<'t> {
 
 impl<'t> UnitContext<'t> {
     /// Creates the context, with empty caches.
-    pub fn new(
+    pub(super) fn new(
         values: ValueContext<'t>,
         names_in_unparsed: &'t BTreeMap<FlowPosition, Vec<SymbolId>>,
         functions: &'t Functions<'t>,
@@ -42,7 +42,7 @@ impl<'t> UnitContext<'t> {
     }
 
     /// Returns whether a local variable can get a value only by being passed as an argument to a function.
-    pub fn has_no_source(&self, symbol: SymbolId) -> bool {
+    pub(super) fn has_no_source(&self, symbol: SymbolId) -> bool {
         let ValueContext { resolved, flow, .. } = self.values;
         let of = resolved.symbol(symbol);
         // A structure may have default initialisation from its type.
@@ -69,7 +69,7 @@ impl<'t> UnitContext<'t> {
     }
 
     /// Counts one more inlined function reference or associate name, and returns whether the limit allows it.
-    pub fn may_inline(&self) -> bool {
+    pub(super) fn may_inline(&self) -> bool {
         let inlined = self.inlined.get() + 1;
         self.inlined.set(inlined);
         !limits::exceeds!(inlined, INLINED)

@@ -15,7 +15,7 @@ use crate::workspace::Project;
 /// One inclusion of a file, with the specification comments to insert above each of the file's statements, by line
 /// number.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Inclusion {
+pub(super) struct Inclusion {
     /// The path of the included file, as recorded when it was read.
     path: PathBuf,
     /// The same path with links resolved.
@@ -24,11 +24,11 @@ pub struct Inclusion {
 }
 
 /// The inferred comments for a file and for each file that it includes, or `None` if errors prevent all insertions.
-pub type Inclusions = Option<Arc<Vec<Inclusion>>>;
+pub(super) type Inclusions = Option<Arc<Vec<Inclusion>>>;
 
 /// Returns the inferred comment lines for a file and for each file that it includes. Arrays that already have a
 /// specification are omitted.
-pub fn inclusions(tree: &Tree, inference: &Inference, covered: &Covered, marker: char) -> Vec<Inclusion> {
+pub(super) fn inclusions(tree: &Tree, inference: &Inference, covered: &Covered, marker: char) -> Vec<Inclusion> {
     let texts = &tree.source.texts;
     let base_at = |span: Span| texts.text_at(span.start).base;
     let mut starts: BTreeMap<u32, Vec<u32>> = BTreeMap::new();
@@ -62,7 +62,7 @@ pub struct IncludedInsertions {
 
 /// Decides whether all files that include a statement infer the same lines for it. If the included file is an input,
 /// the lines inferred for it directly must agree too.
-pub struct Agreement<'a> {
+pub(super) struct Agreement<'a> {
     /// The project, which records which files include which.
     pub project: &'a Project,
     /// Returns the comment lines that a given file infers for itself and for the files that it includes.
@@ -72,7 +72,7 @@ pub struct Agreement<'a> {
 impl Agreement<'_> {
     /// Returns the computations with inferred specifications that lie in an included file. All including files must
     /// agree on these specifications before they are inserted.
-    pub fn concerned<'i>(&self, tree: &Tree, inference: &'i mut Inference) -> Vec<&'i mut InferredComputation> {
+    pub(super) fn concerned<'i>(&self, tree: &Tree, inference: &'i mut Inference) -> Vec<&'i mut InferredComputation> {
         let texts = &tree.source.texts;
         let is_included = !inference.computations.is_empty() && !self.project.includers(&texts.root().path).is_empty();
         let computations = inference.computations.iter_mut().filter(|one| !one.specifications.is_empty());
@@ -80,7 +80,7 @@ impl Agreement<'_> {
     }
 
     /// Withdraws the specifications of each computation on which the including files disagree, and records the reason.
-    pub fn apply(&self, tree: &Tree, concerned: Vec<&mut InferredComputation>) {
+    pub(super) fn apply(&self, tree: &Tree, concerned: Vec<&mut InferredComputation>) {
         for computation in concerned {
             let (path, start, _) = tree.source.texts.locate(tree.statements[computation.above].span);
             if !self.holds(path, start.line) {
@@ -104,7 +104,7 @@ impl Agreement<'_> {
 
     /// Returns the comment lines to insert into the included files that are not themselves input files. If several
     /// files include the same file, the lines are returned only for the first of them.
-    pub fn insertions(&self, tree: &Tree, including: &Path, own: &[Inclusion]) -> Vec<IncludedInsertions> {
+    pub(super) fn insertions(&self, tree: &Tree, including: &Path, own: &[Inclusion]) -> Vec<IncludedInsertions> {
         let mut found: Vec<IncludedInsertions> = Vec::new();
         for Inclusion { path, .. } in own {
             let is_first = self.project.includers(path).first().is_some_and(|first| first == including);

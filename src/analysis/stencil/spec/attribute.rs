@@ -113,7 +113,7 @@ pub(super) struct Attributes {
 
 impl RegionAttribute {
     /// Returns the attribute whose keyword is `word`, or `None` if there is no such attribute.
-    pub fn from_word(word: &[u8]) -> Option<Self> {
+    pub(super) fn from_word(word: &[u8]) -> Option<Self> {
         Some(match word.to_ascii_lowercase().as_slice() {
             b"along" => Along,
             b"at" => At,
@@ -127,7 +127,7 @@ impl RegionAttribute {
     }
 
     /// Returns the name of the attribute for use in error messages.
-    pub fn text(self) -> String {
+    pub(super) fn text(self) -> String {
         let text = match self {
             Along => "'along='",
             At => "'at='",
@@ -142,20 +142,20 @@ impl RegionAttribute {
 
     /// Returns whether the attribute refers to the assignment's left side, so that only a `stencil` specification can
     /// have it.
-    pub fn is_of_stencils(self) -> bool {
+    pub(super) fn is_of_stencils(self) -> bool {
         matches!(self, Along | Free)
     }
 }
 
 impl Attributes {
     /// Returns the required attributes that are still missing.
-    pub fn missing<'f>(&'f self, form: &'f ConstantForm) -> impl Iterator<Item = RegionAttribute> + 'f {
+    pub(super) fn missing<'f>(&'f self, form: &'f ConstantForm) -> impl Iterator<Item = RegionAttribute> + 'f {
         form.required.iter().copied().filter(|attribute| !self.given.contains(attribute))
     }
 
     /// Returns the attributes that may still be added, in order. `directed` is whether the attributes that refer to the
     /// left side are allowed.
-    pub fn possible(&self, form: &ConstantForm, directed: bool) -> BTreeSet<RegionAttribute> {
+    pub(super) fn possible(&self, form: &ConstantForm, directed: bool) -> BTreeSet<RegionAttribute> {
         let has_direction = self.given.iter().any(|given| given.is_of_stencils());
         let optional = form.optional.iter().copied().filter(|attribute| !self.given.contains(attribute));
         let fits = |attribute: &RegionAttribute| !attribute.is_of_stencils() || directed && !has_direction;
@@ -163,7 +163,7 @@ impl Attributes {
     }
 
     /// Builds the region constant, or returns `None` if a required attribute is missing.
-    pub fn constant(self, form: &ConstantForm) -> Option<RegionConstant> {
+    pub(super) fn constant(self, form: &ConstantForm) -> Option<RegionConstant> {
         let interval = (form.interval)(&self)?.along(self.direction)?;
         let (dimension, offset) = self.dimension?;
         match self.index_name {

@@ -30,7 +30,7 @@ pub struct Heading {
 
 /// Returns the name and tables of each package. Unless there is exactly one package, the tables for all packages
 /// together are appended.
-pub fn parts(study: &Study) -> Vec<(&str, StudyTables)> {
+pub(super) fn parts(study: &Study) -> Vec<(&str, StudyTables)> {
     let mut parts: Vec<(&str, StudyTables)> =
         study.packages.iter().map(|(name, counts)| (name.as_str(), StudyTables::new(counts))).collect();
     if parts.len() != 1 {

@@ -5,7 +5,7 @@ use crate::diagnostics::picture::{Picture, StencilGrid};
 
 /// Draws a stencil from its list of offsets, such as `(-1,0) (0,0) (1,0)`. Returns `None` if the stencil has too many
 /// dimensions or points.
-pub fn picture(shape: &str) -> Option<Picture> {
+pub(super) fn picture(shape: &str) -> Option<Picture> {
     let points = points(shape)?;
     let rank = points.first()?.len();
     if points.iter().any(|point| point.len() != rank) {

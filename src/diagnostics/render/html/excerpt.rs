@@ -20,7 +20,7 @@ const MAX_REPEATS_SHOWN: usize = 10;
 
 /// The source lines that are shown from one file.
 #[derive(Serialize)]
-pub struct FileExcerpt {
+pub(super) struct FileExcerpt {
     /// The path of the excerpt's file, or `None` if it is the file of the finding.
     path: Option<String>,
     lines: Vec<ExcerptLine>,
@@ -48,7 +48,7 @@ fn class(mark: &Mark) -> &'static str {
 }
 
 /// Returns the source excerpts of a finding, one per file, starting with the file of the finding.
-pub fn excerpts(root: &Path, texts: &SourceTexts, finding: &Finding) -> Vec<FileExcerpt> {
+pub(super) fn excerpts(root: &Path, texts: &SourceTexts, finding: &Finding) -> Vec<FileExcerpt> {
     let unlabelled = |location: &Location| Mark { location: location.clone(), label: String::new(), is_primary: true };
     let mut marks = finding.marks.clone();
     if !marks.iter().any(|mark| mark.is_primary) {

@@ -19,17 +19,22 @@ use crate::diagnostics::{ComparisonSide, Finding, Rule, StatementComparison, pat
 use crate::source::SourceTexts;
 
 /// The text before the first finding.
-pub const HEAD: &str = include_str!("head.html");
+pub(super) const HEAD: &str = include_str!("head.html");
 
 /// Renders the findings of one file that have the `selected` indices. Paths are shown relative to `root`.
-pub fn findings(root: &Path, texts: Option<&SourceTexts>, findings: &[Finding], selected: &[usize]) -> Vec<Piece> {
+pub(super) fn findings(
+    root: &Path,
+    texts: Option<&SourceTexts>,
+    findings: &[Finding],
+    selected: &[usize],
+) -> Vec<Piece> {
     let contexts = selected.iter().map(|&index| finding_context(root, texts, &findings[index]));
     let rendered = render(include_str!("finding.html"), contexts);
     selected.iter().zip(rendered).map(|(&index, text)| Piece::of_finding(index, text)).collect()
 }
 
 /// Returns the text after the last finding: the explanations of the `rules`, the run's `closing` lines and the script.
-pub fn tail(rules: &BTreeSet<&'static Rule>, closing: &str) -> String {
+pub(super) fn tail(rules: &BTreeSet<&'static Rule>, closing: &str) -> String {
     let rule = |rule: &&Rule| {
         let paragraphs: Vec<Vec<Value>> = rule.explanation.split("\n\n").map(styled_parts).collect();
         context! { code => rule.code, name => rule.name, paragraphs => paragraphs }

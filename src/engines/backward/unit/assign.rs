@@ -20,7 +20,7 @@ pub(super) struct LoweredAssignment<'a> {
 
 impl LoweredAssignment<'_> {
     /// Returns the precondition of the assignment, by substituting the value for the target.
-    pub fn before(&self, formula: &Formula) -> Formula {
+    pub(super) fn before(&self, formula: &Formula) -> Formula {
         let LoweredAssignment { variables, unknowns, statement, target, .. } = *self;
         let Some(root) = base(target).filter(|root| formula.may_mention(root)) else { return formula.clone() };
         let type_ = target.type_();

@@ -17,7 +17,7 @@ use crate::engines::backward::substitute::substitute;
 use crate::syntax::{Expression, ExpressionKind, StatementId};
 
 /// The actual arguments of one call.
-pub struct ArgumentAssociation<'c> {
+pub(crate) struct ArgumentAssociation<'c> {
     variables: &'c UnitVariables<'c>,
     unknowns: &'c UnknownValues<'c>,
     statement: StatementId,
@@ -60,7 +60,7 @@ impl<'c> ArgumentAssociation<'c> {
     }
 
     /// Returns the actual argument that is associated with a dummy argument.
-    pub fn actual(&self, dummy: usize) -> Option<&Formula> {
+    pub(crate) fn actual(&self, dummy: usize) -> Option<&Formula> {
         self.actual.get(dummy)?.as_ref()
     }
 
@@ -70,23 +70,23 @@ impl<'c> ArgumentAssociation<'c> {
     }
 
     /// Returns whether the procedure is called once for each element of an array argument.
-    pub fn is_elemental(&self) -> bool {
+    pub(crate) fn is_elemental(&self) -> bool {
         self.associations().any(|(dummy, actual)| dummy.rank == 0 && actual.rank() > 0)
     }
 
     /// Returns whether the call may change an argument that is not modelled, such as a pointer.
-    pub fn may_change_targets(&self) -> bool {
+    pub(crate) fn may_change_targets(&self) -> bool {
         self.associations().any(|(dummy, actual)| dummy.is_changed && matches!(actual.kind(), Kind::Unknown(_)))
     }
 
     /// Returns the positions of the dummy arguments to which a variable, or a part of it, is passed.
-    pub fn dummies_of<'b>(&'b self, root: &'b VariableRoot) -> impl Iterator<Item = usize> + 'b {
+    pub(crate) fn dummies_of<'b>(&'b self, root: &'b VariableRoot) -> impl Iterator<Item = usize> + 'b {
         let is_of = move |actual: &Formula| base(actual).is_some_and(|of| of == *root);
         self.actual.iter().enumerate().filter(move |(_, actual)| actual.as_ref().is_some_and(is_of)).map(|(at, _)| at)
     }
 
     /// Translates a formula over the callee's entry values into one over the caller's values.
-    pub fn formula(&self, formula: &Formula) -> Formula {
+    pub(crate) fn formula(&self, formula: &Formula) -> Formula {
         let made = with_characters(&substitute(formula, &mut |node| self.node(node)));
         // An elemental procedure is called for each element.
         if made.rank() > 0 && formula.rank() == 0 && made.type_() == Type::Logical {
@@ -161,7 +161,7 @@ impl<'c> ArgumentAssociation<'c> {
 
     /// Returns whether a translated formula mentions the value of an absent optional argument. Such a value is never
     /// evaluated.
-    pub fn speaks_of_absent(&self, formula: &Formula) -> bool {
+    pub(crate) fn speaks_of_absent(&self, formula: &Formula) -> bool {
         let absent = self.absent.borrow();
         !absent.is_empty() && formula.any_node(&mut |node| absent.contains(node))
     }

@@ -16,7 +16,7 @@ use crate::engines::backward::inquiries::substitute_values;
 use crate::engines::backward::procedure::ProcedureContract;
 
 /// The effect of one call on the variables of its caller.
-pub struct CallTransformer<'c> {
+pub(super) struct CallTransformer<'c> {
     pub(super) variables: &'c UnitVariables<'c>,
     pub(super) unknowns: &'c UnknownValues<'c>,
     pub(super) changes: &'c UnitChanges<'c>,
@@ -36,7 +36,7 @@ enum ValueAfterCall<'p> {
 impl CallTransformer<'_> {
     /// Returns the precondition of the call for the postcondition `formula`, by substituting the values that the callee
     /// returns.
-    pub fn before(&self, formula: &Formula) -> Formula {
+    pub(super) fn before(&self, formula: &Formula) -> Formula {
         let Some(binding) = &self.binding else { return self.before_unknown(formula) };
         let statement = self.callee.site.statement;
         let mut formula =

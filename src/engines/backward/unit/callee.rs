@@ -9,7 +9,7 @@ use crate::program::calls::CallSite;
 use crate::syntax::{Reference, StatementId};
 
 /// A lookup of the calls in a file.
-pub trait CalleeLookup {
+pub(crate) trait CalleeLookup {
     /// Returns the call that a reference in a statement makes, unless it calls an intrinsic procedure.
     fn callee(&self, statement: StatementId, reference: &Reference) -> Option<Callee<'_>>;
 
@@ -22,7 +22,7 @@ pub trait CalleeLookup {
 
 /// A call site, with the contract and side effects of the callee.
 #[derive(Debug)]
-pub struct Callee<'c> {
+pub(crate) struct Callee<'c> {
     pub site: &'c CallSite<'c>,
     /// The callee's contract, if it is known.
     pub procedure: Option<Arc<ProcedureContract>>,
@@ -33,12 +33,12 @@ pub struct Callee<'c> {
 
 impl Callee<'_> {
     /// Returns the position of the dummy argument for each argument of the call.
-    pub fn positions(&self) -> Vec<Option<usize>> {
+    pub(crate) fn positions(&self) -> Vec<Option<usize>> {
         self.site.associate(self.procedure.iter().flat_map(|it| &it.dummies).map(|dummy| dummy.name.as_str()))
     }
 
     /// Returns, for each argument of the call, whether the call may change it.
-    pub fn changed_arguments(&self) -> Vec<bool> {
+    pub(crate) fn changed_arguments(&self) -> Vec<bool> {
         let Some(procedure) = &self.procedure else {
             return (0..self.site.arguments.len()).map(|at| self.changes.may_change_argument(self.site, at)).collect();
         };
@@ -47,7 +47,7 @@ impl Callee<'_> {
     }
 
     /// Returns whether, according to whole-program analysis, the call may change a variable that is not an argument.
-    pub fn may_change(&self, root: &VariableRoot) -> bool {
+    pub(crate) fn may_change(&self, root: &VariableRoot) -> bool {
         if let VariableRoot::Global(name) = root { self.changes.may_change(name) } else { true }
     }
 }

@@ -14,7 +14,7 @@ use crate::syntax::visit::{Access, walk_references};
 use crate::syntax::{DoControl, ExpressionKind, IoOperation, Reference, StatementId, StatementKind};
 
 /// The side effects of a unit's statements.
-pub struct UnitChanges<'u> {
+pub(crate) struct UnitChanges<'u> {
     variables: &'u UnitVariables<'u>,
     flow: &'u UnitFlow,
     /// The variables and arrays that each statement may change.
@@ -29,7 +29,7 @@ pub struct UnitChanges<'u> {
 }
 
 /// The variables that a loop may change.
-pub struct LoopChanges {
+pub(crate) struct LoopChanges {
     /// The variables that the loop's statements name and may change.
     pub roots: Vec<VariableRoot>,
     /// The loop's statements whose calls may change variables that are not in `roots`.
@@ -39,7 +39,7 @@ pub struct LoopChanges {
 impl<'u> UnitChanges<'u> {
     /// Computes the side effects of a unit. `changed_by_internal` lists the variables that internal procedures may
     /// change.
-    pub fn new(
+    pub(crate) fn new(
         variables: &'u UnitVariables<'u>,
         callees: &'u dyn CalleeLookup,
         changed_by_internal: &BTreeSet<SymbolId>,
@@ -71,22 +71,22 @@ impl<'u> UnitChanges<'u> {
     }
 
     /// Returns the variables and arrays that the statement at a position may change.
-    pub fn changed_at(&self, position: FlowPosition) -> &[SymbolId] {
+    pub(crate) fn changed_at(&self, position: FlowPosition) -> &[SymbolId] {
         self.by_position.get(&position).map_or(&[], Vec::as_slice)
     }
 
     /// Returns whether the statement at a position may have the side effects of an impure call.
-    pub fn calls_at(&self, position: FlowPosition) -> bool {
+    pub(crate) fn calls_at(&self, position: FlowPosition) -> bool {
         self.flow.effects.calls.binary_search(&position).is_ok()
     }
 
     /// Returns the CALL and the function references of a statement, in source order.
-    pub fn calls(&self, statement: StatementId) -> &[Callee<'u>] {
+    pub(crate) fn calls(&self, statement: StatementId) -> &[Callee<'u>] {
         self.calls.get(&statement).map_or(&[], Vec::as_slice)
     }
 
     /// Returns the call that a CALL statement makes, which may be the action of an IF.
-    pub fn subroutine(&self, statement: StatementId) -> Option<&Callee<'u>> {
+    pub(crate) fn subroutine(&self, statement: StatementId) -> Option<&Callee<'u>> {
         let is_call =
             || matches!(self.variables.tree.statements[statement].kind.executed(), StatementKind::Call { .. });
         self.calls(statement).iter().find(|callee| !callee.site.is_function && is_call())
@@ -94,13 +94,13 @@ impl<'u> UnitChanges<'u> {
 
     /// Returns the function references of a statement, without its CALL. A statement that is an undefined macro counts
     /// as a function reference.
-    pub fn functions(&self, statement: StatementId) -> impl Iterator<Item = &Callee<'u>> {
+    pub(crate) fn functions(&self, statement: StatementId) -> impl Iterator<Item = &Callee<'u>> {
         let subroutine = self.subroutine(statement);
         self.calls(statement).iter().filter(move |&callee| subroutine.is_none_or(|it| !std::ptr::eq(it, callee)))
     }
 
     /// Returns whether a call changes nothing.
-    pub fn is_unchanging(&self, callee: &Callee<'_>) -> bool {
+    pub(crate) fn is_unchanging(&self, callee: &Callee<'_>) -> bool {
         match &callee.procedure {
             Some(procedure) => {
                 !procedure.changes_anything
@@ -113,18 +113,18 @@ impl<'u> UnitChanges<'u> {
     }
 
     /// Returns whether a statement references functions with side effects.
-    pub fn has_changing_functions(&self, statement: StatementId) -> bool {
+    pub(crate) fn has_changing_functions(&self, statement: StatementId) -> bool {
         self.functions(statement).any(|callee| !self.is_unchanging(callee))
     }
 
     /// Returns whether the impure calls of a statement may change a variable that the statement does not name.
-    pub fn may_change_shared(&self, statement: StatementId, root: &VariableRoot) -> bool {
+    pub(crate) fn may_change_shared(&self, statement: StatementId, root: &VariableRoot) -> bool {
         let calls = self.calls(statement);
         calls.is_empty() || calls.iter().any(|callee| callee.may_change(root))
     }
 
     /// Returns the loop variable of the DO statement at a position.
-    pub fn counted_at(&self, position: FlowPosition) -> Option<SymbolId> {
+    pub(crate) fn counted_at(&self, position: FlowPosition) -> Option<SymbolId> {
         let id = self.flow.statements[position];
         let kind = &self.variables.tree.statements[id].kind;
         let StatementKind::Do { control: DoControl::Counted { variable, .. }, .. } = kind else { return None };
@@ -132,7 +132,7 @@ impl<'u> UnitChanges<'u> {
     }
 
     /// Returns the variables that the statements in `blocks` may change.
-    pub fn in_blocks(&self, blocks: &FixedBitSet) -> LoopChanges {
+    pub(crate) fn in_blocks(&self, blocks: &FixedBitSet) -> LoopChanges {
         let (mut symbols, mut calls) = (Vec::new(), Vec::new());
         for position in self.flow.control.positions_in(blocks) {
             symbols.extend(self.changed_at(position).iter().copied().chain(self.counted_at(position)));

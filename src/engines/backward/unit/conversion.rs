@@ -5,7 +5,7 @@ use crate::engines::backward::formula::{Formula, Kind, Type};
 
 /// Converts a constant as an assignment to a variable of type `type_` would. A non-constant value is returned only if
 /// the conversion cannot change it.
-pub fn converted(value: Formula, type_: Type) -> Formula {
+pub(super) fn converted(value: Formula, type_: Type) -> Formula {
     match (value.kind(), type_) {
         (Kind::Integer(_) | Kind::Real(_), Type::Real(kind @ (4 | 8))) => {
             build::number(&value).map_or(value.clone(), |number| build::real(number, kind))
@@ -25,7 +25,7 @@ pub fn converted(value: Formula, type_: Type) -> Formula {
 
 /// Returns whether the value after an assignment to a variable of type `type_` is known: either the assignment leaves
 /// the value unchanged, or [`converted`] can compute the result.
-pub fn is_kept(value: &Formula, type_: Type) -> bool {
+pub(super) fn is_kept(value: &Formula, type_: Type) -> bool {
     match (value.type_(), type_) {
         _ if build::is_constant(value) => true,
         (Type::Integer(one), Type::Integer(other)) => one <= other,

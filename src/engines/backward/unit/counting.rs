@@ -11,7 +11,7 @@ use crate::syntax::{DoControl, StatementId, StatementKind};
 
 /// A counted DO loop: `do i = first, last, step`.
 #[derive(Clone, Debug)]
-pub struct Counting {
+pub(crate) struct Counting {
     /// The DO statement.
     pub statement: StatementId,
     /// The loop variable.
@@ -24,7 +24,7 @@ pub struct Counting {
 
 impl Counting {
     /// Returns the counted DO loop that starts at block `header`, if its loop variable is a plain integer variable.
-    pub fn new(lowering: &ExpressionLowering<'_>, header: BlockId) -> Option<Self> {
+    pub(crate) fn new(lowering: &ExpressionLowering<'_>, header: BlockId) -> Option<Self> {
         let UnitVariables { tree, flow, .. } = *lowering.variables;
         let statement = flow.statements[flow.control.blocks[header].last];
         let StatementKind::Do { control: DoControl::Counted { variable, lower, upper, step }, .. } =
@@ -43,14 +43,14 @@ impl Counting {
     }
 
     /// Returns the number of iterations before the current one, in terms of the loop variable.
-    pub fn before(&self) -> Option<Formula> {
+    pub(crate) fn before(&self) -> Option<Formula> {
         let [first, _, step] = &self.range;
         let distance = build::arithmetic(FormulaOperator::Subtract, self.variable.clone(), first.clone());
         steps(distance, step)
     }
 
     /// Returns the total number of iterations.
-    pub fn iterations(&self) -> Option<Formula> {
+    pub(crate) fn iterations(&self) -> Option<Formula> {
         let [first, last, step] = &self.range;
         let distance = build::arithmetic(FormulaOperator::Subtract, last.clone(), first.clone());
         let distance = build::arithmetic(FormulaOperator::Add, distance, step.clone());
@@ -62,7 +62,7 @@ impl Counting {
     }
 
     /// Returns the value of the loop variable after the loop.
-    pub fn value_after(&self) -> Option<Formula> {
+    pub(crate) fn value_after(&self) -> Option<Formula> {
         let [first, _, step] = &self.range;
         let way = build::arithmetic(FormulaOperator::Multiply, step.clone(), self.iterations()?);
         Some(build::arithmetic(FormulaOperator::Add, first.clone(), way))
@@ -80,7 +80,7 @@ fn steps(distance: Formula, step: &Formula) -> Option<Formula> {
 
 /// Returns the amount that each iteration of a loop adds to a scalar, if exactly one assignment, such as `n = n + 2`,
 /// changes the scalar once per iteration. `changed` lists all variables that the loop changes.
-pub fn increment(
+pub(crate) fn increment(
     lowering: &ExpressionLowering<'_>,
     loops: &LoopForest,
     header: BlockId,

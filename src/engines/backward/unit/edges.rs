@@ -12,7 +12,11 @@ use crate::syntax::{CaseRange, Expression};
 
 /// Returns the condition of each edge that leaves the last statement of a block. One of these conditions always holds.
 /// Counted loops are handled elsewhere.
-pub fn edge_conditions(lowering: &ExpressionLowering<'_>, position: FlowPosition, targets: &[BlockId]) -> Vec<Formula> {
+pub(crate) fn edge_conditions(
+    lowering: &ExpressionLowering<'_>,
+    position: FlowPosition,
+    targets: &[BlockId],
+) -> Vec<Formula> {
     let (tree, flow) = (lowering.variables.tree, lowering.variables.flow);
     let id = flow.statements[position];
     let lower = |expression: &Expression| lowering.expression(id, expression);

@@ -12,7 +12,7 @@ use crate::syntax::{Intent, UnitKind};
 
 /// Replaces each local variable in a precondition of the whole unit with its initial value, or else with an unknown
 /// value.
-pub fn on_entry(lowering: &ExpressionLowering<'_>, formula: &Formula) -> Formula {
+pub(crate) fn on_entry(lowering: &ExpressionLowering<'_>, formula: &Formula) -> Formula {
     let ExpressionLowering { variables, unknowns, .. } = *lowering;
     let Some(&first) = variables.flow.statements.first() else { return formula.clone() };
     let is_own = |object: &Formula| {

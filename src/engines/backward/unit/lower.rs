@@ -37,7 +37,7 @@ const BY_KIND: [&str; 9] =
     ["dshiftl", "dshiftr", "ishftc", "leadz", "popcnt", "poppar", "sizeof", "storage_size", "trailz"];
 
 /// The translation of a unit's expressions into formulas.
-pub struct ExpressionLowering<'u> {
+pub(crate) struct ExpressionLowering<'u> {
     tree: &'u Tree,
     resolved: &'u Resolved,
     pub(super) variables: &'u UnitVariables<'u>,
@@ -52,7 +52,7 @@ pub struct ExpressionLowering<'u> {
 
 impl<'u> ExpressionLowering<'u> {
     /// Creates the translator of one unit's expressions.
-    pub fn new(
+    pub(crate) fn new(
         variables: &'u UnitVariables<'u>,
         unknowns: &'u UnknownValues<'u>,
         changes: &'u UnitChanges<'u>,
@@ -65,7 +65,7 @@ impl<'u> ExpressionLowering<'u> {
 
     /// Lowers an expression of a statement. Unsupported parts become unknown values, which are distinct each time this
     /// method is called.
-    pub fn expression(&self, statement: StatementId, expression: &Expression) -> Formula {
+    pub(crate) fn expression(&self, statement: StatementId, expression: &Expression) -> Formula {
         let key = (statement, std::ptr::from_ref(expression).addr());
         if let Some(known) = self.expressions.borrow().get(&key) {
             return self.unknowns.renewed(known);
@@ -76,7 +76,7 @@ impl<'u> ExpressionLowering<'u> {
     }
 
     /// Lowers the arguments of a call, if its procedure has a contract.
-    pub fn arguments_of<'c>(&'c self, callee: &'c Callee<'c>) -> Option<ArgumentAssociation<'c>> {
+    pub(crate) fn arguments_of<'c>(&'c self, callee: &'c Callee<'c>) -> Option<ArgumentAssociation<'c>> {
         let lower = |argument: &Expression| self.expression(callee.site.statement, argument);
         Some(ArgumentAssociation::new(self.variables, self.unknowns, callee, callee.procedure.as_deref()?, &lower))
     }
@@ -162,7 +162,7 @@ impl<'u> ExpressionLowering<'u> {
     }
 
     /// Lowers a reference of a statement.
-    pub fn reference(&self, statement: StatementId, reference: &Reference) -> Option<Formula> {
+    pub(crate) fn reference(&self, statement: StatementId, reference: &Reference) -> Option<Formula> {
         self.reference_within(statement, reference, 0)
     }
 

@@ -23,7 +23,7 @@ use crate::procedures::namelist_read;
 use crate::syntax::{Expression, Name, Reference, StatementId, StatementKind, construct_part, declarative, jump};
 
 /// Computes the precondition of each statement of a unit from its postcondition.
-pub struct StatementTransformer<'u> {
+pub(crate) struct StatementTransformer<'u> {
     variables: &'u UnitVariables<'u>,
     unknowns: &'u UnknownValues<'u>,
     changes: &'u UnitChanges<'u>,
@@ -76,7 +76,7 @@ impl Touched {
 
 impl<'u> StatementTransformer<'u> {
     /// Creates the transformers for the unit whose expressions are lowered by `lowering`.
-    pub fn new(lowering: &'u ExpressionLowering<'u>) -> Self {
+    pub(crate) fn new(lowering: &'u ExpressionLowering<'u>) -> Self {
         let ExpressionLowering { variables, unknowns, changes, .. } = *lowering;
         let touched = variables.flow.statements.iter().map(|_| OnceCell::new()).collect();
         StatementTransformer { variables, unknowns, changes, lowering, touched, namelist_reads: RefCell::default() }
@@ -130,7 +130,7 @@ impl<'u> StatementTransformer<'u> {
     }
 
     /// Returns the precondition of the statement at a position, or of its action if it is a one-line IF.
-    pub fn before(&self, after: &Formula, position: FlowPosition) -> Formula {
+    pub(crate) fn before(&self, after: &Formula, position: FlowPosition) -> Formula {
         let id = self.variables.flow.statements[position];
         let before = match self.transformation(id) {
             Transformation::Assignment(target, value) => self.before_assignment(after, id, target, value),
@@ -150,7 +150,7 @@ impl<'u> StatementTransformer<'u> {
 
     /// Returns the condition that must hold before a statement's function references are evaluated, so that `after`
     /// holds afterwards.
-    pub fn before_functions(&self, after: &Formula, id: StatementId) -> Formula {
+    pub(crate) fn before_functions(&self, after: &Formula, id: StatementId) -> Formula {
         let mut changing = self.changes.functions(id).filter(|callee| !self.changes.is_unchanging(callee)).peekable();
         if changing.peek().is_none() || !after.any_node(&mut |node| matches!(node.kind(), Kind::Value(_))) {
             return after.clone();
@@ -241,13 +241,13 @@ impl<'u> StatementTransformer<'u> {
     }
 
     /// Returns whether [`Self::before`] may change a formula. If the result is `false`, it certainly does not.
-    pub fn may_affect(&self, position: FlowPosition, formula: &Formula) -> bool {
+    pub(crate) fn may_affect(&self, position: FlowPosition, formula: &Formula) -> bool {
         let Touched { roots, shared } = self.touched(position);
         formula.may_mention_any(roots) || shared && formula.has_shared()
     }
 
     /// Returns whether [`Self::before`] leaves every formula unchanged.
-    pub fn changes_nothing(&self, position: FlowPosition) -> bool {
+    pub(crate) fn changes_nothing(&self, position: FlowPosition) -> bool {
         matches!(self.touched(position), Touched { roots: 0, shared: false })
     }
 

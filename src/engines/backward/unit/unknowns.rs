@@ -14,7 +14,7 @@ use crate::source::Span;
 use crate::syntax::{StatementId, Tree};
 
 /// A factory for distinct unknown values, each tagged with a source location.
-pub struct UnknownValues<'t> {
+pub(crate) struct UnknownValues<'t> {
     tree: &'t Tree,
     /// The number of values created so far.
     count: Cell<u32>,
@@ -23,46 +23,46 @@ pub struct UnknownValues<'t> {
 
 impl<'t> UnknownValues<'t> {
     /// Creates the factory for one unit of a syntax tree.
-    pub fn new(tree: &'t Tree) -> Self {
+    pub(crate) fn new(tree: &'t Tree) -> Self {
         UnknownValues { tree, count: Cell::new(0), locations: RefCell::default() }
     }
 
     /// Returns the location of a span.
-    pub fn location(&self, span: Span) -> SourceLocation {
+    pub(crate) fn location(&self, span: Span) -> SourceLocation {
         let (path, start, _) = self.tree.source.texts.locate(span);
         SourceLocation { file: Arc::from(path), line: start.line, column: start.column }
     }
 
     /// Returns the location of a statement.
-    pub fn location_of(&self, statement: StatementId) -> SourceLocation {
+    pub(crate) fn location_of(&self, statement: StatementId) -> SourceLocation {
         let new = || self.location(self.tree.statements[statement].span);
         self.locations.borrow_mut().entry(statement).or_insert_with(new).clone()
     }
 
     /// Creates an unknown value. `shown` is its name in messages.
-    pub fn value(&self, shown: impl Into<Arc<str>>, place: SourceLocation, type_: Type, rank: u8) -> Formula {
+    pub(crate) fn value(&self, shown: impl Into<Arc<str>>, place: SourceLocation, type_: Type, rank: u8) -> Formula {
         let number = self.count.get() + 1;
         self.count.set(number);
         Formula::new(Kind::Unknown(Arc::new(Unknown { number, shown: shown.into(), place, type_, rank })))
     }
 
     /// Creates an unknown logical value that is not shown to the user.
-    pub fn truth(&self, statement: StatementId) -> Formula {
+    pub(crate) fn truth(&self, statement: StatementId) -> Formula {
         self.value("", self.location_of(statement), Type::Logical, 0)
     }
 
     /// Creates an unknown value with the text, type and rank of a formula.
-    pub fn instead_of(&self, formula: &Formula, statement: StatementId) -> Formula {
+    pub(crate) fn instead_of(&self, formula: &Formula, statement: StatementId) -> Formula {
         self.value(text(formula), self.location_of(statement), formula.type_(), formula.rank())
     }
 
     /// Creates a fresh unknown value with the same name, location, type and rank as `unknown`.
-    pub fn another(&self, unknown: &Unknown) -> Formula {
+    pub(crate) fn another(&self, unknown: &Unknown) -> Formula {
         self.value(unknown.shown.clone(), unknown.place.clone(), unknown.type_, unknown.rank)
     }
 
     /// Replaces the unknown values in a formula with fresh ones, to model a second evaluation of the formula.
-    pub fn renewed(&self, formula: &Formula) -> Formula {
+    pub(crate) fn renewed(&self, formula: &Formula) -> Formula {
         let mut renewed: FxHashMap<u32, Formula> = FxHashMap::default();
         substitute(formula, &mut |node| match node.kind() {
             Kind::Unknown(old) => Some(renewed.entry(old.number).or_insert_with(|| self.another(old)).clone()),
@@ -72,26 +72,26 @@ impl<'t> UnknownValues<'t> {
 
     /// Returns a function that replaces each value that a statement changes with an unknown value. Equal values get the
     /// same unknown value.
-    pub fn replacements(&self, statement: StatementId) -> impl FnMut(&Formula) -> Formula {
+    pub(crate) fn replacements(&self, statement: StatementId) -> impl FnMut(&Formula) -> Formula {
         let mut known: FxHashMap<Formula, Formula> = FxHashMap::default();
         move |node| known.entry(node.clone()).or_insert_with(|| self.instead_of(node, statement)).clone()
     }
 
     /// Replaces every reference to a variable, or to a part of it, with an unknown value.
-    pub fn forget(&self, formula: &Formula, root: &VariableRoot, statement: StatementId) -> Formula {
+    pub(crate) fn forget(&self, formula: &Formula, root: &VariableRoot, statement: StatementId) -> Formula {
         let formula = self.forget_allocations(formula, statement, &|object| base(object).as_ref() == Some(root));
         let mut replace = self.replacements(statement);
         change_variable(&formula, root, &mut |node| Some(replace(node)))
     }
 
     /// Replaces the variables in `roots` with unknown values.
-    pub fn forget_all(&self, formula: &Formula, roots: &[VariableRoot], statement: StatementId) -> Formula {
+    pub(crate) fn forget_all(&self, formula: &Formula, roots: &[VariableRoot], statement: StatementId) -> Formula {
         roots.iter().fold(formula.clone(), |formula, root| self.forget(&formula, root, statement))
     }
 
     /// Replaces with unknown values the variables of modules, COMMON blocks and hosts for which `may_change` returns
     /// `true`.
-    pub fn forget_shared(
+    pub(crate) fn forget_shared(
         &self,
         formula: &Formula,
         statement: StatementId,
@@ -106,7 +106,7 @@ impl<'t> UnknownValues<'t> {
 
     /// Replaces inquiries such as `size(a)` with unknown values if `may_change` returns `true` for the allocatable
     /// object.
-    pub fn forget_allocations(
+    pub(crate) fn forget_allocations(
         &self,
         formula: &Formula,
         statement: StatementId,

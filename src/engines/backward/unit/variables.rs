@@ -14,7 +14,7 @@ use crate::procedures::namelist_symbols;
 use crate::syntax::{DummyArgument, Intent, Name, Reference, StatementId, Tree};
 
 /// The variables that a unit can name.
-pub struct UnitVariables<'u> {
+pub(crate) struct UnitVariables<'u> {
     pub(super) tree: &'u Tree,
     pub(super) resolved: &'u Resolved,
     pub(super) flow: &'u UnitFlow,
@@ -26,7 +26,12 @@ pub struct UnitVariables<'u> {
 
 impl<'u> UnitVariables<'u> {
     /// Collects the variables of the unit whose control flow is `flow`.
-    pub fn new(tree: &'u Tree, resolved: &'u Resolved, flow: &'u UnitFlow, declared: &'u DeclaredArrays<'u>) -> Self {
+    pub(crate) fn new(
+        tree: &'u Tree,
+        resolved: &'u Resolved,
+        flow: &'u UnitFlow,
+        declared: &'u DeclaredArrays<'u>,
+    ) -> Self {
         let symbol = |dummy: &DummyArgument| match dummy {
             DummyArgument::Name(name) => {
                 Some(canonical(resolved, resolved.symbol_at(*flow.statements.last()?, name.name)?))
@@ -39,12 +44,12 @@ impl<'u> UnitVariables<'u> {
     }
 
     /// Returns the formula for the current value of a variable.
-    pub fn value(&self, symbol: SymbolId) -> Formula {
+    pub(crate) fn value(&self, symbol: SymbolId) -> Formula {
         self.described(symbol).1
     }
 
     /// Returns the identity by which formulas refer to a variable.
-    pub fn root(&self, symbol: SymbolId) -> VariableRoot {
+    pub(crate) fn root(&self, symbol: SymbolId) -> VariableRoot {
         self.described(symbol).0
     }
 
@@ -84,7 +89,7 @@ impl<'u> UnitVariables<'u> {
     }
 
     /// Returns the symbol of a dummy argument or a local variable.
-    pub fn symbol_of(&self, root: &VariableRoot) -> Option<SymbolId> {
+    pub(crate) fn symbol_of(&self, root: &VariableRoot) -> Option<SymbolId> {
         match root {
             VariableRoot::Dummy(at) => *self.dummies.get(*at as usize)?,
             VariableRoot::Local(symbol) => Some(SymbolId::from_raw(*symbol)),
@@ -111,7 +116,7 @@ impl<'u> UnitVariables<'u> {
     }
 
     /// Returns the values of the variables in a namelist group, in order.
-    pub fn in_namelist(&self, statement: StatementId, group: Name) -> Vec<Formula> {
+    pub(crate) fn in_namelist(&self, statement: StatementId, group: Name) -> Vec<Formula> {
         let symbols = namelist_symbols(self.tree, self.resolved, statement, group);
         symbols.into_iter().map(|symbol| self.value(symbol)).collect()
     }

@@ -102,7 +102,7 @@ fn block_name(tree: &Tree, group: &NamedGroup) -> String {
 
 /// The variables that a unit mentions.
 #[derive(Debug, Default)]
-pub struct Mentioned {
+pub(super) struct Mentioned {
     /// The mentioned variables and components, keyed by the symbol of the first name: `a` for `a%b`.
     pub variables: BTreeMap<SymbolId, BTreeSet<ArrayKey>>,
     /// The integer arrays whose elements are referenced, keyed by the positions at which they may change.
@@ -111,7 +111,7 @@ pub struct Mentioned {
 
 impl Mentioned {
     /// Collects the variables that a unit mentions.
-    pub fn new(tree: &Tree, resolved: &Resolved, flow: &UnitFlow) -> Self {
+    pub(super) fn new(tree: &Tree, resolved: &Resolved, flow: &UnitFlow) -> Self {
         let mut found = Mentioned::default();
         let mut arrays: BTreeMap<SymbolId, BTreeSet<ArrayKey>> = BTreeMap::new();
         for &id in &flow.statements {

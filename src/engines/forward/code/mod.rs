@@ -10,7 +10,9 @@ mod initial;
 mod unchanged;
 mod unit;
 
-pub use called::{ProcedureCall, StatementCalls};
+pub use called::ProcedureCall;
+pub(super) use called::StatementCalls;
 pub use declared::DeclaredArrays;
 pub use initial::InitialValues;
-pub use unit::{UnitCode, UnitParts, argument_reference};
+pub(super) use unit::argument_reference;
+pub use unit::{UnitCode, UnitParts};

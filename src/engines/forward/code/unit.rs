@@ -198,6 +198,6 @@ impl<'t> UnitCode<'t> {
 }
 
 /// Returns an argument's expression, if it is a reference.
-pub fn argument_reference(argument: &Argument) -> Option<&Reference> {
+pub(crate) fn argument_reference(argument: &Argument) -> Option<&Reference> {
     if let ExpressionKind::Reference(reference) = &argument.expression()?.kind { Some(reference) } else { None }
 }

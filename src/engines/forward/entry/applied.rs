@@ -21,7 +21,7 @@ pub struct ProgramFacts<'t> {
 }
 
 /// The whole-program facts that have been applied to one unit.
-pub struct AppliedFacts<'t> {
+pub(crate) struct AppliedFacts<'t> {
     /// All facts about the program.
     pub program: ProgramFacts<'t>,
     /// The name of the unit.
@@ -50,14 +50,20 @@ impl<'t> AppliedFacts<'t> {
     }
 
     /// Adds a condition to the definition of an entry value. `source` is the sentence that says why it holds.
-    pub fn add_fact(&mut self, places: &mut Places, place: SymbolicVariable, condition: Condition, source: String) {
+    pub(crate) fn add_fact(
+        &mut self,
+        places: &mut Places,
+        place: SymbolicVariable,
+        condition: Condition,
+        source: String,
+    ) {
         let known = places.info(place).definition.clone();
         places.define(place, Condition::all(known.into_iter().chain([condition])));
         self.value_sources.entry(place).or_default().push(source);
     }
 
     /// Returns one sentence for each whole-program fact on which the given conditions and arrays depend.
-    pub fn sources(&self, store: &mut ValueStore, conditions: &[Condition], arrays: &[&str]) -> Vec<String> {
+    pub(crate) fn sources(&self, store: &mut ValueStore, conditions: &[Condition], arrays: &[&str]) -> Vec<String> {
         let places = store.closure(conditions);
         let of_arrays = arrays.iter().filter_map(|&array| self.array_sources.get(array));
         let of_values = places.iter().filter_map(|place| self.value_sources.get(place)).flatten();
@@ -71,7 +77,7 @@ impl<'t> AppliedFacts<'t> {
     }
 
     /// Returns whether a variable is a module-level size variable that cannot change while the unit runs.
-    pub fn is_fixed(&self, symbol: SymbolId) -> bool {
+    pub(crate) fn is_fixed(&self, symbol: SymbolId) -> bool {
         self.fixed.contains(&symbol)
     }
 
@@ -93,7 +99,7 @@ pub struct FactContradiction<'t> {
 
 /// The status, in one unit, of the facts that the configuration states.
 #[derive(Default)]
-pub struct StatedInUnit<'t> {
+pub(crate) struct StatedInUnit<'t> {
     /// The facts that are assumed on entry.
     pub assumed: Vec<&'t StatedFact>,
     /// The symbolic values of the names that occur in stated facts but are not declared in the unit.

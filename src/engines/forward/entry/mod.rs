@@ -4,5 +4,6 @@ mod applied;
 mod program_facts;
 mod values;
 
-pub use applied::{FactContradiction, ProgramFacts, StatedInUnit};
-pub use values::EntryValues;
+pub(super) use applied::StatedInUnit;
+pub use applied::{FactContradiction, ProgramFacts};
+pub(super) use values::EntryValues;

@@ -28,7 +28,7 @@ impl EntryValues<'_> {
 
     /// Returns the value of a module-level size variable, given its program-wide name, if the value cannot change while
     /// the unit runs.
-    pub fn fixed_value(&mut self, places: &mut Places, name: &str) -> Option<Term> {
+    pub(crate) fn fixed_value(&mut self, places: &mut Places, name: &str) -> Option<Term> {
         self.applied.is_fixed_name(name).then(|| place_term(self.variable_place(places, name)))
     }
 
@@ -186,7 +186,7 @@ impl EntryValues<'_> {
 
     /// Replaces the unknown bounds of a deferred-shape array with the bounds that every allocation gives it. If `state`
     /// is `None`, the bounds are in terms of entry values.
-    pub fn with_allocation_bounds(
+    pub(crate) fn with_allocation_bounds(
         &mut self,
         places: &mut Places,
         key: &ArrayKey,
@@ -208,7 +208,7 @@ impl EntryValues<'_> {
 
     /// Returns the dimensions of an array component after its parent object has changed, if whole-program facts
     /// determine all its bounds.
-    pub fn dimensions_from_facts(
+    pub(crate) fn dimensions_from_facts(
         &mut self,
         places: &mut Places,
         key: &ArrayKey,

@@ -14,7 +14,7 @@ use crate::values::ArrayKey;
 use super::applied::{AppliedFacts, ProgramFacts};
 
 /// The entry values that a unit has used so far. Each is created on first use, with the facts that apply to it.
-pub struct EntryValues<'t> {
+pub(crate) struct EntryValues<'t> {
     pub(super) code: &'t UnitCode<'t>,
     /// The whole-program facts that have been applied so far.
     pub applied: AppliedFacts<'t>,
@@ -27,14 +27,14 @@ pub struct EntryValues<'t> {
 
 impl<'t> EntryValues<'t> {
     /// Creates an empty table of entry values for a unit.
-    pub fn new(code: &'t UnitCode<'t>, program: ProgramFacts<'t>) -> Self {
+    pub(crate) fn new(code: &'t UnitCode<'t>, program: ProgramFacts<'t>) -> Self {
         let (elements, variables, symbols) = Default::default();
         EntryValues { code, applied: AppliedFacts::new(code, program), elements, variables, symbols }
     }
 
     /// Returns the value of a scalar in a state, or `None` if the scalar may change under another name, as a pointer
     /// target may.
-    pub fn value(&mut self, places: &mut Places, state: &SymbolicState, key: &ArrayKey) -> Option<Term> {
+    pub(crate) fn value(&mut self, places: &mut Places, state: &SymbolicState, key: &ArrayKey) -> Option<Term> {
         if !self.code.has_own_values(key.symbol) {
             return None;
         }
@@ -51,7 +51,7 @@ impl<'t> EntryValues<'t> {
     }
 
     /// Returns the symbolic variable for an entry value.
-    pub fn place(&mut self, places: &mut Places, key: &ArrayKey, aspect: Aspect) -> SymbolicVariable {
+    pub(crate) fn place(&mut self, places: &mut Places, key: &ArrayKey, aspect: Aspect) -> SymbolicVariable {
         if let Some(&known) = self.variables.get(&(key.clone(), aspect)) {
             return known;
         }
@@ -87,7 +87,7 @@ impl<'t> EntryValues<'t> {
 
     /// Returns the value of a reference to a scalar named constant. If the value is unknown, all references share one
     /// symbolic variable.
-    pub fn named_constant(
+    pub(crate) fn named_constant(
         &mut self,
         places: &mut Places,
         statement: StatementId,
@@ -104,14 +104,14 @@ impl<'t> EntryValues<'t> {
     }
 
     /// Returns whether a symbolic variable is a named constant of unknown value.
-    pub fn is_named_constant(&self, place: SymbolicVariable) -> bool {
+    pub(crate) fn is_named_constant(&self, place: SymbolicVariable) -> bool {
         let symbol = self.symbols.get(&place).map(|&symbol| self.code.resolved.symbol(symbol));
         symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::Parameter(_)))
     }
 
     /// Returns whether a symbolic variable is a named constant of unknown value, or may be one because its declaration
     /// is missing.
-    pub fn may_be_named_constant(&self, place: SymbolicVariable) -> bool {
+    pub(crate) fn may_be_named_constant(&self, place: SymbolicVariable) -> bool {
         self.is_named_constant(place)
             || self.symbols.get(&place).is_some_and(|&symbol| self.code.resolved.symbol(symbol).is_doubtful)
     }

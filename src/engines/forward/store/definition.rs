@@ -7,7 +7,7 @@ use crate::engines::forward::region::ReplacementId;
 use crate::symbolic::{Condition, SymbolicVariable, Term};
 
 /// The inputs from which a symbolic variable's definition is built on demand.
-pub enum Deferred {
+pub(super) enum Deferred {
     /// The definition of another variable, instantiated for some iterations.
     Copy(SymbolicVariable, ReplacementId),
     /// A value that is merged at a join: the condition of each incoming path, and the value on that path.
@@ -16,7 +16,7 @@ pub enum Deferred {
 
 /// Builds the condition that `joined` equals `terms[i]` if `conditions[i]` holds. If no condition holds, `joined` is
 /// unconstrained.
-pub fn chosen(joined: &Term, conditions: &[Condition], terms: &[Term]) -> Condition {
+pub(super) fn chosen(joined: &Term, conditions: &[Condition], terms: &[Term]) -> Condition {
     let is_this = |term: &Term| Condition::equal(joined, term).unwrap_or(Condition::True);
     let ways = conditions.iter().zip(terms);
     if is_exclusive(conditions) {
@@ -28,7 +28,7 @@ pub fn chosen(joined: &Term, conditions: &[Condition], terms: &[Term]) -> Condit
 }
 
 /// Returns an upper bound on the number of comparisons that [`chosen`] builds from these conditions.
-pub fn size_of_choice(conditions: &[Condition]) -> usize {
+pub(super) fn size_of_choice(conditions: &[Condition]) -> usize {
     let times = if is_exclusive(conditions) { 1 } else { 2 };
     conditions.iter().map(|condition| times * condition.size() + 1).sum()
 }

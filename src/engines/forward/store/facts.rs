@@ -9,7 +9,7 @@ use crate::symbolic::{Condition, SymbolicVariable};
 const MAX_FACT: usize = 16;
 
 /// A premise and its consequence.
-pub type Implication = (Condition, Condition);
+pub(crate) type Implication = (Condition, Condition);
 
 /// The facts recorded so far.
 #[derive(Default)]

@@ -12,9 +12,10 @@ mod table;
 #[cfg(test)]
 mod tests;
 
-pub use choice::BranchConditions;
+pub(super) use choice::BranchConditions;
 pub use definition::truths;
-pub use facts::{Facts, Implication};
-pub use instance::{CalleeStops, Instance};
+pub(super) use facts::{Facts, Implication};
+pub(super) use instance::CalleeStops;
+pub use instance::Instance;
 pub use place::{Aspect, EntryValue, EntryVariable, PlaceInfo, PlaceOrigin, Places, unclamped};
 pub use table::ValueStore;

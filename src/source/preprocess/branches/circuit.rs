@@ -17,11 +17,11 @@ const IMPOSSIBLE: u32 = u32::MAX;
 
 /// A reference to a node of a Boolean circuit, possibly negated. The lowest bit is set if it is negated.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Gate(u32);
+pub(super) struct Gate(u32);
 
 impl Gate {
-    pub const FALSE: Gate = Gate(0);
-    pub const TRUE: Gate = Gate(1);
+    pub(super) const FALSE: Gate = Gate(0);
+    pub(super) const TRUE: Gate = Gate(1);
 
     fn node(self) -> usize {
         self.0 as usize / 2
@@ -46,22 +46,22 @@ enum CircuitNode {
 
 /// A Boolean circuit of AND gates and negations. Operands precede the nodes that use them, and equal nodes are shared.
 #[derive(Debug)]
-pub struct Circuit {
+pub(super) struct Circuit {
     nodes: Vec<CircuitNode>,
     conjunctions: FxHashMap<(Gate, Gate), Gate>,
 }
 
 impl Circuit {
-    pub fn new() -> Self {
+    pub(super) fn new() -> Self {
         Circuit { nodes: vec![CircuitNode::False], conjunctions: FxHashMap::default() }
     }
 
-    pub fn input(&mut self) -> Gate {
+    pub(super) fn input(&mut self) -> Gate {
         self.nodes.push(CircuitNode::Input);
         Gate(2 * (self.nodes.len() as u32 - 1))
     }
 
-    pub fn and(&mut self, left: Gate, right: Gate) -> Gate {
+    pub(super) fn and(&mut self, left: Gate, right: Gate) -> Gate {
         let (older, newer) = (left.min(right), left.max(right));
         if older == Gate::FALSE || older == !newer {
             return Gate::FALSE;
@@ -75,7 +75,7 @@ impl Circuit {
         })
     }
 
-    pub fn or(&mut self, left: Gate, right: Gate) -> Gate {
+    pub(super) fn or(&mut self, left: Gate, right: Gate) -> Gate {
         !self.and(!left, !right)
     }
 
@@ -105,7 +105,7 @@ const CLEARED: NodeState = NodeState { value: false, cost: IMPOSSIBLE };
 
 /// The state of a search: a value for each input of a circuit, and the gates that must stay true.
 #[derive(Debug)]
-pub struct CircuitSearch<'c> {
+pub(super) struct CircuitSearch<'c> {
     circuit: &'c Circuit,
     /// For each node, whether a gate that the search observes (see `new`) depends on that node. Only those nodes are
     /// evaluated.
@@ -120,7 +120,7 @@ pub struct CircuitSearch<'c> {
 impl<'c> CircuitSearch<'c> {
     /// Creates a search in which all inputs of the circuit are false. Only the gates in `observed` may later be passed
     /// to `require` or `holds`.
-    pub fn new(circuit: &'c Circuit, observed: &[Gate]) -> Self {
+    pub(super) fn new(circuit: &'c Circuit, observed: &[Gate]) -> Self {
         let is_needed = circuit.cone(observed);
         let conjunctions = circuit.nodes.iter().enumerate().filter_map(|(index, node)| match *node {
             CircuitNode::And(left, right) if is_needed[index] => Some((index, left, right)),
@@ -134,7 +134,7 @@ impl<'c> CircuitSearch<'c> {
     }
 
     /// Forgets which gates must stay true, sets `inputs` to true, and sets all other inputs to false.
-    pub fn restart(&mut self, inputs: &[Gate]) {
+    pub(super) fn restart(&mut self, inputs: &[Gate]) {
         self.required.clear();
         self.states.fill(FREE);
         self.states[Gate::FALSE.node()] = CLEARED;
@@ -143,18 +143,18 @@ impl<'c> CircuitSearch<'c> {
     }
 
     /// Returns the current value of an input, or of a gate that was passed to `new` as `observed`.
-    pub fn holds(&self, gate: Gate) -> bool {
+    pub(super) fn holds(&self, gate: Gate) -> bool {
         self.states[gate.node()].value != (gate.0 & 1 == 1)
     }
 
     /// Returns whether any gate that was passed to `new` as `observed` depends on `input`.
-    pub fn depends_on(&self, input: Gate) -> bool {
+    pub(super) fn depends_on(&self, input: Gate) -> bool {
         self.is_needed[input.node()]
     }
 
     /// Sets further inputs so that these gates and all gates required earlier are true. Returns false, and changes
     /// nothing, if no such inputs are found.
-    pub fn require(&mut self, gates: &[Gate]) -> bool {
+    pub(super) fn require(&mut self, gates: &[Gate]) -> bool {
         let earlier = self.required.len();
         self.required.extend(gates);
         // The inputs that this call has decided. Each is tried as `SET` first and as `CLEARED` second.

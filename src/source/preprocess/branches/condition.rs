@@ -8,7 +8,7 @@ const MAX_DEPTH: u32 = 32;
 
 /// A condition of `#if`, `#ifdef`, `#ifndef` or `#elif`.
 #[derive(Debug)]
-pub enum BranchCondition {
+pub(super) enum BranchCondition {
     Defined(Vec<u8>),
     Not(Box<BranchCondition>),
     All(Vec<BranchCondition>),
@@ -19,7 +19,7 @@ pub enum BranchCondition {
 
 impl BranchCondition {
     /// Parses the condition that follows `#if`, `#ifdef`, `#ifndef` or `#elif`.
-    pub fn parse(directive: &[u8], text: &[u8]) -> Self {
+    pub(super) fn parse(directive: &[u8], text: &[u8]) -> Self {
         let defined = || BranchCondition::Defined(split_word(text).0.to_vec());
         match directive {
             b"ifdef" => defined(),
@@ -29,7 +29,7 @@ impl BranchCondition {
     }
 
     /// Calls `visit` with each [`BranchCondition::Integer`] in the condition.
-    pub fn visit_integers<'c>(&'c self, visit: &mut dyn FnMut(&'c [u8])) {
+    pub(super) fn visit_integers<'c>(&'c self, visit: &mut dyn FnMut(&'c [u8])) {
         match self {
             BranchCondition::Defined(_) => {}
             BranchCondition::Not(operand) => operand.visit_integers(visit),
@@ -42,7 +42,7 @@ impl BranchCondition {
 }
 
 /// Returns the names and numbers in a condition, except the word `defined`.
-pub fn words(text: &[u8]) -> impl Iterator<Item = &[u8]> {
+pub(super) fn words(text: &[u8]) -> impl Iterator<Item = &[u8]> {
     text.split(|&byte| !is_word_byte(byte)).filter(|word| !word.is_empty() && *word != b"defined")
 }
 

@@ -45,7 +45,7 @@ struct SymbolicMacro {
 }
 
 /// The states of all macros, and the circuit that expresses them.
-pub struct MacroStates<'u> {
+pub(super) struct MacroStates<'u> {
     pub circuit: Circuit,
     /// The inputs of the circuit, each with the macro override that it enables. If several overrides of one macro are
     /// enabled, the first applies.
@@ -63,7 +63,7 @@ pub struct MacroStates<'u> {
 
 impl<'u> MacroStates<'u> {
     /// Returns the states of all macros at the start of a file. `defines` are the macros defined with `-D`.
-    pub fn new(unit: &'u UnitOutline, defines: &'u [String]) -> Self {
+    pub(super) fn new(unit: &'u UnitOutline, defines: &'u [String]) -> Self {
         let defines = defines.iter().map(|define| define.split_once('=').unwrap_or((define, "1")));
         let defines: Vec<(&[u8], &[u8])> =
             defines.map(|(name, value)| (name.trim().as_bytes(), value.as_bytes())).collect();
@@ -91,7 +91,7 @@ impl<'u> MacroStates<'u> {
 
     /// Applies a `#define` or `#undef` to the macro states. `is_reached` is the condition under which the directive is
     /// active.
-    pub fn apply(&mut self, directive: &MacroDirective, is_in_header: bool, is_reached: Gate) {
+    pub(super) fn apply(&mut self, directive: &MacroDirective, is_in_header: bool, is_reached: Gate) {
         let is_overridden = self.state(&directive.name).is_overridden;
         let is_skipped = if directive.is_option && is_in_header { is_overridden } else { Gate::FALSE };
         let circuit = &mut self.circuit;
@@ -108,7 +108,7 @@ impl<'u> MacroStates<'u> {
     }
 
     /// Returns a gate that is true when an `#if` condition holds, given the current macro states.
-    pub fn condition(&mut self, condition: &BranchCondition) -> Gate {
+    pub(super) fn condition(&mut self, condition: &BranchCondition) -> Gate {
         match condition {
             BranchCondition::Defined(name) => self.state(name).is_defined,
             BranchCondition::Not(operand) => !self.condition(operand),

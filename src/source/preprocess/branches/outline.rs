@@ -43,7 +43,7 @@ pub fn line_role(line: &[u8], form: SourceForm) -> LineRole {
 
 /// A `#define` or `#undef`.
 #[derive(Debug)]
-pub struct MacroDirective {
+pub(super) struct MacroDirective {
     pub name: Vec<u8>,
     /// The text after `#define`; `None` for `#undef`.
     pub definition: Option<Vec<u8>>,
@@ -56,14 +56,14 @@ pub struct MacroDirective {
 
 impl MacroDirective {
     /// Returns the macro's parameter list and body.
-    pub fn value(&self) -> &[u8] {
+    pub(super) fn value(&self) -> &[u8] {
         self.definition.as_ref().map_or(&[], |definition| &definition[self.name.len()..])
     }
 }
 
 /// A directive, or a run of other lines.
 #[derive(Debug)]
-pub enum OutlineItem {
+pub(super) enum OutlineItem {
     If(BranchCondition),
     /// `#elif`, or `#else` if there is no condition.
     Else(Option<BranchCondition>),
@@ -82,14 +82,14 @@ pub enum OutlineItem {
 }
 
 #[derive(Debug, Default)]
-pub struct TextOutline {
+pub(super) struct TextOutline {
     pub items: Vec<OutlineItem>,
     /// Whether the file holds executable code, and not only declarations.
     pub has_procedures: bool,
 }
 
 impl TextOutline {
-    pub fn new(bytes: &[u8], form: SourceForm) -> Self {
+    pub(super) fn new(bytes: &[u8], form: SourceForm) -> Self {
         let mut outline = TextOutline::default();
         let line_end = line_end(bytes);
         let (mut offset, mut in_c_comment, mut is_continued) = (0, false, false);
@@ -128,7 +128,7 @@ impl TextOutline {
     }
 
     /// Returns the macro of the file's include guard (`#ifndef X` followed by `#define X`), if it has one.
-    pub fn include_guard(&self) -> Option<&[u8]> {
+    pub(super) fn include_guard(&self) -> Option<&[u8]> {
         let [OutlineItem::If(BranchCondition::Not(tested)), OutlineItem::Macro(directive), rest @ ..] = &self.items[..]
         else {
             return None;

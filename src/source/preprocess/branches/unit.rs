@@ -20,7 +20,7 @@ const MAX_DEPTH: usize = 32;
 /// One step in reading a translation unit: entering an included file, reading a directive or a run of lines, or leaving
 /// the file.
 #[derive(Clone, Copy, Debug)]
-pub enum UnitStep {
+pub(super) enum UnitStep {
     /// An included file begins.
     Enter,
     /// A directive or a run of lines: the index of its file in [`UnitOutline::texts`], and its index among that file's
@@ -32,7 +32,7 @@ pub enum UnitStep {
 
 /// The preprocessor directives of a file and of all the files that it may include, with the runs of lines between them.
 #[derive(Debug)]
-pub struct UnitOutline {
+pub(super) struct UnitOutline {
     /// The outline of the main file, then the outline of each included file, once.
     pub texts: Vec<(PathBuf, Rc<TextOutline>)>,
     /// The items in the order in which the preprocessor would see them if all branches were active.
@@ -40,7 +40,7 @@ pub struct UnitOutline {
 }
 
 impl UnitOutline {
-    pub fn new(path: &Path, bytes: &[u8], form: SourceForm, options: &PrescanOptions) -> Self {
+    pub(super) fn new(path: &Path, bytes: &[u8], form: SourceForm, options: &PrescanOptions) -> Self {
         let texts = vec![(path.to_path_buf(), Rc::new(TextOutline::new(bytes, form)))];
         let defines = options.defines.iter().filter_map(|define| define.split_once('='));
         let mut reader = OutlineReader {
@@ -56,7 +56,7 @@ impl UnitOutline {
     }
 
     /// Returns each directive and run of lines of every file once, with the index of its file.
-    pub fn items(&self) -> impl Iterator<Item = (usize, &OutlineItem)> {
+    pub(super) fn items(&self) -> impl Iterator<Item = (usize, &OutlineItem)> {
         self.texts
             .iter()
             .enumerate()

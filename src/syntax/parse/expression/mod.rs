@@ -30,13 +30,13 @@ const POWER: u8 = 10;
 const OPERAND: u8 = 11;
 
 /// Parses R1022 expr.
-pub fn expression<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
+pub(crate) fn expression<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     climb(cx, input, DEFINED)
 }
 
 /// Parses a primary (R1001) with an optional prefix operator. This is used for values between slashes (R845
 /// data-stmt-constant), where `/` and `*` are not operators.
-pub fn operand<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
+pub(crate) fn operand<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     climb(cx, input, OPERAND)
 }
 

@@ -6,7 +6,7 @@ use crate::workspace::FileView;
 
 /// The lines of one branch of an `#if`.
 #[derive(Clone, Debug)]
-pub struct BuildBranch {
+pub(super) struct BuildBranch {
     /// The range of line numbers that the branch covers.
     pub lines: Range<u32>,
     /// The directives of the `#if` construct, from its start up to this branch. Branches with equal directives are
@@ -16,7 +16,7 @@ pub struct BuildBranch {
 
 /// Returns the `#if` branches of a file that depend on a macro which the options neither define nor undefine. The list
 /// is empty if a compilation database is used, because the database describes the build completely.
-pub fn open_branches(view: &FileView<'_>) -> Vec<BuildBranch> {
+pub(super) fn open_branches(view: &FileView<'_>) -> Vec<BuildBranch> {
     let options = view.project().options();
     if !view.tree().source.is_preprocessed || !options.build.databases.is_empty() {
         return Vec::new();

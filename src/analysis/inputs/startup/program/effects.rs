@@ -17,7 +17,7 @@ const MAX_DEPTH: usize = 32;
 
 /// The side effects that a piece of code has on the rest of the program.
 #[derive(Clone, Debug, Default)]
-pub struct ChangeSummary {
+pub(crate) struct ChangeSummary {
     /// The non-local and saved variables that the code may change.
     pub slots: Vec<SlotNumber>,
     /// Whether the code may end the program normally, or change any variable. Later failures are then not certain.
@@ -33,7 +33,7 @@ struct DirectChanges {
 }
 
 /// The side effects of each procedure, computed on first use.
-pub struct EffectTable<'p, 'f> {
+pub(crate) struct EffectTable<'p, 'f> {
     program: &'p LinkedProgram<'f>,
     /// The storage slots of the program's variables.
     pub slots: SlotTable<'f>,
@@ -45,12 +45,12 @@ pub struct EffectTable<'p, 'f> {
 
 impl<'p, 'f> EffectTable<'p, 'f> {
     /// Creates an empty table.
-    pub fn new(program: &'p LinkedProgram<'f>, slots: SlotTable<'f>) -> Self {
+    pub(crate) fn new(program: &'p LinkedProgram<'f>, slots: SlotTable<'f>) -> Self {
         EffectTable { program, slots, own: FxHashMap::default(), transitive: FxHashMap::default(), depth: 0 }
     }
 
     /// Returns the variables of a procedure that `node` may change. For a call, only the arguments are returned.
-    pub fn changed(&mut self, procedure: ProcedureNumber, node: CodeNodeId) -> Vec<DataVariableId> {
+    pub(crate) fn changed(&mut self, procedure: ProcedureNumber, node: CodeNodeId) -> Vec<DataVariableId> {
         let (program, code) = (self.program, self.program.code(procedure));
         let NodeKind::Call(call) = &code.nodes[node].kind else { return changed_variables(&code.nodes[node].kind) };
         let callees = program.callees(procedure, node);
@@ -87,7 +87,11 @@ impl<'p, 'f> EffectTable<'p, 'f> {
 
     /// Returns the dummy arguments of a procedure that a call of one of its internal procedures may change. The
     /// internal procedure refers to these arguments through different storage slots.
-    pub fn changed_by_host_association(&self, procedure: ProcedureNumber, node: CodeNodeId) -> Vec<DataVariableId> {
+    pub(crate) fn changed_by_host_association(
+        &self,
+        procedure: ProcedureNumber,
+        node: CodeNodeId,
+    ) -> Vec<DataVariableId> {
         let code = self.program.code(procedure);
         let is_internal = self.program.callees(procedure, node).iter().any(|callee| {
             let callee = self.program.code(callee.procedure);
@@ -99,7 +103,7 @@ impl<'p, 'f> EffectTable<'p, 'f> {
     }
 
     /// Returns whether a node may change unknown variables or is a normal end of the program.
-    pub fn is_doubtful(&self, procedure: ProcedureNumber, node: CodeNodeId) -> bool {
+    pub(crate) fn is_doubtful(&self, procedure: ProcedureNumber, node: CodeNodeId) -> bool {
         let code = self.program.code(procedure);
         match &code.nodes[node].kind {
             NodeKind::Stop => !code.unclear_stops.contains(&node),
@@ -117,7 +121,7 @@ impl<'p, 'f> EffectTable<'p, 'f> {
 
     /// Returns the storage slots of the variables in the namelist group that a node reads, if the group is declared in
     /// a module.
-    pub fn group_slots(&mut self, procedure: ProcedureNumber, node: CodeNodeId) -> Vec<SlotNumber> {
+    pub(crate) fn group_slots(&mut self, procedure: ProcedureNumber, node: CodeNodeId) -> Vec<SlotNumber> {
         let program = self.program;
         let NodeKind::Read(read) = &program.code(procedure).nodes[node].kind else { return Vec::new() };
         let members = program.group(procedure, &read.form).into_iter().flat_map(|(_, members)| members);
@@ -160,7 +164,7 @@ impl<'p, 'f> EffectTable<'p, 'f> {
     }
 
     /// Returns the effects of a procedure and all procedures that it may call.
-    pub fn summary(&mut self, procedure: ProcedureNumber) -> Rc<ChangeSummary> {
+    pub(crate) fn summary(&mut self, procedure: ProcedureNumber) -> Rc<ChangeSummary> {
         if let Some(known) = self.transitive.get(&procedure) {
             return Rc::clone(known);
         }

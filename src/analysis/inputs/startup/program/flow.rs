@@ -13,7 +13,7 @@ const MAX_DEPTH: usize = 16;
 
 /// The nodes of a loop.
 #[derive(Debug, Default)]
-pub struct LoopBody {
+pub(crate) struct LoopBody {
     /// The loop's nodes, including its head, in the order of execution.
     pub nodes: Vec<CodeNodeId>,
     members: FxHashSet<CodeNodeId>,
@@ -25,14 +25,14 @@ pub struct LoopBody {
 
 impl LoopBody {
     /// Returns whether a node belongs to the loop.
-    pub fn contains(&self, node: CodeNodeId) -> bool {
+    pub(crate) fn contains(&self, node: CodeNodeId) -> bool {
         self.members.contains(&node)
     }
 }
 
 /// The control flow of a procedure.
 #[derive(Debug)]
-pub struct ProcedureFlow {
+pub(crate) struct ProcedureFlow {
     /// The position of each node in topological order, apart from loops.
     pub rank: Vec<usize>,
     /// For each node, whether every path from the node ends in a failure.
@@ -45,7 +45,7 @@ pub struct ProcedureFlow {
 
 /// The control flow of procedures, which is computed on first use.
 #[derive(Debug, Default)]
-pub struct FlowTable {
+pub(crate) struct FlowTable {
     /// The control flow of each procedure. An entry is `None` while it is being computed.
     known: FxHashMap<ProcedureNumber, Option<Rc<ProcedureFlow>>>,
     depth: usize,
@@ -53,7 +53,7 @@ pub struct FlowTable {
 
 impl FlowTable {
     /// Returns the control-flow information of a procedure.
-    pub fn flow(&mut self, program: &LinkedProgram<'_>, procedure: ProcedureNumber) -> Rc<ProcedureFlow> {
+    pub(crate) fn flow(&mut self, program: &LinkedProgram<'_>, procedure: ProcedureNumber) -> Rc<ProcedureFlow> {
         if let Some(Some(flow)) = self.known.get(&procedure) {
             return Rc::clone(flow);
         }
@@ -83,7 +83,7 @@ impl FlowTable {
     }
 
     /// Returns whether a procedure certainly ends the program with a failure.
-    pub fn always_fails(&mut self, program: &LinkedProgram<'_>, procedure: ProcedureNumber) -> bool {
+    pub(crate) fn always_fails(&mut self, program: &LinkedProgram<'_>, procedure: ProcedureNumber) -> bool {
         let is_under_way = matches!(self.known.get(&procedure), Some(None));
         if is_under_way || limits::reached!(MAX_DEPTH, self.depth >= MAX_DEPTH) {
             return false;

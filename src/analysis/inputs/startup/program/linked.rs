@@ -15,7 +15,7 @@ use crate::workspace::FileView;
 
 /// A lowered file, with the additional facts that can be computed only from its syntax tree.
 #[derive(Debug)]
-pub struct LinkedFile {
+pub(crate) struct LinkedFile {
     /// The files that the file includes.
     pub included: Vec<String>,
     code: FileCode,
@@ -26,7 +26,7 @@ pub struct LinkedFile {
 
 impl LinkedFile {
     /// Lowers a file.
-    pub fn new(view: &FileView<'_>, calls: &ProgramCalls, failures: &FailureOptions) -> Self {
+    pub(crate) fn new(view: &FileView<'_>, calls: &ProgramCalls, failures: &FailureOptions) -> Self {
         let code = lower_file(view, calls, failures);
         let mut externals = FxHashMap::default();
         for node in code.procedures.iter().flat_map(|procedure| &procedure.nodes) {
@@ -43,11 +43,11 @@ impl LinkedFile {
 }
 
 /// The index of a procedure among those of all files.
-pub type ProcedureNumber = usize;
+pub(crate) type ProcedureNumber = usize;
 
 /// A possible callee.
 #[derive(Clone, Copy, Debug)]
-pub struct LinkedCallee {
+pub(crate) struct LinkedCallee {
     /// The index of the procedure in the linked program.
     pub procedure: ProcedureNumber,
     /// Whether the callee is entered at an ENTRY statement, which has dummy arguments of its own.
@@ -55,7 +55,7 @@ pub struct LinkedCallee {
 }
 
 /// The procedures of a project.
-pub struct LinkedProgram<'f> {
+pub(crate) struct LinkedProgram<'f> {
     files: &'f [LinkedFile],
     by_path: FxHashMap<&'f str, usize>,
     /// The index of the first procedure of each file.
@@ -68,7 +68,7 @@ pub struct LinkedProgram<'f> {
 
 impl<'f> LinkedProgram<'f> {
     /// Numbers the procedures of the given files and resolves the calls between them.
-    pub fn new(files: &'f [LinkedFile]) -> Self {
+    pub(crate) fn new(files: &'f [LinkedFile]) -> Self {
         let by_path = files.iter().enumerate().map(|(index, file)| (file.code.path.as_str(), index)).collect();
         let (first, procedures, callees) = Default::default();
         let mut program = LinkedProgram { files, by_path, first, procedures, callees };
@@ -104,7 +104,7 @@ impl<'f> LinkedProgram<'f> {
 
     /// Returns whether a module procedure can fail, while the procedure of the same name in another copy of the module
     /// cannot. Such a procedure is often a stub that some builds replace.
-    pub fn is_placeholder(&self, procedure: ProcedureNumber) -> bool {
+    pub(crate) fn is_placeholder(&self, procedure: ProcedureNumber) -> bool {
         let can_fail = |code: &ProcedureCode| code.nodes.iter().any(|node| matches!(node.kind, NodeKind::Fail(_)));
         let own = self.code(procedure);
         let is_replacement =
@@ -113,41 +113,41 @@ impl<'f> LinkedProgram<'f> {
     }
 
     /// Returns the number of procedures.
-    pub fn procedure_count(&self) -> usize {
+    pub(crate) fn procedure_count(&self) -> usize {
         self.procedures.len()
     }
 
     /// Returns the code of a procedure.
-    pub fn code(&self, procedure: ProcedureNumber) -> &'f ProcedureCode {
+    pub(crate) fn code(&self, procedure: ProcedureNumber) -> &'f ProcedureCode {
         self.procedures[procedure].1
     }
 
     /// Returns the index of a procedure's file.
-    pub fn file(&self, procedure: ProcedureNumber) -> usize {
+    pub(crate) fn file(&self, procedure: ProcedureNumber) -> usize {
         self.procedures[procedure].0
     }
 
     /// Returns the possible callees of a node. The list is empty if the callee is not in the project.
-    pub fn callees(&self, procedure: ProcedureNumber, node: CodeNodeId) -> &[LinkedCallee] {
+    pub(crate) fn callees(&self, procedure: ProcedureNumber, node: CodeNodeId) -> &[LinkedCallee] {
         self.callees.get(&(procedure, node)).map_or(&[], Vec::as_slice)
     }
 
     /// Returns the callee of a node, if there is exactly one possible callee and its arguments are known.
-    pub fn only_callee(&self, procedure: ProcedureNumber, node: CodeNodeId) -> Option<ProcedureNumber> {
+    pub(crate) fn only_callee(&self, procedure: ProcedureNumber, node: CodeNodeId) -> Option<ProcedureNumber> {
         let NodeKind::Call(call) = &self.code(procedure).nodes[node].kind else { return None };
         let &[callee] = self.callees(procedure, node) else { return None };
         (call.kind == CallKind::Call && !callee.is_entry).then_some(callee.procedure)
     }
 
     /// Returns the procedures that a procedure may call directly.
-    pub fn called(&self, procedure: ProcedureNumber) -> impl Iterator<Item = ProcedureNumber> {
+    pub(crate) fn called(&self, procedure: ProcedureNumber) -> impl Iterator<Item = ProcedureNumber> {
         let nodes = 0..self.code(procedure).nodes.len();
         nodes.flat_map(move |node| self.callees(procedure, node)).map(|callee| callee.procedure)
     }
 
     /// Returns the name and the variables of the namelist group that a READ reads, or `None` if `form` is not namelist
     /// input.
-    pub fn group(
+    pub(crate) fn group(
         &self,
         procedure: ProcedureNumber,
         form: &'f ReadForm,
@@ -166,7 +166,7 @@ impl<'f> LinkedProgram<'f> {
     }
 
     /// Returns the value that a variable has when the program begins, if it is known.
-    pub fn initial_value(&self, variable: &'f CodeVariable) -> Option<&'f DataExpression> {
+    pub(crate) fn initial_value(&self, variable: &'f CodeVariable) -> Option<&'f DataExpression> {
         variable.initial.as_ref().or_else(|| {
             let Owner::Module(module) = &variable.owner else { return None };
             let file = *self.by_path.get(variable.module_file.as_deref()?)?;
@@ -176,7 +176,11 @@ impl<'f> LinkedProgram<'f> {
 
     /// Returns the directives of the preprocessor branches that contain the line `site`. Branches that contain the
     /// whole procedure are omitted.
-    pub fn branches(&self, procedure: ProcedureNumber, site: CodeLine) -> impl Iterator<Item = &'f str> + use<'f> {
+    pub(crate) fn branches(
+        &self,
+        procedure: ProcedureNumber,
+        site: CodeLine,
+    ) -> impl Iterator<Item = &'f str> + use<'f> {
         let (file, code) = self.procedures[procedure];
         // The first node is that of the END statement.
         let end = code.nodes.first().map_or(0, |node| node.site.line);
@@ -190,7 +194,7 @@ impl<'f> LinkedProgram<'f> {
     }
 
     /// Formats a line of a procedure as `file:line`.
-    pub fn place(&self, procedure: ProcedureNumber, site: CodeLine) -> String {
+    pub(crate) fn place(&self, procedure: ProcedureNumber, site: CodeLine) -> String {
         let code = self.code(procedure);
         let included = code.paths.get(site.file as usize).filter(|_| site.file > 0);
         format!("{}:{}", included.unwrap_or(&code.path), site.line)

@@ -6,7 +6,7 @@ mod flow;
 mod linked;
 mod storage;
 
-pub use effects::{ChangeSummary, EffectTable};
-pub use flow::{FlowTable, LoopBody, ProcedureFlow};
-pub use linked::{LinkedFile, LinkedProgram, ProcedureNumber};
-pub use storage::{SlotNumber, SlotTable};
+pub(super) use effects::{ChangeSummary, EffectTable};
+pub(super) use flow::{FlowTable, LoopBody, ProcedureFlow};
+pub(super) use linked::{LinkedFile, LinkedProgram, ProcedureNumber};
+pub(super) use storage::{SlotNumber, SlotTable};

@@ -7,11 +7,11 @@ use crate::analysis::inputs::code::{CodeVariable, Owner};
 
 /// The index of a storage slot, which holds one variable or component. For an allocatable array, the next slot holds
 /// the bounds.
-pub type SlotNumber = usize;
+pub(crate) type SlotNumber = usize;
 
 /// The storage of one variable or component during symbolic execution.
 #[derive(Debug)]
-pub struct StorageSlot<'f> {
+pub(crate) struct StorageSlot<'f> {
     key: String,
     /// The first declaration of the variable that was encountered. For a variable that is passed as an argument, this
     /// is the caller's declaration, which has the true bounds.
@@ -22,7 +22,7 @@ pub struct StorageSlot<'f> {
 
 /// The storage slots of a program's variables. Each slot is created on first use.
 #[derive(Debug, Default)]
-pub struct SlotTable<'f> {
+pub(crate) struct SlotTable<'f> {
     slots: Vec<StorageSlot<'f>>,
     by_key: FxHashMap<String, SlotNumber>,
     /// The storage slots of the components of each variable, by the variable's key.
@@ -33,7 +33,7 @@ pub struct SlotTable<'f> {
 
 impl<'f> SlotTable<'f> {
     /// Creates the table for a program that consists of the given procedures.
-    pub fn new(program: &LinkedProgram<'f>, procedures: &[ProcedureNumber]) -> Self {
+    pub(crate) fn new(program: &LinkedProgram<'f>, procedures: &[ProcedureNumber]) -> Self {
         let (mut layouts, mut irregular) = (FxHashMap::default(), FxHashSet::default());
         for (block, layout) in procedures.iter().flat_map(|&procedure| &program.code(procedure).blocks) {
             if *layouts.entry(block.as_str()).or_insert(layout) != layout {
@@ -45,7 +45,7 @@ impl<'f> SlotTable<'f> {
 
     /// Returns the program-wide key of a procedure's variable. Do not call this function for a dummy argument that is
     /// an alias of another variable.
-    pub fn key(program: &LinkedProgram<'_>, procedure: ProcedureNumber, owner: &Owner, path: &str) -> String {
+    pub(crate) fn key(program: &LinkedProgram<'_>, procedure: ProcedureNumber, owner: &Owner, path: &str) -> String {
         match owner {
             // The first parenthesis of a key must be that of a component.
             Owner::Unit(scope) => format!("{}#{}#{path}", program.file(procedure), scope.replace('(', "")),
@@ -56,7 +56,7 @@ impl<'f> SlotTable<'f> {
     }
 
     /// Returns the storage slot for a variable's key. If the key has no slot yet, a slot is created from `declaration`.
-    pub fn slot(&mut self, key: String, declaration: &'f CodeVariable) -> SlotNumber {
+    pub(crate) fn slot(&mut self, key: String, declaration: &'f CodeVariable) -> SlotNumber {
         let is_irregular =
             matches!(&declaration.owner, Owner::Common(block) if self.irregular.contains(block.as_str()));
         let is_opaque = is_irregular || declaration.variable.is_opaque;
@@ -80,12 +80,12 @@ impl<'f> SlotTable<'f> {
     }
 
     /// Returns the variable that a storage slot holds.
-    pub fn get(&self, slot: SlotNumber) -> &StorageSlot<'f> {
+    pub(crate) fn get(&self, slot: SlotNumber) -> &StorageSlot<'f> {
         &self.slots[slot / 2]
     }
 
     /// Returns a storage slot, followed by the slots of the components if the slot holds a structure.
-    pub fn with_components(&self, slot: SlotNumber) -> impl Iterator<Item = SlotNumber> {
+    pub(crate) fn with_components(&self, slot: SlotNumber) -> impl Iterator<Item = SlotNumber> {
         let StorageSlot { key, declaration, .. } = self.get(slot);
         let root = key.split(['%', '(']).next().filter(|_| declaration.variable.data_type.is_none());
         let is_part = move |other: &SlotNumber| {

@@ -26,7 +26,7 @@ struct CopiedArgument<'f> {
 
 impl<'f> Machine<'_, 'f> {
     /// Executes a main program, or a procedure with unknown arguments.
-    pub fn run(mut self, entry: ProcedureNumber) -> ExecutionTrace<'f> {
+    pub(crate) fn run(mut self, entry: ProcedureNumber) -> ExecutionTrace<'f> {
         self.enter(entry, Vec::new(), Vec::new(), (CodeLine::default(), ""));
         self.run_from(self.frame().code.entry, PathState::default());
         self.trace

@@ -15,7 +15,7 @@ use crate::analysis::inputs::startup::values::{SymbolicValue, ValueBuilder};
 
 /// A failure that symbolic execution has reached, on a path whose condition depends on a namelist variable.
 #[derive(Debug)]
-pub struct ReachedFailure {
+pub(crate) struct ReachedFailure {
     /// The tests on the path to the failure, outermost first.
     pub path: Vec<PathLiteral>,
     /// The failing statement, as `file:line`.
@@ -34,7 +34,7 @@ pub struct ReachedFailure {
 
 /// The result of symbolically executing a program from one entry point.
 #[derive(Debug, Default)]
-pub struct ExecutionTrace<'f> {
+pub(crate) struct ExecutionTrace<'f> {
     /// The graph of the symbolic values that the other fields refer to.
     pub builder: ValueBuilder,
     /// The namelist READs, in order.
@@ -71,7 +71,7 @@ pub(super) struct CallFrame<'f> {
 }
 
 /// Executes a program symbolically.
-pub struct Machine<'p, 'f> {
+pub(crate) struct Machine<'p, 'f> {
     pub(super) program: &'p LinkedProgram<'f>,
     pub(super) flows: &'p mut FlowTable,
     pub(super) effects: EffectTable<'p, 'f>,
@@ -107,7 +107,7 @@ pub struct Machine<'p, 'f> {
 
 impl<'p, 'f> Machine<'p, 'f> {
     /// Prepares the symbolic execution of the program that consists of the given procedures.
-    pub fn new(
+    pub(crate) fn new(
         program: &'p LinkedProgram<'f>,
         procedures: &[ProcedureNumber],
         flows: &'p mut FlowTable,

@@ -13,5 +13,5 @@ mod machine;
 mod paths;
 mod transfers;
 
-pub use machine::{ExecutionTrace, Machine, ReachedFailure};
-pub use paths::{LiteralRole, PathLiteral};
+pub(super) use machine::{ExecutionTrace, Machine, ReachedFailure};
+pub(super) use paths::{LiteralRole, PathLiteral};

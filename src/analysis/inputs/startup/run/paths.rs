@@ -17,7 +17,7 @@ const PAGE: usize = 64;
 
 /// The role of a test on a path.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum LiteralRole {
+pub(crate) enum LiteralRole {
     /// An ordinary test.
     Test,
     /// A test that usually holds, such as that a loop runs or that a procedure does not return early.
@@ -26,7 +26,7 @@ pub enum LiteralRole {
 
 /// A branch condition that holds on an execution path.
 #[derive(Clone, Debug)]
-pub struct PathLiteral {
+pub(crate) struct PathLiteral {
     /// The condition that holds on the path.
     pub condition: SymbolicValue,
     /// The role of the test.
@@ -40,7 +40,7 @@ pub struct PathLiteral {
 
 impl PathLiteral {
     /// Creates the test for one side of an executed branch. `branch` is the sequence number of that branch.
-    pub fn new(condition: SymbolicValue, role: LiteralRole, depth: usize, (branch, side): (u32, bool)) -> Self {
+    pub(crate) fn new(condition: SymbolicValue, role: LiteralRole, depth: usize, (branch, side): (u32, bool)) -> Self {
         PathLiteral { condition, role, depth, sides: smallvec![2 * branch + u32::from(side)] }
     }
 
@@ -52,7 +52,7 @@ impl PathLiteral {
 /// The values of the variables on an execution path, and the tests that the path has passed within the current
 /// procedure or loop iteration.
 #[derive(Clone, Debug, Default)]
-pub struct PathState {
+pub(super) struct PathState {
     /// The values, indexed by storage slot. An entry of `None` means that the variable still has its initial value.
     pages: Vec<Option<Rc<[Option<SymbolicValue>; PAGE]>>>,
     /// The branch conditions that hold on the path, outermost first.
@@ -61,12 +61,12 @@ pub struct PathState {
 
 impl PathState {
     /// Returns the value of a storage slot, or `None` if the slot still has its initial value.
-    pub fn get(&self, slot: SlotNumber) -> Option<SymbolicValue> {
+    pub(super) fn get(&self, slot: SlotNumber) -> Option<SymbolicValue> {
         self.pages.get(slot / PAGE)?.as_ref()?[slot % PAGE]
     }
 
     /// Sets the value of a storage slot. `None` restores the initial value.
-    pub fn set(&mut self, slot: SlotNumber, value: Option<SymbolicValue>) {
+    pub(super) fn set(&mut self, slot: SlotNumber, value: Option<SymbolicValue>) {
         if self.get(slot) != value {
             self.pages.resize(self.pages.len().max(slot / PAGE + 1), None);
             let page = self.pages[slot / PAGE].get_or_insert_with(|| Rc::new([None; PAGE]));
@@ -125,7 +125,7 @@ impl PathState {
 }
 
 /// The context that supplies symbolic values when two execution paths are merged.
-pub trait MergeContext {
+pub(super) trait MergeContext {
     /// Returns the builder that creates symbolic values.
     fn builder(&mut self) -> &mut ValueBuilder;
 
@@ -135,12 +135,12 @@ pub trait MergeContext {
 
 /// The paths that are being executed in one procedure or loop iteration, each with the node that it will execute next.
 #[derive(Debug, Default)]
-pub struct LivePaths(pub Vec<(CodeNodeId, PathState)>);
+pub(super) struct LivePaths(pub Vec<(CodeNodeId, PathState)>);
 
 impl LivePaths {
     /// Removes the paths that have reached `node`, and merges them into one path. Paths that separated last are merged
     /// first, which restores the nesting of the source.
-    pub fn take(&mut self, node: CodeNodeId, values: &mut dyn MergeContext) -> Option<PathState> {
+    pub(super) fn take(&mut self, node: CodeNodeId, values: &mut dyn MergeContext) -> Option<PathState> {
         loop {
             let waiting: SmallVec<[usize; 4]> = (0..self.0.len()).filter(|&index| self.0[index].0 == node).collect();
             waiting.iter().for_each(|&index| self.drop_unopposed_tests(index));

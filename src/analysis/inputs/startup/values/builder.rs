@@ -21,7 +21,7 @@ struct Influence {
 
 /// Builds a graph of symbolic values.
 #[derive(Debug)]
-pub struct ValueBuilder {
+pub(crate) struct ValueBuilder {
     /// The nodes that have been built so far.
     pub graph: ValueGraph,
     influences: Vec<Influence>,
@@ -46,18 +46,18 @@ impl Default for ValueBuilder {
 
 impl ValueBuilder {
     /// Returns a new unknown value.
-    pub fn unknown(&mut self) -> SymbolicValue {
+    pub(crate) fn unknown(&mut self) -> SymbolicValue {
         self.unknowns = (self.unknowns + 1) % (SymbolicValue::FIRST_UNKNOWN - 1);
         SymbolicValue(SymbolicValue::FIRST_UNKNOWN + self.unknowns)
     }
 
     /// Returns a scalar constant.
-    pub fn scalar(&mut self, value: Value) -> SymbolicValue {
+    pub(crate) fn scalar(&mut self, value: Value) -> SymbolicValue {
         self.constant(Data::Scalar(Some(value)))
     }
 
     /// Returns an integer constant.
-    pub fn integer(&mut self, value: i128) -> SymbolicValue {
+    pub(crate) fn integer(&mut self, value: i128) -> SymbolicValue {
         self.scalar(Value::Integer(value))
     }
 
@@ -91,17 +91,17 @@ impl ValueBuilder {
     }
 
     /// Returns whether a value depends on a namelist variable.
-    pub fn has_input(&self, value: SymbolicValue) -> bool {
+    pub(crate) fn has_input(&self, value: SymbolicValue) -> bool {
         self.influence(value).has_input
     }
 
     /// Returns whether a value is a copy of a namelist variable, on at least one path.
-    pub fn is_input(&self, value: SymbolicValue) -> bool {
+    pub(crate) fn is_input(&self, value: SymbolicValue) -> bool {
         self.influence(value).is_input
     }
 
     /// Returns whether a value is a copy of a namelist variable, or a single operation on such copies and constants.
-    pub fn is_near_input(&self, value: SymbolicValue) -> bool {
+    pub(crate) fn is_near_input(&self, value: SymbolicValue) -> bool {
         let is_plain = |&operand: &SymbolicValue| self.is_input(operand) || self.graph.constant(operand).is_some();
         match self.graph.parts(value) {
             Some((ValueOperation::Binary(_) | ValueOperation::Not, operands)) => operands.iter().all(is_plain),
@@ -110,17 +110,17 @@ impl ValueBuilder {
     }
 
     /// Returns whether some namelist file may make a condition certainly true.
-    pub fn can_hold(&self, value: SymbolicValue) -> bool {
+    pub(crate) fn can_hold(&self, value: SymbolicValue) -> bool {
         self.influence(value).can_be[1]
     }
 
     /// Returns the value of an integer constant.
-    pub fn as_integer(&self, value: SymbolicValue) -> Option<i128> {
+    pub(crate) fn as_integer(&self, value: SymbolicValue) -> Option<i128> {
         if let Data::Scalar(Some(Value::Integer(value))) = self.graph.constant(value)? { Some(*value) } else { None }
     }
 
     /// Returns the symbolic value for a call of an intrinsic function.
-    pub fn function(&mut self, name: &str, arguments: Vec<SymbolicValue>) -> SymbolicValue {
+    pub(crate) fn function(&mut self, name: &str, arguments: Vec<SymbolicValue>) -> SymbolicValue {
         let index = self.graph.functions.iter().position(|known| known == name).unwrap_or_else(|| {
             self.graph.functions.push(name.to_owned());
             self.graph.functions.len() - 1
@@ -129,27 +129,32 @@ impl ValueBuilder {
     }
 
     /// Returns the symbolic value for a binary operation.
-    pub fn binary(&mut self, operator: DataOperator, left: SymbolicValue, right: SymbolicValue) -> SymbolicValue {
+    pub(crate) fn binary(
+        &mut self,
+        operator: DataOperator,
+        left: SymbolicValue,
+        right: SymbolicValue,
+    ) -> SymbolicValue {
         self.operation(ValueOperation::Binary(operator), vec![left, right])
     }
 
     /// Returns the negation of a condition.
-    pub fn not(&mut self, condition: SymbolicValue) -> SymbolicValue {
+    pub(crate) fn not(&mut self, condition: SymbolicValue) -> SymbolicValue {
         self.negated(condition).unwrap_or_else(|| self.operation(ValueOperation::Not, vec![condition]))
     }
 
     /// Returns `x` if a condition has the form `.not. x`.
-    pub fn negated(&self, condition: SymbolicValue) -> Option<SymbolicValue> {
+    pub(crate) fn negated(&self, condition: SymbolicValue) -> Option<SymbolicValue> {
         if let (ValueOperation::Not, &[operand]) = self.graph.parts(condition)? { Some(operand) } else { None }
     }
 
     /// Returns the conjunction of two conditions.
-    pub fn and(&mut self, left: SymbolicValue, right: SymbolicValue) -> SymbolicValue {
+    pub(crate) fn and(&mut self, left: SymbolicValue, right: SymbolicValue) -> SymbolicValue {
         self.connect(ValueOperation::And, SymbolicValue::FALSE, [left, right])
     }
 
     /// Returns the disjunction of two conditions.
-    pub fn or(&mut self, left: SymbolicValue, right: SymbolicValue) -> SymbolicValue {
+    pub(crate) fn or(&mut self, left: SymbolicValue, right: SymbolicValue) -> SymbolicValue {
         self.connect(ValueOperation::Or, SymbolicValue::TRUE, [left, right])
     }
 
@@ -169,7 +174,12 @@ impl ValueBuilder {
     }
 
     /// Returns `then` if a condition is true, and `otherwise` if it is false.
-    pub fn choice(&mut self, condition: SymbolicValue, then: SymbolicValue, otherwise: SymbolicValue) -> SymbolicValue {
+    pub(crate) fn choice(
+        &mut self,
+        condition: SymbolicValue,
+        then: SymbolicValue,
+        otherwise: SymbolicValue,
+    ) -> SymbolicValue {
         match (condition, then, otherwise) {
             _ if then == otherwise => then,
             // An array is not used on the path on which it is not allocated.
@@ -186,7 +196,7 @@ impl ValueBuilder {
     }
 
     /// Returns the value that results from applying an operation to operands.
-    pub fn operation(&mut self, operation: ValueOperation, operands: Vec<SymbolicValue>) -> SymbolicValue {
+    pub(crate) fn operation(&mut self, operation: ValueOperation, operands: Vec<SymbolicValue>) -> SymbolicValue {
         if let Some(data) = self.folded(operation, &operands) {
             return self.constant(data);
         }

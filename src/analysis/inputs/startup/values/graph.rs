@@ -8,20 +8,20 @@ use crate::analysis::inputs::expression::{DataOperator, DataType};
 
 /// A node of a [`ValueGraph`], or an unknown value. Unknown values have no node, only an identity.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-pub struct SymbolicValue(pub(super) u32);
+pub(crate) struct SymbolicValue(pub(super) u32);
 
 impl SymbolicValue {
     /// The constant `.false.`.
-    pub const FALSE: Self = SymbolicValue(0);
+    pub(crate) const FALSE: Self = SymbolicValue(0);
     /// The constant `.true.`.
-    pub const TRUE: Self = SymbolicValue(1);
+    pub(crate) const TRUE: Self = SymbolicValue(1);
     /// An omitted bound of a section, or the bounds of an array that is not allocated.
-    pub const OMITTED: Self = SymbolicValue(2);
+    pub(crate) const OMITTED: Self = SymbolicValue(2);
     /// The lowest identifier of an unknown value. Lower identifiers refer to nodes.
     pub(super) const FIRST_UNKNOWN: u32 = 1 << 31;
 
     /// Returns whether this is an unknown value, which has no node.
-    pub fn is_unknown(self) -> bool {
+    pub(crate) fn is_unknown(self) -> bool {
         self.0 >= Self::FIRST_UNKNOWN
     }
 }
@@ -29,7 +29,7 @@ impl SymbolicValue {
 /// The operation of a node. An array is the list of its elements in array element order, and its bounds are a separate
 /// value: the list of the lower and upper bound of each dimension.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-pub enum ValueOperation {
+pub(crate) enum ValueOperation {
     /// A constant. Holds its index in the graph's table of constants.
     Constant(u32),
     /// The value of the namelist variable with this index after the READ of its group. The operand is the variable's
@@ -69,7 +69,7 @@ pub enum ValueOperation {
 
 /// An operation with its operands.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-pub struct ValueNode {
+pub(crate) struct ValueNode {
     /// The operation.
     pub operation: ValueOperation,
     /// The operands, which are earlier nodes or unknown.
@@ -78,7 +78,7 @@ pub struct ValueNode {
 
 /// A graph of symbolic values: its nodes, and the tables of constants and function names that they refer to.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub struct ValueGraph {
+pub(crate) struct ValueGraph {
     pub(super) nodes: Vec<ValueNode>,
     pub(super) constants: Vec<Data>,
     pub(super) functions: Vec<String>,
@@ -86,28 +86,28 @@ pub struct ValueGraph {
 
 impl ValueGraph {
     /// Returns the node of a value, unless the value is unknown.
-    pub fn node(&self, value: SymbolicValue) -> Option<&ValueNode> {
+    pub(crate) fn node(&self, value: SymbolicValue) -> Option<&ValueNode> {
         self.nodes.get(value.0 as usize)
     }
 
     /// Returns the operation and the operands of a value, unless the value is unknown.
-    pub fn parts(&self, value: SymbolicValue) -> Option<(ValueOperation, &[SymbolicValue])> {
+    pub(crate) fn parts(&self, value: SymbolicValue) -> Option<(ValueOperation, &[SymbolicValue])> {
         self.node(value).map(|node| (node.operation, node.operands.as_slice()))
     }
 
     /// Returns the scalar or array that a symbolic value denotes, if the value is a constant.
-    pub fn constant(&self, value: SymbolicValue) -> Option<&Data> {
+    pub(crate) fn constant(&self, value: SymbolicValue) -> Option<&Data> {
         let ValueOperation::Constant(index) = self.node(value)?.operation else { return None };
         self.constants.get(index as usize)
     }
 
     /// Returns the name of an intrinsic function.
-    pub fn function(&self, index: u32) -> &str {
+    pub(crate) fn function(&self, index: u32) -> &str {
         &self.functions[index as usize]
     }
 
     /// Returns the nodes of the given values and all nodes on which they depend. Each node comes after its operands.
-    pub fn dependencies(&self, values: &[SymbolicValue]) -> Vec<SymbolicValue> {
+    pub(crate) fn dependencies(&self, values: &[SymbolicValue]) -> Vec<SymbolicValue> {
         let (mut found, mut pending) = (FxHashSet::default(), values.to_vec());
         while let Some(value) = pending.pop() {
             if let Some(node) = self.node(value).filter(|_| found.insert(value.0)) {
@@ -121,7 +121,7 @@ impl ValueGraph {
 
     /// Returns the part of the graph on which the given values depend, and updates these values to refer to the new
     /// graph.
-    pub fn restricted(&self, values: Vec<&mut SymbolicValue>) -> ValueGraph {
+    pub(crate) fn restricted(&self, values: Vec<&mut SymbolicValue>) -> ValueGraph {
         let fixed = [SymbolicValue::FALSE, SymbolicValue::TRUE, SymbolicValue::OMITTED];
         let roots: Vec<SymbolicValue> = values.iter().map(|value| **value).chain(fixed).collect();
         let mut graph = ValueGraph { functions: self.functions.clone(), ..ValueGraph::default() };

@@ -4,6 +4,6 @@ mod builder;
 mod graph;
 mod operations;
 
-pub use builder::ValueBuilder;
-pub use graph::{SymbolicValue, ValueGraph, ValueOperation};
-pub use operations::{MAX_ELEMENTS, apply, truth};
+pub(super) use builder::ValueBuilder;
+pub(super) use graph::{SymbolicValue, ValueGraph, ValueOperation};
+pub(super) use operations::{MAX_ELEMENTS, apply, truth};

@@ -8,12 +8,12 @@ use crate::analysis::inputs::expression::{DataType, Value};
 
 /// The maximum number of elements of an array whose values are tracked. Larger arrays usually hold simulation data
 /// rather than settings.
-pub const MAX_ELEMENTS: usize = 1024;
+pub(crate) const MAX_ELEMENTS: usize = 1024;
 
 const UNKNOWN: Data = Data::Scalar(None);
 
 /// Applies an operation. The result is unknown for `Input` and `Found`, which depend on a namelist file.
-pub fn apply(graph: &ValueGraph, applied: ValueOperation, operands: &[&Data]) -> Data {
+pub(crate) fn apply(graph: &ValueGraph, applied: ValueOperation, operands: &[&Data]) -> Data {
     match (applied, operands) {
         (ValueOperation::Constant(index), _) => graph.constants[index as usize].clone(),
         (ValueOperation::Choice, &[condition, then, otherwise]) => match truth(condition) {
@@ -49,7 +49,7 @@ pub fn apply(graph: &ValueGraph, applied: ValueOperation, operands: &[&Data]) ->
 }
 
 /// Returns the value of a logical scalar, if it is known.
-pub fn truth(data: &Data) -> Option<bool> {
+pub(crate) fn truth(data: &Data) -> Option<bool> {
     if let Data::Scalar(Some(value)) = data { logical(value) } else { None }
 }
 

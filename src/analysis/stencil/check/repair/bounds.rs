@@ -1,7 +1,7 @@
 //! Adds a constant to the source text of a bound or an array section, as when `n-1` becomes `n`.
 
 /// Splits an integer expression into its leading part and the sum of its trailing constants: `n` and -1 for `n+1-2`.
-pub fn split_number(text: &str) -> (&str, i64) {
+pub(super) fn split_number(text: &str) -> (&str, i64) {
     let (mut rest, mut sum) = (text, 0_i64);
     loop {
         let (head, digits) = rest.split_at(rest.trim_end_matches(|character: char| character.is_ascii_digit()).len());
@@ -19,7 +19,7 @@ pub fn split_number(text: &str) -> (&str, i64) {
 }
 
 /// Adds `by` to the text of an integer expression, merging it with a trailing constant: `n+1` plus 1 gives `n+2`.
-pub fn moved_bound(text: &str, by: i64) -> String {
+pub(super) fn moved_bound(text: &str, by: i64) -> String {
     let (head, number) = split_number(text);
     match number.checked_add(by) {
         None => format!("{text}{by:+}"),
@@ -30,7 +30,7 @@ pub fn moved_bound(text: &str, by: i64) -> String {
 }
 
 /// The parts of a subscript triplet `lower:upper:stride` (R922), without blanks. An omitted part is empty.
-pub struct SectionText<'t> {
+pub(super) struct SectionText<'t> {
     lower: &'t str,
     upper: &'t str,
     /// The stride, with its colon.
@@ -39,7 +39,7 @@ pub struct SectionText<'t> {
 
 impl<'t> SectionText<'t> {
     /// Parses a subscript as a triplet.
-    pub fn parse(text: &'t str) -> Option<Self> {
+    pub(super) fn parse(text: &'t str) -> Option<Self> {
         let mut depth = 0;
         let mut colons = text.bytes().enumerate().filter_map(|(at, byte)| {
             depth += i32::from(byte == b'(') - i32::from(byte == b')');
@@ -50,7 +50,7 @@ impl<'t> SectionText<'t> {
     }
 
     /// Returns whether only the lower bound is written, so that the section cannot be shifted as a whole.
-    pub fn is_open(&self) -> bool {
+    pub(super) fn is_open(&self) -> bool {
         !self.lower.is_empty() && self.upper.is_empty()
     }
 
@@ -68,7 +68,7 @@ impl<'t> SectionText<'t> {
     /// Returns the possible texts of this section after its lower bound is increased by `by`. The upper bound is
     /// increased too, unless changing only the lower bound gives the section the same length as the sections in
     /// `others`.
-    pub fn moved(&self, by: i64, others: &[String]) -> Vec<String> {
+    pub(super) fn moved(&self, by: i64, others: &[String]) -> Vec<String> {
         let excesses: Vec<i64> = others.iter().filter_map(|other| self.excess(&SectionText::parse(other)?)).collect();
         let SectionText { lower, upper, stride } = *self;
         let mut found = Vec::new();

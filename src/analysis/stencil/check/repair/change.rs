@@ -19,7 +19,7 @@ const FARTHEST: i64 = 4;
 
 /// The kinds of mistakes, most likely first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Slip {
+pub(crate) enum Slip {
     /// A wrong sign.
     Sign,
     /// An offset that is off by one.
@@ -38,7 +38,7 @@ pub enum Slip {
 
 /// The part of the code that a change edits.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum ChangeSite {
+pub(crate) enum ChangeSite {
     /// A reference to this array, on the right side of the assignment or in a statement whose value flows to the
     /// assignment.
     Reference(ArrayId),
@@ -50,7 +50,7 @@ pub enum ChangeSite {
 
 /// One candidate repair: an edit of the source text, with its effect on the array computation.
 #[derive(Clone, Debug)]
-pub struct Change {
+pub(crate) struct Change {
     /// The kind of mistake that the change undoes.
     pub slip: Slip,
     /// The part of the computation that the change edits.
@@ -68,7 +68,7 @@ pub struct Change {
 
 impl Change {
     /// Returns the change in the length of the reference's subscripts, in characters.
-    pub fn growth(&self) -> isize {
+    pub(crate) fn growth(&self) -> isize {
         let [before, after] = self.subscripts.each_ref().map(|texts| texts.iter().map(String::len).sum::<usize>());
         after.cast_signed() - before.cast_signed()
     }
@@ -104,7 +104,12 @@ impl CoordinateEdit {
 }
 
 /// Generates the candidate changes to the subscripts of one reference.
-pub fn of_reference(input: CheckInput<'_>, judged: &JudgedStatement<'_>, array: ArrayId, span: Span) -> Vec<Change> {
+pub(super) fn of_reference(
+    input: CheckInput<'_>,
+    judged: &JudgedStatement<'_>,
+    array: ArrayId,
+    span: Span,
+) -> Vec<Change> {
     let all = judged.reads(array);
     // A read that is not written at this span cannot be changed here.
     let Some(pattern) = all.iter().find(|read| read.span == span && read.ordinal == 0) else { return Vec::new() };
@@ -142,7 +147,7 @@ pub fn of_reference(input: CheckInput<'_>, judged: &JudgedStatement<'_>, array: 
 
 /// Returns whether a repair can shift every subscript of a read. It cannot shift a computed index such as `ip`, a
 /// section such as `2:`, or a read inside a function.
-pub fn is_movable(input: CheckInput<'_>, read: &ClassifiedRead) -> bool {
+pub(super) fn is_movable(input: CheckInput<'_>, read: &ClassifiedRead) -> bool {
     let is_movable = |(written, coordinate): (&WrittenSubscript, &Coordinate)| match (written.form, coordinate.axis()) {
         (WrittenForm::Direct, _) | (_, None) => true,
         (WrittenForm::Computed, Some(_)) | (WrittenForm::Several, Some(Axis::Variable(_))) => false,
@@ -155,7 +160,7 @@ pub fn is_movable(input: CheckInput<'_>, read: &ClassifiedRead) -> bool {
 }
 
 /// Generates the candidate changes to the subscripts of the left side.
-pub fn of_left_side(input: CheckInput<'_>, judged: &JudgedStatement<'_>) -> Vec<Change> {
+pub(super) fn of_left_side(input: CheckInput<'_>, judged: &JudgedStatement<'_>) -> Vec<Change> {
     let left = &judged.computation.left;
     let (Some(pattern), Some(coordinates)) = (&left.written, coordinates_of(left)) else { return Vec::new() };
     let Some(texts) = texts_of(input, &pattern.subscripts) else { return Vec::new() };
@@ -302,11 +307,11 @@ fn subscripts(
     found
 }
 
-pub fn distances() -> impl Iterator<Item = i64> {
+pub(super) fn distances() -> impl Iterator<Item = i64> {
     (1..=FARTHEST).flat_map(|by| [-by, by])
 }
 
-pub fn slip_of(by: i64) -> Slip {
+pub(super) fn slip_of(by: i64) -> Slip {
     if by.abs() == 1 { Slip::OffByOne } else { Slip::Constant }
 }
 
@@ -378,7 +383,7 @@ fn moves_lower_bound(input: CheckInput<'_>, array: Option<&ArrayKey>, before: &[
 
 /// Returns the repair that renames the array in one reference, such as `a(i)` to `c(i)`. Returns `None` if the read
 /// cannot be transferred to the other array, as with a read inside a function.
-pub fn renamed(
+pub(super) fn renamed(
     input: CheckInput<'_>,
     judged: &JudgedStatement<'_>,
     from: ArrayId,

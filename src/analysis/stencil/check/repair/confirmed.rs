@@ -13,7 +13,7 @@ use crate::syntax::UnitId;
 
 /// The reads that agree with an exact specification, in statements without findings.
 #[derive(Default)]
-pub struct Confirmed {
+pub(crate) struct Confirmed {
     /// The spans of the confirmed references.
     pub references: BTreeSet<Span>,
     /// The lower-case names of the scalars that the confirmed references use as subscripts, each with its program unit.
@@ -22,7 +22,10 @@ pub struct Confirmed {
 
 impl Confirmed {
     /// Collects the confirmed reads of the statements in `conforming`, which must have no findings.
-    pub fn new<'j, 's: 'j>(input: CheckInput<'_>, conforming: impl Iterator<Item = &'j JudgedStatement<'s>>) -> Self {
+    pub(crate) fn new<'j, 's: 'j>(
+        input: CheckInput<'_>,
+        conforming: impl Iterator<Item = &'j JudgedStatement<'s>>,
+    ) -> Self {
         let mut confirmed = Confirmed::default();
         for judged in conforming {
             let is_exact = |&group: &usize| {

@@ -13,11 +13,11 @@ use crate::source::{Span, is_name_byte};
 use crate::values::ArrayKey;
 
 /// The references in a file's computations, keyed by array, dimension, and the first name in that subscript.
-pub struct Conventions<'s>(HashMap<(&'s ArrayKey, usize, Vec<u8>), BTreeSet<Span>>);
+pub(crate) struct Conventions<'s>(HashMap<(&'s ArrayKey, usize, Vec<u8>), BTreeSet<Span>>);
 
 impl<'s> Conventions<'s> {
     /// Records which names the computations of a file use in each dimension of each array.
-    pub fn new(input: CheckInput<'s>) -> Self {
+    pub(crate) fn new(input: CheckInput<'s>) -> Self {
         let mut conventions = Conventions(HashMap::new());
         for computation in input.computations {
             let left = computation.left.array.as_ref().zip(computation.left.written.as_ref());
@@ -37,7 +37,7 @@ impl<'s> Conventions<'s> {
 
     /// Returns by how much a repair increases the number of unconventional subscripts. A subscript is unconventional if
     /// no other reference to the array uses its variable in that dimension, or if its reference repeats the variable.
-    pub fn deviation(&self, judged: &JudgedStatement<'s>, change: &Change) -> isize {
+    pub(crate) fn deviation(&self, judged: &JudgedStatement<'s>, change: &Change) -> isize {
         let array = match change.site {
             ChangeSite::Reference(array) => judged.key(array),
             ChangeSite::LeftSide => judged.computation.left.array.as_ref(),

@@ -13,7 +13,7 @@ use crate::source::Span;
 
 /// Generates changes to the assignments of scalars that are used as whole subscripts, such as `ip` in `a(ip)`. A scalar
 /// is skipped if a statement that satisfies its specification also uses it.
-pub fn changes(
+pub(super) fn changes(
     input: CheckInput<'_>,
     judged: &JudgedStatement<'_>,
     arrays: &[ArrayId],
@@ -27,7 +27,7 @@ pub fn changes(
 
 /// Returns the lower-case names of the scalars that form a whole subscript of a read and are computed from a loop
 /// variable.
-pub fn scalars(input: CheckInput<'_>, read: &ClassifiedRead) -> impl Iterator<Item = String> {
+pub(super) fn scalars(input: CheckInput<'_>, read: &ClassifiedRead) -> impl Iterator<Item = String> {
     (0..read.subscripts.len()).filter(|_| !read.is_plain).filter_map(move |dimension| scalar(input, read, dimension))
 }
 

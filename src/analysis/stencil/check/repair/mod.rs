@@ -30,9 +30,9 @@ use change::{Change, ChangeSite, Slip};
 use order::Disorder;
 use world::{ArrayId, conforms};
 
-pub use confirmed::Confirmed;
-pub use convention::Conventions;
-pub use world::{JudgedGroup, JudgedStatement};
+pub(super) use confirmed::Confirmed;
+pub(super) use convention::Conventions;
+pub(super) use world::{JudgedGroup, JudgedStatement};
 
 /// The maximum number of equally likely repairs that are reported as hints.
 const MAX_HINTS: usize = 3;
@@ -41,16 +41,16 @@ const MAX_HINTS: usize = 3;
 const MAX_READS: usize = 200;
 
 /// The candidate changes that make one statement satisfy its specifications.
-pub struct Repairs<'j, 's> {
+pub(super) struct Repairs<'j, 's> {
     judged: &'j JudgedStatement<'s>,
     candidates: Vec<(Likelihood, Change)>,
 }
 
 /// For each candidate change, the number of statements that it repairs. The key is the replaced span and the new text.
-pub type ClearedStatements = HashMap<(Span, String), usize>;
+pub(super) type ClearedStatements = HashMap<(Span, String), usize>;
 
 /// Counts the statements that each change repairs.
-pub fn cleared(repairs: &[Repairs<'_, '_>]) -> ClearedStatements {
+pub(super) fn cleared(repairs: &[Repairs<'_, '_>]) -> ClearedStatements {
     let mut cleared = ClearedStatements::new();
     for (_, change) in repairs.iter().flat_map(|repairs| &repairs.candidates) {
         *cleared.entry((change.span, change.replacement.clone())).or_default() += 1;
@@ -60,7 +60,7 @@ pub fn cleared(repairs: &[Repairs<'_, '_>]) -> ClearedStatements {
 
 impl<'j, 's> Repairs<'j, 's> {
     /// Finds the repairs for a statement with findings.
-    pub fn new(
+    pub(super) fn new(
         input: CheckInput<'_>,
         judged: &'j JudgedStatement<'s>,
         conventions: &Conventions<'s>,
@@ -85,14 +85,14 @@ impl<'j, 's> Repairs<'j, 's> {
     }
 
     /// Returns the indices of the statement's findings.
-    pub fn findings(&self) -> impl Iterator<Item = usize> {
+    pub(super) fn findings(&self) -> impl Iterator<Item = usize> {
         self.judged.groups.iter().filter_map(|group| group.finding)
     }
 
     /// Returns the most likely changes: first by the number of statements that they repair, then by the kind of
     /// mistake. The change with the shortest subscripts comes first, because `b(i+1) = a(i)` more likely means `b(i) =
     /// a(i)` than `b(i+1) = a(i+1)`.
-    pub fn likeliest(&self, cleared: &ClearedStatements) -> Vec<&Change> {
+    pub(super) fn likeliest(&self, cleared: &ClearedStatements) -> Vec<&Change> {
         let count = |change: &Change| cleared.get(&(change.span, change.replacement.clone())).copied().unwrap_or(0);
         let most = self.candidates.iter().map(|(_, change)| count(change)).max();
         let all = self.candidates.iter().filter(|(_, change)| Some(count(change)) == most);
@@ -114,7 +114,7 @@ impl<'j, 's> Repairs<'j, 's> {
     ///
     /// A shift of the left side does not count as an alternative, because it is possible wherever all reads are off by
     /// the same amount.
-    pub fn is_unrivalled(&self, change: &Change, cleared: &ClearedStatements) -> bool {
+    pub(super) fn is_unrivalled(&self, change: &Change, cleared: &ClearedStatements) -> bool {
         let count = |change: &Change| cleared.get(&(change.span, change.replacement.clone()));
         let is_rival = |other: &Change| {
             !std::ptr::eq(other, change) && other.site != ChangeSite::LeftSide && count(other) >= count(change)
@@ -144,7 +144,7 @@ fn most_likely<'c>(all: impl Iterator<Item = &'c (Likelihood, Change)> + Clone) 
 }
 
 /// Attaches the candidate repairs in `hints` to the finding that they would remove.
-pub fn add(input: CheckInput<'_>, hints: &[&Change], finding: &mut Finding) {
+pub(super) fn add(input: CheckInput<'_>, hints: &[&Change], finding: &mut Finding) {
     let mut ways: Vec<String> = Vec::new();
     for change in hints {
         let location = Location::from_span(&input.scopes.tree.source.texts, change.span);

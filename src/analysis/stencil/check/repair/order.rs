@@ -8,12 +8,12 @@ use crate::source::Span;
 /// A measure of how unusual the order of an array's reads is in the source. The number counts the pairs of reads that
 /// are written against the array's prevailing order (ascending or descending offsets), or the subscripts with an
 /// unusual loop variable. The flag is set if the prevailing order is the opposite of the order of the other arrays.
-pub type Disorder = (usize, bool);
+pub(super) type Disorder = (usize, bool);
 
 /// Measures how much the order of the reads after a change differs from the rest of the computation. If two references
 /// are identical by mistake, either may be wrong. But programmers write the offsets of a statement in one direction, as
 /// in `a(i+1) - a(i-1)` next to `b(i+1) - b(i-1)`, and more often upwards than downwards.
-pub fn disorder(judged: &JudgedStatement<'_>, change: &Change) -> Disorder {
+pub(super) fn disorder(judged: &JudgedStatement<'_>, change: &Change) -> Disorder {
     let ChangeSite::Reference(array) = change.site else { return Disorder::default() };
     let Some(after) = change.changed.reads.get(&array) else { return Disorder::default() };
     if matches!(change.slip, Slip::Swap | Slip::Variable) {

@@ -23,7 +23,7 @@ const MAX_SUSPECTS: usize = 32;
 
 /// An array of a computation.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum ArrayId {
+pub(crate) enum ArrayId {
     /// An array that is read, by its index in the computation.
     Read(usize),
     /// An array that is specified but not read. The value is the array's index in `JudgedStatement::groups`.
@@ -32,7 +32,7 @@ pub enum ArrayId {
 
 /// The claims on one array of a computation.
 #[derive(Clone, Debug)]
-pub struct JudgedGroup<'s> {
+pub(crate) struct JudgedGroup<'s> {
     /// The index of the array in the computation, or `None` if the array is not read.
     pub array: Option<usize>,
     /// The array's name as spelt in the specification.
@@ -45,7 +45,7 @@ pub struct JudgedGroup<'s> {
 
 /// An array computation with all the claims that its specifications make.
 #[derive(Clone, Debug)]
-pub struct JudgedStatement<'s> {
+pub(crate) struct JudgedStatement<'s> {
     /// The computation.
     pub computation: &'s Computation,
     /// The claims, grouped by array.
@@ -54,12 +54,12 @@ pub struct JudgedStatement<'s> {
 
 impl<'s> JudgedStatement<'s> {
     /// Returns the array that a group of claims describes.
-    pub fn array_of(&self, group: usize) -> ArrayId {
+    pub(crate) fn array_of(&self, group: usize) -> ArrayId {
         self.groups[group].array.map_or(ArrayId::Missing(group), ArrayId::Read)
     }
 
     /// Returns the reads of an array before any change.
-    pub fn reads(&self, array: ArrayId) -> &'s [ClassifiedRead] {
+    pub(crate) fn reads(&self, array: ArrayId) -> &'s [ClassifiedRead] {
         match array {
             ArrayId::Missing(_) => &[],
             ArrayId::Read(at) => match &self.computation.arrays[at] {
@@ -71,19 +71,19 @@ impl<'s> JudgedStatement<'s> {
     }
 
     /// Returns the reads of all arrays.
-    pub fn all_reads(&self) -> impl Iterator<Item = &'s ClassifiedRead> {
+    pub(crate) fn all_reads(&self) -> impl Iterator<Item = &'s ClassifiedRead> {
         (0..self.computation.arrays.len()).flat_map(|at| self.reads(ArrayId::Read(at)))
     }
 
     /// Returns whether only a partial description of an array's reads is available, in which the subscripts that cannot
     /// be classified are left unconstrained.
-    pub fn is_open(&self, array: ArrayId) -> bool {
+    pub(crate) fn is_open(&self, array: ArrayId) -> bool {
         let ArrayId::Read(at) = array else { return false };
         self.computation.arrays[at].as_ref().is_err_and(|undescribed| undescribed.classified.is_empty())
     }
 
     /// Returns the key that identifies an array, or `None` if the computation does not read the array.
-    pub fn key(&self, array: ArrayId) -> Option<&'s ArrayKey> {
+    pub(crate) fn key(&self, array: ArrayId) -> Option<&'s ArrayKey> {
         let ArrayId::Read(at) = array else { return None };
         Some(self.computation.arrays[at].as_ref().map_or_else(|undescribed| &undescribed.array, |access| &access.array))
     }
@@ -91,7 +91,7 @@ impl<'s> JudgedStatement<'s> {
     /// Returns the loop variables that a repaired subscript in `statement` may use. They are the variables of the loops
     /// around both `statement` and the computation's root assignment, and of the implied loops in `statement`. The list
     /// is empty if `statement` comes after the root, because its value then reaches the root only in a later iteration.
-    pub fn variables_at(&self, statement: StatementId) -> Vec<Axis> {
+    pub(crate) fn variables_at(&self, statement: StatementId) -> Vec<Axis> {
         if statement > self.computation.statement {
             return Vec::new();
         }
@@ -103,7 +103,7 @@ impl<'s> JudgedStatement<'s> {
     }
 
     /// Returns the name of an array as the source spells it.
-    pub fn spelling(&self, array: ArrayId) -> &str {
+    pub(crate) fn spelling(&self, array: ArrayId) -> &str {
         match array {
             ArrayId::Missing(group) => self.groups[group].name,
             ArrayId::Read(at) => match &self.computation.arrays[at] {
@@ -114,7 +114,7 @@ impl<'s> JudgedStatement<'s> {
     }
 
     /// Returns the arrays whose specifications have a finding.
-    pub fn failing(&self) -> Vec<ArrayId> {
+    pub(crate) fn failing(&self) -> Vec<ArrayId> {
         let groups = (0..self.groups.len()).filter(|&group| self.groups[group].finding.is_some());
         groups.map(|group| self.array_of(group)).collect()
     }
@@ -122,7 +122,7 @@ impl<'s> JudgedStatement<'s> {
 
 /// The parts of an array computation that a candidate repair changes.
 #[derive(Clone, Debug, Default)]
-pub struct ChangedComputation {
+pub(crate) struct ChangedComputation {
     /// The new left side of the assignment, or `None` if the left side is unchanged.
     pub left: Option<LeftSide>,
     /// The new reads of each array whose reads change.
@@ -130,7 +130,7 @@ pub struct ChangedComputation {
 }
 
 /// Returns whether all claims on a computation hold after a change.
-pub fn conforms(input: CheckInput<'_>, judged: &JudgedStatement<'_>, changed: &ChangedComputation) -> bool {
+pub(super) fn conforms(input: CheckInput<'_>, judged: &JudgedStatement<'_>, changed: &ChangedComputation) -> bool {
     let left = changed.left.as_ref().unwrap_or(&judged.computation.left);
     (0..judged.groups.len()).all(|number| {
         let group = &judged.groups[number];
@@ -152,7 +152,7 @@ fn has_any_index(read: &ClassifiedRead) -> bool {
 /// Returns the spans of the references to an array at which a single repair is worth trying. The candidates are a read
 /// that the specification disallows, or two identical reads that must differ, or all reads if the only fault is a
 /// missing read. The set is empty if one change cannot be enough.
-pub fn suspects(input: CheckInput<'_>, judged: &JudgedStatement<'_>, array: ArrayId) -> BTreeSet<Span> {
+pub(super) fn suspects(input: CheckInput<'_>, judged: &JudgedStatement<'_>, array: ArrayId) -> BTreeSet<Span> {
     let reads = judged.reads(array);
     if judged.is_open(array) {
         return reads.iter().filter(|read| has_any_index(read)).map(|read| read.span).collect();

@@ -65,7 +65,7 @@ const REMEMBERED: usize = 1 << 18;
 
 /// The search for the array reads that flow to each assignment of a unit, with cached results for the visited
 /// statements.
-pub struct FlowSearch<'a, 't> {
+pub(super) struct FlowSearch<'a, 't> {
     unit: &'a UnitContext<'t>,
     nodes: Nodes,
     /// The array reads in the statement of each node.
@@ -107,7 +107,7 @@ struct Own {
 
 impl<'a, 't> FlowSearch<'a, 't> {
     /// Creates the search for one program unit.
-    pub fn new(unit: &'a UnitContext<'t>) -> Self {
+    pub(super) fn new(unit: &'a UnitContext<'t>) -> Self {
         let flow = unit.values.flow;
         let nodes = Nodes::new(unit);
         let (count, variables) = (nodes.count(), flow.effects.variables.len());
@@ -132,7 +132,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
     /// Finds the reads that flow to the assignment at a position. Returns them as a `Root`, together with the positions
     /// of the other assignments that the root absorbs. An assignment is absorbed if its reads, and all reads that flow
     /// to it, belong to the root.
-    pub fn contributions(&mut self, position: FlowPosition) -> (Root, Vec<FlowPosition>) {
+    pub(super) fn contributions(&mut self, position: FlowPosition) -> (Root, Vec<FlowPosition>) {
         let (node, target) = (self.nodes.statement(position), self.target(position));
         let found = self.search(node, target);
         if target.is_none() {
@@ -143,7 +143,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
     }
 
     /// Returns the reads that flow into the value that a variable has when the procedure returns at `position`.
-    pub fn returned(&mut self, position: FlowPosition, variable: VariableId) -> Root {
+    pub(super) fn returned(&mut self, position: FlowPosition, variable: VariableId) -> Root {
         let node = self.nodes.return_of(position, variable);
         self.own.push(None);
         self.reaching.push(None);
@@ -155,7 +155,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
 
     /// Sorts assignments, given in source order, so that each assignment precedes the assignments whose values it uses.
     /// Within a cycle, the assignment that is last in the source comes first.
-    pub fn consumers_first(&mut self, assignments: &[FlowPosition]) -> Vec<FlowPosition> {
+    pub(super) fn consumers_first(&mut self, assignments: &[FlowPosition]) -> Vec<FlowPosition> {
         // The searches will repeat this work and be charged for it.
         let found_before = self.found;
         let mut graph: DiGraph<FlowNodeId, ()> = DiGraph::new();
