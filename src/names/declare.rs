@@ -52,13 +52,11 @@ impl DeclarationCollector<'_> {
     /// a module, and its procedures may use any name of that module.
     fn mark_missing_host(&mut self) {
         let tree = self.tree;
-        let is_fragment = |unit: &Unit| {
+        let is_part_of_module = |(id, unit): (UnitId, &Unit)| {
             let mut kinds = tree.statements.raw[unit.first.index()..=unit.last.index()].iter().map(|it| &it.kind);
-            unit.opening.is_none()
-                && !matches!(tree.statements[unit.last].kind, StatementKind::End { .. })
-                && kinds.any(|kind| matches!(kind, StatementKind::TypeDeclaration(_)))
+            tree.is_fragment(id) && kinds.any(|kind| matches!(kind, StatementKind::TypeDeclaration(_)))
         };
-        if !tree.units.first().is_some_and(is_fragment) {
+        if !tree.units.iter_enumerated().next().is_some_and(is_part_of_module) {
             return;
         }
         for (id, unit) in tree.units.iter_enumerated() {

@@ -4,7 +4,7 @@ use std::cell::OnceCell;
 
 use rustc_hash::FxHashMap;
 
-use crate::source::{SourceNote, Span, is_conditional_line, is_name_byte};
+use crate::source::{self, SourceNote, Span, is_conditional_line};
 use crate::syntax::{Name, StatementId, StatementKind, Tree};
 
 /// The missing include files, undefined macros, unparsed statements and inactive preprocessor branches of a file.
@@ -58,7 +58,7 @@ fn inactive_names(tree: &Tree) -> FxHashMap<Name, Vec<u32>> {
     };
     for span in tree.source.inactive.iter().copied().chain(lines.filter(is_conditional)) {
         let text = tree.source.texts.bytes(span).to_ascii_lowercase();
-        let words = text.split(|&byte| !is_name_byte(byte)).filter_map(|word| std::str::from_utf8(word).ok());
+        let words = source::words(&text).filter_map(|word| std::str::from_utf8(word).ok());
         for name in words.filter_map(|word| tree.names.get(word)) {
             names.entry(name).or_default().push(span.start);
         }

@@ -86,7 +86,7 @@ impl<'p, 'c> Collector<'p, 'c> {
             let compute = || {
                 let entries = entries(&view);
                 if is_single_run {
-                    view.keep();
+                    view.cache_for_run();
                 }
                 entries
             };

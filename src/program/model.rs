@@ -46,8 +46,8 @@ pub struct ProgramModel {
     pub effects: ProgramEffects,
     /// The facts about module variables, components and dummy arrays.
     pub data: DataFacts,
-    /// A hash of the model, or `None` if it cannot be computed. An edit leaves it unchanged unless the edit changes a
-    /// call or a side effect, or changes or moves a fact about data.
+    /// A hash of the model, or `None` if serialisation fails. It changes when a call, a side effect, a fact about data
+    /// or the line of such a fact changes.
     pub digest: Option<u128>,
 }
 

@@ -34,6 +34,6 @@ pub use preprocess::{
 };
 pub use prescan::{FormChoice, HeaderChoice, PrescanOptions, prescan};
 pub use prescanned::{
-    Comment, Directive, IncludeObstacle, LogicalStatement, Prescanned, SourceForm, SourceNote, is_name_byte,
+    Comment, Directive, IncludeObstacle, LogicalStatement, Prescanned, SourceForm, SourceNote, is_name_byte, words,
 };
 pub use span::{LineColumn, SourceText, SourceTexts, Span, line_end};

@@ -34,6 +34,11 @@ pub fn is_name_byte(byte: u8) -> bool {
     NAME_BYTES[byte as usize]
 }
 
+/// Splits raw source text into its names and numbers.
+pub fn words(text: &[u8]) -> impl Iterator<Item = &[u8]> {
+    text.split(|&byte| !is_name_byte(byte)).filter(|word| !word.is_empty())
+}
+
 /// [`is_name_byte`] as a table, because names make up most of the input and each is scanned several times.
 const NAME_BYTES: [bool; 256] = {
     let mut table = [false; 256];
@@ -225,7 +230,7 @@ impl Prescanned {
     /// Returns whether the real build may replace the text of a span: the text uses the default value of a macro, or it
     /// is in an included file that has several versions.
     pub fn is_replaceable(&self, span: Span) -> bool {
-        let uses = |name: &Vec<u8>| self.texts.bytes(span).split(|&byte| !is_name_byte(byte)).any(|word| word == name);
+        let uses = |name: &Vec<u8>| words(self.texts.bytes(span)).any(|word| word == name);
         self.defaulted_macros.iter().any(uses) || self.is_in_ambiguous_include(span)
     }
 

@@ -8,8 +8,8 @@ use std::sync::{Arc, OnceLock};
 use rustc_hash::FxBuildHasher;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, ser};
 
-/// The maximum size of a condition that is serialised. Shared nodes are written once for each occurrence, which can take
-/// exponential space.
+/// The maximum size of a condition that is serialised. Shared nodes are written once for each occurrence, which can
+/// take exponential space.
 const MAX_SERIALISED_SIZE: u32 = 1 << 14;
 
 /// The shared contents of a condition, with cached properties. The statements of a block have the same path condition,

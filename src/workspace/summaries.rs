@@ -121,8 +121,7 @@ pub trait StoredSummary: Serialize + DeserializeOwned {
     fn exported_digest(&self) -> Option<u128>;
 }
 
-/// The place where an analysis stores its summaries, with hashes of their inputs apart from source files and other
-/// summaries.
+/// The cache for the summaries of an analysis, with hashes of its options and of the program model.
 #[derive(Clone, Debug)]
 pub struct SummaryCache {
     /// The stored entries.

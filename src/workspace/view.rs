@@ -4,9 +4,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock, PoisonError};
 
-use rustc_hash::FxHashMap;
-
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::project::{Project, fingerprint};
 use super::{front_end, reading};
@@ -35,11 +33,11 @@ struct ViewData {
     all_texts: OnceLock<SourceTexts>,
 }
 
-/// The maximum total size of the statements whose syntax trees a project keeps, in bytes. The trees and names take about
-/// 25 times as much memory.
-const MAX_KEPT_BYTES: usize = 8 << 20;
+/// The maximum total size of the statements whose syntax trees a project caches, in bytes. The trees and names take
+/// about 25 times as much memory.
+const MAX_CACHED_BYTES: usize = 8 << 20;
 
-/// The parsed files that a project keeps for the later phases of a run.
+/// The parsed files that a project caches for the later phases of a run.
 #[derive(Debug, Default)]
 pub(super) struct ParsedFiles {
     by_path: FxHashMap<PathBuf, Arc<ViewData>>,
@@ -55,8 +53,8 @@ impl Project {
     /// When the file can't be read.
     pub fn read(&self, path: &Path) -> io::Result<FileView<'_>> {
         let bytes = self.options().files.read(path)?;
-        let kept = self.parsed.lock().unwrap_or_else(PoisonError::into_inner).by_path.get(path).cloned();
-        Ok(match kept.filter(|data| *data.bytes == bytes) {
+        let cached = self.parsed.lock().unwrap_or_else(PoisonError::into_inner).by_path.get(path).cloned();
+        Ok(match cached.filter(|data| *data.bytes == bytes) {
             Some(data) => FileView { project: self, data },
             None => self.view(path, bytes),
         })
@@ -75,12 +73,12 @@ impl<'p> FileView<'p> {
         self.project
     }
 
-    /// Lets [`Project::read`] reuse the syntax trees and names of this primary view, unless the project already keeps too
-    /// many. Later changes of included files are not noticed, so this suits only a project that serves a single run.
-    pub fn keep(&self) {
+    /// Caches the syntax trees and names of this primary view for [`Project::read`], up to a size limit. Use it only in
+    /// a single run, because changes to included files are not detected.
+    pub fn cache_for_run(&self) {
         let size: usize = self.configurations().iter().map(|view| view.tree().source.cooked.len()).sum();
         let mut parsed = self.project.parsed.lock().unwrap_or_else(PoisonError::into_inner);
-        if parsed.size + size <= MAX_KEPT_BYTES {
+        if parsed.size + size <= MAX_CACHED_BYTES {
             parsed.size += size;
             parsed.by_path.insert(self.path().to_path_buf(), Arc::clone(&self.data));
         }

@@ -143,7 +143,7 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
         let only = strangers.next().filter(|_| strangers.next().is_none());
         let repair = only.and_then(|term| Some((term, self.replacement(range, term, expected)?)));
         let is_doubtful = if is_declaration {
-            // An array is often declared with an upper limit, if its exact size is not at hand.
+            // An array is often declared with a maximum size when its exact size is unknown.
             repair.is_none()
         } else {
             // `a(1:n)` often selects the used part of a list whose capacity is unrelated to `n`.

@@ -20,8 +20,12 @@ use crate::values::ExpressionContext;
 /// deliberate pattern.
 const PATTERN_DISTANCE: usize = 12;
 
+/// The number of sums, quotients or extrema of equal operands in one file that counts as a convention. Such a file
+/// writes out general formulas for special cases.
+const MIN_CONVENTION: usize = 3;
+
 /// Two equal operands.
-struct Duplicate<'t> {
+pub(super) struct Duplicate<'t> {
     statement: StatementId,
     first: &'t Expression,
     second: &'t Expression,
@@ -41,8 +45,19 @@ enum DuplicateKind {
     Branch,
 }
 
-/// Returns the L005 findings of a unit.
-pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
+/// Returns the L005 findings on the duplicates of a whole file.
+pub(super) fn findings(file: &LoopFile<'_>, mut duplicates: Vec<Duplicate<'_>>) -> Vec<Finding> {
+    for kind in [DuplicateKind::Sum, DuplicateKind::Quotient, DuplicateKind::Extremum] {
+        let alike: Vec<_> = duplicates.iter_mut().filter(|one| one.kind == kind).collect();
+        if alike.len() >= MIN_CONVENTION {
+            alike.into_iter().for_each(|one| one.is_strong = false);
+        }
+    }
+    duplicates.iter().map(|duplicate| finding(file, duplicate)).collect()
+}
+
+/// Returns the operations of a unit that have the same operand twice.
+pub(super) fn duplicates<'t>(unit: &LoopUnit<'_, 't>) -> Vec<Duplicate<'t>> {
     let file = unit.file;
     let mut duplicates = Vec::new();
     for (position, &statement) in unit.flow.statements.iter_enumerated() {
@@ -70,7 +85,7 @@ pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
             trivial.into_iter().for_each(|one| one.is_strong = false);
         }
     }
-    duplicates.iter().map(|duplicate| finding(file, duplicate)).collect()
+    duplicates
 }
 
 fn finding(file: &LoopFile<'_>, duplicate: &Duplicate<'_>) -> Finding {

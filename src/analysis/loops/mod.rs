@@ -33,16 +33,17 @@ use unit::LoopUnit;
 pub fn findings(view: &FileView<'_>) -> Vec<Finding> {
     let file = LoopFile::new(view.tree(), view.names());
     let ranges = RangeCounts::new(&file);
-    let mut findings = Vec::new();
+    let (mut findings, mut duplicates) = (Vec::new(), Vec::new());
     for id in file.tree.executable_units() {
         let unit = LoopUnit::new(&file, id);
         findings.extend(stale::findings(&unit));
         findings.extend(missing_subscript::findings(&unit));
         findings.extend(range::findings(&unit, &ranges));
-        findings.extend(duplicate::findings(&unit));
+        duplicates.extend(duplicate::duplicates(&unit));
         findings.extend(overwritten::findings(&unit));
         findings.extend(swapped::findings(&unit));
     }
+    findings.extend(duplicate::findings(&file, duplicates));
     findings.sort_by(|left, right| (&left.location, left.rule).cmp(&(&right.location, right.rule)));
     findings
 }

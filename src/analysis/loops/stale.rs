@@ -56,13 +56,13 @@ pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
             groups.entry((symbol, source)).or_default().extend(reads);
         }
     }
-    // Undeclared names without a value may be declared elsewhere, if there are several or the code is in no procedure.
+    // Undeclared names may be declared elsewhere if several lack a value, or if the code is outside any procedure.
     let is_foreign = |&(symbol, source): &(SymbolId, StaleSource)| {
         source == StaleSource::Unset
             && unit.file.resolved.symbol(symbol).declared.is_none()
             && !counters.contains(&symbol)
     };
-    let is_fragment = unit.file.tree.units[unit.flow.unit].opening.is_none();
+    let is_fragment = unit.file.tree.is_fragment(unit.flow.unit);
     if is_fragment || groups.keys().filter(|key| is_foreign(key)).count() > 1 {
         groups.retain(|key, _| !is_foreign(key));
     }
@@ -253,9 +253,11 @@ fn excess(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, read: &Mention<'_
     in_last_iteration?.checked_add(1)
 }
 
-/// Tests whether the statements after a loop may use the final value of its variable on purpose: the loop stops before
-/// the end of the array, a statement assigns the next or the last element or passes the last one, or the program uses the final value as a
-/// count or a size.
+/// Tests whether the statements after a loop may use the final value of its variable on purpose:
+///
+/// - the loop stops before the end of the array;
+/// - a statement assigns the next or the last element, or passes the last element to a procedure;
+/// - or the program uses the final value as a count or a size.
 fn is_epilogue(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[Mention<'_>]) -> bool {
     let (limit, end) = (Shifted::new(finished.limit), unit.flow.loops.loops[finished.id].end);
     let stops_short = match finished.increment {

@@ -8,7 +8,7 @@ use crate::flow::canonical;
 use crate::names::{Resolved, SymbolId};
 use crate::solve::DecisionProcedure;
 use crate::solve::conditions::{ConditionSolver, SharedAnswers};
-use crate::source::{Span, is_name_byte};
+use crate::source::{self, Span};
 use crate::syntax::directives::{Clause, Directives};
 use crate::syntax::{ConcurrentHeader, DoControl, Identifier, StatementId, StatementKind, Tree};
 use crate::values::ArrayKey;
@@ -81,7 +81,7 @@ impl<'t> ParallelFile<'t> {
         let source = &self.tree.source;
         let branches = source.inactive.iter().copied().filter(|span| (within.start..within.end).contains(&span.start));
         let texts = branches.chain(source.is_fypp.then_some(within)).map(|span| source.texts.bytes(span));
-        let mut words = texts.flat_map(|text| text.split(|&byte| !is_name_byte(byte)));
+        let mut words = texts.flat_map(source::words);
         words.any(|other| other.eq_ignore_ascii_case(word.as_bytes()))
     }
 

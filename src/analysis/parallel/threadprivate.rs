@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::names::SymbolId;
-use crate::source::is_name_byte;
+use crate::source;
 use crate::syntax::directives::{DirectiveLeaf, Directives};
 use crate::syntax::{Name, StatementKind, Tree};
 use crate::workspace::FileView;
@@ -72,7 +72,7 @@ fn declared_names(tree: &Tree, directives: &Directives) -> ThreadprivateNames {
     for &span in &tree.source.inactive {
         let text = tree.source.texts.bytes(span).to_ascii_lowercase();
         if memchr::memmem::find(&text, b"threadprivate").is_some() {
-            let in_branch = text.split(|&byte| !is_name_byte(byte));
+            let in_branch = source::words(&text);
             words.extend(in_branch.map(|word| String::from_utf8_lossy(word).into_owned()));
         }
     }

@@ -37,7 +37,9 @@ impl DemandCollector {
             meant.push(Condition::any(harmless));
         }
         let meant = Some(Condition::all(meant)).filter(|meant| *meant != Condition::True)?;
-        if is_only_passed(point, actual) {
+        // A spare first plane does no harm if the caller never uses the array, and its callees agree.
+        let leading = own.len() - 1;
+        if own[..leading] == extents[..leading] && is_only_passed(point, actual) {
             return None;
         }
         let range = |lower: &Term, extent: &Term| {
@@ -63,7 +65,10 @@ impl DemandCollector {
         let has_columns = later.filter(|(extent, own)| extent.as_constant().is_none() && !is_one(own));
         let has_columns = has_columns.filter_map(|(extent, _)| Condition::at_most(&constant(2), extent));
         self.under(Condition::all(has_elements.chain(has_columns)), |collector| {
-            collector.oddity(&rules::DUMMY_BOUNDS_DIFFER, actual.span, meant, message);
+            // General routines for vectors choose their own lower bound, and take the length as an argument.
+            let is_doubtful = extents.len() == 1;
+            let anomaly = collector.oddity(&rules::DUMMY_BOUNDS_DIFFER, actual.span, meant, message);
+            anomaly.into_iter().for_each(|anomaly| anomaly.is_doubtful = is_doubtful);
         });
         Some(())
     }
@@ -99,22 +104,27 @@ impl DemandCollector {
     }
 }
 
-/// Returns whether a unit ignores the values that a callee stores in an array, so that their layout cannot matter.
-/// Apart from calls, the next reference to the array assigns it, or the array is local and has no further reference.
+/// Returns whether a unit ignores the values that a callee stores in an array, so that their layout cannot matter. This
+/// holds if the next reference outside a call refills the array, or if the array is local and has no later reference.
 pub(super) fn is_work_space(point: &Point<'_, '_>, actual: &Expression) -> bool {
     let ExpressionKind::Reference(array) = &actual.kind else { return false };
-    let later = point.unit.code.flow.statements.iter().filter(|&&id| id > point.statement);
-    match later.copied().find_map(|id| own_access(point, id, array)) {
-        Some(access) => access == Access::Assigned,
-        None => is_local(point, array),
-    }
+    let mut later = references(point, array);
+    later.retain(|&(id, ..)| id > point.statement);
+    let is_local_and_dead = later.is_empty() && is_local(point, array);
+    later.retain(|&(.., access)| access != Access::Argument);
+    let refills = |&(_, reference, access): &ArrayReference<'_>| {
+        let is_literal = |subscript: &Expression| matches!(subscript.kind, ExpressionKind::Literal(_));
+        let is_one_element = reference.arguments().next().is_some()
+            && reference.arguments().all(|item| item.expression().is_some_and(is_literal));
+        access == Access::Assigned && !is_one_element
+    };
+    is_local_and_dead || later.chunk_by(|one, next| one.0 == next.0).next().is_some_and(|all| all.iter().all(refills))
 }
 
-/// Returns whether an array is a local variable that its unit only passes to procedures. Its declared bounds then do not
-/// matter, as long as the procedures agree with each other.
+/// Returns whether an array is a local variable that its unit only passes to procedures.
 fn is_only_passed(point: &Point<'_, '_>, actual: &Expression) -> bool {
     let ExpressionKind::Reference(array) = &actual.kind else { return false };
-    is_local(point, array) && point.unit.code.flow.statements.iter().all(|&id| own_access(point, id, array).is_none())
+    is_local(point, array) && references(point, array).iter().all(|&(.., access)| access == Access::Argument)
 }
 
 fn is_local(point: &Point<'_, '_>, array: &Reference) -> bool {
@@ -122,17 +132,20 @@ fn is_local(point: &Point<'_, '_>, array: &Reference) -> bool {
     point.symbol(array).is_some_and(|symbol| !code.is_shared(symbol) && !code.resolved.symbol(symbol).is_dummy)
 }
 
-/// Returns how a statement itself uses an array, if it reads or assigns the array. A read takes precedence.
-fn own_access(point: &Point<'_, '_>, id: StatementId, array: &Reference) -> Option<Access> {
-    let (tree, mut found) = (point.unit.code.tree, None);
-    walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
-        let is_same = reference.parts.first().is_some_and(|part| part.name.name == array.parts[0].name.name);
-        if is_same && matches!(access, Access::Read | Access::Output) {
-            found = Some(Access::Read);
-        } else if is_same && matches!(access, Access::Assigned | Access::Input) {
-            found.get_or_insert(Access::Assigned);
-        }
-    });
+/// A reference to an array, with its statement and its role there.
+type ArrayReference<'t> = (StatementId, &'t Reference, Access);
+
+/// Returns the references of a unit that read, assign or pass an array, in source order.
+fn references<'t>(point: &Point<'_, 't>, array: &Reference) -> Vec<ArrayReference<'t>> {
+    let (tree, mut found) = (point.unit.code.tree, Vec::new());
+    for &id in &point.unit.code.flow.statements {
+        walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
+            let is_same = reference.parts.first().is_some_and(|part| part.name.name == array.parts[0].name.name);
+            if is_same && matches!(access, Access::Read | Access::Output | Access::Assigned | Access::Argument) {
+                found.push((id, reference, access));
+            }
+        });
+    }
     found
 }
 

@@ -87,12 +87,16 @@ impl DemandCollector {
     }
 
     /// Records an anomaly: suspicious code that is intended only if the condition `meant` holds. Anomalies inside an
-    /// implied DO or another loop of the statement are ignored.
-    pub(super) fn oddity(&mut self, rule: &'static Rule, span: Span, meant: Condition, message: String) {
-        if self.regions.is_empty() {
-            let guard = self.guard();
-            self.found.oddities.push(Anomaly { rule, span, guard, meant, message });
-        }
+    /// implied DO or another loop of the statement are ignored. Returns the recorded anomaly.
+    pub(super) fn oddity(
+        &mut self,
+        rule: &'static Rule,
+        span: Span,
+        meant: Condition,
+        message: String,
+    ) -> Option<&mut Anomaly> {
+        let anomaly = Anomaly { rule, span, guard: self.guard(), meant, message, is_doubtful: false };
+        self.regions.is_empty().then(|| self.found.oddities.push_mut(anomaly))
     }
 
     /// Collects the obligations of an expression and its subexpressions, and returns the expression's extents.

@@ -27,6 +27,8 @@ impl DemandCollector {
                     span: demand.span,
                     guard: Condition::all([outer.clone(), own.clone(), guard.not()]),
                     meant: demand.condition.clone(),
+                    // A scan of a string usually stops at a character that is known to be there.
+                    is_doubtful: demand.rule == &rules::SUBSTRING_OUT_OF_BOUNDS,
                     message: format!(
                         "'{}' is outside the bounds {}:{upper} when its guard fails, but may still be evaluated",
                         subscript.reference,

@@ -220,10 +220,13 @@ fn configured_size(
             return Some(Mitigation::ConfiguredSize { variable, array: array.clone() });
         }
     }
-    // A larger size would not help a subscript that starts below the lower bound.
-    let shortfall = unit.store.largest_value(&judged.chain, &difference(lower, value)?);
-    let is_too_low = shortfall.as_ref().and_then(Term::as_constant).is_some_and(|shortfall| shortfall > 0);
-    (lower == upper && value.as_constant().is_none() && !is_too_low).then(|| Mitigation::Placeholder(array.clone()))
+    // A subscript with a constant first or last value is wrong whatever the data are.
+    let is_outside = |unit: &SymbolicUnit<'_>, excess: Option<Term>| {
+        let largest = excess.and_then(|excess| unit.store.largest_value(&judged.chain, &excess)?.as_constant());
+        largest.is_some_and(|largest| largest > 0)
+    };
+    let is_certain = is_outside(unit, difference(lower, value)) || is_outside(unit, difference(value, upper));
+    (lower == upper && !is_certain).then(|| Mitigation::Placeholder(array.clone()))
 }
 
 /// Recognises conditional code for a disabled option: the subscript is a module variable that is always 0.

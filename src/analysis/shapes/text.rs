@@ -54,6 +54,9 @@ pub(super) fn oddities(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, h
             continue;
         }
         let mut finding = Finding::new(oddity.rule, location(unit, judged), oddity.message.clone());
+        if oddity.is_doubtful {
+            finding.severity = Severity::Note;
+        }
         finding.marks.push(mark(&unit.code.tree.source.texts, oddity.span, "here"));
         let array = unit.code.tree.source.texts.bytes(oddity.span).to_ascii_lowercase();
         for source in unit.fact_sources(std::slice::from_ref(&oddity.meant), &[&String::from_utf8_lossy(&array)]) {

@@ -16,8 +16,8 @@ use crate::names::SymbolKind;
 /// The minimum score of a warning. A hundred points multiply the odds of a mistake by e. The thresholds were chosen by
 /// reading the findings on public codes; corpus/found.md has the measurements.
 const WARNING_POINTS: i32 = 350;
-/// The minimum score of a warning about a scalar that is compared with a single twin. Two statements often share a scalar on
-/// purpose.
+/// The minimum score of a warning about a scalar that is compared with a single twin. Two statements often share a
+/// scalar on purpose.
 const PAIR_WARNING_POINTS: i32 = 450;
 /// The minimum score of a note.
 const NOTE_POINTS: i32 = 170;

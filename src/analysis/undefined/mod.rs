@@ -55,6 +55,9 @@ pub fn findings(view: &FileView<'_>) -> Vec<Finding> {
             if is_certain(&finding) && finding.rule != &NOT_ALLOCATED && file.is_unused(unit, variable.id) {
                 finding.severity = Severity::Note;
                 finding.remark("No result of the procedure depends on this value");
+            } else if is_certain(&finding) && variable.has_dead_definition() {
+                finding.severity = Severity::Note;
+                finding.remark("Code that never runs sets this variable, so this statement may never run either");
             } else if is_certain(&finding) && !is_confirmed() {
                 finding.severity = Severity::Note;
                 finding.remark("This depends on the value of a named constant, which may differ in other builds");

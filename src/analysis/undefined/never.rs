@@ -78,8 +78,9 @@ fn always_follows(variable: &TrackedVariable<'_>, read: usize, write: usize) -> 
 /// usually empty at first.
 fn is_appended_to(variable: &TrackedVariable<'_>, read: &DataAccess) -> bool {
     let is_string = variable.symbol.is_scalar_variable() && variable.symbol.type_.is_some_and(|it| it.is_character());
+    let has_name = |upper_bound: &[u8]| upper_bound.iter().any(u8::is_ascii_alphabetic);
     is_string
-        && variable.tree.source.texts.bytes(read.span).contains(&b':')
+        && variable.tree.source.texts.bytes(read.span).splitn(2, |&byte| byte == b':').skip(1).any(has_name)
         && variable.writes.iter().any(|&write| variable.accesses[write].statement == read.statement)
 }
 

@@ -6,7 +6,7 @@ use crate::diagnostics::{Finding, Location, Rule, Severity};
 use crate::names::{BaseType, Resolved, Symbol, SymbolId, SymbolKind};
 use crate::source::Span;
 use crate::symbolic::Condition;
-use crate::syntax::{Identifier, Intent, Tree, UnitId};
+use crate::syntax::{Identifier, Intent, Statement, StatementKind, Tree, UnitId};
 use crate::values::accesses::{AccessKind, DataAccess, FileAccesses, UnitAccesses};
 
 /// A variable with its accesses in one unit.
@@ -120,10 +120,18 @@ impl<'a> TrackedVariable<'a> {
             && !earlier.guard.conjuncts().iter().any(excludes)
     }
 
+    /// Tests whether dead code defines or allocates the variable. The code that uses the variable then belongs to the
+    /// same disabled feature, although the analysis may not see that.
+    pub(super) fn has_dead_definition(&self) -> bool {
+        let mut own = self.unit.accesses.iter().filter(|access| access.variable.symbol == self.id);
+        own.any(|access| access.kind.may_change() && access.guard == Condition::False)
+    }
+
     /// Tests whether a read only serves to assign a scalar that is overwritten before anything reads it.
     pub(super) fn is_dead_store(&self, read: &DataAccess) -> bool {
         let unit = self.unit;
         let Some((store, _)) = unit.assignment_of(self.tree, read) else { return false };
+        let is_call = |statement: &Statement| matches!(statement.kind.executed(), StatementKind::Call { .. });
         let mut later = unit.accesses.iter().filter(|one| one.statement > read.statement);
         let next = later.find(|one| one.variable.symbol == store.variable.symbol);
         self.resolved.symbol(store.variable.symbol).is_scalar_variable()
@@ -131,6 +139,7 @@ impl<'a> TrackedVariable<'a> {
                 next.kind == AccessKind::Write
                     && (&next.variable, next.innermost) == (&store.variable, store.innermost)
                     && store.guard.evidently_implies(&next.guard)
+                    && !self.tree.statements[read.statement..next.statement].iter().any(is_call)
             })
     }
 

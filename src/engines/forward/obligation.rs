@@ -169,6 +169,8 @@ pub struct Anomaly {
     pub meant: Condition,
     /// The message of the finding.
     pub message: String,
+    /// Whether such code is often intended, so that the finding is only a note.
+    pub is_doubtful: bool,
 }
 
 /// An analysis that generates the obligations of statements.

@@ -108,6 +108,12 @@ impl Tree {
         in_word(span.end) || span.start.checked_sub(1).is_some_and(in_word)
     }
 
+    /// Returns whether a unit has neither an opening statement nor END, like the text of an included file.
+    pub fn is_fragment(&self, unit: UnitId) -> bool {
+        let unit = &self.units[unit];
+        unit.opening.is_none() && !matches!(self.statements[unit.last].kind, StatementKind::End { .. })
+    }
+
     /// Returns whether the file has a main program.
     pub fn has_main_program(&self) -> bool {
         self.units.iter().any(|unit| unit.kind == UnitKind::MainProgram)

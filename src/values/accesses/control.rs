@@ -77,8 +77,8 @@ impl<'a, 't> ControlState<'a, 't> {
         ControlState { scalars, guard: Condition::True, loops: IndexVec::new(), frames: Vec::new(), jumps: Vec::new() }
     }
 
-    /// Returns a guard that is fit to be stored: false if the guard evidently contradicts itself, and an unknown
-    /// condition if it is too large.
+    /// Simplifies a guard before it is stored. A contradictory guard becomes false, and an oversized guard becomes
+    /// unknown.
     fn bounded(&mut self, guard: Condition) -> Condition {
         if limits::exceeds!(guard.size(), MAX_GUARD_SIZE) {
             self.scalars.unknown_condition()

@@ -11,6 +11,7 @@ use crate::intrinsics::{self, Intrinsic, IntrinsicClass};
 use crate::names::{InterfaceDummy, PartClass, SymbolId, SymbolKind};
 use crate::procedures::{FileProcedures, namelist_read, namelist_symbols};
 use crate::source::Span;
+use crate::syntax::forms::terms;
 use crate::syntax::visit::{
     Access, StatementVisitor, Visitor, walk_argument, walk_expression, walk_list, walk_reference, walk_statement,
 };
@@ -190,7 +191,9 @@ impl<'t> VariableUseCollector<'_, 't> {
                     used.kind = AccessKind::Inquire;
                 }
             }
-            if let StatementKind::Assignment { target, .. } = kind {
+            if let StatementKind::Assignment { target, value } = kind
+                && terms(value).len() == 1
+            {
                 self.drop_macros(first, target.parts[0].name);
             }
         }
@@ -216,8 +219,8 @@ impl<'t> VariableUseCollector<'_, 't> {
         self.found.uses.append(&mut self.deferred);
     }
 
-    /// Removes the uses from index `first` on that spell the target of an assignment in capitals, if the target itself is
-    /// not. Macro names are case sensitive, so in a preprocessed file `dt = DT` reads a macro that the build defines.
+    /// Removes the uses from index `first` on that spell a lower-case assignment target in capitals. Macro names are
+    /// case sensitive, so in a preprocessed file `dt = DT` reads a macro that the build defines.
     fn drop_macros(&mut self, first: usize, target: Identifier) {
         let source = &self.procedures.tree.source;
         let spelling = source.texts.bytes(target.span);

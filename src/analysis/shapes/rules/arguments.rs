@@ -62,8 +62,8 @@ pub(crate) static DUMMY_BOUNDS_DIFFER: Rule = Rule {
 **What it does.** Reports a whole array that is passed to an explicit-shape dummy argument of the same rank, if the
 two disagree about the position of the elements. Either an extent other than the last differs, or both the lower bound
 and the extent of a dimension differ. Arrays with equal extents are never reported. Nor is a deliberate view of the
-same number of elements in another shape, such as `a(nx*ny,nz)` passed to `b(nx,ny*nz)`, or a local array that the
-caller only passes on.
+same number of elements in another shape, such as `a(nx*ny,nz)` passed to `b(nx,ny*nz)`. The finding on an array of
+rank 1 is a note.
 
 **Why it matters.** The procedure sees the elements shifted, and no compiler checks this. A typical cause is a halo
 that only one side declares. Pass a section, or declare the same bounds.",

@@ -9,7 +9,7 @@ use std::collections::{BTreeSet, HashMap};
 use super::change::{Change, ChangeSite};
 use super::world::JudgedStatement;
 use crate::analysis::stencil::check::input::CheckInput;
-use crate::source::{Span, is_name_byte};
+use crate::source::{self, Span};
 use crate::values::ArrayKey;
 
 /// The references in a file's computations, keyed by array, dimension, and the first name in that subscript.
@@ -63,6 +63,6 @@ impl<'s> Conventions<'s> {
 
 /// Returns the first name in a subscript, in lower case, or empty if it has none.
 fn first_name(subscript: &[u8]) -> Vec<u8> {
-    let mut words = subscript.split(|&byte| !is_name_byte(byte));
+    let mut words = source::words(subscript);
     words.find(|word| word.first().is_some_and(u8::is_ascii_alphabetic)).unwrap_or_default().to_ascii_lowercase()
 }
