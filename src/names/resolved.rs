@@ -72,6 +72,20 @@ impl Resolved {
         self.scopes.all.get(scope).map_or(ScopeKind::File, |scope| scope.kind)
     }
 
+    /// Returns a copy in which the integer constants that come from other files have no known value if that value is 0
+    /// or 1. Returns `None` if there are no such constants.
+    pub fn without_degenerate_imports(&self, tree: &Tree) -> Option<Resolved> {
+        let own_file = &tree.source.texts.root().path;
+        let is_degenerate = |&id: &SymbolId| {
+            matches!(self.symbols[id].kind, SymbolKind::Parameter(Some(0 | 1)))
+                && self.origin(tree, id).is_some_and(|origin| origin.file != own_file)
+        };
+        let degenerate: Vec<SymbolId> = self.symbols.indices().filter(is_degenerate).collect();
+        let mut general = (!degenerate.is_empty()).then(|| self.clone())?;
+        degenerate.into_iter().for_each(|id| general.symbols[id].kind = SymbolKind::Parameter(None));
+        Some(general)
+    }
+
     /// Returns whether a scope has a SAVE statement without a list.
     pub fn saves_all(&self, scope: ScopeId) -> bool {
         self.scopes.get(scope).saves_all

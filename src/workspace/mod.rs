@@ -38,6 +38,7 @@ mod roots;
 mod summaries;
 mod syntax_faults;
 mod view;
+mod view_data;
 
 pub use branches::{analyse_branches, findings_in_all_branches};
 pub use build_description::BuildDescription;

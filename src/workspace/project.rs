@@ -12,7 +12,7 @@ use super::discovery::RealPaths;
 use super::module_search::ModuleSearch;
 use super::options::SourceOptions;
 use super::reading::{self, prescan_like};
-use super::view::ParsedFiles;
+use super::view_data::ParsedFiles;
 use crate::names::{BuildTargets, ModuleIndex, ModuleSummary};
 use crate::source::form::guess_form;
 use crate::source::{Configuration, Prescanned, SourceForm};
@@ -44,7 +44,7 @@ pub struct Project {
     inclusions: Vec<(PathBuf, HashSet<PathBuf>)>,
     /// The files that include each included file (with links resolved), computed on first use.
     includers: OnceLock<HashMap<PathBuf, Vec<PathBuf>>>,
-    pub(super) parsed: Mutex<ParsedFiles>,
+    pub(super) parsed: ParsedFiles,
 }
 
 impl Project {
@@ -84,7 +84,7 @@ impl Project {
             resolver: Mutex::default(),
             inclusions: Vec::new(),
             includers: OnceLock::new(),
-            parsed: Mutex::default(),
+            parsed: ParsedFiles::default(),
         }
     }
 

@@ -1,12 +1,13 @@
 //! One file in one configuration of the preprocessor, as an analysis sees it.
 
 use std::io;
-use std::path::{Path, PathBuf};
-use std::sync::{Arc, OnceLock, PoisonError};
+use std::path::Path;
+use std::sync::Arc;
 
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashSet;
 
 use super::project::{Project, fingerprint};
+use super::view_data::ViewData;
 use super::{front_end, reading};
 use crate::diagnostics::Finding;
 use crate::names::{self, Resolved};
@@ -21,30 +22,6 @@ pub struct FileView<'p> {
     data: Arc<ViewData>,
 }
 
-#[derive(Debug, Default)]
-struct ViewData {
-    path: PathBuf,
-    bytes: Arc<Vec<u8>>,
-    configuration: Configuration,
-    tree: OnceLock<Tree>,
-    names: OnceLock<Resolved>,
-    branch_model: OnceLock<BranchModel>,
-    further: OnceLock<Vec<Arc<ViewData>>>,
-    all_texts: OnceLock<SourceTexts>,
-}
-
-/// The maximum total size of the statements whose syntax trees a project caches, in bytes. The trees and names take
-/// about 25 times as much memory.
-const MAX_CACHED_BYTES: usize = 8 << 20;
-
-/// The parsed files that a project caches for the later phases of a run.
-#[derive(Debug, Default)]
-pub(super) struct ParsedFiles {
-    by_path: FxHashMap<PathBuf, Arc<ViewData>>,
-    /// The total size of their statements in all configurations, in bytes.
-    size: usize,
-}
-
 impl Project {
     /// Returns the view of a file in its primary configuration.
     ///
@@ -53,8 +30,7 @@ impl Project {
     /// When the file can't be read.
     pub fn read(&self, path: &Path) -> io::Result<FileView<'_>> {
         let bytes = self.options().files.read(path)?;
-        let cached = self.parsed.lock().unwrap_or_else(PoisonError::into_inner).by_path.get(path).cloned();
-        Ok(match cached.filter(|data| *data.bytes == bytes) {
+        Ok(match self.parsed.get(path, &bytes) {
             Some(data) => FileView { project: self, data },
             None => self.view(path, bytes),
         })
@@ -77,11 +53,7 @@ impl<'p> FileView<'p> {
     /// a single run, because changes to included files are not detected.
     pub fn cache_for_run(&self) {
         let size: usize = self.configurations().iter().map(|view| view.tree().source.cooked.len()).sum();
-        let mut parsed = self.project.parsed.lock().unwrap_or_else(PoisonError::into_inner);
-        if parsed.size + size <= MAX_CACHED_BYTES {
-            parsed.size += size;
-            parsed.by_path.insert(self.path().to_path_buf(), Arc::clone(&self.data));
-        }
+        self.project.parsed.insert(&self.data, size);
     }
 
     /// Returns the file's path, as the user gave it or as file discovery found it.
@@ -155,6 +127,13 @@ impl<'p> FileView<'p> {
         let mut views: Vec<_> = configurations.into_iter().map(|further| self.in_configuration(further)).collect();
         views.retain(|view| view.texts().all().iter().all(|text| self.all_texts().of_path(&text.path).is_some()));
         views
+    }
+
+    /// Returns a view of the same text whose names have other meanings. `names` must belong to this view's tree.
+    pub fn with_names(&self, names: Resolved) -> FileView<'p> {
+        let view = self.in_configuration(self.configuration().clone());
+        view.data.names.get_or_init(|| names);
+        view
     }
 
     /// Returns a new view of the same text in another configuration.

@@ -33,7 +33,7 @@ use unit::LoopUnit;
 pub fn findings(view: &FileView<'_>) -> Vec<Finding> {
     let file = LoopFile::new(view.tree(), view.names());
     let ranges = RangeCounts::new(&file);
-    let (mut findings, mut duplicates) = (Vec::new(), Vec::new());
+    let (mut findings, mut duplicates, mut swaps) = (Vec::new(), Vec::new(), Vec::new());
     for id in file.tree.executable_units() {
         let unit = LoopUnit::new(&file, id);
         findings.extend(stale::findings(&unit));
@@ -41,9 +41,10 @@ pub fn findings(view: &FileView<'_>) -> Vec<Finding> {
         findings.extend(range::findings(&unit, &ranges));
         duplicates.extend(duplicate::duplicates(&unit));
         findings.extend(overwritten::findings(&unit));
-        findings.extend(swapped::findings(&unit));
+        swaps.extend(swapped::swapped_calls(&unit));
     }
     findings.extend(duplicate::findings(&file, duplicates));
+    findings.extend(swapped::findings(&swaps));
     findings.sort_by(|left, right| (&left.location, left.rule).cmp(&(&right.location, right.rule)));
     findings
 }

@@ -260,9 +260,10 @@ pub(super) static SWAPPED_ARGUMENTS: Rule = Rule {
     name: "swapped-arguments",
     explanation: "\
 **What it does.** Reports two actual arguments of the same type whose names suggest that they are swapped, as when
-`f(width, height)` is called as `f(height, width)`. It does not report recursive calls, symmetric procedures, or calls
-that the same unit also makes in the declared order. The finding is a note where the names suggest a deliberate
-transposition, such as `nx` and `ny`. The procedure must be in a module, have an interface, or be in the same file.
+`f(width, height)` is called as `f(height, width)`. It does not report recursive calls, symmetric procedures, calls
+that the same unit also makes in the declared order, or an exchange that a file makes three times or more. The finding
+is a note where the names suggest a deliberate transposition, such as `nx` and `ny`. The procedure must be in a module,
+have an interface, or be in the same file.
 
 **Why it matters.** The compiler cannot notice the exchange, because the types agree.",
     bad_example: Example::File(

@@ -36,6 +36,9 @@ const EXCHANGEABLE: &[&[&str]] = &[
     &["start", "begin", "end"],
 ];
 
+/// The number of calls in a file that must exchange the same two names for that to count as a convention.
+const MIN_CONVENTION: usize = 3;
+
 /// A call of a procedure whose dummy arguments are known.
 struct NamedCall<'t> {
     statement: StatementId,
@@ -47,8 +50,21 @@ struct NamedCall<'t> {
     namesakes: Vec<Option<usize>>,
 }
 
-/// Returns the L007 findings of a unit.
-pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
+/// A finding on a call, with the names of the two dummy arguments that the call exchanges.
+pub(super) struct SwappedCall {
+    dummies: [String; 2],
+    finding: Finding,
+}
+
+/// Returns the L007 findings on the calls of a whole file. An exchange that recurs exploits a symmetry.
+pub(super) fn findings(calls: &[SwappedCall]) -> impl Iterator<Item = Finding> {
+    let mut counts: FxHashMap<&[String; 2], usize> = FxHashMap::default();
+    calls.iter().for_each(|call| *counts.entry(&call.dummies).or_default() += 1);
+    calls.iter().filter(move |call| counts[&call.dummies] < MIN_CONVENTION).map(|call| call.finding.clone())
+}
+
+/// Returns the calls of a unit that seem to exchange two arguments.
+pub(super) fn swapped_calls(unit: &LoopUnit<'_, '_>) -> Vec<SwappedCall> {
     let calls: Vec<NamedCall<'_>> =
         unit.mentions.all().iter().filter_map(|mention| named_call(unit, mention)).collect();
     // A unit that also passes an argument in its own position exchanges it on purpose, as with alternating buffers.
@@ -61,7 +77,8 @@ pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
         let pairs = swapped_pairs(unit.file, call);
         let &(left, right) = pairs.first()?;
         let is_deliberate = in_place.contains(&(call.callee, left)) || is_symmetric(unit.file, call, left, right);
-        (!is_deliberate).then(|| finding(unit.file, call, &pairs))
+        let dummies = [left, right].map(|position| call.dummies[position].to_owned());
+        (!is_deliberate).then(|| SwappedCall { dummies, finding: finding(unit.file, call, &pairs) })
     };
     calls.iter().filter_map(report).collect()
 }

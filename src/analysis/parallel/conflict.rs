@@ -11,7 +11,8 @@ use super::invariance::Invariance;
 use crate::limits;
 use crate::solve::conditions::{ConditionSolver, Model, Satisfiable};
 use crate::symbolic::{
-    Atom, Condition, Relation, SymbolicVariable, Term, any_place, constant, difference, place_term, substitute,
+    Atom, Condition, Relation, SymbolicVariable, Term, any_place, constant, difference, place_term, places_of,
+    substitute,
 };
 use crate::syntax::StatementId;
 use crate::values::accesses::{AccessLoopId, AccessSubscript, DataAccess, LoopCounter, UnitAccesses};
@@ -167,6 +168,15 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
             return Some(());
         };
         let (first, limit) = (self.term(&counter.first)?, self.term(&counter.limit)?);
+        if is_parallel && self.is_twin {
+            // All threads agree on the bounds of a parallel loop, even if each has its own copies of their variables.
+            let mut variables = Vec::new();
+            [&counter.first, &counter.limit].into_iter().for_each(|bound| places_of(bound, &mut variables));
+            variables.retain(|variable| !self.counters.contains_key(variable) && self.is_varying(*variable));
+            let same = variables.into_iter().map(|it| Condition::equal(&place_term(it), &place_term(self.own(it))));
+            let same: Vec<Condition> = same.collect::<Option<_>>()?;
+            self.ranges.extend(same);
+        }
         let is_reversed = is_reversed && matches!(step, 1 | -1);
         let (first, limit, step) = if is_reversed { (limit, first, -step) } else { (first, limit, step) };
         let value = first.clone().checked_add_multiple(&place_term(own), step)?;

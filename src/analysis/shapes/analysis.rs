@@ -103,10 +103,20 @@ impl Analysis for Shapes {
 
     fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, ShapesOfFile>) -> ShapesOfFile {
         let ShapeOptions { solver, possible, rules, .. } = self.options;
-        let summarise = || {
+        let analyse = |view: &FileView<'_>| {
             let request =
                 FileRequest { solver, answers: self.answers.clone(), facts: self.facts(view), possible, dump: false };
             FileShapes::new(view, &self.program, others, request).kept()
+        };
+        let summarise = || {
+            let mut shapes = analyse(view);
+            // A halo width of 0 or a count of 1 selects a reduced build, in which the general code does not run.
+            if shapes.has_certain_findings()
+                && let Some(names) = view.names().without_degenerate_imports(view.tree())
+            {
+                shapes.downgrade_unconfirmed(&analyse(&view.with_names(names)));
+            }
+            shapes
         };
         rules.deserialising(|| others.load_or(self.cache.as_ref(), view, &summarise))
     }

@@ -112,7 +112,7 @@ pub(super) fn is_work_space(point: &Point<'_, '_>, actual: &Expression) -> bool 
     later.retain(|&(id, ..)| id > point.statement);
     let is_local_and_dead = later.is_empty() && is_local(point, array);
     later.retain(|&(.., access)| access != Access::Argument);
-    let refills = |&(_, reference, access): &ArrayReference<'_>| {
+    let refills = |&(_, reference, access): &ArrayMention<'_>| {
         let is_literal = |subscript: &Expression| matches!(subscript.kind, ExpressionKind::Literal(_));
         let is_one_element = reference.arguments().next().is_some()
             && reference.arguments().all(|item| item.expression().is_some_and(is_literal));
@@ -133,10 +133,10 @@ fn is_local(point: &Point<'_, '_>, array: &Reference) -> bool {
 }
 
 /// A reference to an array, with its statement and its role there.
-type ArrayReference<'t> = (StatementId, &'t Reference, Access);
+type ArrayMention<'t> = (StatementId, &'t Reference, Access);
 
 /// Returns the references of a unit that read, assign or pass an array, in source order.
-fn references<'t>(point: &Point<'_, 't>, array: &Reference) -> Vec<ArrayReference<'t>> {
+fn references<'t>(point: &Point<'_, 't>, array: &Reference) -> Vec<ArrayMention<'t>> {
     let (tree, mut found) = (point.unit.code.tree, Vec::new());
     for &id in &point.unit.code.flow.statements {
         walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {

@@ -3,18 +3,20 @@
 use std::cell::LazyCell;
 use std::sync::Arc;
 
+use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 
 use crate::analysis::AnalysisState;
 use crate::analysis::stencil::infer::Inference;
 use crate::analysis::stencil::{Infer, InferOptions};
-use crate::diagnostics::{Finding, Note};
+use crate::diagnostics::{Finding, Location, Note, Severity};
 use crate::engines::forward::{ProcedureSummary, VerdictCounts};
 use crate::program::calls::PublicProcedures;
 use crate::syntax::StatementId;
 use crate::workspace::{FileView, StoredSummary};
 
 use super::listed::ListedProcedure;
+use super::mitigation::Mitigation;
 
 /// The cached results for a file.
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -45,6 +47,26 @@ impl StoredSummary for ShapesOfFile {
 }
 
 impl ShapesOfFile {
+    fn all_findings(&self) -> impl Iterator<Item = &Finding> {
+        self.findings.iter().flat_map(|(findings, _)| findings)
+    }
+
+    /// Returns whether the file has an error or a warning.
+    pub(super) fn has_certain_findings(&self) -> bool {
+        self.all_findings().any(|finding| finding.severity > Severity::Note)
+    }
+
+    /// Downgrades each error and warning to a note, unless `general` has a finding on the same statement. `general` is
+    /// the result for the same file with fewer known constants.
+    pub(super) fn downgrade_unconfirmed(&mut self, general: &ShapesOfFile) {
+        let confirmed: FxHashSet<&Location> = general.all_findings().map(|finding| &finding.location).collect();
+        for finding in self.findings.iter_mut().flat_map(|(findings, _)| findings) {
+            if finding.severity > Severity::Note && !confirmed.contains(&finding.location) {
+                Mitigation::DegenerateConstant.apply(finding);
+            }
+        }
+    }
+
     /// Returns the findings. An out-of-bounds access gets a note with the inferred stencil of its array.
     pub fn findings(&self, view: &FileView<'_>) -> Vec<Finding> {
         let mut findings = Vec::new();

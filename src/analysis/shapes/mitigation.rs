@@ -25,8 +25,8 @@ pub(super) enum Mitigation {
     LargerActual,
     /// The statement is reached only if `variable` exceeds the size of `array`, and a named constant sets that size.
     ConfiguredSize { variable: String, array: String },
-    /// A named constant sets the size of the array with this name. Either that size is 1 and the subscript is variable,
-    /// or the sizes that the statement requires contradict each other.
+    /// A named constant or another procedure sets the size of the array with this name. Either that size is 1 and
+    /// the subscript is variable, or the sizes that the statement requires contradict each other.
     Placeholder(String),
     /// The statement is reached only if named constants of unknown value make this array empty.
     EmptyArray(String),
@@ -41,6 +41,8 @@ pub(super) enum Mitigation {
     /// The statement fails only if the value with this name, which the analysis does not track, satisfies a branch
     /// condition. That may never happen.
     UntrackedTest(String),
+    /// The statement fails only because a named constant from another file is 0 or 1.
+    DegenerateConstant,
     /// An earlier finding in the unit already reports an out-of-bounds access to this array.
     Consequence(String),
     /// The statement is valid only if an extent is 1, which may be intended.
@@ -81,6 +83,9 @@ impl Mitigation {
             Mitigation::Switch(name) => format!("the named constant '{name}' may switch this statement off"),
             Mitigation::UntrackedTest(name) => {
                 format!("the statement fails only because of a test of '{name}', which may never be true")
+            }
+            Mitigation::DegenerateConstant => {
+                "this depends on a named constant that is 0 or 1, so the statement may be meant for other builds".into()
             }
             Mitigation::Consequence(array) => format!("this probably follows from the earlier overrun of '{array}'"),
             Mitigation::DeliberateOne => "the extent may be 1 by design".to_owned(),
@@ -199,7 +204,10 @@ fn configured_size(
         return None;
     };
     let is_configured = judged.arrays.iter().any(|named| named.name == *array && named.has_named_bounds);
-    if !is_configured || upper.as_constant().is_none() {
+    let only_upper = upper.as_constant().or_else(|| unit.checker().only_value(&Condition::True, upper));
+    let has_one_element = only_upper.is_some() && only_upper == lower.as_constant();
+    let is_set_elsewhere = upper.as_constant().is_none() || !unit.fact_sources(&[], &[array.as_str()]).is_empty();
+    if !(is_configured && upper.as_constant().is_some() || has_one_element && is_set_elsewhere) {
         return None;
     }
     if matches!(judged.verdict, Verdict::Contradicts(_)) {
@@ -226,7 +234,7 @@ fn configured_size(
         largest.is_some_and(|largest| largest > 0)
     };
     let is_certain = is_outside(unit, difference(lower, value)) || is_outside(unit, difference(value, upper));
-    (lower == upper && !is_certain).then(|| Mitigation::Placeholder(array.clone()))
+    (has_one_element && !is_certain).then(|| Mitigation::Placeholder(array.clone()))
 }
 
 /// Recognises conditional code for a disabled option: the subscript is a module variable that is always 0.

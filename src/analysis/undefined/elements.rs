@@ -281,11 +281,14 @@ impl<'a> ArrayRead<'_, 'a> {
         }
         // Whole-array operations often run over a halo whose results nothing uses.
         let is_whole = self.subscripts != self.read.subscripts;
-        // An undefined element does no harm in a copy of the array, whose users may skip that element.
+        // An undefined element does no harm in a copy of the array, whose users may skip that element. Nor does it in a
+        // scalar that saves an element for the next iteration of a recurrence.
+        let is_recurrence = self.read.innermost.is_some()
+            && self.writes.iter().any(|(_, write)| write.innermost == self.read.innermost);
         let is_copy = unit.assignment_of(self.variable.tree, self.read).is_some_and(|(copy, value)| {
             let target = self.variable.resolved.symbol(copy.variable.symbol);
             value.span == self.read.span
-                && target.shape.is_some()
+                && (target.shape.is_some() || is_recurrence)
                 && !(target.is_dummy || target.use_associated || target.in_common)
         });
         Some(if is_masked || is_whole || is_copy { Severity::Note } else { Severity::Warning })

@@ -1,0 +1,55 @@
+//! The parsed forms of a file, which views share, and the cache in which a run keeps them between its phases.
+
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+
+use rustc_hash::FxHashMap;
+
+use crate::names::Resolved;
+use crate::source::{BranchModel, Configuration, SourceTexts};
+use crate::syntax::Tree;
+
+/// The maximum total size of the statements whose syntax trees a project caches, in bytes. The trees and names take
+/// about 25 times as much memory.
+const MAX_CACHED_BYTES: usize = 8 << 20;
+
+/// The text of a file in one configuration, and the results that are computed from it on first use.
+#[derive(Debug, Default)]
+pub(super) struct ViewData {
+    pub path: PathBuf,
+    pub bytes: Arc<Vec<u8>>,
+    pub configuration: Configuration,
+    pub tree: OnceLock<Tree>,
+    pub names: OnceLock<Resolved>,
+    pub branch_model: OnceLock<BranchModel>,
+    pub further: OnceLock<Vec<Arc<ViewData>>>,
+    pub all_texts: OnceLock<SourceTexts>,
+}
+
+/// The parsed files that a project caches for the later phases of a run.
+#[derive(Debug, Default)]
+pub(super) struct ParsedFiles(Mutex<ParsedTable>);
+
+#[derive(Debug, Default)]
+struct ParsedTable {
+    by_path: FxHashMap<PathBuf, Arc<ViewData>>,
+    /// The total size of the files' statements in all configurations, in bytes.
+    size: usize,
+}
+
+impl ParsedFiles {
+    /// Returns the cached file with a path, if it was parsed from the same bytes.
+    pub(super) fn get(&self, path: &Path, bytes: &[u8]) -> Option<Arc<ViewData>> {
+        let cached = self.0.lock().unwrap_or_else(PoisonError::into_inner).by_path.get(path).cloned();
+        cached.filter(|data| **data.bytes == *bytes)
+    }
+
+    /// Adds a file whose statements take `size` bytes, unless the cache would become too large.
+    pub(super) fn insert(&self, data: &Arc<ViewData>, size: usize) {
+        let mut table = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if table.size + size <= MAX_CACHED_BYTES {
+            table.size += size;
+            table.by_path.insert(data.path.clone(), Arc::clone(data));
+        }
+    }
+}
