@@ -21,13 +21,15 @@ use crate::syntax::{StatementId, UnitId};
 /// end of the range at which it occurs. `None` is the blank.
 type RangePattern = (Option<UnitId>, usize, Vec<(usize, Option<usize>)>);
 
+/// For each range pattern (a range with one variable left blank) and each axis, the variable of that axis that fills
+/// the blank, with an example statement. The value is `None` if several variables do.
+type Fillers = FxHashMap<RangePattern, Option<(BoundTerm, StatementId)>>;
+
 /// Checks the ranges of a file.
 pub(super) struct RangeChecker<'c, 'f> {
     file: &'f AxisFile<'f>,
     uses: &'c IndexUses<'f>,
-    /// For each range pattern (a range with one variable left blank) and each axis, the variable of that axis that
-    /// fills the blank, with an example statement. The value is `None` if several variables do.
-    fillers: OnceCell<FxHashMap<RangePattern, Option<(BoundTerm, StatementId)>>>,
+    fillers: OnceCell<Fillers>,
 }
 
 impl<'c, 'f> RangeChecker<'c, 'f> {
@@ -143,8 +145,8 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
         let only = strangers.next().filter(|_| strangers.next().is_none());
         let repair = only.and_then(|term| Some((term, self.replacement(range, term, expected)?)));
         let is_doubtful = if is_declaration {
-            // An array is often declared with a maximum size when its exact size is unknown.
-            repair.is_none()
+            // An array is often declared with a maximum size in a unit that does not know the exact size.
+            only.is_none_or(|term| !self.fillers().contains_key(&self.pattern(range, term.span, expected)))
         } else {
             // `a(1:n)` often selects the used part of a list whose capacity is unrelated to `n`.
             let is_prefix = range.counter.is_none() && range.ends[0].is_empty();
@@ -177,7 +179,12 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
     /// Returns the variable of `axis` that similar ranges in the same unit use instead of `wrong`, if there is exactly
     /// one.
     fn replacement(&self, range: &RangeSite, wrong: BoundTerm, axis: usize) -> Option<String> {
-        let fillers = self.fillers.get_or_init(|| {
+        let (term, statement) = (*self.fillers().get(&self.pattern(range, wrong.span, axis))?)?;
+        (!self.file.tree.is_from_macro(statement)).then(|| self.file.text(statement, term.span))
+    }
+
+    fn fillers(&self) -> &Fillers {
+        self.fillers.get_or_init(|| {
             let mut fillers = FxHashMap::default();
             for range in self.file.sites.ranges.iter().filter(|range| !range.is_combined) {
                 for (_, term) in terms(range) {
@@ -188,9 +195,7 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
                 }
             }
             fillers
-        });
-        let (term, statement) = (*fillers.get(&self.pattern(range, wrong.span, axis))?)?;
-        (!self.file.tree.is_from_macro(statement)).then(|| self.file.text(statement, term.span))
+        })
     }
 
     fn pattern(&self, range: &RangeSite, gap: Span, axis: usize) -> RangePattern {

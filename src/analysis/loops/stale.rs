@@ -257,6 +257,7 @@ fn excess(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, read: &Mention<'_
 ///
 /// - the loop stops before the end of the array;
 /// - a statement assigns the next or the last element, or passes the last element to a procedure;
+/// - a pointer assignment names the next element of an array that the loop has filled;
 /// - or the program uses the final value as a count or a size.
 fn is_epilogue(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[Mention<'_>]) -> bool {
     let (limit, end) = (Shifted::new(finished.limit), unit.flow.loops.loops[finished.id].end);
@@ -267,15 +268,20 @@ fn is_epilogue(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[Men
     let next = Shifted { offset: limit.offset.saturating_add(finished.increment.unwrap_or(0)), ..limit };
     let continues = |read: &Mention<'_>| {
         let kind = &unit.statement(read.position).kind;
+        let is_written_in_loop = |site: &SubscriptSite<'_>| {
+            let key = site.key();
+            let mut in_loop = unit.mentions.within(&key, unit.body(finished.id));
+            in_loop.any(|one| matches!(one.access, Access::Assigned | Access::PointerAssigned))
+        };
+        if matches!(kind, StatementKind::PointerAssignment { .. }) {
+            return subscript_site(read).is_some_and(|site| is_written_in_loop(&site));
+        }
         let StatementKind::Assignment { target, .. } = kind else {
             let passes_last = matches!(kind, StatementKind::Call { .. }) && excess(unit, finished, read) == Some(0);
             return passes_last || matches!(kind, StatementKind::Allocate { .. });
         };
         let is_filled = |site: SubscriptSite<'_>| {
-            let key = site.key();
-            let mut in_loop = unit.mentions.within(&key, unit.body(finished.id));
-            std::ptr::eq(target, site.array)
-                && (excess(unit, finished, read) == Some(0) || in_loop.any(|one| one.access == Access::Assigned))
+            std::ptr::eq(target, site.array) && (excess(unit, finished, read) == Some(0) || is_written_in_loop(&site))
         };
         let mut subscripts = target.arguments().filter_map(|item| item.expression());
         subscript_site(read).is_some_and(is_filled) || subscripts.any(|subscript| Shifted::new(subscript) == next)

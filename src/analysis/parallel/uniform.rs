@@ -163,9 +163,11 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
             return true;
         }
         if construct.is_counter(symbol) {
-            // The counter of an inner loop selects the element that gets the value.
+            // The counter of an inner loop selects the element that gets the value. A pointer has only one target.
+            let kind = nest.file.tree.statements[write.statement].kind.executed();
+            let has_elements = !write.subscripts.is_empty() && !matches!(kind, StatementKind::PointerAssignment { .. });
             let mut parallel = construct.loops.iter().filter_map(|&id| nest.unit.loops[id].counter.as_ref());
-            return !write.subscripts.is_empty() && parallel.all(|counter| counter.symbol != symbol);
+            return has_elements && parallel.all(|counter| counter.symbol != symbol);
         }
         nest.file.resolved.symbol(symbol).is_doubtful
             || !self.invariance.is_changed(&operand.variable)

@@ -120,6 +120,9 @@ impl<'t> SymbolicUnit<'t> {
             },
             (None, None) => None,
         };
+        // A macro that is not defined may stand for the bounds of several dimensions.
+        let rank = self.code.rank_of(&key);
+        let made = made.filter(|dimensions| rank.is_none_or(|rank| usize::from(rank) == dimensions.len()));
         // The shapes recorded for its components predate this allocation.
         self.code.forget_components(state, &key);
         state.set_array(key, made);

@@ -100,8 +100,9 @@ impl ExternalProcedures {
     /// Chooses among the external procedures of a given name, considering only the definitions that `suitable` accepts.
     ///
     /// A procedure in the same file as a main program belongs to that program, so it is chosen last, and never for
-    /// another program. Among the others, the nearest in the directory tree is chosen, as for modules. Identical copies
-    /// count as one procedure.
+    /// another program. Among the others, the nearest in the directory tree is chosen, as for modules. If that one is
+    /// in another directory, the procedures of a program in the user's own directory remain candidates too. Identical
+    /// copies count as one procedure.
     pub(super) fn nearest(
         &self,
         name: &str,
@@ -115,8 +116,11 @@ impl ExternalProcedures {
         if chosen.len() > 1 {
             let files: Vec<&Path> = chosen.iter().map(|(file, _)| file.as_path()).collect();
             chosen = nearest_files(&files, path).into_iter().map(|index| chosen[index]).collect();
-        } else if chosen.is_empty() && !foreign.is_empty() && !user.has_main_program() {
-            chosen = foreign;
+        }
+        let is_neighbour = |(file, _): &&LocatedDefinition| file.parent() == path.parent();
+        if !foreign.is_empty() && !chosen.iter().any(is_neighbour) && !user.has_main_program() {
+            let is_last_resort = chosen.is_empty();
+            chosen.extend(foreign.into_iter().filter(|one| is_last_resort || is_neighbour(one)));
         }
         let mut distinct: Vec<&LocatedDefinition> = Vec::new();
         for candidate in chosen {
