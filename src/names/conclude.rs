@@ -72,7 +72,7 @@ impl Resolution<'_> {
         } else if is_associate || symbol.is_result {
             None
         } else if evidence.is_called {
-            let is_intrinsic = symbol.declared.is_none() && is_named_subroutine();
+            let is_intrinsic = symbol.declared.is_none() && is_named_subroutine() && !self.is_missing_import(id);
             Some(if is_intrinsic { SymbolKind::Intrinsic } else { SymbolKind::Subroutine { interface: None } })
         } else if evidence.is_listed {
             self.listed_kind(id)
@@ -88,6 +88,14 @@ impl Resolution<'_> {
         }
     }
 
+    /// Tests whether a USE statement lists a name whose declaration was not found. Such a name hides an intrinsic.
+    fn is_missing_import(&self, id: SymbolId) -> bool {
+        let (symbol, scopes) = (self.resolved.symbol(id), &self.resolved.scopes.all);
+        let chain = std::iter::successors(Some(symbol.scope), |&scope| scopes[scope].parent);
+        let mut uses = chain.flat_map(|scope| &scopes[scope].uses);
+        symbol.is_doubtful && uses.any(|declared| declared.remote_of.contains_key(&symbol.name))
+    }
+
     /// Classifies a name that occurs as `x(…)` in expressions but is not known to be an array.
     fn listed_kind(&self, id: SymbolId) -> Option<SymbolKind> {
         let evidence = self.evidence[id];
@@ -100,7 +108,7 @@ impl Resolution<'_> {
             return None;
         }
         let text = self.tree.names.text(symbol.name);
-        if !symbol.is_dummy && intrinsics::function(text).is_some() {
+        if !symbol.is_dummy && intrinsics::function(text).is_some() && !self.is_missing_import(id) {
             return Some(SymbolKind::Intrinsic);
         }
         if symbol.declared.is_some() || self.resolved.index.has_external_function(text) {
