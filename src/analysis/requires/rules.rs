@@ -24,6 +24,9 @@ The rule does not report calls that are meant to stop:
 - a call to a subroutine that stops for every input, and any call inside a procedure that `fatal` names in the
   configuration.
 
+The finding is a note if the call is conditional and the procedure takes a message, because the procedure may be an
+error handler.
+
 **Why it matters.** The program cannot get past this call. If the branch is rarely taken, tests may never show the
 failure.",
     bad_example: Example::File(

@@ -37,7 +37,7 @@ impl DemandCollector {
             meant.push(Condition::any(harmless));
         }
         let meant = Some(Condition::all(meant)).filter(|meant| *meant != Condition::True)?;
-        // A spare first plane does no harm if the caller never uses the array, and its callees agree.
+        // A spare first plane is assumed to be harmless if the caller only passes the array to procedures.
         let leading = own.len() - 1;
         if own[..leading] == extents[..leading] && is_only_passed(point, actual) {
             return None;
@@ -104,21 +104,25 @@ impl DemandCollector {
     }
 }
 
-/// Returns whether a unit ignores the values that a callee stores in an array, so that their layout cannot matter. This
-/// holds if the next reference outside a call refills the array, or if the array is local and has no later reference.
+/// Returns whether a unit neither prepares nor uses the values in an array that it passes to a procedure, so that their
+/// layout cannot matter. This holds if the unit only passes a local array to procedures, or if the last reference
+/// before the call is not an assignment and the next one refills the array. References in calls do not count.
 pub(super) fn is_work_space(point: &Point<'_, '_>, actual: &Expression) -> bool {
     let ExpressionKind::Reference(array) = &actual.kind else { return false };
-    let mut later = references(point, array);
-    later.retain(|&(id, ..)| id > point.statement);
-    let is_local_and_dead = later.is_empty() && is_local(point, array);
-    later.retain(|&(.., access)| access != Access::Argument);
+    let mut mentions = references(point, array);
+    mentions.retain(|&(.., access)| access != Access::Argument);
+    let (earlier, later) = mentions.split_at(mentions.partition_point(|&(id, ..)| id <= point.statement));
+    let is_same_statement = |one: &ArrayMention<'_>, next: &ArrayMention<'_>| one.0 == next.0;
+    let previous = earlier.chunk_by(is_same_statement).next_back().unwrap_or_default();
+    let is_prepared = previous.iter().any(|&(.., access)| access == Access::Assigned);
     let refills = |&(_, reference, access): &ArrayMention<'_>| {
         let is_literal = |subscript: &Expression| matches!(subscript.kind, ExpressionKind::Literal(_));
         let is_one_element = reference.arguments().next().is_some()
             && reference.arguments().all(|item| item.expression().is_some_and(is_literal));
         access == Access::Assigned && !is_one_element
     };
-    is_local_and_dead || later.chunk_by(|one, next| one.0 == next.0).next().is_some_and(|all| all.iter().all(refills))
+    let is_refilled = later.chunk_by(is_same_statement).next().is_some_and(|next| next.iter().all(refills));
+    is_only_passed(point, actual) || is_refilled && !is_prepared
 }
 
 /// Returns whether an array is a local variable that its unit only passes to procedures.

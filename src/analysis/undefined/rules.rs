@@ -58,8 +58,8 @@ pub(super) static ELEMENTS_NOT_DEFINED: Rule = Rule {
     explanation: "\
 **What it does.** Reports a read of a local or INTENT(OUT) array that goes past the defined elements by a constant
 distance, such as a read of `flux(0:n)` when only `flux(1:n)` was assigned. The finding names the missing elements and
-the loop or statement that falls short. It is a note if a mask may exclude those elements, or if the read covers a
-whole dimension.
+the loop or statement that falls short. It is a note if a mask may exclude those elements, if the read covers a
+whole dimension, or if the element is only copied to a local array.
 
 **Why it matters.** The result is wrong at one edge of the domain, and changes from run to run. This typically happens
 when a stencil is widened and the loop that fills its work array is not.",

@@ -145,7 +145,7 @@ impl<'a> TrackedVariable<'a> {
 
     /// Tests whether a read only copies the undefined variable, as in `old = x`, and the copy may never be used. This
     /// is so if a procedure may overwrite the copy, or if the copy holds the previous iteration's value, which the
-    /// first iteration may ignore. A copy to the variable itself, as in `a = a(1:n)`, only changes its size.
+    /// first iteration may ignore. A copy to the variable itself, as in `a = a(1:n)`, changes no value.
     pub(super) fn is_idle_copy(&self, read: &DataAccess) -> bool {
         let unit = self.unit;
         let Some((copy, _)) = unit.assignment_of(self.tree, read).filter(|(_, value)| value.span == read.span) else {

@@ -62,8 +62,9 @@ pub(crate) static DUMMY_BOUNDS_DIFFER: Rule = Rule {
 **What it does.** Reports a whole array that is passed to an explicit-shape dummy argument of the same rank, if the
 two disagree about the position of the elements. Either an extent other than the last differs, or both the lower bound
 and the extent of a dimension differ. Arrays with equal extents are never reported. Nor is a deliberate view of the
-same number of elements in another shape, such as `a(nx*ny,nz)` passed to `b(nx,ny*nz)`. The finding on an array of
-rank 1 is a note.
+same number of elements in another shape, such as `a(nx*ny,nz)` passed to `b(nx,ny*nz)`. The rule also ignores a
+dummy argument whose first extent is 1, and a shift in the last dimension of a local array that is only passed to
+procedures. The finding on an array of rank 1 is a note.
 
 **Why it matters.** The procedure sees the elements shifted, and no compiler checks this. A typical cause is a halo
 that only one side declares. Pass a section, or declare the same bounds.",
@@ -143,7 +144,7 @@ pub(crate) static PERMUTED_EXTENTS: Rule = Rule {
     level: Level::Warning,
     explanation: "\
 **What it does.** Reports a whole array that is passed to an explicit-shape dummy argument with the same extents in
-a different order. Work space, which the procedure fills and the caller does not read, is not reported.
+a different order. Work space, which the caller neither sets before the call nor reads after it, is not reported.
 
 **Why it matters.** The number of elements matches, so no run-time check fails. But the procedure finds the elements
 at the wrong subscripts, unless the extents are equal. Usually two size arguments were swapped.",

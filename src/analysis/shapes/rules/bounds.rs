@@ -125,7 +125,8 @@ pub(crate) static RELIES_ON_SHORT_CIRCUIT: Rule = Rule {
     level: Level::Warning,
     explanation: "\
 **What it does.** Reports a subscript that is protected only by an earlier operand of .AND. or .OR., as in
-`j > 1 .and. key(j-1) == 0`. The subscript is out of bounds whenever that guard fails.
+`j > 1 .and. key(j-1) == 0`. The subscript is out of bounds whenever that guard fails. The finding on a substring is
+a note.
 
 **Why it matters.** Fortran does not promise to skip the later operand. The program may read outside the array, and it
 stops if it is compiled with bounds checks. Test the guard in an IF statement of its own.",
