@@ -105,11 +105,12 @@ impl DemandCollector {
 }
 
 /// Returns whether a unit neither prepares nor uses the values in an array that it passes to a procedure, so that their
-/// layout cannot matter. This holds if the unit only passes a local array to procedures, or if the last reference
-/// before the call is not an assignment and the next one refills the array. References in calls do not count.
+/// layout cannot matter. This holds in the last call of a unit that only passes a local array to procedures. It also
+/// holds if, apart from calls, the previous reference is not an assignment and the next one refills the array.
 pub(super) fn is_work_space(point: &Point<'_, '_>, actual: &Expression) -> bool {
     let ExpressionKind::Reference(array) = &actual.kind else { return false };
     let mut mentions = references(point, array);
+    let is_last_use = mentions.last().is_none_or(|&(id, ..)| id <= point.statement);
     mentions.retain(|&(.., access)| access != Access::Argument);
     let (earlier, later) = mentions.split_at(mentions.partition_point(|&(id, ..)| id <= point.statement));
     let is_same_statement = |one: &ArrayMention<'_>, next: &ArrayMention<'_>| one.0 == next.0;
@@ -122,7 +123,7 @@ pub(super) fn is_work_space(point: &Point<'_, '_>, actual: &Expression) -> bool 
         access == Access::Assigned && !is_one_element
     };
     let is_refilled = later.chunk_by(is_same_statement).next().is_some_and(|next| next.iter().all(refills));
-    is_only_passed(point, actual) || is_refilled && !is_prepared
+    is_last_use && is_only_passed(point, actual) || is_refilled && !is_prepared
 }
 
 /// Returns whether an array is a local variable that its unit only passes to procedures.
