@@ -154,6 +154,14 @@ impl Finding {
         }
     }
 
+    /// Labels the suspect token of another finding that has the same cause. Removes the advice, which covers only this
+    /// finding's own token.
+    pub fn absorb(&mut self, other: &Finding, label: &str) {
+        self.cite(other.suspect().clone(), label);
+        self.suggestions.clear();
+        self.help = None;
+    }
+
     /// Adds a remark.
     pub fn remark(&mut self, text: impl Into<String>) {
         self.notes.push(Note::Remark(text.into()));

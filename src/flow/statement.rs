@@ -21,8 +21,7 @@ pub fn is_statement_function(resolved: &Resolved, id: StatementId, target: &Refe
 /// Returns the words in a statement's source text that are in the tree's name table.
 pub fn names_in_text<'t>(tree: &'t Tree, statement: &Statement) -> impl Iterator<Item = Name> + 't {
     let text = tree.source.texts.bytes(statement.span).to_ascii_lowercase();
-    let words: Vec<String> = text
-        .split(|&byte| !crate::source::is_name_byte(byte))
+    let words: Vec<String> = crate::source::words(&text)
         .filter(|word| word.first().is_some_and(|byte| byte.is_ascii_alphabetic()))
         .map(|word| String::from_utf8_lossy(word).into_owned())
         .collect();

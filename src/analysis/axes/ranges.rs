@@ -143,7 +143,6 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
         };
         let mut strangers = self.strangers(range, expected);
         let only = strangers.next().filter(|_| strangers.next().is_none());
-        let repair = only.and_then(|term| Some((term, self.replacement(range, term, expected)?)));
         let is_doubtful = if is_declaration {
             // An array is often declared with a maximum size in a unit that does not know the exact size.
             only.is_none_or(|term| !self.fillers().contains_key(&self.pattern(range, term.span, expected)))
@@ -164,7 +163,7 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
             cite_dimension(file, &mut finding, first);
         }
         file.explain_contrast(&mut finding, found, wanted);
-        if let Some((term, text)) = repair {
+        if let Some((term, text)) = only.and_then(|term| Some((term, self.replacement(range, term, expected)?))) {
             file.suggest(&mut finding, range.statement, term.span, text);
         }
         Some(finding)

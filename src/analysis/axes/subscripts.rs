@@ -10,8 +10,8 @@ use super::uses::{IndexSource, IndexUse, IndexUses};
 use crate::diagnostics::Finding;
 use crate::source::Span;
 
-/// Returns the X002 findings of a file, one for each distinct reference of a statement. The
-/// ranges in `blamed` already have a finding.
+/// Returns the X002 findings of a file, one for each distinct reference of a statement. The ranges in `blamed` already
+/// have a finding.
 pub(super) fn findings<'f>(file: &AxisFile<'_>, uses: &IndexUses<'f>, blamed: &FxHashSet<usize>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for of_tuple in uses.all.chunk_by(|left, right| std::ptr::eq(left.tuple, right.tuple)) {

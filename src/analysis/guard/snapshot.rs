@@ -42,7 +42,6 @@ pub struct UnitSnapshot {
     pub arrays: Vec<ArrayDeclaration>,
     /// The statements that use an array or open a loop, in source order. If the old and new versions of a unit are
     /// identical, they share this list, and the list holds the locations in the new version.
-    #[serde(deserialize_with = "shared::deserialize")]
     pub statements: Arc<Vec<StatementSnapshot>>,
     /// The number of unparsed statements. A lock file does not record it.
     #[serde(skip)]
@@ -74,10 +73,9 @@ pub struct ArrayDeclaration {
     /// The qualified name: `unit::name`, `module::name`, `type%component` or `/block/name`.
     pub array: String,
     /// The element type, such as `real(8)`.
-    #[serde(rename = "type", with = "shared")]
+    #[serde(rename = "type")]
     pub type_: Arc<str>,
     /// The kind of declaration: `explicit shape`, `allocatable`, …
-    #[serde(with = "shared")]
     pub kind: Arc<str>,
     /// The bounds as written, one entry per dimension.
     #[serde(flatten, with = "bounds")]
@@ -91,7 +89,7 @@ pub struct ArrayDeclaration {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct StatementSnapshot {
     /// A short description of the statement: `b=`, `call step`, `do`.
-    #[serde(rename = "statement", with = "shared")]
+    #[serde(rename = "statement")]
     pub head: Arc<str>,
     /// A hash of the statement's text, excluding array subscripts and loop bounds.
     #[serde(with = "hexadecimal")]
@@ -350,27 +348,6 @@ mod bounds {
         let text = LockedBounds::deserialize(deserializer)?.bounds;
         let bounds = parse_list(&text).map(Arc::from);
         bounds.ok_or_else(|| D::Error::custom(format!("'{text}' is not a list of bounds")))
-    }
-}
-
-/// Serialises a reference-counted value as the value itself.
-mod shared {
-    use std::sync::Arc;
-
-    use serde::{Deserialize, Deserializer, Serialize, Serializer};
-
-    pub(super) fn serialize<T: Serialize + ?Sized, S: Serializer>(
-        value: &Arc<T>,
-        serializer: S,
-    ) -> Result<S::Ok, S::Error> {
-        value.as_ref().serialize(serializer)
-    }
-
-    pub(super) fn deserialize<'de, T: ?Sized, D: Deserializer<'de>>(deserializer: D) -> Result<Arc<T>, D::Error>
-    where
-        Box<T>: Deserialize<'de>,
-    {
-        Box::deserialize(deserializer).map(Arc::from)
     }
 }
 

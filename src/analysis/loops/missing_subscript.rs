@@ -50,9 +50,7 @@ pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
         };
         let is_repeat = cause(first).is_some() && cause(first) == cause(next);
         if is_repeat {
-            first.cite(next.suspect().clone(), "this subscript does not depend on the loop variable either");
-            first.suggestions.clear();
-            first.help = None;
+            first.absorb(next, "this subscript does not depend on the loop variable either");
         }
         is_repeat
     });

@@ -77,9 +77,7 @@ pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
     findings.dedup_by(|next, first| {
         let is_same_statement = next.location == first.location;
         if is_same_statement {
-            first.cite(next.suspect().clone(), "this variable has no valid value either");
-            first.suggestions.clear();
-            first.help = None;
+            first.absorb(next, "this variable has no valid value either");
         }
         is_same_statement
     });

@@ -123,7 +123,7 @@ pub(super) fn is_work_space(point: &Point<'_, '_>, actual: &Expression) -> bool 
         access == Access::Assigned && !is_one_element
     };
     let is_refilled = later.chunk_by(is_same_statement).next().is_some_and(|next| next.iter().all(refills));
-    is_last_use && is_only_passed(point, actual) || is_refilled && !is_prepared
+    is_last_use && mentions.is_empty() && is_local(point, array) || is_refilled && !is_prepared
 }
 
 /// Returns whether an array is a local variable that its unit only passes to procedures.

@@ -153,13 +153,13 @@ pub(super) fn named_constant_prefix<'i>(cx: &ParseContext<'_>, input: Input<'i>)
     }
 }
 
-/// Parses a logical literal (R725). `input` begins with `.true.` or `.false.`, and `behind` is the text after the
+/// Parses a logical literal (R725). `input` begins with `.true.` or `.false.`, and `after_dot` is the text after the
 /// second dot.
 pub(super) fn logical<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
-    behind: Input<'i>,
+    after_dot: Input<'i>,
     value: bool,
 ) -> Parsed<'i, Expression> {
-    literal(cx, input, kind_suffix(behind), LiteralKind::Logical(value))
+    literal(cx, input, kind_suffix(after_dot), LiteralKind::Logical(value))
 }

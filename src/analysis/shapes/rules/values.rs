@@ -13,9 +13,9 @@ pub(crate) static ONLY_WHEN_SQUARE: Rule = Rule {
 **What it does.** Reports a statement that is correct only if two extents of an array are equal, when nothing in the
 code guarantees this. Typical causes are a loop over the second dimension that runs to the size of the first, or a
 matrix product in the wrong order. If the loops skip a border, the extents need only be nearly equal, and the
-message gives the allowed difference. The rule is silent if every call in the file passes suitable extents. The finding is a
-warning only if the procedure receives both sizes as arguments. Otherwise it is a note, because the extents may be equal
-by design.
+message gives the allowed difference. The rule is silent if every call in the file passes suitable extents. The finding
+is a warning only if the procedure receives both sizes as arguments. Otherwise it is a note, because the extents may be
+equal by design.
 
 **Why it matters.** The code passes its tests on a square grid, and fails on any other grid.",
     bad_example: Example::File(
