@@ -25,7 +25,14 @@ fuzz_target!(|bytes: &[u8]| {
     for form in [FormChoice::Free, FormChoice::Fixed] {
         let project = Project::load(&[], SourceOptions { form, ..SourceOptions::default() });
         let view = project.view(path, bytes);
-        let options = ShapeOptions { solver, possible: true, facts: Vec::new(), rules, levels: levels.clone() };
+        let options = ShapeOptions {
+            solver,
+            possible: true,
+            facts: Vec::new(),
+            describe_reads: None,
+            rules,
+            levels: levels.clone(),
+        };
         analyse::<Shapes>(&view, options);
         parallel::findings(view.with_openmp().as_ref().unwrap_or(&view));
         let failures = Default::default();

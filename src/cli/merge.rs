@@ -17,8 +17,8 @@ use crate::analysis::RULES;
 use crate::analysis::axes::{StatedAxes, stated_spelling};
 use crate::analysis::inputs::split;
 use crate::diagnostics::{Level, Levels, Rule, paths};
-use crate::engines::backward::{FailureOptions, FatalProcedure};
 use crate::program::data::StatedFact;
+use crate::program::{FailureOptions, FatalProcedure};
 use crate::server::DataSettings;
 use crate::workspace::{
     BuildDescription, DEFAULT_MAX_CONFIGURATIONS, ExpansionCommand, FileForms, FixedLineLength, SourceRoots,

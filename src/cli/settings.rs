@@ -19,9 +19,10 @@ use crate::analysis::requires::RequireOptions;
 use crate::analysis::shapes::ShapeOptions;
 use crate::analysis::stencil::check::Require;
 use crate::analysis::stencil::infer::InferenceFilter;
+use crate::analysis::stencil::infer::describe_reads;
 use crate::analysis::stencil::{CheckOptions, InferOptions, StencilOptions};
 use crate::diagnostics::Format;
-use crate::engines::backward::FailureOptions;
+use crate::program::FailureOptions;
 use crate::program::data::StatedFact;
 use crate::server::DataSettings;
 use crate::solve::DecisionProcedure;
@@ -175,7 +176,14 @@ impl Settings {
     /// Returns the options of `shapes`.
     pub(super) fn shape_options(&self) -> ShapeOptions {
         let StencilOptions { solver, rules, levels, .. } = self.stencils.clone();
-        ShapeOptions { solver, possible: false, rules, levels, facts: self.facts.clone() }
+        ShapeOptions {
+            solver,
+            possible: false,
+            rules,
+            levels,
+            facts: self.facts.clone(),
+            describe_reads: Some(describe_reads),
+        }
     }
 
     /// Returns the options of `requires`.

@@ -10,12 +10,18 @@
 pub mod calls;
 mod collector;
 pub mod data;
+mod declared_arrays;
 mod effects;
+mod failures;
 mod graph;
+mod initial_values;
 mod model;
 mod scan;
 
 pub use collector::{Collected, Collector};
+pub use declared_arrays::DeclaredArrays;
 pub use effects::{CallChanges, ProgramEffects};
+pub use failures::{FailureOptions, FatalArgument, FatalProcedure};
+pub use initial_values::InitialValues;
 pub use model::{FileModel, ProgramModel};
 pub use scan::{data_values, variable_name};

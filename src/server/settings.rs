@@ -6,9 +6,10 @@ use crate::analysis::inputs::InputOptions;
 use crate::analysis::lint::LintOptions;
 use crate::analysis::requires::RequireOptions;
 use crate::analysis::shapes::ShapeOptions;
+use crate::analysis::stencil::infer::describe_reads;
 use crate::analysis::stencil::{AssistOptions, CheckOptions, StencilOptions};
 use crate::diagnostics::Levels;
-use crate::engines::backward::FailureOptions;
+use crate::program::FailureOptions;
 use crate::workspace::SourceOptions;
 use crate::workspace::discovery::Exclusions;
 
@@ -66,7 +67,14 @@ impl Default for ServerSettings {
             levels: levels.clone(),
             schema_entry: None,
         };
-        let shapes = ShapeOptions { solver, possible: false, rules, levels, facts: Vec::new() };
+        let shapes = ShapeOptions {
+            solver,
+            possible: false,
+            rules,
+            levels,
+            facts: Vec::new(),
+            describe_reads: Some(describe_reads),
+        };
         let lint = LintOptions { check: CheckOptions::default(), shapes, requires, axes: Vec::new() };
         let assist = AssistOptions { check: CheckOptions::default(), marker: '=', line_length: None };
         ServerSettings {

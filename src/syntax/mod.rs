@@ -11,7 +11,7 @@ pub mod nesting;
 pub mod parse;
 pub mod print;
 #[cfg(test)]
-pub(crate) mod testing;
+mod testing;
 pub mod visit;
 
 pub use ast::*;

@@ -1,7 +1,7 @@
 //! Helpers for the tests of the statement parsers, which treat hand-written cooked text as a whole file.
 
 use super::ast::expression::{Expression, Reference};
-use super::ast::names::{Identifier, Name, NameTable};
+use super::ast::names::{Identifier, NameTable};
 use super::ast::statement::{Statement, StatementKind};
 use super::parse::lexical::{ParseContext, ParsedStatements};
 use super::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
@@ -45,47 +45,6 @@ pub(crate) fn with_cooked<T>(form: SourceForm, text: &str, parse: impl FnOnce(&P
     let cx = ParseContext::new(&source, ParsedStatements::All);
     cx.begin_statement(text.len() as u32);
     parse(&cx, text.as_bytes())
-}
-
-/// Returns the names in a statement in source order, each with its access mode. Component names are omitted.
-pub(crate) fn accesses(names: &NameTable, kind: &StatementKind) -> Vec<(Name, Access)> {
-    let mut list = Accesses { names, found: Vec::new() };
-    walk_statement(&mut list, kind);
-    list.found
-}
-
-struct Accesses<'t> {
-    names: &'t NameTable,
-    found: Vec<(Name, Access)>,
-}
-
-impl<'t> Visitor<'t> for Accesses<'t> {
-    fn name(&mut self, name: Identifier, access: Access) {
-        self.found.push((name.name, access));
-    }
-
-    fn reference(&mut self, reference: &'t Reference, access: Access) {
-        self.found.extend(reference.parts.first().map(|part| (part.name.name, access)));
-        walk_reference(self, reference, access);
-    }
-
-    fn expression(&mut self, expression: &'t Expression, access: Access) {
-        walk_expression(self, expression, access);
-    }
-}
-
-impl<'t> StatementVisitor<'t> for Accesses<'t> {
-    fn names(&self) -> &'t NameTable {
-        self.names
-    }
-
-    fn action(&mut self, action: &'t Statement) {
-        walk_statement(self, &action.kind);
-    }
-
-    fn not_understood(&mut self) {
-        panic!("a statement that was not understood");
-    }
 }
 
 /// Calls `visit` with every top-level expression of a statement, in source order. For a designator that is not an

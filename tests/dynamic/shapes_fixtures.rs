@@ -68,7 +68,14 @@ fn holds(path: &Path, files: &[PathBuf]) -> Result<(), Failed> {
     let (expected, allowed) = marks(&String::from_utf8_lossy(&bytes));
     let possible = path.file_stem().is_some_and(|stem| stem.to_string_lossy().ends_with("_possible"));
     for solver in [DecisionProcedure::Z3, DecisionProcedure::Native] {
-        let options = ShapeOptions { solver, possible, facts: Vec::new(), rules: RULES, levels: Levels::default() };
+        let options = ShapeOptions {
+            solver,
+            possible,
+            facts: Vec::new(),
+            describe_reads: None,
+            rules: RULES,
+            levels: Levels::default(),
+        };
         let project = Project::load(files, SourceOptions::default());
         let outcome = analyse::<Shapes>(&project.view(path, bytes.clone()), options);
         let found: Marks = outcome

@@ -16,8 +16,8 @@ use std::path::{Path, PathBuf};
 use camfort_rs::analysis::shapes::{ShapeOptions, Shapes};
 use camfort_rs::analysis::{RULES, Session};
 use camfort_rs::diagnostics::Levels;
-use camfort_rs::engines::forward::DeclaredArrays;
 use camfort_rs::names::{PartClass, Resolved};
+use camfort_rs::program::DeclaredArrays;
 use camfort_rs::solve::DecisionProcedure;
 use camfort_rs::source::Span;
 use camfort_rs::syntax::visit::walk_references;
@@ -338,6 +338,7 @@ impl<'p> Sessions<'p> {
     fn new(project: &'p Project) -> Self {
         let options = |possible| ShapeOptions {
             facts: Vec::new(),
+            describe_reads: None,
             solver: DecisionProcedure::Z3,
             possible,
             rules: RULES,

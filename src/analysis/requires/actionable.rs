@@ -7,8 +7,8 @@ use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 
 use crate::engines::backward::{Formula, FormulaVariable, Kind, Type, VariableRoot};
-use crate::engines::forward::DeclaredArrays;
 use crate::flow::canonical;
+use crate::program::DeclaredArrays;
 use crate::syntax::{ExpressionKind, Name, NameTable, Reference, StatementId, StatementKind};
 use crate::workspace::FileView;
 

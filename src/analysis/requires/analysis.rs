@@ -10,10 +10,9 @@ use super::entry::{ArgumentRecord, ProcedureRequirements};
 use super::{findings, rules};
 use crate::analysis::{Analysis, Context};
 use crate::diagnostics::{Allowances, Finding, Levels, Registry, Rule};
-use crate::engines::backward::{
-    CalleeDummy, FailureOptions, FileConditions, Options, PreconditionSummary, UnitRequirements,
-};
+use crate::engines::backward::{CalleeDummy, FileConditions, Options, PreconditionSummary, UnitRequirements};
 use crate::procedures::{namelist_read, namelist_symbols};
+use crate::program::FailureOptions;
 use crate::program::calls::FileCalls;
 use crate::program::{Collector, FileModel, ProgramModel};
 use crate::solve::DecisionProcedure;

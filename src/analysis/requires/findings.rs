@@ -2,9 +2,8 @@
 
 use super::rules;
 use crate::diagnostics::{Finding, Location, Mark, Note, Severity};
-use crate::engines::backward::{
-    self, FailureOptions, Kind, Requirement, SourceLocation, UnitRequirements, VariableRoot,
-};
+use crate::engines::backward::{self, Kind, Requirement, SourceLocation, UnitRequirements, VariableRoot};
+use crate::program::FailureOptions;
 use crate::source::Span;
 use crate::syntax::{Tree, UnitId};
 

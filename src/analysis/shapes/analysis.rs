@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, LazyLock};
 
 use super::file::{FileRequest, FileShapes};
-use super::kept::ShapesOfFile;
+use super::kept::{DescribeReads, ShapesOfFile};
 use super::listed::ListedProcedure;
 use super::rules;
 use crate::analysis::{Analysis, Context};
@@ -31,6 +31,8 @@ pub struct ShapeOptions {
     pub levels: Levels,
     /// The facts about variables that the user states in the configuration.
     pub facts: Vec<StatedFact>,
+    /// The source of the notes that show the stencil of an array that is accessed out of bounds.
+    pub describe_reads: Option<DescribeReads>,
 }
 
 /// The result of `shapes` for a file.
@@ -125,7 +127,7 @@ impl Analysis for Shapes {
         let of_file = context.summaries.of_view(view);
         let (counts, procedures) = (of_file.counts, of_file.listed.clone());
         let mut findings = view.front_end_findings();
-        findings.extend(of_file.findings(view));
+        findings.extend(of_file.findings(view, self.options.describe_reads));
         let ShapeOptions { rules, levels, possible, .. } = &self.options;
         let is_judged = |rule: &Rule| rule.is_reported_by(Self::NAME) && (rule.options.is_empty() || *possible);
         let findings = Allowances::unsuppressed(&view.tree().source, *rules, levels, findings, is_judged);

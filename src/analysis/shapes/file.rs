@@ -8,15 +8,16 @@ use std::sync::Arc;
 use crate::diagnostics::counts::Additive;
 use crate::diagnostics::{Finding, Severity};
 use crate::engines::forward::{
-    Callees, CheckedStatement, DeclaredArrays, DemandSource, Footprint, InitialValues, NotAnalysed, Point,
-    PointVisitor, ProcedureSummary, ProgramFacts, StatementObligations, SymbolicUnit, UnitCode, UnitParts, Verdict,
-    VerdictCounts, check_statement, note_provisos, regions,
+    Callees, CheckedStatement, DemandSource, Footprint, NotAnalysed, Point, PointVisitor, ProcedureSummary,
+    ProgramFacts, StatementObligations, SymbolicUnit, UnitCode, UnitParts, Verdict, VerdictCounts, check_statement,
+    note_provisos, regions,
 };
 use crate::flow::{canonical, unit_flow};
 use crate::names::{Resolved, SymbolId};
 use crate::procedures::ProcedureLocation;
 use crate::program::calls::{CallSite, FileCalls, PublicProcedures};
 use crate::program::{CallChanges, ProgramEffects, ProgramModel};
+use crate::program::{DeclaredArrays, InitialValues};
 use crate::solve::DecisionProcedure;
 use crate::solve::conditions::{ConditionSolver, SharedAnswers};
 use crate::symbolic::Term;

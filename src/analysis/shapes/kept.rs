@@ -1,14 +1,10 @@
 //! The cached results of a file: the summaries that other files need, and the findings to report later.
 
-use std::cell::LazyCell;
 use std::sync::Arc;
 
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 
-use crate::analysis::AnalysisState;
-use crate::analysis::stencil::infer::Inference;
-use crate::analysis::stencil::{Infer, InferOptions};
 use crate::diagnostics::{Finding, Location, Note, Severity};
 use crate::engines::forward::{ProcedureSummary, VerdictCounts};
 use crate::program::calls::PublicProcedures;
@@ -17,6 +13,10 @@ use crate::workspace::{FileView, StoredSummary};
 
 use super::listed::ListedProcedure;
 use super::mitigation::Mitigation;
+
+/// A function that returns, for each statement and array name, the notes that describe the statement's reads of the
+/// array.
+pub type DescribeReads = fn(&FileView<'_>, &[(StatementId, &str)]) -> Vec<Vec<Note>>;
 
 /// The cached results for a file.
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -67,26 +67,21 @@ impl ShapesOfFile {
         }
     }
 
-    /// Returns the findings. An out-of-bounds access gets a note with the inferred stencil of its array.
-    pub fn findings(&self, view: &FileView<'_>) -> Vec<Finding> {
-        let mut findings = Vec::new();
-        let inferred = LazyCell::new(|| AnalysisState::<Infer>::new(InferOptions::default()).analyse(view).inference);
-        for (of_unit, leaving) in &self.findings {
-            let first = findings.len();
+    /// Returns the findings. `describe` supplies a note on the reads of each array that is accessed out of bounds.
+    pub fn findings(&self, view: &FileView<'_>, describe: Option<DescribeReads>) -> Vec<Finding> {
+        let (mut findings, mut indices, mut reads) = (Vec::new(), Vec::new(), Vec::new());
+        for (of_unit, out_of_bounds) in &self.findings {
+            for OutOfBoundsFinding { finding, statement, array } in out_of_bounds {
+                indices.push(findings.len() + finding);
+                reads.push((*statement, array.as_str()));
+            }
             findings.extend(of_unit.iter().cloned());
-            for OutOfBoundsFinding { finding, statement, array } in leaving {
-                findings[first + finding].notes.extend(region_of(&inferred, *statement, array));
+        }
+        if let Some(describe) = describe.filter(|_| !reads.is_empty()) {
+            for (index, notes) in indices.into_iter().zip(describe(view, &reads)) {
+                findings[index].notes.extend(notes);
             }
         }
         findings
     }
-}
-
-/// Returns one note for each inferred stencil specification of `array` at a statement.
-fn region_of(inferred: &Inference, statement: StatementId, array: &str) -> Vec<Note> {
-    let own = inferred.computations.iter().filter(|computation| computation.statement == statement);
-    let of_array = own
-        .flat_map(|computation| &computation.specifications)
-        .filter(|specification| specification.variables.iter().any(|variable| variable.eq_ignore_ascii_case(array)));
-    of_array.map(|specification| Note::Inferred(specification.text.clone())).collect()
 }

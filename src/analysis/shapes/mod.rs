@@ -30,5 +30,5 @@ mod tests;
 mod text;
 
 pub use analysis::{ShapeOptions, Shapes, ShapesOutcome};
-pub use kept::ShapesOfFile;
+pub use kept::{DescribeReads, ShapesOfFile};
 pub use listed::{ListedProcedure, Shown};

@@ -7,7 +7,6 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::decide::Decider;
-use super::options::FailureOptions;
 use super::procedure::ProcedureContract;
 use super::sources::failures;
 use super::summary::{UnitRequirements, summarise};
@@ -15,11 +14,12 @@ use super::unit::{
     BackwardUnit, Callee, CalleeLookup, ExpressionLowering, StatementTransformer, UnitChanges, UnitVariables,
     UnknownValues,
 };
-use crate::engines::forward::{DeclaredArrays, InitialValues};
 use crate::flow::{FlowPosition, unit_flow};
 use crate::names::SymbolId;
 use crate::procedures::ProcedureLocation;
+use crate::program::FailureOptions;
 use crate::program::calls::{CallComponent, CallResolution, CallSite, FileCalls, PublicProcedures};
+use crate::program::{DeclaredArrays, InitialValues};
 use crate::program::{ProgramEffects, ProgramModel};
 use crate::solve::DecisionProcedure;
 use crate::solve::conditions::SharedAnswers;

@@ -26,7 +26,6 @@ mod inert;
 mod inquiries;
 mod intrinsic;
 mod linear;
-mod options;
 mod procedure;
 mod propagate;
 mod relation;
@@ -49,11 +48,9 @@ pub use formula::{
     ComponentReference, Formula, FormulaOperator, FormulaSubscript, FormulaVariable, Kind, NamelistInput,
     QuantifiedRange, Real, SourceLocation, Type, Unknown, VariableRoot,
 };
-pub use options::{FailureOptions, FatalArgument, FatalProcedure};
 pub use procedure::{CalleeDummy, Ends, GivenUp, ProcedureContract, Requirement, Undecided};
 pub use relation::{RelationalOperator, SignedRelation};
 pub use sections::as_section;
 pub use substitute::{replace, substitute};
 pub use summary::{FailingCall, UnitRequirements};
-pub(crate) use text::BindingStrength;
 pub use unit::type_of;

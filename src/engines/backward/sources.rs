@@ -5,7 +5,6 @@ use super::connect::any;
 use super::ends::normal_ends;
 use super::failure::{Failure, Failures};
 use super::formula::{Formula, Kind, SourceLocation, Type};
-use super::options::{FailureOptions, FatalProcedure};
 use super::procedure::{GivenUp, Requirement};
 use super::propagate::BackwardAnalysis;
 use super::relation::RelationalOperator;
@@ -14,6 +13,7 @@ use crate::flow::FlowPosition;
 use crate::limits;
 use crate::names::SymbolKind;
 use crate::procedures::StopReport;
+use crate::program::{FailureOptions, FatalProcedure};
 use crate::syntax::{
     BinaryOperator, Expression, ExpressionKind, Reference, Statement, StatementId, StatementKind, UnitKind,
     construct_part, declarative, jump,

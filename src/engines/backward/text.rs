@@ -3,22 +3,7 @@
 use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, QuantifiedRange, Real};
 use super::relation::SignedRelation;
 use super::sections::as_section;
-
-/// The precedence of operators, weakest first (clause 10.1.2). An operand that binds less tightly than its context is
-/// parenthesised.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) enum BindingStrength {
-    Equivalence,
-    Or,
-    And,
-    Not,
-    Comparison,
-    Concatenation,
-    Sum,
-    Product,
-    Power,
-    Primary,
-}
+use crate::syntax::print::BindingStrength;
 
 /// Returns the text of an expression.
 pub fn text(formula: &Formula) -> String {

@@ -66,7 +66,7 @@ pub use call::{
 pub use check::{
     CheckedStatement, Equality, Gap, ObligationChecker, Verdict, VerdictCounts, check_statement, dump, is_of_callee,
 };
-pub use code::{DeclaredArrays, InitialValues, ProcedureCall, UnitCode, UnitParts};
+pub use code::{ProcedureCall, UnitCode, UnitParts};
 pub use entry::{FactContradiction, ProgramFacts};
 pub use footprint::{DummyAccess, Footprint, LastAccess, is_at_least};
 pub use loops::{concurrent, step_of};

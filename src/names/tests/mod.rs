@@ -6,8 +6,10 @@ mod unseen;
 
 use crate::names::*;
 use crate::source::{PrescanOptions, prescan};
-use crate::syntax::testing::accesses;
-use crate::syntax::{Expression, Statement, StatementId, StatementKind, nesting};
+use crate::syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
+use crate::syntax::{
+    Expression, Identifier, Name, NameTable, Reference, Statement, StatementId, StatementKind, nesting,
+};
 
 /// Parses free-form source.
 fn tree_of(text: &str) -> Tree {
@@ -425,4 +427,45 @@ fn every_name_has_a_symbol_and_the_dump_is_stable() {
         "Subroutine s\n  a: variable real (1:?) dummy\n  i: variable integer\n  j: variable integer\n  k: variable integer\n  \
          label: variable integer\n  n: variable integer dummy\n  s: subroutine\n"
     );
+}
+
+/// Returns the names in a statement in source order, each with its access mode. Component names are omitted.
+fn accesses(names: &NameTable, kind: &StatementKind) -> Vec<(Name, Access)> {
+    let mut list = Accesses { names, found: Vec::new() };
+    walk_statement(&mut list, kind);
+    list.found
+}
+
+struct Accesses<'t> {
+    names: &'t NameTable,
+    found: Vec<(Name, Access)>,
+}
+
+impl<'t> Visitor<'t> for Accesses<'t> {
+    fn name(&mut self, name: Identifier, access: Access) {
+        self.found.push((name.name, access));
+    }
+
+    fn reference(&mut self, reference: &'t Reference, access: Access) {
+        self.found.extend(reference.parts.first().map(|part| (part.name.name, access)));
+        walk_reference(self, reference, access);
+    }
+
+    fn expression(&mut self, expression: &'t Expression, access: Access) {
+        walk_expression(self, expression, access);
+    }
+}
+
+impl<'t> StatementVisitor<'t> for Accesses<'t> {
+    fn names(&self) -> &'t NameTable {
+        self.names
+    }
+
+    fn action(&mut self, action: &'t Statement) {
+        walk_statement(self, &action.kind);
+    }
+
+    fn not_understood(&mut self) {
+        panic!("a statement that was not understood");
+    }
 }

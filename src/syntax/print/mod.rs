@@ -47,6 +47,32 @@ pub enum Style {
     Bracketed,
 }
 
+/// The precedence of operators, weakest first (clause 10.1.2). An operand that binds less tightly than its context is
+/// parenthesised.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum BindingStrength {
+    /// `.eqv.` and `.neqv.`.
+    Equivalence,
+    /// `.or.`.
+    Or,
+    /// `.and.`.
+    And,
+    /// `.not.`.
+    Not,
+    /// The relational operators, such as `<`.
+    Comparison,
+    /// `//`.
+    Concatenation,
+    /// Binary and unary `+` and `-`.
+    Sum,
+    /// `*` and `/`.
+    Product,
+    /// `**`.
+    Power,
+    /// A name, a literal, a function reference, or an expression in parentheses.
+    Primary,
+}
+
 /// Returns a tree as free-form Fortran, in the encoding of its source.
 pub fn unparse(tree: &Tree) -> Vec<u8> {
     let mut writer = Writer::new(&tree.names, Style::Fortran);

@@ -84,6 +84,7 @@ pub fn verdicts(text: &str, name: &str) -> Verdicts {
         solver: DecisionProcedure::Z3,
         possible: true,
         facts: Vec::new(),
+        describe_reads: None,
         rules: RULES,
         levels: Levels::default(),
     };

@@ -4,10 +4,10 @@ use super::references::ProcedureUse;
 use super::unit::Lower;
 use crate::analysis::inputs::code::{ActualArgument, CodeNodeId, Invocation, NodeKind, Presence, variable_of};
 use crate::analysis::inputs::expression::{DataExpression, DataOperator, Value};
-use crate::engines::backward::FatalArgument;
 use crate::flow::FlowPosition;
 use crate::names::{PartClass, SymbolKind};
 use crate::procedures::ProcedureLocation;
+use crate::program::FatalArgument;
 use crate::program::calls::{CallForm, CallSite, SiteArgument};
 use crate::source::Span;
 use crate::syntax::{

@@ -7,9 +7,9 @@ use crate::analysis::inputs::code::{CodeVariable, Owner};
 use crate::analysis::inputs::expression::{
     DataExpression, DataSubscript, DataType, DataVariable, DataVariableId, Value, converted,
 };
-use crate::engines::forward::InitialValues;
 use crate::limits;
 use crate::names::{BaseType, Bounds, PartClass, Resolved, Shape, Symbol, SymbolId, SymbolKind, SymbolType, TypeId};
+use crate::program::InitialValues;
 use crate::source::{SourceNote, Span};
 use crate::syntax::{
     ArgumentList, ArgumentValue, DimensionSpec, Expression as Syntax, ExpressionKind, Literal, LiteralKind, Name,

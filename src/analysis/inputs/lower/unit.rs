@@ -13,11 +13,11 @@ use crate::analysis::inputs::code::{
     CodeLine, CodeNode, CodeNodeId, CodeVariable, FileCode, NodeKind, Owner, Positioning, ProcedureCode,
 };
 use crate::analysis::inputs::expression::{DataExpression, DataOperator};
-use crate::engines::backward::FailureOptions;
-use crate::engines::forward::InitialValues;
 use crate::flow::{Effects, FlowPosition, is_statement_function};
 use crate::names::{Resolved, SymbolId};
 use crate::procedures::{FileProcedures, KnownProcedures};
+use crate::program::FailureOptions;
+use crate::program::InitialValues;
 use crate::program::calls::{FileCalls, ProgramCalls};
 use crate::syntax::{
     ArgumentValue, Construct, DummyArgument, Expression as Syntax, ExpressionKind, Identifier, Intent, IoOperation,

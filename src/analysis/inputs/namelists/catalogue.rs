@@ -10,8 +10,8 @@ use super::group::{GroupMember, NamelistGroup};
 use super::key::EntityKey;
 use super::usage::ProgramUsage;
 use crate::analysis::inputs::startup::StartupConditions;
-use crate::engines::backward::FailureOptions;
 use crate::program::Collector;
+use crate::program::FailureOptions;
 
 /// The namelist groups that some READ statement of a project uses, in any preprocessor branch.
 #[derive(Debug, Default)]

@@ -10,8 +10,8 @@ use super::key::EntityKey;
 use super::members::member;
 use super::order::certain_from;
 use super::usage::{CertainUse, FileUsage, uses};
-use crate::engines::forward::InitialValues;
 use crate::names::{SymbolId, SymbolKind};
+use crate::program::InitialValues;
 use crate::syntax::{ExpressionKind, IoControl, IoOperation, StatementId, StatementKind, Tree};
 use crate::workspace::FileView;
 

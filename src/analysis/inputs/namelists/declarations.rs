@@ -7,8 +7,8 @@ use super::comments::DeclarationComments;
 use super::group::{CodeRange, GroupMember};
 use super::key::EntityKey;
 use crate::analysis::inputs::expression::DataType;
-use crate::engines::forward::InitialValues;
 use crate::names::{ScopeKind, SymbolId, SymbolKind};
+use crate::program::InitialValues;
 use crate::source::Span;
 use crate::syntax::print::{Style, expression_text};
 use crate::syntax::{

@@ -9,9 +9,9 @@ use super::derive;
 use super::program::{FlowTable, LinkedFile, LinkedProgram, ProcedureNumber};
 use super::run::Machine;
 use crate::analysis::inputs::code::{NodeKind, ReadForm};
-use crate::engines::backward::FailureOptions;
 use crate::limits;
 use crate::program::Collector;
+use crate::program::FailureOptions;
 use crate::program::calls::ProgramCalls;
 
 /// The total number of execution steps after which no further entry point is started.

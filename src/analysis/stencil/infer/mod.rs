@@ -5,6 +5,7 @@
 mod analysis;
 mod branches;
 mod convert;
+mod describe;
 mod included;
 mod insertions;
 mod narrowing;
@@ -16,6 +17,7 @@ mod tests;
 
 pub use analysis::{Infer, InferOptions};
 pub use convert::{DraftCache, InferenceOptions, Language, infer, regions_of, scheme, specifications_of};
+pub use describe::describe_reads;
 pub use included::IncludedInsertions;
 pub use insertions::{Covered, InsertionPoint, insertion_point, insertions, remaining};
 pub use narrowing::InferenceFilter;

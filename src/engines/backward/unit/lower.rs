@@ -19,11 +19,11 @@ use crate::engines::backward::designator;
 use crate::engines::backward::formula::{ComponentReference, Formula, FormulaOperator, FormulaSubscript, Kind, Type};
 use crate::engines::backward::inquiries::with_subscripts;
 use crate::engines::backward::relation::RelationalOperator;
-use crate::engines::forward::InitialValues;
 use crate::flow::{canonical, selector_of};
 use crate::intrinsics::{self, Intrinsic, IntrinsicClass};
 use crate::limits;
 use crate::names::{PartClass, Resolved, SymbolId, SymbolKind};
+use crate::program::InitialValues;
 use crate::syntax::{
     Argument, ArgumentList, ArgumentValue, BinaryOperator, Expression, ExpressionKind, Operations, Part, Reference,
     StatementId, Tree, UnaryOperator,

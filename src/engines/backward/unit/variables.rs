@@ -7,10 +7,10 @@ use rustc_hash::FxHashMap;
 
 use crate::engines::backward::build;
 use crate::engines::backward::formula::{Formula, FormulaVariable, Kind, Type, VariableRoot};
-use crate::engines::forward::DeclaredArrays;
 use crate::flow::{UnitFlow, canonical};
 use crate::names::{BaseType, Resolved, ScopeKind, SymbolId, SymbolKind, SymbolType};
 use crate::procedures::namelist_symbols;
+use crate::program::DeclaredArrays;
 use crate::syntax::{DummyArgument, Intent, Name, Reference, StatementId, Tree};
 
 /// The variables that a unit can name.

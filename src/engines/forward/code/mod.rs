@@ -4,15 +4,12 @@
 mod aliases;
 mod call_effects;
 mod called;
-mod declared;
 mod increments;
-mod initial;
+mod mentioned;
 mod unchanged;
 mod unit;
 
 pub use called::ProcedureCall;
 pub(super) use called::StatementCalls;
-pub use declared::DeclaredArrays;
-pub use initial::InitialValues;
 pub(super) use unit::argument_reference;
 pub use unit::{UnitCode, UnitParts};

@@ -15,8 +15,8 @@ use crate::syntax::{Argument, ExpressionKind, Reference, StatementId, StatementK
 use crate::values::ArrayKey;
 
 use super::called::StatementCalls;
-use super::declared::{DeclaredArrays, Mentioned};
-use super::initial::InitialValues;
+use super::mentioned::Mentioned;
+use crate::program::{DeclaredArrays, InitialValues};
 
 /// The inputs for the analysis of a unit.
 pub struct UnitParts<'t> {

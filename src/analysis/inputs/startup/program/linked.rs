@@ -9,7 +9,7 @@ use crate::analysis::inputs::code::{
 };
 use crate::analysis::inputs::expression::DataExpression;
 use crate::analysis::inputs::lower::lower_file;
-use crate::engines::backward::FailureOptions;
+use crate::program::FailureOptions;
 use crate::program::calls::ProgramCalls;
 use crate::workspace::FileView;
 

@@ -2,8 +2,8 @@
 
 use rustc_hash::FxHashMap;
 
+use super::scan::data_values;
 use crate::names::{Resolved, ScopeKind, SymbolId, TypeId};
-use crate::program::data_values;
 use crate::syntax::{Expression, Initializer, StatementId, StatementKind, Tree, UnitKind};
 
 /// The initial values of variables, named constants and components.

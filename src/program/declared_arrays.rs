@@ -1,15 +1,12 @@
-//! The declarations of a file: array shapes, members of COMMON blocks, and the variables that each unit mentions.
+//! The declarations of a file: array shapes and members of COMMON blocks.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::flow::{FlowPosition, UnitFlow, canonical};
+use super::scan::variable_name;
 use crate::names::{Resolved, ScopeKind, SymbolId};
-use crate::program::variable_name;
-use crate::syntax::visit::walk_references;
-use crate::syntax::{ArraySpec, DimensionSpec, NamedGroup, Reference, StatementId, StatementKind, Tree, UnitId};
-use crate::values::ArrayKey;
+use crate::syntax::{ArraySpec, DimensionSpec, NamedGroup, StatementId, StatementKind, Tree, UnitId};
 
 /// The arrays that a file declares, and the members of its COMMON blocks.
 #[derive(Debug, Default)]
@@ -98,61 +95,4 @@ impl<'t> DeclaredArrays<'t> {
 
 fn block_name(tree: &Tree, group: &NamedGroup) -> String {
     group.name.map_or(String::new(), |name| tree.names.text(name.name).to_owned())
-}
-
-/// The variables that a unit mentions.
-#[derive(Debug, Default)]
-pub(super) struct Mentioned {
-    /// The mentioned variables and components, keyed by the symbol of the first name: `a` for `a%b`.
-    pub variables: BTreeMap<SymbolId, BTreeSet<ArrayKey>>,
-    /// The integer arrays whose elements are referenced, keyed by the positions at which they may change.
-    pub changed_arrays: FxHashMap<FlowPosition, Vec<ArrayKey>>,
-}
-
-impl Mentioned {
-    /// Collects the variables that a unit mentions.
-    pub(super) fn new(tree: &Tree, resolved: &Resolved, flow: &UnitFlow) -> Self {
-        let mut found = Mentioned::default();
-        let mut arrays: BTreeMap<SymbolId, BTreeSet<ArrayKey>> = BTreeMap::new();
-        for &id in &flow.statements {
-            walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, _| {
-                let Some(first) = reference.parts.first() else { return };
-                let Some(symbol) = resolved.symbol_at(id, first.name.name) else { return };
-                let is_integer_element = is_integer_element(tree, resolved, id, symbol, reference);
-                let symbol = canonical(resolved, symbol);
-                if is_integer_element {
-                    arrays.entry(symbol).or_default().insert(ArrayKey::new(symbol, &reference.parts));
-                }
-                for length in 1..=reference.parts.len() {
-                    found
-                        .variables
-                        .entry(symbol)
-                        .or_default()
-                        .insert(ArrayKey::new(symbol, &reference.parts[..length]));
-                }
-            });
-        }
-        for (symbol, position) in &flow.effects.changes {
-            for array in arrays.get(symbol).into_iter().flatten() {
-                found.changed_arrays.entry(*position).or_default().push(array.clone());
-            }
-        }
-        found
-    }
-}
-
-/// Returns whether a reference is an element or section of an integer array.
-fn is_integer_element(
-    tree: &Tree,
-    resolved: &Resolved,
-    id: StatementId,
-    symbol: SymbolId,
-    reference: &Reference,
-) -> bool {
-    let has_subscripts = reference.parts.last().is_some_and(|part| part.lists.len() == 1);
-    let type_ = || match reference.parts.len() {
-        1 => resolved.symbol(symbol).shape.as_ref().and(resolved.symbol(symbol).type_),
-        _ => resolved.type_of(tree, id, reference),
-    };
-    has_subscripts && type_().is_some_and(|type_| type_.is_integer())
 }

@@ -1,0 +1,20 @@
+//! Inferred specifications as notes for the findings of other analyses.
+
+use super::{Infer, InferOptions};
+use crate::analysis::AnalysisState;
+use crate::diagnostics::Note;
+use crate::syntax::StatementId;
+use crate::workspace::FileView;
+
+/// Returns, for each statement and array name, one note for each inferred specification of the array at the statement.
+pub fn describe_reads(view: &FileView<'_>, reads: &[(StatementId, &str)]) -> Vec<Vec<Note>> {
+    let inference = AnalysisState::<Infer>::new(InferOptions::default()).analyse(view).inference;
+    let notes = |&(statement, array): &(StatementId, &str)| {
+        let own = inference.computations.iter().filter(|computation| computation.statement == statement);
+        own.flat_map(|computation| &computation.specifications)
+            .filter(|specification| specification.variables.iter().any(|name| name.eq_ignore_ascii_case(array)))
+            .map(|specification| Note::Inferred(specification.text.clone()))
+            .collect()
+    };
+    reads.iter().map(notes).collect()
+}
