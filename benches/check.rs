@@ -5,11 +5,11 @@ use std::fmt::Write;
 use std::hint::black_box;
 use std::path::Path;
 
-use camfort_rs::analysis::Session;
-use camfort_rs::analysis::stencil::{Check, CheckOptions, StencilOptions};
+use camfort_project::analysis::Session;
+use camfort_project::workspace::{Project, SourceOptions};
 use camfort_rs::cli::Allocator;
-use camfort_rs::solve::DecisionProcedure;
-use camfort_rs::workspace::{Project, SourceOptions};
+use camfort_solve::DecisionProcedure;
+use camfort_stencil::{Check, CheckOptions, StencilOptions};
 use criterion::{BenchmarkId, Criterion, Throughput, criterion_main};
 
 /// The same allocator as in the program.

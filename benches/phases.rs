@@ -8,16 +8,15 @@ use std::collections::BTreeSet;
 use std::hint::black_box;
 use std::path::{Path, PathBuf};
 
-use camfort_rs::analysis::Session;
-use camfort_rs::analysis::stencil::computations;
-use camfort_rs::analysis::stencil::{Infer, InferOptions};
+use camfort_project::analysis::Session;
+use camfort_project::workspace::{Project, SourceOptions};
 use camfort_rs::cli::Allocator;
-use camfort_rs::flow::{own_statements, unit_flow};
-use camfort_rs::names::{self, ModuleIndex};
-use camfort_rs::procedures::effects;
-use camfort_rs::source::prescan::{FormChoice, PrescanOptions, prescan};
-use camfort_rs::syntax::nesting;
-use camfort_rs::workspace::{Project, SourceOptions};
+use camfort_semantics::flow::{own_statements, unit_flow};
+use camfort_semantics::names::{self, ModuleIndex};
+use camfort_semantics::procedures::effects;
+use camfort_source::prescan::{FormChoice, PrescanOptions, prescan};
+use camfort_stencil::{Infer, InferOptions, computations};
+use camfort_syntax::nesting;
 use criterion::{Criterion, Throughput, criterion_main};
 
 /// The same allocator as in the program.

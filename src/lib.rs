@@ -1,35 +1,11 @@
-//! Infers and verifies the shape of array accesses in Fortran programs.
+//! The `camfort-rs` program: its command line, its language server, and `lint`, which combines all rule families.
 //!
-//! The modules, in the order in which data passes through them:
-#![forbid(unsafe_code)]
-#![warn(unreachable_pub)]
-
-mod limits;
-
-pub mod source;
-pub mod syntax;
-
-pub mod intrinsics;
-pub mod names;
-
-pub mod flow;
-pub mod procedures;
-
-pub mod symbolic;
-pub mod values;
-
-pub mod region;
-pub mod solve;
-
-pub mod diagnostics;
-pub mod workspace;
-
-pub mod program;
-
-pub mod engines;
-
-pub mod analysis;
-
-pub mod server;
+//! This is the top crate, and the only one that may use all others. `docs/ARCHITECTURE.md` describes the workspace.
+//! Start with [`cli::run`].
 
 pub mod cli;
+pub mod lint;
+mod rules;
+pub mod server;
+
+pub use rules::RULES;

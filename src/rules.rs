@@ -1,41 +1,26 @@
-//! The analyses and their common interface. Each has a folder with its rules, options, messages and tests.
-//!
-//! An [`Analysis`] reports on one file at a time. For other files it asks its [`Context`] for a *summary*: plain data
-//! that the same analysis computes and that is cached for the run. A [`Session`] runs an analysis over the files of a
-//! project, for a command or the server. [`RULES`] lists the rules of all analyses.
-//!
-//! An analysis is a value because it holds its options and its caches, such as the solver's answers. It is not used
-//! through `dyn`, because each analysis has its own outcome type, which the caller prints.
+//! The registry of all rules.
 
-use crate::diagnostics::{Registry, rules};
-
-pub mod axes;
-pub mod guard;
-pub mod inputs;
-pub mod lint;
-pub mod loops;
-pub mod parallel;
-pub mod requires;
-mod session;
-pub mod shapes;
-pub mod stencil;
-pub mod survey;
-pub mod twins;
-pub mod undefined;
-
-pub use session::{Analysis, AnalysisState, Context, Session, analyse};
+use camfort_diagnostics::{Registry, rules};
+use camfort_inputs::Inputs;
+use camfort_lints::{axes, loops, parallel, twins, undefined};
+use camfort_project::analysis::Analysis;
+use camfort_requires::Requires;
+use camfort_shapes::Shapes;
+use camfort_stencil::guard::Guard;
+use camfort_stencil::survey::Survey;
+use camfort_stencil::{Check, Infer};
 
 /// The rules of all analyses, and the rules of the front end (codes that start with F). This is the only list in which
 /// an analysis must be registered.
 pub const RULES: Registry = Registry::new(&[
     rules::ALL,
-    stencil::Infer::RULES,
-    stencil::Check::RULES,
-    guard::Guard::RULES,
-    survey::Survey::RULES,
-    shapes::Shapes::RULES,
-    requires::Requires::RULES,
-    inputs::Inputs::RULES,
+    Infer::RULES,
+    Check::RULES,
+    Guard::RULES,
+    Survey::RULES,
+    Shapes::RULES,
+    Requires::RULES,
+    Inputs::RULES,
     axes::RULES,
     twins::RULES,
     loops::RULES,

@@ -6,14 +6,16 @@
 
 use std::path::Path;
 
-use camfort_rs::analysis::inputs::{DataPath, InputOptions, Inputs, check, plan_text};
-use camfort_rs::analysis::requires::{RequireOptions, Requires};
-use camfort_rs::analysis::shapes::{ShapeOptions, Shapes};
-use camfort_rs::analysis::{RULES, analyse, parallel};
-use camfort_rs::diagnostics::Levels;
-use camfort_rs::solve::DecisionProcedure;
-use camfort_rs::source::FormChoice;
-use camfort_rs::workspace::{Project, SourceOptions};
+use camfort_diagnostics::Levels;
+use camfort_inputs::{DataPath, InputOptions, Inputs, check, plan_text};
+use camfort_lints::parallel;
+use camfort_project::analysis::analyse;
+use camfort_project::workspace::{Project, SourceOptions};
+use camfort_requires::{RequireOptions, Requires};
+use camfort_rs::RULES;
+use camfort_shapes::{ShapeOptions, Shapes};
+use camfort_solve::DecisionProcedure;
+use camfort_source::FormChoice;
 use libfuzzer_sys::fuzz_target;
 
 fuzz_target!(|bytes: &[u8]| {

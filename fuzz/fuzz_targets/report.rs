@@ -5,11 +5,11 @@
 
 use std::path::Path;
 
-use camfort_rs::analysis::analyse;
-use camfort_rs::analysis::stencil::{Check, CheckOptions, Infer, InferOptions};
-use camfort_rs::diagnostics::edit;
-use camfort_rs::source::FormChoice;
-use camfort_rs::workspace::{Project, SourceOptions};
+use camfort_diagnostics::edit;
+use camfort_project::analysis::analyse;
+use camfort_project::workspace::{Project, SourceOptions};
+use camfort_source::FormChoice;
+use camfort_stencil::{Check, CheckOptions, Infer, InferOptions};
 use libfuzzer_sys::fuzz_target;
 
 fuzz_target!(|bytes: &[u8]| {

@@ -5,12 +5,12 @@
 
 use std::path::Path;
 
-use camfort_rs::names::{self, ModuleIndex};
-use camfort_rs::source::{FormChoice, PrescanOptions, prescan};
-use camfort_rs::syntax::directives::Directives;
-use camfort_rs::syntax::print::unparse;
-use camfort_rs::syntax::{Tree, nesting};
-use camfort_rs::workspace::{self, SourceOptions};
+use camfort_project::workspace::{self, SourceOptions};
+use camfort_semantics::names::{self, ModuleIndex};
+use camfort_source::{FormChoice, PrescanOptions, prescan};
+use camfort_syntax::directives::Directives;
+use camfort_syntax::print::unparse;
+use camfort_syntax::{Tree, nesting};
 use libfuzzer_sys::fuzz_target;
 
 /// Keywords that begin template statements only in free form.

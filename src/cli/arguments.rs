@@ -3,13 +3,14 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::bail;
+use camfort_diagnostics::Format;
+use camfort_project::workspace::FixedLineLength;
+use camfort_solve::DecisionProcedure;
+use camfort_source::prescan::FormChoice;
 use clap::{Args, ValueEnum};
 use clap_complete::Shell;
 
-use crate::diagnostics::Format;
-use crate::solve::DecisionProcedure;
-use crate::source::prescan::FormChoice;
-use crate::workspace::FixedLineLength;
+use super::choices::Choice;
 
 /// The arguments that select the input files.
 #[derive(Args, Debug)]
@@ -102,7 +103,7 @@ pub(super) struct SourceArguments {
     #[arg(long)]
     pub paper: bool,
     /// Choose the solver that compares code with specifications; with `both`, a disagreement is an error [default: z3]
-    #[arg(long, value_enum, value_name = "z3|native|both", hide_possible_values = true)]
+    #[arg(long, value_parser = DecisionProcedure::parser(), value_name = "z3|native|both", hide_possible_values = true)]
     pub solver: Option<DecisionProcedure>,
     /// Use this configuration file instead of the nearest `camfort.toml` or `fpm.toml`, or override one setting, such
     /// as `rules.S011 = "off"`; repeatable
@@ -122,7 +123,7 @@ pub(super) const FORMATS: &str = "full|concise|json|jsonl|sarif|github|gitlab|ju
 pub(super) struct OutputArguments {
     /// Set the output format: `full`, `concise` and `html` are for reading, `json` and `jsonl` contain all results, and
     /// the others contain the findings for code review services [default: full]
-    #[arg(long, value_enum, hide_possible_values = true, value_name = FORMATS)]
+    #[arg(long, value_parser = Format::parser(), hide_possible_values = true, value_name = FORMATS)]
     pub format: Option<Format>,
     /// End with the number of findings per rule; `infer` adds the share of fully specified computations and the reasons
     /// for missing specifications, and `shapes` adds the number of array checks, grouped by their result

@@ -2,9 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
+use camfort_diagnostics::paths;
+use camfort_project::workspace::{BuildDescription, SourceRoots};
+
 use super::config::MANIFEST_NAME;
-use crate::diagnostics::paths;
-use crate::workspace::{BuildDescription, SourceRoots};
 
 /// The value of `--compile-commands` that turns off the search for a compilation database.
 pub(super) const NO_DATABASE: &str = "none";

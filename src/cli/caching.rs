@@ -5,12 +5,12 @@ use std::ffi::OsString;
 use std::hash::Hash;
 use std::sync::Arc;
 
+use camfort_project::workspace::{Cache, FileCache, InputLog, InputRecord, Project, SourceOptions, digest};
 use rustc_hash::FxHashSet;
 
 use super::Exit;
 use super::settings::Settings;
 use super::terminal::{Terminal, Transcript};
-use crate::workspace::{Cache, FileCache, InputLog, InputRecord, Project, SourceOptions, digest};
 
 /// The inputs of a run, its output and its exit status.
 type StoredRun = (InputRecord, Transcript, Exit);

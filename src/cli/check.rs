@@ -2,10 +2,17 @@
 //! turned off or already known, and apply fixes.
 
 use anyhow::bail;
+use camfort_diagnostics::counts::{Additive, counted};
+use camfort_diagnostics::{Contents, Finding, Report, Severity, edit};
+use camfort_project::analysis::{Analysis, Session};
+use camfort_project::workspace::FileView;
+use camfort_stencil::check::Require;
+use camfort_stencil::{Check, CheckCounts, CheckOptions, CheckOutcome};
 use clap::Args;
 
 use super::Exit;
 use super::arguments::{OutputArguments, PathArguments, SourceArguments};
+use super::choices::Choice;
 use super::fixing::{FileFixes, FixScope};
 use super::flags::Flags;
 use super::narrowing::{FindingFilter, NarrowingArguments};
@@ -13,13 +20,6 @@ use super::run::{self, FileOutcome, OutputSettings, Task};
 use super::settings::Settings;
 use super::summary::Summary;
 use super::terminal::Terminal;
-use crate::analysis::stencil::check::Require;
-use crate::analysis::stencil::{Check, CheckCounts, CheckOptions, CheckOutcome};
-use crate::analysis::{Analysis, Session};
-use crate::diagnostics::counts::{Additive, counted};
-use crate::diagnostics::edit;
-use crate::diagnostics::{Contents, Finding, Report, Severity};
-use crate::workspace::FileView;
 
 /// The examples at the end of `camfort-rs check --help`.
 pub(super) const CHECK_EXAMPLES: &str = "\
@@ -53,7 +53,7 @@ pub(super) struct CheckArguments {
     pub fix_code: bool,
     /// Also report array computations that have no specification: `all` of them, or only the `nontrivial` ones, which
     /// excludes those like `b(i) = a(i)` that need only `pointed` [default: nothing]
-    #[arg(long, value_enum, value_name = "nontrivial|all", hide_possible_values = true)]
+    #[arg(long, value_parser = Require::parser(), value_name = "nontrivial|all", hide_possible_values = true)]
     pub require: Option<Require>,
 
     #[command(flatten)]

@@ -1,25 +1,51 @@
 //! The names and help texts of option values that map to library types.
 
+use camfort_diagnostics::{Format, Level};
+use camfort_solve::DecisionProcedure;
+use camfort_stencil::check::Require;
+use camfort_stencil::survey::render::SurveyFormat;
 use clap::ValueEnum;
-use clap::builder::PossibleValue;
+use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 
-use crate::analysis::stencil::check::Require;
-use crate::analysis::survey::render::SurveyFormat;
-use crate::diagnostics::{Format, Level};
-use crate::solve::DecisionProcedure;
+use super::arguments::{AnalysedBranches, FormArgument, MarkerArgument, Stops};
 
-/// Implements clap's `ValueEnum` for library types, given the name and the help text of each value.
+/// A type whose values are chosen by name, on the command line or in the configuration. Unlike clap's `ValueEnum`, this
+/// trait can be implemented here for the types of other crates.
+pub(super) trait Choice: Copy + PartialEq + Send + Sync + 'static {
+    /// Returns each value with its name and help text.
+    fn choices() -> Vec<(Self, PossibleValue)>;
+
+    /// Returns the value that has the given name.
+    fn from_name(name: &str) -> Option<Self> {
+        Self::choices().into_iter().find_map(|(value, possible)| possible.matches(name, false).then_some(value))
+    }
+
+    /// Returns the parser for a command-line option of this type.
+    fn parser() -> impl TypedValueParser<Value = Self> {
+        let names = PossibleValuesParser::new(Self::choices().into_iter().map(|(_, possible)| possible));
+        names.try_map(|name| Self::from_name(&name).ok_or("unknown value"))
+    }
+}
+
+/// Implements [`Choice`] for types that derive `ValueEnum`.
+macro_rules! derived_choices {
+    ($($type:ident),*) => {$(
+        impl Choice for $type {
+            fn choices() -> Vec<(Self, PossibleValue)> {
+                Self::value_variants().iter().filter_map(|value| Some((*value, value.to_possible_value()?))).collect()
+            }
+        }
+    )*};
+}
+
+derived_choices!(AnalysedBranches, FormArgument, MarkerArgument, Stops);
+
+/// Implements [`Choice`] for library types, given the name and the help text of each value.
 macro_rules! choices {
     ($($type:ident { $($(#[$condition:meta])? $value:ident = $name:literal: $help:literal,)* })*) => {$(
-        impl ValueEnum for $type {
-            fn value_variants<'a>() -> &'a [Self] {
-                &[$($(#[$condition])? $type::$value),*]
-            }
-
-            fn to_possible_value(&self) -> Option<PossibleValue> {
-                Some(match self {
-                    $($(#[$condition])? $type::$value => PossibleValue::new($name).help($help),)*
-                })
+        impl Choice for $type {
+            fn choices() -> Vec<(Self, PossibleValue)> {
+                vec![$($(#[$condition])? ($type::$value, PossibleValue::new($name).help($help))),*]
             }
         }
     )*};

@@ -1,10 +1,10 @@
 //! `camfort-rs clean`: empties the cache.
 
 use anyhow::Context;
+use camfort_project::workspace::Cache;
 
 use super::Exit;
 use super::terminal::Terminal;
-use crate::workspace::Cache;
 
 /// Runs the command.
 pub(super) fn run(terminal: &mut Terminal) -> anyhow::Result<Exit> {

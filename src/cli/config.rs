@@ -10,18 +10,18 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use anyhow::{anyhow, bail};
+use camfort_diagnostics::{Format, Level, paths};
+use camfort_project::workspace::{discovery, files};
+use camfort_solve::DecisionProcedure;
+use camfort_source::SourceTexts;
+use camfort_stencil::check::Require;
 use serde::Deserialize;
 use toml::de::DeTable;
 
 use super::arguments::{AnalysedBranches, FormArgument, MarkerArgument, Stops};
 use super::config_keys::{UnknownKey, unknown_keys};
 use super::config_values::{EnumValue, LineLength, Located, RuleUrl, list};
-use crate::analysis::RULES;
-use crate::analysis::stencil::check::Require;
-use crate::diagnostics::{Format, Level, paths};
-use crate::solve::DecisionProcedure;
-use crate::source::SourceTexts;
-use crate::workspace::{discovery, files};
+use crate::RULES;
 
 /// The name of a configuration file.
 const OWN_NAME: &str = "camfort.toml";

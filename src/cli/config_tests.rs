@@ -2,14 +2,14 @@
 
 use std::borrow::Cow;
 
-use clap::ValueEnum;
+use camfort_diagnostics::Level;
+use camfort_diagnostics::documented::assert_made_from;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 
+use super::choices::Choice;
 use super::config::Config;
 use super::config_values::{EnumValue, LineLength, Located, hint, names};
-use crate::analysis::RULES;
-use crate::diagnostics::Level;
-use crate::diagnostics::documented::assert_made_from;
+use crate::RULES;
 
 impl<T: JsonSchema> JsonSchema for Located<T> {
     fn inline_schema() -> bool {
@@ -25,7 +25,7 @@ impl<T: JsonSchema> JsonSchema for Located<T> {
     }
 }
 
-impl<T: ValueEnum> JsonSchema for EnumValue<T> {
+impl<T: Choice> JsonSchema for EnumValue<T> {
     fn inline_schema() -> bool {
         true
     }
@@ -182,5 +182,5 @@ fn the_nearest_word_is_named_if_there_is_one() {
 
 #[test]
 fn help_lists_the_formats_there_are() {
-    assert_eq!(super::arguments::FORMATS, names::<crate::diagnostics::Format>().join("|"));
+    assert_eq!(super::arguments::FORMATS, names::<camfort_diagnostics::Format>().join("|"));
 }

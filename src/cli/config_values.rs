@@ -4,12 +4,12 @@ use std::cmp::Ordering;
 use std::marker::PhantomData;
 use std::ops::Range;
 
-use clap::ValueEnum;
+use camfort_project::workspace::FixedLineLength;
 use serde::Deserialize;
 use serde::de::{Deserializer, Error, SeqAccess, Visitor};
 
 use super::arguments::line_length;
-use crate::workspace::FixedLineLength;
+use super::choices::Choice;
 
 /// A value from a file, with its byte span.
 #[derive(Clone, Debug)]
@@ -97,19 +97,20 @@ pub(super) fn list<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
 pub(super) struct EnumValue<T>(pub T);
 
 /// Returns the names of all values of `T`, as they are written on the command line.
-pub(super) fn names<T: ValueEnum>() -> Vec<String> {
-    T::value_variants().iter().map(name).collect()
+pub(super) fn names<T: Choice>() -> Vec<String> {
+    T::choices().iter().map(|(_, possible)| possible.get_name().to_owned()).collect()
 }
 
 /// Returns the name of an option value, as it is written on the command line.
-pub(super) fn name<T: ValueEnum>(value: &T) -> String {
-    value.to_possible_value().map_or_else(String::new, |value| value.get_name().to_owned())
+pub(super) fn name<T: Choice>(value: &T) -> String {
+    let choice = T::choices().into_iter().find(|(other, _)| other == value);
+    choice.map_or_else(String::new, |(_, possible)| possible.get_name().to_owned())
 }
 
-impl<'de, T: ValueEnum> Deserialize<'de> for EnumValue<T> {
+impl<'de, T: Choice> Deserialize<'de> for EnumValue<T> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         struct Word<T>(PhantomData<T>);
-        impl<T: ValueEnum> Visitor<'_> for Word<T> {
+        impl<T: Choice> Visitor<'_> for Word<T> {
             type Value = EnumValue<T>;
 
             fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
@@ -120,8 +121,8 @@ impl<'de, T: ValueEnum> Deserialize<'de> for EnumValue<T> {
             fn visit_str<E: Error>(self, word: &str) -> Result<Self::Value, E> {
                 let names = names::<T>();
                 let known: Vec<&str> = names.iter().map(String::as_str).collect();
-                let unknown = |_| E::custom(format!("unknown value '{word}'; {}", hint(word, &known)));
-                T::from_str(word, false).map(EnumValue).map_err(unknown)
+                let unknown = || E::custom(format!("unknown value '{word}'; {}", hint(word, &known)));
+                T::from_name(word).map(EnumValue).ok_or_else(unknown)
             }
         }
         deserializer.deserialize_str(Word(PhantomData))

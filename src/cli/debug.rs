@@ -5,20 +5,21 @@ use std::io::{self, Read};
 use std::path::Path;
 
 use anyhow::Context;
+use camfort_lints::axes;
+use camfort_project::analysis::Session;
+use camfort_project::program::Collector;
+use camfort_project::workspace::discovery::{self, Exclusions};
+use camfort_project::workspace::{Driver, OtherFiles, Project, files};
+use camfort_semantics::{flow, procedures};
+use camfort_shapes::Shapes;
+use camfort_stencil::computations;
+use camfort_syntax::print::{tree_text, unparse};
 
 use super::Exit;
 use super::arguments::{DebugArguments, FileArguments, Phase};
 use super::config;
 use super::settings::Settings;
 use super::terminal::Terminal;
-use crate::analysis::shapes::Shapes;
-use crate::analysis::stencil::computations;
-use crate::analysis::{Session, axes};
-use crate::program::Collector;
-use crate::syntax::print::{tree_text, unparse};
-use crate::workspace::discovery::{self, Exclusions};
-use crate::workspace::{Driver, OtherFiles, Project, files};
-use crate::{flow, procedures, source};
 
 /// Prints the syntax tree.
 pub(super) fn parse(arguments: &FileArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
@@ -57,7 +58,7 @@ fn dump(phase: Phase, project: &Project, path: &Path, bytes: Vec<u8>, settings: 
     let (tree, resolved) = (view.tree(), view.names());
     let text = match phase {
         Phase::Unparse => return unparse(tree),
-        Phase::Statements => source::dump::dump(&tree.source),
+        Phase::Statements => camfort_source::dump::dump(&tree.source),
         Phase::Tree => tree_text(tree),
         Phase::Names => resolved.dump(tree),
         Phase::Flow => {

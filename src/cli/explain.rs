@@ -1,12 +1,12 @@
 //! `camfort-rs explain CODE`.
 
 use anyhow::bail;
+use camfort_diagnostics::explanation;
 
 use super::Exit;
 use super::arguments::ExplainArguments;
 use super::terminal::Terminal;
-use crate::analysis::RULES;
-use crate::diagnostics::explanation;
+use crate::RULES;
 
 /// Prints the explanation of one rule or of all rules, or the list of rules.
 pub(super) fn run(arguments: &ExplainArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {

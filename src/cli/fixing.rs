@@ -3,10 +3,10 @@
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::diagnostics::edit::{self, LineChange};
-use crate::diagnostics::{Finding, Severity, Suggestion};
-use crate::source::{SourceForm, SourceText};
-use crate::workspace::FileView;
+use camfort_diagnostics::edit::{self, LineChange};
+use camfort_diagnostics::{Finding, Severity, Suggestion};
+use camfort_project::workspace::FileView;
+use camfort_source::{SourceForm, SourceText};
 
 /// The kinds of fixes that are applied.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -2,11 +2,12 @@
 
 use std::path::PathBuf;
 
+use camfort_diagnostics::Format;
+use camfort_project::workspace::FixedLineLength;
+use camfort_solve::DecisionProcedure;
+use camfort_stencil::check::Require;
+
 use super::arguments::{FormArgument, MarkerArgument, SourceArguments};
-use crate::analysis::stencil::check::Require;
-use crate::diagnostics::Format;
-use crate::solve::DecisionProcedure;
-use crate::workspace::FixedLineLength;
 
 /// The command-line options that determine settings. A command omits the options that it does not have.
 #[derive(Clone, Debug, Default)]

@@ -6,6 +6,18 @@ use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
 use anyhow::bail;
+use camfort_diagnostics::counts::counted;
+use camfort_diagnostics::edit::{LineChange, NewFile};
+use camfort_diagnostics::{Contents, Document, Finding, FindingCounts, Output, Report, Severity};
+use camfort_project::workspace::discovery::{self, Exclusions};
+use camfort_project::workspace::program::{Program, Versions};
+use camfort_project::workspace::{Driver, Project, files};
+use camfort_source::SourceTexts;
+use camfort_stencil::CheckOptions;
+use camfort_stencil::guard::base::{self, Base};
+use camfort_stencil::guard::{
+    self, ArrayFindings, GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, Recorded, Sides, fixes, lock,
+};
 use clap::Args;
 
 use super::Exit;
@@ -13,20 +25,7 @@ use super::arguments::{ExcludeArguments, OutputArguments, PathArguments, SourceA
 use super::run::{self, OutputSettings};
 use super::settings::Settings;
 use super::terminal::{Progress, Terminal};
-use crate::analysis::RULES;
-use crate::analysis::guard::base::{self, Base};
-use crate::analysis::guard::fixes;
-use crate::analysis::guard::{
-    self, ArrayFindings, GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, Recorded, Sides, lock,
-};
-use crate::analysis::stencil::CheckOptions;
-use crate::diagnostics::counts::counted;
-use crate::diagnostics::edit::{LineChange, NewFile};
-use crate::diagnostics::{Contents, Document, Finding, FindingCounts, Output, Report, Severity};
-use crate::source::SourceTexts;
-use crate::workspace::discovery::{self, Exclusions};
-use crate::workspace::program::{Program, Versions};
-use crate::workspace::{Driver, Project, files};
+use crate::RULES;
 
 /// The examples at the end of `camfort-rs guard --help`.
 pub(super) const GUARD_EXAMPLES: &str = "\

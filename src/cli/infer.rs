@@ -7,6 +7,14 @@ use std::path::{Component, Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use anyhow::{Context, anyhow, bail, ensure};
+use camfort_diagnostics::counts::counted;
+use camfort_diagnostics::edit::{self, LineInsertion};
+use camfort_diagnostics::render::quotation::{self, printable};
+use camfort_diagnostics::{Contents, Entry, Format, Report};
+use camfort_project::analysis::Session;
+use camfort_project::workspace::{Driver, FileView, Project};
+use camfort_stencil::infer::{IncludedInsertions, InferenceFilter, ListedComputation, ReportSelection, remaining};
+use camfort_stencil::{Infer, InferOptions, InferOutcome, InferenceCounts};
 use clap::Args;
 
 use super::Exit;
@@ -17,16 +25,7 @@ use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
 use super::settings::Settings;
 use super::summary::Summary;
 use super::terminal::{Terminal, confirmed, is_interactive};
-use crate::analysis::stencil::infer::{
-    IncludedInsertions, InferenceFilter, ListedComputation, ReportSelection, remaining,
-};
-use crate::analysis::stencil::{Infer, InferOptions, InferOutcome, InferenceCounts};
-use crate::analysis::{Session, lint};
-use crate::diagnostics::counts::counted;
-use crate::diagnostics::edit::{self, LineInsertion};
-use crate::diagnostics::render::quotation::{self, printable};
-use crate::diagnostics::{Contents, Entry, Format, Report};
-use crate::workspace::{Driver, FileView, Project};
+use crate::lint;
 
 /// The examples at the end of `camfort-rs infer --help`.
 pub(super) const INFER_EXAMPLES: &str = "\

@@ -5,6 +5,15 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, OnceLock, PoisonError};
 
 use anyhow::{Context, bail};
+use camfort_diagnostics::{Contents, Document, FindingCounts, Format, Location, Report};
+use camfort_inputs::namelists::{Catalogue, reference_markdown, reference_schema, reference_text};
+use camfort_inputs::{
+    FileValidation, InputFile, InputOptions, Inputs, Plan, data_path, files, is_known, plan_text, reads_nothing, split,
+    validate,
+};
+use camfort_project::analysis::Session;
+use camfort_project::workspace::{FileView, files};
+use camfort_source::SourceTexts;
 use clap::{Args, ValueEnum};
 
 use super::Exit;
@@ -15,16 +24,6 @@ use super::run::{self, FileOutcome, OutputSettings, Task};
 use super::settings::Settings;
 use super::summary::Summary;
 use super::terminal::Terminal;
-use crate::analysis::Session;
-use crate::analysis::inputs::namelists::{Catalogue, reference_markdown, reference_schema, reference_text};
-use crate::analysis::inputs::{
-    FileValidation, InputFile, InputOptions, Inputs, Plan, data_path, files, is_known, plan_text, reads_nothing, split,
-    validate,
-};
-use crate::diagnostics::{Contents, Document, FindingCounts, Format, Location, Report};
-use crate::source::SourceTexts;
-use crate::workspace::FileView;
-use crate::workspace::files;
 
 /// The examples at the end of `camfort-rs inputs --help`.
 pub(super) const INPUTS_EXAMPLES: &str = "\

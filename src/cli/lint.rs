@@ -1,5 +1,10 @@
 //! `camfort-rs lint PATH…`: `check` with every rule family, and with repeated findings merged.
 
+use camfort_diagnostics::counts::counted;
+use camfort_diagnostics::{Finding, Format, Rule, Severity, rules};
+use camfort_project::analysis::Session;
+use camfort_project::workspace::FileView;
+use camfort_stencil::{CheckCounts, CheckOutcome};
 use clap::Args;
 
 use super::Exit;
@@ -8,12 +13,7 @@ use super::run::{self, OutputSettings};
 use super::settings::Settings;
 use super::summary::Summary;
 use super::terminal::Terminal;
-use crate::analysis::Session;
-use crate::analysis::lint::{Lint, LintOptions, compare_twins, flood};
-use crate::analysis::stencil::{CheckCounts, CheckOutcome};
-use crate::diagnostics::counts::counted;
-use crate::diagnostics::{Finding, Format, Rule, Severity, rules};
-use crate::workspace::FileView;
+use crate::lint::{Lint, LintOptions, compare_twins, flood};
 
 /// The examples at the end of `camfort-rs lint --help`.
 pub(super) const LINT_EXAMPLES: &str = "\

@@ -4,12 +4,12 @@ use std::path::Path;
 use std::{fs, io};
 
 use anyhow::Context;
+use camfort_diagnostics::edit;
 use clap::CommandFactory;
 
 use super::Exit;
 use super::arguments::ManArguments;
 use super::command::Arguments;
-use crate::diagnostics::edit;
 
 /// Writes a man page for the program and a man page for each command.
 pub(super) fn run(arguments: &ManArguments) -> anyhow::Result<Exit> {

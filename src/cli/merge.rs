@@ -5,25 +5,25 @@ use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 
 use anyhow::ensure;
-use clap::ValueEnum;
+use camfort_diagnostics::{Level, Levels, Rule, paths};
+use camfort_inputs::split;
+use camfort_lints::axes::{StatedAxes, stated_spelling};
+use camfort_project::program::data::StatedFact;
+use camfort_project::program::{FailureOptions, FatalProcedure};
+use camfort_project::workspace::{
+    BuildDescription, DEFAULT_MAX_CONFIGURATIONS, ExpansionCommand, FileForms, FixedLineLength, SourceRoots,
+    SpecialFiles,
+};
 use globset::Glob;
 
 use super::arguments::{AnalysedBranches, Stops};
 use super::build::{self, NO_DATABASE};
+use super::choices::Choice;
 use super::config::{Config, ConfigFile, FilesTable, RuleTable};
 use super::config_values::{EnumValue, Located, RuleUrl, name, nearest};
 use super::flags::Flags;
-use crate::analysis::RULES;
-use crate::analysis::axes::{StatedAxes, stated_spelling};
-use crate::analysis::inputs::split;
-use crate::diagnostics::{Level, Levels, Rule, paths};
-use crate::program::data::StatedFact;
-use crate::program::{FailureOptions, FatalProcedure};
+use crate::RULES;
 use crate::server::DataSettings;
-use crate::workspace::{
-    BuildDescription, DEFAULT_MAX_CONFIGURATIONS, ExpansionCommand, FileForms, FixedLineLength, SourceRoots,
-    SpecialFiles,
-};
 
 /// The maximum width of a `key = value` line that counts when the comments of `--show-settings` are aligned.
 const WIDEST: usize = 60;
@@ -99,14 +99,14 @@ impl SettingsMerge<'_> {
         value
     }
 
-    pub(super) fn choice<T: ValueEnum>(
+    pub(super) fn choice<T: Choice>(
         &mut self,
         key: &str,
         flag: Option<T>,
         file: &Option<Located<EnumValue<T>>>,
         default: T,
     ) -> T {
-        let file = file.as_ref().map(|placed| placed.as_ref().map(|choice| choice.0.clone()));
+        let file = file.as_ref().map(|placed| placed.as_ref().map(|choice| choice.0));
         self.one(key, flag, file, default, |value| string(&name(value)))
     }
 

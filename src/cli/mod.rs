@@ -43,10 +43,11 @@ mod terminal;
 use std::ffi::OsString;
 use std::io::{self, Write};
 
+use camfort_diagnostics::render::quotation::printable;
 use clap::Parser;
 
-use crate::diagnostics::render::quotation::printable;
 use command::{Arguments, Command};
+
 pub use exit::Exit;
 use infer::InferArguments;
 use terminal::Terminal;

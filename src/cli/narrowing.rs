@@ -11,17 +11,17 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use anyhow::Context;
+use camfort_diagnostics::baseline::{Baseline, KnownFinding};
+use camfort_diagnostics::counts::counted;
+use camfort_diagnostics::{Finding, Levels, edit};
+use camfort_project::analysis::{Analysis, Session};
+use camfort_project::workspace::revision::{self, Revision};
+use camfort_project::workspace::{FileView, files};
+use camfort_source::SourceTexts;
 use clap::Args;
 
 use super::arguments::PathArguments;
 use super::since::BaseSession;
-use crate::analysis::{Analysis, Session};
-use crate::diagnostics::baseline::{Baseline, KnownFinding};
-use crate::diagnostics::counts::counted;
-use crate::diagnostics::{Finding, Levels, edit};
-use crate::source::SourceTexts;
-use crate::workspace::revision::{self, Revision};
-use crate::workspace::{FileView, files};
 
 /// The options that narrow a run to new findings.
 #[derive(Args, Clone, Debug, Default)]

@@ -5,6 +5,13 @@ use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
 
 use anyhow::bail;
+use camfort_diagnostics::{Contents, Entry, Format, Level, Report};
+use camfort_project::analysis::Session;
+use camfort_project::workspace::FileView;
+use camfort_requires::{
+    REQUIREMENT_UNDOCUMENTED, RequireOptions, RequirementCounts, RequirementSelection, RequirementsEntry, Requires,
+    schema,
+};
 use clap::Args;
 
 use super::Exit;
@@ -15,13 +22,6 @@ use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
 use super::settings::Settings;
 use super::summary::Summary;
 use super::terminal::Terminal;
-use crate::analysis::Session;
-use crate::analysis::requires::{
-    REQUIREMENT_UNDOCUMENTED, RequireOptions, RequirementCounts, RequirementSelection, RequirementsEntry, Requires,
-    schema,
-};
-use crate::diagnostics::{Contents, Entry, Format, Level, Report};
-use crate::workspace::FileView;
 
 /// The examples at the end of `camfort-rs requires --help`.
 pub(super) const REQUIRES_EXAMPLES: &str = "\

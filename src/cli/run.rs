@@ -10,6 +10,18 @@ use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
+use camfort_diagnostics::counts::{Additive, counted};
+use camfort_diagnostics::render::quotation;
+use camfort_diagnostics::{
+    Causes, Contents, Document, Emitted, FileSummary, Finding, FindingCounts, Format, GapPolicy, Location, Output,
+    Palette, Rendered, Report, Rule, Severity, rules,
+};
+use camfort_project::analysis::{Analysis, Session};
+use camfort_project::program::Collector;
+use camfort_project::workspace::discovery::{self, DiscoveredFiles, Exclusions, PassedOver};
+use camfort_project::workspace::revision::Revision;
+use camfort_project::workspace::{Driver, FileFailure, FileView, OtherFiles, Project, SourceOptions};
+use camfort_source::{LineColumn, Span};
 
 use super::Exit;
 use super::arguments::{Color, OutputArguments, PathArguments, SourceArguments};
@@ -20,18 +32,7 @@ use super::narrowing::{FindingFilter, KnownFindings, NarrowingArguments};
 use super::settings::{ExitSettings, Settings};
 use super::summary::Summary;
 use super::terminal::{Progress, Terminal, coloured, coloured_notes};
-use crate::analysis::{Analysis, RULES, Session};
-use crate::diagnostics::counts::{Additive, counted};
-use crate::diagnostics::render::quotation;
-use crate::diagnostics::{
-    Causes, Contents, Document, Emitted, FileSummary, Finding, FindingCounts, Format, GapPolicy, Location, Output,
-    Palette, Rendered, Report, Rule, Severity, rules,
-};
-use crate::program::Collector;
-use crate::source::{LineColumn, Span};
-use crate::workspace::discovery::{self, DiscoveredFiles, Exclusions, PassedOver};
-use crate::workspace::revision::Revision;
-use crate::workspace::{Driver, FileFailure, FileView, OtherFiles, Project, SourceOptions};
+use crate::RULES;
 
 /// The work that a command does on each file, and the way it prints the results.
 pub(super) trait Task: Sync {

@@ -3,6 +3,9 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::anyhow;
+use camfort_project::workspace::Driver;
+use camfort_project::workspace::discovery::{self, Exclusions};
+use camfort_stencil::{AssistOptions, StencilOptions};
 use clap::Args;
 
 use super::Exit;
@@ -10,10 +13,7 @@ use super::arguments::{ExcludeArguments, SourceArguments};
 use super::config;
 use super::flags::Flags;
 use super::settings::Settings;
-use crate::analysis::stencil::{AssistOptions, StencilOptions};
 use crate::server::{self, GuardSettings, ServerSettings};
-use crate::workspace::Driver;
-use crate::workspace::discovery::{self, Exclusions};
 
 /// Arguments of `server`.
 #[derive(Args, Debug)]

@@ -6,28 +6,28 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use camfort_diagnostics::Format;
+use camfort_inputs::InputOptions;
+use camfort_lints::axes::StatedAxes;
+use camfort_project::program::FailureOptions;
+use camfort_project::program::data::StatedFact;
+use camfort_project::workspace::discovery::Exclusions;
+use camfort_project::workspace::{Files, HeaderSearch, SourceOptions};
+use camfort_requires::RequireOptions;
+use camfort_shapes::ShapeOptions;
+use camfort_solve::DecisionProcedure;
+use camfort_stencil::check::Require;
+use camfort_stencil::infer::{InferenceFilter, describe_reads};
+use camfort_stencil::{CheckOptions, InferOptions, StencilOptions};
+
 use super::arguments::{FormArgument, MarkerArgument};
 use super::config::{Config, ConfigFile};
 use super::flags::Flags;
 use super::merge::{SettingLine, SettingsMerge, searched_directories, select, setting_lines_text, string};
 use super::terminal::Terminal;
-use crate::analysis::RULES;
-use crate::analysis::axes::StatedAxes;
-use crate::analysis::inputs::InputOptions;
-use crate::analysis::lint::LintOptions;
-use crate::analysis::requires::RequireOptions;
-use crate::analysis::shapes::ShapeOptions;
-use crate::analysis::stencil::check::Require;
-use crate::analysis::stencil::infer::InferenceFilter;
-use crate::analysis::stencil::infer::describe_reads;
-use crate::analysis::stencil::{CheckOptions, InferOptions, StencilOptions};
-use crate::diagnostics::Format;
-use crate::program::FailureOptions;
-use crate::program::data::StatedFact;
+use crate::RULES;
+use crate::lint::LintOptions;
 use crate::server::DataSettings;
-use crate::solve::DecisionProcedure;
-use crate::workspace::discovery::Exclusions;
-use crate::workspace::{Files, HeaderSearch, SourceOptions};
 
 /// The effective settings of a run.
 #[derive(Clone)]

@@ -1,5 +1,10 @@
 //! `camfort-rs shapes PATH…`: builds a [`ShapesTask`] from the arguments, and runs it on each file.
 
+use camfort_diagnostics::{Contents, Entry, Report, rules};
+use camfort_project::analysis::Session;
+use camfort_project::workspace::FileView;
+use camfort_shapes::forward::VerdictCounts;
+use camfort_shapes::{ListedProcedure, ShapeOptions, Shapes, ShapesOutcome, Shown};
 use clap::Args;
 
 use super::Exit;
@@ -9,12 +14,7 @@ use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
 use super::settings::Settings;
 use super::summary::Summary;
 use super::terminal::Terminal;
-use crate::analysis::Session;
-use crate::analysis::lint::flood;
-use crate::analysis::shapes::{ListedProcedure, ShapeOptions, Shapes, ShapesOutcome, Shown};
-use crate::diagnostics::{Contents, Entry, Report, rules};
-use crate::engines::forward::VerdictCounts;
-use crate::workspace::FileView;
+use crate::lint::flood;
 
 /// The examples at the end of `camfort-rs shapes --help`.
 pub(super) const SHAPES_EXAMPLES: &str = "\

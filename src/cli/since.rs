@@ -1,19 +1,19 @@
 //! `--since REV`: removes the findings that the base revision also has.
 //!
 //! The same analysis runs on the project as it was in that revision, so a finding is new wherever the edit that causes
-//! it was made. Findings are matched by [fingerprint](crate::diagnostics::fingerprint). A file of the revision is only
+//! it was made. Findings are matched by [fingerprint](camfort_diagnostics::fingerprint). A file of the revision is only
 //! analysed if its current version has findings.
 
 use std::collections::HashMap;
 use std::hash::Hash;
 use std::path::{Path, PathBuf};
 
-use crate::analysis::{Analysis, Session};
-use crate::diagnostics::{Finding, fingerprint};
-use crate::source::{SourceText, SourceTexts};
-use crate::workspace::FileView;
-use crate::workspace::changes::LineMap;
-use crate::workspace::revision::Revision;
+use camfort_diagnostics::{Finding, fingerprint};
+use camfort_project::analysis::{Analysis, Session};
+use camfort_project::workspace::FileView;
+use camfort_project::workspace::changes::LineMap;
+use camfort_project::workspace::revision::Revision;
+use camfort_source::{SourceText, SourceTexts};
 
 /// An analysis of the project as it was in a revision.
 pub(super) struct BaseSession<'b, A: Analysis> {

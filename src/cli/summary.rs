@@ -1,8 +1,8 @@
 //! The counts in the closing line of a run.
 
-use crate::diagnostics::FindingCounts;
-use crate::diagnostics::counts::{Additive, counted};
-use crate::workspace::{Coverage, FileView};
+use camfort_diagnostics::FindingCounts;
+use camfort_diagnostics::counts::{Additive, counted};
+use camfort_project::workspace::{Coverage, FileView};
 
 /// The counts for one file or all files: the common counts, and the analysis's own counts `C`.
 #[derive(Debug, Default)]

@@ -5,12 +5,12 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
+use camfort_diagnostics::edit::NewFile;
+use camfort_diagnostics::render::quotation::printable;
 use indicatif::{ProgressBar, ProgressStyle};
 use serde::{Deserialize, Serialize};
 
 use super::arguments::Color;
-use crate::diagnostics::edit::NewFile;
-use crate::diagnostics::render::quotation::printable;
 
 /// The delay before a progress bar appears.
 const PATIENCE: Duration = Duration::from_secs(1);

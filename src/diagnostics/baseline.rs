@@ -8,10 +8,11 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::path::{Path, PathBuf};
 
+use camfort_source::SourceTexts;
+
 use super::fingerprint::Fingerprints;
 use super::render::quotation::printable;
 use super::{Finding, paths};
-use crate::source::SourceTexts;
 
 /// The first line of a baseline file, with the version of the format.
 const HEAD: &str = "# camfort-rs baseline 1: known findings, written by `check --write-baseline`";
@@ -127,8 +128,8 @@ fn known_finding(line: &str) -> Option<KnownFinding> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::diagnostics::{Location, rules};
-    use crate::source::LineColumn;
+    use crate::{Location, rules};
+    use camfort_source::LineColumn;
 
     fn findings(path: &str, lines: &[u32]) -> Vec<Finding> {
         let location = |&line: &u32| {

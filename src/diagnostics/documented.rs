@@ -5,15 +5,15 @@ use std::path::Path;
 use schemars::JsonSchema;
 
 /// Returns the schema of a type's serialised form. It allows additional fields, because later versions may add some.
-pub(crate) fn schema_of<T: JsonSchema>() -> String {
+pub fn schema_of<T: JsonSchema>() -> String {
     let settings = schemars::generate::SchemaSettings::draft2020_12().for_serialize();
     let schema = settings.into_generator().into_root_schema_for::<T>();
     serde_json::to_string_pretty(&schema).expect("a schema is JSON") + "\n"
 }
 
 /// Asserts that a file in `docs` has the given contents. Rewrites the file instead if `UPDATE_DOCS` is set.
-pub(crate) fn assert_made_from(name: &str, text: &str) {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs").join(name);
+pub fn assert_made_from(name: &str, text: &str) {
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs").join(name);
     if std::env::var_os("UPDATE_DOCS").is_some() {
         std::fs::write(&path, text).expect("docs is writable");
     }

@@ -2,10 +2,10 @@
 
 use std::path::Path;
 
+use camfort_source::{SourceForm, SourceTexts, Span};
 use serde::Serialize;
 
 use super::{Finding, Palette};
-use crate::source::{SourceForm, SourceTexts, Span};
 
 /// An item that an analysis lists in addition to findings: a statement and the analysis results for that statement.
 pub trait Entry {

@@ -2,13 +2,13 @@
 
 use std::path::PathBuf;
 
+use camfort_source::{LineColumn, SourceTexts, Span};
 use serde::{Deserialize, Serialize, Serializer, ser};
 use serde_json::value::RawValue;
 
 use super::comparison::StatementComparison;
 use super::edit::LineChange;
 use super::rule::{Rule, Severity};
-use crate::source::{LineColumn, SourceTexts, Span};
 
 /// A range in a file, in lines and columns as an editor counts them.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]

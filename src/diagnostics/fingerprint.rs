@@ -7,8 +7,9 @@
 use std::collections::HashMap;
 use std::path::Path;
 
+use camfort_source::SourceTexts;
+
 use super::{Finding, paths};
-use crate::source::SourceTexts;
 
 /// Computes the fingerprints of one file's findings, in order.
 #[derive(Debug)]
@@ -60,8 +61,8 @@ pub fn fnv1a(bytes: &[u8]) -> u128 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::diagnostics::{Location, rules};
-    use crate::source::LineColumn;
+    use crate::{Location, rules};
+    use camfort_source::LineColumn;
 
     fn fingerprints(text: &str, lines: &[u32]) -> Vec<String> {
         let texts = SourceTexts::new("./src/a.f90", text.into());

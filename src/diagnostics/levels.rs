@@ -123,8 +123,8 @@ impl Levels {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::diagnostics::{Location, rules};
-    use crate::source::LineColumn;
+    use crate::{Location, rules};
+    use camfort_source::LineColumn;
 
     #[test]
     fn findings_are_taken_out_or_get_another_severity() {

@@ -1,5 +1,7 @@
 //! Findings, their rules, and the renderers.
 //!
+//! This crate uses only `camfort-source`, and knows no analysis. Start with [`Finding`] and [`Rule`].
+//!
 //! A [`Finding`] stays structured until a [renderer](render) prints it. Each renderer has its own file, and [`Output`]
 //! is the entry point to all of them. Their input for one source file is a [`Report`].
 //!
@@ -10,8 +12,8 @@
 pub mod baseline;
 mod comparison;
 pub mod counts;
-#[cfg(test)]
-pub(crate) mod documented;
+#[cfg(feature = "schema")]
+pub mod documented;
 pub mod edit;
 mod entry;
 pub mod explanation;

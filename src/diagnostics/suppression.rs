@@ -6,9 +6,10 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
+use camfort_source::{Comment, Prescanned, SourceTexts, Span};
+
 use super::rules::UNUSED_ALLOW;
 use super::{Finding, Level, Levels, Location, Registry, Rule};
-use crate::source::{Comment, Prescanned, SourceTexts, Span};
 
 /// The word that begins an `allow` comment.
 const KEY: &[u8] = b"camfort:";

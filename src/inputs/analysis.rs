@@ -4,6 +4,12 @@ use std::cell::RefCell;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use camfort_diagnostics::Rule;
+use camfort_project::analysis::{Analysis, Context};
+use camfort_project::program::calls::{ExternalProcedures, ProgramCalls};
+use camfort_project::program::{Collector, FailureOptions};
+use camfort_project::workspace::{FileSummaries, FileView, SummaryLookup};
+use camfort_syntax::Tree;
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
@@ -14,13 +20,6 @@ use super::lower::lower_file;
 use super::namelists::Catalogue;
 use super::plan::Plan;
 use super::rules;
-use crate::analysis::{Analysis, Context};
-use crate::diagnostics::Rule;
-use crate::program::Collector;
-use crate::program::FailureOptions;
-use crate::program::calls::{ExternalProcedures, ProgramCalls};
-use crate::syntax::Tree;
-use crate::workspace::{FileSummaries, FileView, SummaryLookup};
 
 /// The options of `inputs`.
 #[derive(Clone, Debug, Default)]

@@ -1,5 +1,7 @@
 //! `inputs`: finds the assumptions that a program makes about its input, and validates data files against them.
 //!
+//! This crate uses `camfort-project` and the crates below it, but no other analysis. Read its modules in this order:
+//!
 //! 1. `lower` turns each procedure into a graph of assignments, branches, loops, READs and failures (`code`).
 //! 2. `inline` inlines the callees of a main program into one graph.
 //! 3. `infer` finds the file of each READ and the conditions that must hold after it, and builds the [`Plan`].

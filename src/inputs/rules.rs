@@ -1,6 +1,6 @@
 //! The I rules and their explanations.
 
-use crate::diagnostics::{Example, Level, Rule};
+use camfort_diagnostics::{Example, Level, Rule};
 
 /// The rules of `inputs`.
 pub(super) const ALL: &[&Rule] = &[

@@ -8,14 +8,15 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use camfort_diagnostics::{Finding, Severity};
+use camfort_project::workspace::files;
+use camfort_source::LineColumn;
+
 use super::check::{Catches, DataFault, DataPath, FactKind, check, data_path, findings};
 use super::data::DataPosition;
 use super::namelists::{Catalogue, NamelistCoverage, NamelistOutline, check_namelists};
 use super::plan::{Plan, PlannedForm, ReadStep, Step, place};
 use super::rules;
-use crate::diagnostics::{Finding, Severity};
-use crate::source::LineColumn;
-use crate::workspace::files;
 
 /// The maximum size of a file that is held in memory. A larger file is not searched for namelist groups.
 const MAX_LOADED_BYTES: u64 = 8 << 20;

@@ -4,15 +4,16 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use camfort_diagnostics::{Allowances, Finding, Levels, Registry, Rule};
+use camfort_lints::axes::{self, ProgramAxes, StatedAxes};
+use camfort_project::analysis::{Analysis, AnalysisState, Context};
+use camfort_project::program::{Collector, FileModel, ProgramModel};
+use camfort_project::workspace::{FileView, SummaryLookup};
+use camfort_requires::{CALL_ALWAYS_FAILS, RequireOptions, Requires};
+use camfort_shapes::{ShapeOptions, Shapes};
+use camfort_stencil::{Check, CheckOptions, CheckOutcome};
+
 use super::{flood, local};
-use crate::analysis::axes::{self, ProgramAxes, StatedAxes};
-use crate::analysis::requires::{CALL_ALWAYS_FAILS, RequireOptions, Requires};
-use crate::analysis::shapes::{ShapeOptions, Shapes};
-use crate::analysis::stencil::{Check, CheckOptions, CheckOutcome};
-use crate::analysis::{Analysis, AnalysisState, Context};
-use crate::diagnostics::{Allowances, Finding, Levels, Registry, Rule};
-use crate::program::{Collector, FileModel, ProgramModel};
-use crate::workspace::{FileView, SummaryLookup};
 
 /// The options of the analyses that `lint` combines.
 #[derive(Clone, Debug)]

@@ -7,13 +7,13 @@
 use std::cell::LazyCell;
 use std::ops::Range;
 
+use camfort_diagnostics::edit::differences;
+use camfort_diagnostics::{AlignedPair, ComparisonSide, Finding, Location, StatementComparison};
+use camfort_source::{LogicalStatement, Prescanned, Span};
+use camfort_syntax::{StatementId, Tree};
 use similar::Algorithm;
 
 use super::stencil_sketch::{SubscriptedElement, elements, sketches};
-use crate::diagnostics::edit::differences;
-use crate::diagnostics::{AlignedPair, ComparisonSide, Finding, Location, StatementComparison};
-use crate::source::{LogicalStatement, Prescanned, Span};
-use crate::syntax::{StatementId, Tree};
 
 /// The first letter of the codes of the twin rules.
 const TWIN_FAMILY: char = 'T';

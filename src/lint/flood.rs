@@ -7,8 +7,8 @@ use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use crate::diagnostics::{Finding, Location, rules};
-use crate::syntax::Tree;
+use camfort_diagnostics::{Finding, Location, rules};
+use camfort_syntax::Tree;
 
 /// The maximum number of findings of one rule with the same cause in one file. A larger group is merged into one
 /// finding.

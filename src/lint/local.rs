@@ -1,9 +1,9 @@
 //! The rule families that need only one file and the declarations that the file uses.
 
-use crate::analysis::{loops, parallel, twins, undefined};
-use crate::diagnostics::{Allowances, Finding, Levels, Location, Registry, Rule};
-use crate::source::Span;
-use crate::workspace::{FileView, findings_in_all_branches};
+use camfort_diagnostics::{Allowances, Finding, Levels, Location, Registry, Rule};
+use camfort_lints::{loops, parallel, twins, undefined};
+use camfort_project::workspace::{FileView, findings_in_all_branches};
+use camfort_source::Span;
 
 /// A family of file-local rules.
 struct LocalFamily {

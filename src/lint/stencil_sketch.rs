@@ -5,11 +5,11 @@
 
 use std::collections::BTreeSet;
 
-use crate::diagnostics::picture::StencilGrid;
-use crate::source::Span;
-use crate::syntax::forms::Shifted;
-use crate::syntax::visit::walk_references;
-use crate::syntax::{Argument, StatementId, Tree};
+use camfort_diagnostics::picture::StencilGrid;
+use camfort_source::Span;
+use camfort_syntax::forms::Shifted;
+use camfort_syntax::visit::walk_references;
+use camfort_syntax::{Argument, StatementId, Tree};
 
 /// The maximum number of dimensions that a stencil picture can show.
 const MAX_AXES: usize = 3;

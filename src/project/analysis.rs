@@ -1,10 +1,18 @@
 //! The interface of an analysis, and the session that runs an analysis over the files of a project.
+//!
+//! An [`Analysis`] reports on one file at a time. For other files it asks its [`Context`] for a *summary*: plain data
+//! that the same analysis computes and that is cached for the run. A [`Session`] runs an analysis over the files of a
+//! project, for a command or the server.
+//!
+//! An analysis is a value because it holds its options and its caches, such as the solver's answers. It is not used
+//! through `dyn`, because each analysis has its own outcome type, which the caller prints.
 
 use std::path::PathBuf;
 
-use crate::diagnostics::Rule;
+use camfort_diagnostics::Rule;
+use camfort_source::Configuration;
+
 use crate::program::Collector;
-use crate::source::Configuration;
 use crate::workspace::{FileDependencies, FileSummaries, FileView, Project, SummaryLookup};
 
 /// An analysis that reports on the files of a project, one at a time.

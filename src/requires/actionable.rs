@@ -3,14 +3,14 @@
 //! Most failure points of a real program test the status of a library call, or values that the program has computed
 //! itself. The requirements for such points are correct, but nobody can choose an input that satisfies them.
 
+use camfort_project::program::DeclaredArrays;
+use camfort_project::workspace::FileView;
+use camfort_semantics::flow::canonical;
+use camfort_syntax::{ExpressionKind, Name, NameTable, Reference, StatementId, StatementKind};
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 
-use crate::engines::backward::{Formula, FormulaVariable, Kind, Type, VariableRoot};
-use crate::flow::canonical;
-use crate::program::DeclaredArrays;
-use crate::syntax::{ExpressionKind, Name, NameTable, Reference, StatementId, StatementKind};
-use crate::workspace::FileView;
+use crate::backward::{Formula, FormulaVariable, Kind, Type, VariableRoot};
 
 /// The customary names of status variables. A name also matches with added digits, or with a prefix that ends with an
 /// underscore.

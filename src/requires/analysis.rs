@@ -4,20 +4,20 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use camfort_diagnostics::{Allowances, Finding, Levels, Registry, Rule};
+use camfort_project::analysis::{Analysis, Context};
+use camfort_project::program::calls::FileCalls;
+use camfort_project::program::{Collector, FailureOptions, FileModel, ProgramModel};
+use camfort_project::workspace::{FileCache, FileView, SummaryCache, SummaryLookup};
+use camfort_semantics::procedures::{namelist_read, namelist_symbols};
+use camfort_solve::DecisionProcedure;
+use camfort_syntax::{Intent, StatementKind, UnitId};
+
 use super::actionable::GlobalInputs;
 use super::data_type::SchemaType;
 use super::entry::{ArgumentRecord, ProcedureRequirements};
 use super::{findings, rules};
-use crate::analysis::{Analysis, Context};
-use crate::diagnostics::{Allowances, Finding, Levels, Registry, Rule};
-use crate::engines::backward::{CalleeDummy, FileConditions, Options, PreconditionSummary, UnitRequirements};
-use crate::procedures::{namelist_read, namelist_symbols};
-use crate::program::FailureOptions;
-use crate::program::calls::FileCalls;
-use crate::program::{Collector, FileModel, ProgramModel};
-use crate::solve::DecisionProcedure;
-use crate::syntax::{Intent, StatementKind, UnitId};
-use crate::workspace::{FileCache, FileView, SummaryCache, SummaryLookup};
+use crate::backward::{CalleeDummy, FileConditions, Options, PreconditionSummary, UnitRequirements};
 
 /// The options of `requires`.
 #[derive(Clone, Debug)]

@@ -2,8 +2,8 @@
 
 use serde::Serialize;
 
-use crate::engines::backward::text::text;
-use crate::engines::backward::{Formula, FormulaOperator, FormulaSubscript, Kind};
+use crate::backward::text::text;
+use crate::backward::{Formula, FormulaOperator, FormulaSubscript, Kind};
 
 /// A condition, or an expression inside one. Every node has a `kind`. The text of the whole condition is given
 /// separately.

@@ -1,7 +1,8 @@
 //! Counts the requirements for the summary line at the end of the output.
 
-use crate::diagnostics::counts::{Additive, counted};
-use crate::engines::backward::Requirement;
+use camfort_diagnostics::counts::{Additive, counted};
+
+use crate::backward::Requirement;
 
 /// The numbers of requirements that a run prints and omits.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]

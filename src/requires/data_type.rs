@@ -1,7 +1,8 @@
 //! The types of a procedure's inputs, expanded down to components of intrinsic type.
 
-use crate::engines::backward::{Type, type_of};
-use crate::names::{Resolved, Shape, SymbolId, SymbolType};
+use camfort_semantics::names::{Resolved, Shape, SymbolId, SymbolType};
+
+use crate::backward::{Type, type_of};
 
 /// A Fortran type, reduced to the properties that JSON Schema can express.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,7 +38,7 @@ impl SchemaType {
         let derived = type_.and_then(|type_| type_.derived()).filter(|_| depth < MAX_DEPTH);
         let base = match derived.and_then(|id| resolved.derived_type(id)) {
             Some(table) => {
-                let component = |component: &crate::names::TypeComponent| {
+                let component = |component: &camfort_semantics::names::TypeComponent| {
                     let type_ = SchemaType::new(resolved, component.type_, component.shape.as_ref(), depth + 1);
                     (component.name.clone(), type_)
                 };

@@ -1,17 +1,17 @@
 //! The listing of a procedure's requirements. Human-readable formats list only the selected requirements, and JSON
 //! lists all of them.
 
+use camfort_diagnostics::render::json::{SpanRecord, path_text};
+use camfort_diagnostics::{Entry, Palette};
+use camfort_source::{SourceTexts, Span};
 use serde::Serialize;
 
 use super::actionable::GlobalInputs;
 use super::condition::ConditionRecord;
 use super::data_type::SchemaType;
 use super::requirement_line::{RequirementLine, source_of_undecided};
-use crate::diagnostics::render::json::{SpanRecord, path_text};
-use crate::diagnostics::{Entry, Palette};
-use crate::engines::backward::text::text;
-use crate::engines::backward::{Requirement, SourceLocation, Undecided};
-use crate::source::{SourceTexts, Span};
+use crate::backward::text::text;
+use crate::backward::{Requirement, SourceLocation, Undecided};
 
 /// The conditions that must hold on entry to a procedure for it not to stop the program.
 #[derive(Clone, Debug)]

@@ -1,11 +1,12 @@
 //! Builds the findings of the R rules for one unit.
 
+use camfort_diagnostics::{Finding, Location, Mark, Note, Severity};
+use camfort_project::program::FailureOptions;
+use camfort_source::Span;
+use camfort_syntax::{Tree, UnitId};
+
 use super::rules;
-use crate::diagnostics::{Finding, Location, Mark, Note, Severity};
-use crate::engines::backward::{self, Kind, Requirement, SourceLocation, UnitRequirements, VariableRoot};
-use crate::program::FailureOptions;
-use crate::source::Span;
-use crate::syntax::{Tree, UnitId};
+use crate::backward::{self, Kind, Requirement, SourceLocation, UnitRequirements, VariableRoot};
 
 /// Returns the findings of a unit.
 pub(super) fn of_unit(tree: &Tree, unit: UnitId, outcome: &UnitRequirements, options: &FailureOptions) -> Vec<Finding> {

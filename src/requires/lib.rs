@@ -1,11 +1,14 @@
 //! `requires`: the conditions that must hold on entry to a procedure for it not to stop the program.
 //!
-//! The [backward engine](crate::engines::backward) computes the requirements of each procedure. This module turns them
+//! This crate uses `camfort-project` and the crates below it, but no other analysis. Start with [`Requires`].
+//!
+//! The [backward engine](crate::backward) computes the requirements of each procedure. This module turns them
 //! into findings (`findings`), listings (`entry`, `requirement_line`, `condition`) and a JSON Schema (`schema`).
 //! By default, `listing` selects only the requirements that a caller can act on (`actionable`).
 
 mod actionable;
 mod analysis;
+pub mod backward;
 mod condition;
 mod counts;
 mod data_type;

@@ -6,7 +6,7 @@ use super::actionable::GlobalInputs;
 use super::analysis::RequiresOutcome;
 use super::counts::RequirementCounts;
 use super::entry::{ProcedureRequirements, RequirementsEntry};
-use crate::engines::backward::{Requirement, SourceLocation};
+use crate::backward::{Requirement, SourceLocation};
 
 /// A failure point, with the chain of calls that leads from one procedure to that point.
 type FailurePath<'p> = (&'p SourceLocation, &'p [SourceLocation]);

@@ -5,8 +5,8 @@ use std::collections::HashMap;
 use std::ops::RangeInclusive;
 
 use super::findings::place;
-use crate::engines::backward::text::text;
-use crate::engines::backward::{Formula, Kind, Requirement, SourceLocation, Undecided};
+use crate::backward::text::text;
+use crate::backward::{Formula, Kind, Requirement, SourceLocation, Undecided};
 
 /// The maximum printed length of an approximate condition. If a failure point has several longer conditions, only their
 /// number is printed.

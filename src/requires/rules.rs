@@ -1,6 +1,6 @@
 //! The R rules and their explanations.
 
-use crate::diagnostics::{Example, Level, Rule};
+use camfort_diagnostics::{Example, Level, Rule};
 
 /// All R rules, ordered by code.
 pub(super) const ALL: &[&Rule] = &[&CALL_ALWAYS_FAILS, &NEVER_RETURNS, &REQUIREMENT_UNDOCUMENTED];

@@ -9,8 +9,8 @@ use serde_json::{Map, Value, json};
 
 use super::data_type::{ElementType, SchemaType};
 use super::entry::ProcedureRequirements;
-use crate::engines::backward::text::text;
-use crate::engines::backward::{
+use crate::backward::text::text;
+use crate::backward::{
     Formula, FormulaSubscript, Kind, Real, RelationalOperator, Requirement, SignedRelation, Type, VariableRoot, all,
     any, build, not,
 };
@@ -148,7 +148,7 @@ impl PropertyNames<'_> {
                 _ => None,
             },
             Kind::ForAll(counter, body) => {
-                let section = crate::engines::backward::as_section(counter, body)?;
+                let section = crate::backward::as_section(counter, body)?;
                 self.elements(&section)
             }
             Kind::Compare(of, left, right) => self.comparison(*of, left, right, is_alternative),

@@ -3,14 +3,14 @@
 use std::collections::HashMap;
 use std::path::Path;
 
+use camfort_diagnostics::edit::{LineChange, LineInsertion};
+use camfort_diagnostics::{Finding, Location};
+use camfort_stencil::AssistOutcome;
+use camfort_stencil::assist::AssistedComputation;
 use gen_lsp_types::{CodeAction, CodeActionKind, Position, Range, TextEdit, WorkspaceEdit};
 
 use super::documents::OpenDocument;
 use super::lines::PositionMap;
-use crate::analysis::stencil::AssistOutcome;
-use crate::analysis::stencil::assist::AssistedComputation;
-use crate::diagnostics::edit::{LineChange, LineInsertion};
-use crate::diagnostics::{Finding, Location};
 
 /// A document and the results of its analysis.
 pub(super) struct ActionContext<'s> {

@@ -2,6 +2,11 @@
 
 use std::path::Path;
 
+use camfort_inputs::namelists::Catalogue;
+use camfort_lints::axes::array_axes;
+use camfort_project::analysis::Session;
+use camfort_project::workspace::Files;
+use camfort_stencil::Assist;
 use gen_lsp_types::{
     CodeActionParams, CodeActionResponse, CompletionList, CompletionParams, DefinitionParams, DocumentSymbolResponse,
     HoverParams, InlayHintParams, PrepareRenameParams, PrepareRenameResult, RenameParams,
@@ -18,11 +23,6 @@ use super::lines::PositionMap;
 use super::namelist::NamelistDocument;
 use super::regions::{self, RegionNavigator};
 use super::symbols;
-use crate::analysis::Session;
-use crate::analysis::axes::array_axes;
-use crate::analysis::inputs::namelists::Catalogue;
-use crate::analysis::stencil::Assist;
-use crate::workspace::Files;
 
 /// The requests that are answered differently for a namelist file than for Fortran source.
 const NAMELIST_REQUESTS: [&str; 3] = ["textDocument/completion", "textDocument/hover", "textDocument/definition"];

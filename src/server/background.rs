@@ -10,6 +10,14 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use camfort_diagnostics::Finding;
+use camfort_inputs::namelists::Catalogue;
+use camfort_inputs::{InputFile, InputOptions, Inputs, validate};
+use camfort_lints::axes::ProgramAxes;
+use camfort_project::analysis::{Analysis, Session};
+use camfort_project::program::Collector;
+use camfort_project::workspace::{FileCache, Project, files, findings_in_all_branches};
+use camfort_stencil::Check;
 use crossbeam_channel::Sender;
 use gen_lsp_types::{Diagnostic, PublishDiagnosticsParams};
 use lsp_server::{Message, Notification};
@@ -21,15 +29,7 @@ use super::lines::PositionMap;
 use super::namelist::NamelistIndex;
 use super::queue::{Job, JobQueue};
 use super::settings::DataSettings;
-use crate::analysis::axes::ProgramAxes;
-use crate::analysis::inputs::namelists::Catalogue;
-use crate::analysis::inputs::{InputFile, InputOptions, Inputs, validate};
-use crate::analysis::lint::{Lint, LintOptions};
-use crate::analysis::stencil::Check;
-use crate::analysis::{Analysis, Session};
-use crate::diagnostics::Finding;
-use crate::program::Collector;
-use crate::workspace::{FileCache, Project, files, findings_in_all_branches};
+use crate::lint::{Lint, LintOptions};
 
 /// The time without a change after which the user is assumed to have stopped typing.
 const IDLE: Duration = Duration::from_millis(400);

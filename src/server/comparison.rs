@@ -2,13 +2,14 @@
 
 use std::path::{Path, PathBuf};
 
+use camfort_diagnostics::{Finding, Severity};
+use camfort_project::workspace::program::Versions;
+use camfort_project::workspace::{Driver, SourceOptions};
+use camfort_stencil::guard::base::{self, Base};
+use camfort_stencil::guard::{self, GuardOptions, ProgramRecorder, Recorded, Sides};
+
 use super::settings::GuardSettings;
-use crate::analysis::RULES;
-use crate::analysis::guard::base::{self, Base};
-use crate::analysis::guard::{self, GuardOptions, ProgramRecorder, Recorded, Sides};
-use crate::diagnostics::{Finding, Severity};
-use crate::workspace::program::Versions;
-use crate::workspace::{Driver, SourceOptions};
+use crate::RULES;
 
 /// The comparison of a project with an older version of itself.
 pub(super) struct ProjectComparison<'g> {

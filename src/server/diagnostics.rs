@@ -2,15 +2,15 @@
 
 use std::path::Path;
 
+use camfort_diagnostics::counts::capitalised;
+use camfort_diagnostics::{Finding, Severity, rules};
+use camfort_project::workspace::changes::LineMap;
 use gen_lsp_types::{
     Code, Diagnostic, DiagnosticRelatedInformation, DiagnosticSeverity, DiagnosticTag, Location as PlaceOfFile,
     Message, Range, Uri,
 };
 
 use super::lines::PositionMap;
-use crate::diagnostics::counts::capitalised;
-use crate::diagnostics::{Finding, Severity, rules};
-use crate::workspace::changes::LineMap;
 
 /// Converts the findings that are located in a document to protocol diagnostics. Findings in included files are
 /// published with those files.
@@ -45,7 +45,7 @@ pub(super) fn moved(mut diagnostics: Vec<Diagnostic>, old: &str, new: &str) -> V
 }
 
 fn diagnostic(finding: &Finding, path: &Path, uri: &Uri, places: &PositionMap<'_>) -> Diagnostic {
-    let here = |location: &crate::diagnostics::Location| location.path == path;
+    let here = |location: &camfort_diagnostics::Location| location.path == path;
     // Point to the wrong subscript, and not to its whole statement.
     let primary = finding.marks.iter().find(|mark| mark.is_primary && here(&mark.location));
     let location = primary.map_or(&finding.location, |mark| &mark.location);

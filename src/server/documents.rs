@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, PoisonError, RwLock};
 
+use camfort_diagnostics::paths;
+use camfort_inputs::namelists::NamelistOutline;
+use camfort_project::workspace::discovery;
+use camfort_stencil::AssistOutcome;
 use gen_lsp_types::{TextDocumentContentChangeEvent, Uri};
 
 use super::lines::LineIndex;
-use crate::analysis::inputs::namelists::NamelistOutline;
-use crate::analysis::stencil::AssistOutcome;
-use crate::diagnostics::paths;
-use crate::workspace::discovery;
 
 /// One version of an open document.
 #[derive(Clone, PartialEq, Eq, Debug)]

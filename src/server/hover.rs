@@ -3,15 +3,15 @@
 use std::fmt::Write;
 use std::path::Path;
 
+use camfort_diagnostics::Location;
+use camfort_lints::axes::ArrayAxes;
+use camfort_source::LineColumn;
+use camfort_stencil::AssistOutcome;
+use camfort_stencil::assist::{AssistedArray, AssistedComputation};
 use gen_lsp_types::{Contents, Hover, MarkupContent, MarkupKind};
 
 use super::lines::{PositionMap, holds};
 use super::picture::picture;
-use crate::analysis::axes::ArrayAxes;
-use crate::analysis::stencil::AssistOutcome;
-use crate::analysis::stencil::assist::{AssistedArray, AssistedComputation};
-use crate::diagnostics::Location;
-use crate::source::LineColumn;
 
 /// The maximum number of offsets that are listed individually.
 const MAX_OFFSETS: usize = 12;

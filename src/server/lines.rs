@@ -1,10 +1,9 @@
 //! Converts between source positions and the protocol's positions, which count lines from 0 and columns in UTF-16 code
 //! units.
 
+use camfort_diagnostics::Location;
+use camfort_source::{LineColumn, SourceText, SourceTexts};
 use gen_lsp_types::{Position, Range};
-
-use crate::diagnostics::Location;
-use crate::source::{LineColumn, SourceText, SourceTexts};
 
 /// A document's text with the offsets of its lines, which end with LF, CR LF or CR.
 #[derive(Debug)]

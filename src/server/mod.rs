@@ -29,6 +29,7 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use anyhow::Context;
+use camfort_project::workspace::{Driver, files};
 use gen_lsp_types::{
     CancelParams, CodeActionKind, CodeActionOptions, CompletionOptions, DidChangeTextDocumentParams,
     DidChangeWatchedFilesParams, DidCloseTextDocumentParams, DidOpenTextDocumentParams, DidSaveTextDocumentParams, Id,
@@ -38,11 +39,11 @@ use gen_lsp_types::{
 use lsp_server::{Connection, ErrorCode, Message, Notification, Request, RequestId, Response};
 use serde::de::DeserializeOwned;
 
-use crate::workspace::{Driver, files};
 use background::Board;
 use documents::{Documents, OpenDocument, is_fortran, path_of};
 use queue::{Job, JobQueue};
 use settings::STACK_BYTES;
+
 pub use settings::{DataSettings, GuardSettings, LoadSettings, ServerSettings};
 pub use transport::stdio;
 use worker::{Worker, cancelled};

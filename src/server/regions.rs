@@ -3,13 +3,13 @@
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
+use camfort_diagnostics::paths;
+use camfort_project::analysis::Session;
+use camfort_stencil::assist::RegionMention;
+use camfort_stencil::{Assist, AssistOutcome};
 use gen_lsp_types::{Location as PlaceOfFile, Position, TextEdit, Uri, WorkspaceEdit};
 
 use super::lines::{PositionMap, holds};
-use crate::analysis::Session;
-use crate::analysis::stencil::assist::RegionMention;
-use crate::analysis::stencil::{Assist, AssistOutcome};
-use crate::diagnostics::paths;
 
 /// Finds the declaration and the uses of a region variable that a document mentions. Other files are read through the
 /// session.
@@ -71,7 +71,7 @@ impl RegionNavigator<'_> {
         uri: &Uri,
         places: &PositionMap<'_>,
         mentions: &[RegionMention],
-        wanted: &crate::analysis::stencil::assist::RegionVariable,
+        wanted: &camfort_stencil::assist::RegionVariable,
         name: &str,
     ) -> Result<Option<(Uri, Vec<TextEdit>)>, String> {
         let edits: Vec<TextEdit> = mentions

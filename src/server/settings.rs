@@ -2,16 +2,17 @@
 
 use std::path::PathBuf;
 
-use crate::analysis::inputs::InputOptions;
-use crate::analysis::lint::LintOptions;
-use crate::analysis::requires::RequireOptions;
-use crate::analysis::shapes::ShapeOptions;
-use crate::analysis::stencil::infer::describe_reads;
-use crate::analysis::stencil::{AssistOptions, CheckOptions, StencilOptions};
-use crate::diagnostics::Levels;
-use crate::program::FailureOptions;
-use crate::workspace::SourceOptions;
-use crate::workspace::discovery::Exclusions;
+use camfort_diagnostics::Levels;
+use camfort_inputs::InputOptions;
+use camfort_project::program::FailureOptions;
+use camfort_project::workspace::SourceOptions;
+use camfort_project::workspace::discovery::Exclusions;
+use camfort_requires::RequireOptions;
+use camfort_shapes::ShapeOptions;
+use camfort_stencil::infer::describe_reads;
+use camfort_stencil::{AssistOptions, CheckOptions, StencilOptions};
+
+use crate::lint::LintOptions;
 
 /// The stack size of the analysis threads. Deeply nested expressions are parsed recursively.
 pub(super) const STACK_BYTES: usize = 64 << 20;

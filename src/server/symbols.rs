@@ -1,11 +1,11 @@
 //! The outline of a document's specifications, and inlay hints for the inferred ones.
 
+use camfort_diagnostics::Location;
+use camfort_stencil::AssistOutcome;
+use camfort_stencil::assist::AssistedComputation;
 use gen_lsp_types::{DocumentSymbol, InlayHint, Label, Position, SymbolKind};
 
 use super::lines::PositionMap;
-use crate::analysis::stencil::AssistOutcome;
-use crate::analysis::stencil::assist::AssistedComputation;
-use crate::diagnostics::Location;
 
 /// Returns the specifications and region variables of a document, in source order.
 pub(super) fn symbols(outcome: &AssistOutcome, places: &PositionMap<'_>) -> Vec<DocumentSymbol> {

@@ -9,6 +9,12 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use camfort_diagnostics::Finding;
+use camfort_inputs::{InputFile, InputOptions, validate};
+use camfort_project::analysis::{Analysis, Session};
+use camfort_project::workspace::{Driver, ModuleSearch, Project, SourceOptions};
+use camfort_semantics::names::ModuleSummary;
+use camfort_stencil::{Assist, AssistOptions, AssistOutcome};
 use crossbeam_channel::Sender;
 use gen_lsp_types::{LogMessageParams, MessageType};
 use lsp_server::{ErrorCode, Message, Notification, Response};
@@ -19,13 +25,7 @@ use super::comparison::ProjectComparison;
 use super::documents::{DocumentAnalysis, Documents, OpenDocument};
 use super::queue::{Job, JobQueue};
 use super::settings::{DataSettings, GuardSettings, LoadSettings, STACK_BYTES, ServerSettings};
-use crate::analysis::inputs::{InputFile, InputOptions, validate};
-use crate::analysis::lint::{LintOptions, with_local_findings};
-use crate::analysis::stencil::{Assist, AssistOptions, AssistOutcome};
-use crate::analysis::{Analysis, Session};
-use crate::diagnostics::Finding;
-use crate::names::ModuleSummary;
-use crate::workspace::{Driver, ModuleSearch, Project, SourceOptions};
+use crate::lint::{LintOptions, with_local_findings};
 
 /// The maximum number of jobs that the worker runs before it starts a new analysis session. The limit bounds the growth
 /// of the solver's cache.
@@ -91,7 +91,7 @@ impl Worker<'_> {
             };
             let documents = self.documents.clone();
             let overlay = move |path: &Path| {
-                let document = documents.get(&crate::diagnostics::paths::resolved(path))?;
+                let document = documents.get(&camfort_diagnostics::paths::resolved(path))?;
                 Some(document.text.as_bytes().to_vec())
             };
             let options = SourceOptions { files: source.files.clone().with_overlay(overlay), ..source };

@@ -3,20 +3,21 @@
 use std::path::PathBuf;
 use std::sync::{Arc, LazyLock};
 
+use camfort_diagnostics::counts::Additive;
+use camfort_diagnostics::{Allowances, Entry, Finding, Levels, Registry, Rule};
+use camfort_project::analysis::{Analysis, Context};
+use camfort_project::program::calls::FileCalls;
+use camfort_project::program::data::StatedFact;
+use camfort_project::program::{Collector, ProgramModel};
+use camfort_project::workspace::{FileCache, FileView, SummaryCache, SummaryLookup, analyse_branches};
+use camfort_solve::DecisionProcedure;
+use camfort_solve::conditions::SharedAnswers;
+
 use super::file::{FileRequest, FileShapes};
 use super::kept::{DescribeReads, ShapesOfFile};
 use super::listed::ListedProcedure;
 use super::rules;
-use crate::analysis::{Analysis, Context};
-use crate::diagnostics::counts::Additive;
-use crate::diagnostics::{Allowances, Entry, Finding, Levels, Registry, Rule};
-use crate::engines::forward::{ProgramFacts, VerdictCounts};
-use crate::program::calls::FileCalls;
-use crate::program::data::StatedFact;
-use crate::program::{Collector, ProgramModel};
-use crate::solve::DecisionProcedure;
-use crate::solve::conditions::SharedAnswers;
-use crate::workspace::{FileCache, FileView, SummaryCache, SummaryLookup, analyse_branches};
+use crate::forward::{ProgramFacts, VerdictCounts};
 
 /// The options of `shapes`.
 #[derive(Clone, Debug)]

@@ -1,15 +1,13 @@
 //! Arguments that do not match their dummy arguments: shifted arrays (A007) and short strings (A008).
 
-use crate::engines::forward::{
-    Amount, CallSubstitution, DimensionBounds, ExplicitArgument, Point, ProcedureCall, Subject,
-};
-use crate::symbolic::{Condition, Term, constant, product, sum};
-use crate::syntax::visit::{Access, walk_references};
-use crate::syntax::{Expression, ExpressionKind, LiteralKind, Reference, StatementId};
+use camfort_math::symbolic::{Condition, Term, constant, product, sum};
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::{Expression, ExpressionKind, LiteralKind, Reference, StatementId};
 
 use super::collect::DemandCollector;
 use super::rules;
 use super::storage::has_same_layout;
+use crate::forward::{Amount, CallSubstitution, DimensionBounds, ExplicitArgument, Point, ProcedureCall, Subject};
 
 impl DemandCollector {
     /// Checks that an explicit-shape dummy array does not shift the elements of a whole array of the same rank that is

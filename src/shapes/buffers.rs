@@ -1,14 +1,14 @@
 //! Rule A009: checks that the buffers in MPI and BLAS calls are large enough for the element counts that are passed.
 
-use crate::engines::forward::{Amount, Point, ProcedureCall, Subject};
-use crate::names::{BaseType, SymbolType};
-use crate::program::calls::{CallForm, CallResolution};
-use crate::symbolic::{Condition, constant};
-use crate::syntax::{Expression, ExpressionKind};
+use camfort_math::symbolic::{Condition, constant};
+use camfort_project::program::calls::{CallForm, CallResolution};
+use camfort_semantics::names::{BaseType, SymbolType};
+use camfort_syntax::{Expression, ExpressionKind};
 
 use super::collect::DemandCollector;
 use super::invocation::storage;
 use super::rules;
+use crate::forward::{Amount, Point, ProcedureCall, Subject};
 
 /// The unit in which a buffer's count is measured. Each variant holds the position of the argument that specifies the
 /// unit.

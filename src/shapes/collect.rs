@@ -1,20 +1,20 @@
 //! Computes the shapes of expressions, and collects their shape and bounds obligations.
 
-use crate::diagnostics::Rule;
-use crate::engines::forward::{
-    Anomaly, LoopRegionId, Obligation, Point, StatementObligations, Subject, Tolerance, extent_between, result_shape,
-    step_of,
-};
-use crate::flow::selector_of;
-use crate::names::PartClass;
-use crate::source::Span;
-use crate::symbolic::{Condition, Term, constant, difference, maximum, product, quotient, sum};
-use crate::syntax::{
+use camfort_diagnostics::Rule;
+use camfort_math::symbolic::{Condition, Term, constant, difference, maximum, product, quotient, sum};
+use camfort_semantics::flow::selector_of;
+use camfort_semantics::names::PartClass;
+use camfort_source::Span;
+use camfort_syntax::{
     Argument, ArgumentList, ArgumentValue, BinaryOperator, Expression, ExpressionKind, ImpliedDo, Operations, Part,
     Reference, UnaryOperator,
 };
 
 use super::rules;
+use crate::forward::{
+    Anomaly, LoopRegionId, Obligation, Point, StatementObligations, Subject, Tolerance, extent_between, result_shape,
+    step_of,
+};
 
 /// The extents of an expression: empty for a scalar, `None` if they are unknown.
 pub(super) type Extents = Option<Vec<Term>>;
@@ -365,7 +365,7 @@ impl DemandCollector {
             let text = point.unit.code.tree.names.text(name).to_owned();
             let (range, value) = point.unit.store.counter(region, text, lower, upper, step);
             let mut places = Vec::new();
-            crate::symbolic::places_of(&value, &mut places);
+            camfort_math::symbolic::places_of(&value, &mut places);
             point.bound.push((name, value));
             let each = collector.under(range, |collector| {
                 let mut count = Some(constant(0));
@@ -379,8 +379,9 @@ impl DemandCollector {
         });
         let each = each?;
         let mut inside = Vec::new();
-        crate::symbolic::places_of(&each, &mut inside);
-        let own_region = |place: &crate::symbolic::SymbolicVariable| place_is_new(&place_regions(point, place), point);
+        camfort_math::symbolic::places_of(&each, &mut inside);
+        let own_region =
+            |place: &camfort_math::symbolic::SymbolicVariable| place_is_new(&place_regions(point, place), point);
         if inside.iter().any(|found| place.contains(found) || own_region(found)) {
             return None;
         }
@@ -403,7 +404,7 @@ fn has_unknown_rank(point: &Point<'_, '_>, reference: &Reference) -> bool {
 }
 
 /// Returns the loop (as a `LoopRegionId`) in which a symbolic variable was created.
-fn place_regions(point: &Point<'_, '_>, place: &crate::symbolic::SymbolicVariable) -> LoopRegionId {
+fn place_regions(point: &Point<'_, '_>, place: &camfort_math::symbolic::SymbolicVariable) -> LoopRegionId {
     point.unit.store.places.info(*place).region
 }
 

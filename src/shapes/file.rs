@@ -5,25 +5,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
 
-use crate::diagnostics::counts::Additive;
-use crate::diagnostics::{Finding, Severity};
-use crate::engines::forward::{
-    Callees, CheckedStatement, DemandSource, Footprint, NotAnalysed, Point, PointVisitor, ProcedureSummary,
-    ProgramFacts, StatementObligations, SymbolicUnit, UnitCode, UnitParts, Verdict, VerdictCounts, check_statement,
-    note_provisos, regions,
-};
-use crate::flow::{canonical, unit_flow};
-use crate::names::{Resolved, SymbolId};
-use crate::procedures::ProcedureLocation;
-use crate::program::calls::{CallSite, FileCalls, PublicProcedures};
-use crate::program::{CallChanges, ProgramEffects, ProgramModel};
-use crate::program::{DeclaredArrays, InitialValues};
-use crate::solve::DecisionProcedure;
-use crate::solve::conditions::{ConditionSolver, SharedAnswers};
-use crate::symbolic::Term;
-use crate::syntax::{DummyArgument, Expression, StatementId, Tree, UnitId};
-use crate::values::ArrayKey;
-use crate::workspace::{FileView, SummaryLookup};
+use camfort_diagnostics::counts::Additive;
+use camfort_diagnostics::{Finding, Severity};
+use camfort_math::symbolic::Term;
+use camfort_project::program::calls::{CallSite, FileCalls, PublicProcedures};
+use camfort_project::program::{CallChanges, DeclaredArrays, InitialValues, ProgramEffects, ProgramModel};
+use camfort_project::workspace::{FileView, SummaryLookup};
+use camfort_semantics::flow::{canonical, unit_flow};
+use camfort_semantics::names::{Resolved, SymbolId};
+use camfort_semantics::procedures::ProcedureLocation;
+use camfort_semantics::values::ArrayKey;
+use camfort_solve::DecisionProcedure;
+use camfort_solve::conditions::{ConditionSolver, SharedAnswers};
+use camfort_syntax::{DummyArgument, Expression, StatementId, Tree, UnitId};
 
 use super::collect::DemandCollector;
 use super::kept::{OutOfBoundsFinding, ShapesOfFile};
@@ -31,6 +25,11 @@ use super::listed::{ListedProcedure, UndecidedStatement};
 use super::mitigation::{Mitigation, ReportedOverruns, mitigation, within_actual};
 use super::storage::element_count;
 use super::{invocation, provenance, rules, statement, text};
+use crate::forward::{
+    Callees, CheckedStatement, DemandSource, Footprint, NotAnalysed, Point, PointVisitor, ProcedureSummary,
+    ProgramFacts, StatementObligations, SymbolicUnit, UnitCode, UnitParts, Verdict, VerdictCounts, check_statement,
+    note_provisos, regions,
+};
 
 /// Generates the proof obligations about array shapes and bounds for each statement.
 struct ShapeSource;
@@ -394,7 +393,7 @@ impl UnitAnalysis<'_> {
         }
         outcome.findings.extend(provenance::contradictions(analysed));
         if self.asked.dump {
-            outcome.dump = crate::engines::forward::dump(analysed, &judged, &text::demand_text);
+            outcome.dump = crate::forward::dump(analysed, &judged, &text::demand_text);
         }
         if let Some(procedure) = self.summary(analysed, unit, &judged, footprints) {
             self.known.borrow_mut().insert(unit, Arc::new(procedure));

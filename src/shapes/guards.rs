@@ -1,10 +1,10 @@
 //! A022: subscripts that are within bounds only if .AND. or .OR. skips an operand.
 
-use crate::engines::forward::{Anomaly, Point, Subject};
-use crate::symbolic::Condition;
+use camfort_math::symbolic::Condition;
 
 use super::collect::DemandCollector;
 use super::rules;
+use crate::forward::{Anomaly, Point, Subject};
 
 impl DemandCollector {
     /// Checks whether an operand of `.and.` or `.or.` stays within array bounds only under short-circuit evaluation.

@@ -1,14 +1,14 @@
 //! The obligations of intrinsic functions on their arguments, and the extents of their results (Fortran 2023, 16.9).
 //! The table of intrinsics gives the shape rule of each function, and this module applies it.
 
-use crate::engines::forward::{Amount, Point, Subject};
-use crate::intrinsics::{Intrinsic, ResultShape};
-use crate::source::Span;
-use crate::symbolic::{Condition, Term, constant, maximum, product};
-use crate::syntax::{ArgumentList, Expression, ExpressionKind, NameTable};
+use camfort_math::symbolic::{Condition, Term, constant, maximum, product};
+use camfort_source::Span;
+use camfort_syntax::intrinsics::{Intrinsic, ResultShape};
+use camfort_syntax::{ArgumentList, Expression, ExpressionKind, NameTable};
 
 use super::collect::{DemandCollector, Extents};
 use super::rules;
+use crate::forward::{Amount, Point, Subject};
 
 /// The actual arguments of a reference to an intrinsic function, with their shapes, so that each argument is visited
 /// only once.

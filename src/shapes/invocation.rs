@@ -1,17 +1,17 @@
 //! The obligations of calls: the preconditions of callees, and the sizes of actual arguments.
 
-use crate::engines::forward::{
-    Amount, ExplicitArgument, Obligation, Point, ProcedureCall, Subject, Tolerance, callee_demands, explicit_arguments,
-    is_at_least, unclamped,
-};
-use crate::names::{BaseType, PartClass};
-use crate::symbolic::{Condition, Term, constant, difference, product, sum};
-use crate::syntax::{Expression, ExpressionKind, Reference};
+use camfort_math::symbolic::{Condition, Term, constant, difference, product, sum};
+use camfort_semantics::names::{BaseType, PartClass};
+use camfort_syntax::{Expression, ExpressionKind, Reference};
 
 use super::arguments::is_work_space;
 use super::collect::DemandCollector;
 use super::rules;
 use super::storage::has_same_layout;
+use crate::forward::{
+    Amount, ExplicitArgument, Obligation, Point, ProcedureCall, Subject, Tolerance, callee_demands, explicit_arguments,
+    is_at_least, unclamped,
+};
 
 impl DemandCollector {
     /// Collects the obligations of a CALL statement.

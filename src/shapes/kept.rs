@@ -2,17 +2,16 @@
 
 use std::sync::Arc;
 
+use camfort_diagnostics::{Finding, Location, Note, Severity};
+use camfort_project::program::calls::PublicProcedures;
+use camfort_project::workspace::{FileView, StoredSummary};
+use camfort_syntax::StatementId;
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 
-use crate::diagnostics::{Finding, Location, Note, Severity};
-use crate::engines::forward::{ProcedureSummary, VerdictCounts};
-use crate::program::calls::PublicProcedures;
-use crate::syntax::StatementId;
-use crate::workspace::{FileView, StoredSummary};
-
 use super::listed::ListedProcedure;
 use super::mitigation::Mitigation;
+use crate::forward::{ProcedureSummary, VerdictCounts};
 
 /// A function that returns, for each statement and array name, the notes that describe the statement's reads of the
 /// array.

@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
+use camfort_diagnostics::render::json::path_text;
+use camfort_diagnostics::{Entry, Palette, Rule};
+use camfort_source::{SourceTexts, Span};
+use camfort_syntax::{Tree, UnitId};
 use serde::{Deserialize, Serialize};
 
-use crate::diagnostics::render::json::path_text;
-use crate::diagnostics::{Entry, Palette, Rule};
-use crate::engines::forward::{Assumption, ProcedureSummary};
-use crate::source::{SourceTexts, Span};
-use crate::syntax::{Tree, UnitId};
+use crate::forward::{Assumption, ProcedureSummary};
 
 /// A statement for which the analysis could not decide whether a shape or bounds check certainly fails.
 #[derive(Clone, Debug, Serialize, Deserialize)]

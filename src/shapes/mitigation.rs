@@ -1,18 +1,18 @@
 //! Reasons for downgrading a finding to a note: the code violates its declarations, but probably does no harm.
 
-use crate::diagnostics::{Finding, Severity};
-use crate::engines::forward::{
-    Aspect, BoundedSubscript, CheckedStatement, DummyAccess, EntryVariable, Equality, Obligation, PlaceOrigin, Subject,
-    SymbolicUnit, Tolerance, Verdict, truths,
-};
-use crate::names::SymbolKind;
-use crate::symbolic::{
+use camfort_diagnostics::{Finding, Severity};
+use camfort_math::symbolic::{
     Atom, Condition, Relation, SymbolicVariable, Term, any_place, difference, place_term, places_of, product, sum,
 };
-use crate::values::ArrayKey;
+use camfort_semantics::names::SymbolKind;
+use camfort_semantics::values::ArrayKey;
 
 use super::rules;
 use super::storage::element_count;
+use crate::forward::{
+    Aspect, BoundedSubscript, CheckedStatement, DummyAccess, EntryVariable, Equality, Obligation, PlaceOrigin, Subject,
+    SymbolicUnit, Tolerance, Verdict, truths,
+};
 
 /// The reason why a finding is only a note.
 #[derive(Clone, Debug)]

@@ -1,11 +1,11 @@
 //! Adds to a finding the whole-program facts on which it depends, and reports the facts that the user stated but the
 //! code contradicts.
 
-use crate::diagnostics::{Finding, Location};
-use crate::engines::forward::{CheckedStatement, FactContradiction, Obligation, Subject, SymbolicUnit, Verdict};
-use crate::symbolic::Condition;
+use camfort_diagnostics::{Finding, Location};
+use camfort_math::symbolic::Condition;
 
 use super::rules;
+use crate::forward::{CheckedStatement, FactContradiction, Obligation, Subject, SymbolicUnit, Verdict};
 
 /// Maximum number of facts that one finding shows.
 const MAX_SOURCES: usize = 5;

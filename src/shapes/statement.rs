@@ -1,16 +1,16 @@
 //! Collects the obligations of a statement.
 
-use crate::engines::forward::{Amount, Obligation, Point, StatementObligations, Subject, concurrent};
-use crate::flow::{is_statement_function, may_be_scalar};
-use crate::symbolic::{Condition, constant, difference, product};
-use crate::syntax::visit::{walk_indices, walk_subexpressions};
-use crate::syntax::{
+use camfort_math::symbolic::{Condition, constant, difference, product};
+use camfort_semantics::flow::{is_statement_function, may_be_scalar};
+use camfort_syntax::visit::{walk_indices, walk_subexpressions};
+use camfort_syntax::{
     Argument, ArgumentValue, CaseRange, ConcurrentHeader, ConstructKind, DoControl, Expression, ExpressionKind,
     InputOutput, Name, Reference, StatementId, StatementKind, declarative,
 };
 
 use super::collect::{DemandCollector, Extents};
 use super::rules;
+use crate::forward::{Amount, Obligation, Point, StatementObligations, Subject, concurrent};
 
 /// Returns the proof obligations of the statement that is being analysed at `point`.
 pub(super) fn demands(point: &mut Point<'_, '_>) -> StatementObligations {
@@ -200,13 +200,14 @@ impl DemandCollector {
         point: &mut Point<'_, '_>,
         shape: &Extents,
         text: &str,
-        span: crate::source::Span,
+        span: camfort_source::Span,
     ) {
         let tree = point.unit.code.tree;
         let Some(header) = where_header(point, point.statement) else { return };
         let StatementKind::WhereConstruct(mask) = &tree.statements[header].kind else { return };
         let mask_shape = point.shape(mask);
-        let mask_text = crate::values::ExpressionContext { statement: header, ..point.context() }.text(mask.span);
+        let mask_text =
+            camfort_semantics::values::ExpressionContext { statement: header, ..point.context() }.text(mask.span);
         let pair = ((shape.clone(), text.to_owned()), (mask_shape, mask_text));
         self.conforming(&rules::SHAPES_DIFFER, span, pair.0, pair.1);
     }
@@ -233,7 +234,7 @@ impl DemandCollector {
         &mut self,
         point: &mut Point<'_, '_>,
         objects: &[Reference],
-        options: &[(crate::syntax::Identifier, Expression)],
+        options: &[(camfort_syntax::Identifier, Expression)],
     ) {
         for object in objects {
             let Some(list) = object.parts.last().and_then(|part| part.lists.first()) else { continue };
@@ -279,7 +280,7 @@ impl DemandCollector {
             let Some(upper) = &section.upper else { return };
             let lower = section.lower.as_ref().map_or(constant(1), |lower| point.integer(lower));
             let upper = point.integer(upper);
-            let extent = crate::engines::forward::extent_between(&lower, &upper);
+            let extent = crate::forward::extent_between(&lower, &upper);
             let Some(count) = extent.and_then(|extent| product(&needed, &extent)) else { return };
             needed = count;
         }
@@ -299,7 +300,7 @@ impl DemandCollector {
 fn as_expression(reference: &Reference) -> Expression {
     let first = reference.parts[0].name.span;
     let last = reference.parts.last().map_or(first, |part| part.lists.last().map_or(part.name.span, |list| list.span));
-    let span = crate::source::Span::new(first.start, last.end);
+    let span = camfort_source::Span::new(first.start, last.end);
     Expression { kind: ExpressionKind::Reference(reference.clone()), span }
 }
 

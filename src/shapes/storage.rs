@@ -1,18 +1,18 @@
 //! Array references as positions in array element order. This finds the part of a dummy array that a statement
 //! accesses, and subscripts that deliberately run into the next column.
 
-use crate::engines::forward::{
-    DimensionBounds, DummyAccess, LastAccess, LoopRegionId, Point, ProcedureCall, is_at_least, passed_footprint,
-};
-use crate::flow::canonical;
-use crate::names::SymbolId;
-use crate::source::Span;
-use crate::symbolic::{
+use camfort_math::symbolic::{
     Atom, Condition, SymbolicVariable, Term, any_place, constant, difference, place_term, product, substitute, sum,
 };
-use crate::syntax::{Argument, ArgumentValue, ExpressionKind, Reference};
+use camfort_semantics::flow::canonical;
+use camfort_semantics::names::SymbolId;
+use camfort_source::Span;
+use camfort_syntax::{Argument, ArgumentValue, ExpressionKind, Reference};
 
 use super::collect::DemandCollector;
+use crate::forward::{
+    DimensionBounds, DummyAccess, LastAccess, LoopRegionId, Point, ProcedureCall, is_at_least, passed_footprint,
+};
 
 impl DemandCollector {
     /// If a reference names a dummy array, records the last element that the reference accesses.

@@ -1,17 +1,14 @@
 //! Collects the bounds obligations of subscripts and array sections, and computes the shape of the selected elements.
 
+use camfort_math::symbolic::{Condition, Term, constant, difference, quotient, sum};
+use camfort_source::Span;
+use camfort_syntax::{Argument, ArgumentList, ArgumentValue, Expression, ExpressionKind, Reference, Section};
 use smallvec::SmallVec;
-
-use crate::engines::forward::{
-    BoundedSubscript, DimensionBounds, Dimensions, NamedArray, Point, Subject, Tolerance, step_of,
-};
-use crate::source::Span;
-use crate::symbolic::{Condition, Term, constant, difference, quotient, sum};
-use crate::syntax::{Argument, ArgumentList, ArgumentValue, Expression, ExpressionKind, Reference, Section};
 
 use super::collect::{DemandCollector, Extents, section_extent};
 use super::rules;
 use super::storage::is_walk;
+use crate::forward::{BoundedSubscript, DimensionBounds, Dimensions, NamedArray, Point, Subject, Tolerance, step_of};
 
 impl DemandCollector {
     /// Adds the bounds obligations for the subscripts of part number `at` of a reference, such as `b(j)` in
@@ -206,7 +203,7 @@ fn is_scalar(point: &Point<'_, '_>, expression: &Expression) -> bool {
     if let ExpressionKind::Reference(reference) = &expression.kind
         && let Some((function, _)) = point.context().intrinsic(reference)
     {
-        return function.shape == crate::intrinsics::ResultShape::Scalar;
+        return function.shape == camfort_syntax::intrinsics::ResultShape::Scalar;
     }
     match &expression.kind {
         ExpressionKind::Binary(operations) => operations.operands().all(|operand| is_scalar(point, operand)),

@@ -1,14 +1,14 @@
 //! Rule A008: checks that a substring lies within the bounds of its string.
 
-use crate::engines::forward::{BoundedSubscript, Point, Subject};
-use crate::names::PartClass;
-use crate::source::Span;
-use crate::symbolic::{Condition, constant};
-use crate::syntax::{ArgumentValue, Reference};
+use camfort_math::symbolic::{Condition, constant};
+use camfort_semantics::names::PartClass;
+use camfort_source::Span;
+use camfort_syntax::{ArgumentValue, Reference};
 
 use super::collect::DemandCollector;
 use super::rules;
 use super::subscript::{array_name, within};
+use crate::forward::{BoundedSubscript, Point, Subject};
 
 impl DemandCollector {
     /// Adds the bounds obligations of a reference if it is a substring. The upper bound is checked only if the string

@@ -4,19 +4,19 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::engines::forward::{
-    AssumptionOptions, CheckedStatement, DummySummary, Footprint, ProcedureSummary, SharedChanges, SummaryParts,
-    SymbolicUnit, summarise,
-};
-use crate::names::SymbolId;
-use crate::symbolic::Term;
-use crate::syntax::{
+use camfort_math::symbolic::Term;
+use camfort_semantics::names::SymbolId;
+use camfort_semantics::values::ArrayKey;
+use camfort_syntax::{
     DummyArgument as SyntaxDummy, Intent, StatementId, StatementKind, Subprogram, UnitId, UnitKind, declarative,
 };
-use crate::values::ArrayKey;
 
 use super::file::UnitAnalysis;
 use super::text;
+use crate::forward::{
+    AssumptionOptions, CheckedStatement, DummySummary, Footprint, ProcedureSummary, SharedChanges, SummaryParts,
+    SymbolicUnit, summarise,
+};
 
 impl UnitAnalysis<'_> {
     /// Builds the summary of a procedure.

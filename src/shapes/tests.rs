@@ -1,10 +1,10 @@
 //! Checks that the schema in `docs` matches the record types.
 
+use camfort_diagnostics::documented::{assert_made_from, schema_of};
+use camfort_diagnostics::render::json::{FileRecord, FindingRecord, VERSION};
 use schemars::JsonSchema;
 
 use super::listed::ShapesProcedureRecord;
-use crate::diagnostics::documented::{assert_made_from, schema_of};
-use crate::diagnostics::render::json::{FileRecord, FindingRecord, VERSION};
 
 #[derive(JsonSchema)]
 #[schemars(title = "camfort-rs shapes --assumptions, or --undecided, --format json")]

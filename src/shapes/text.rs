@@ -1,17 +1,17 @@
 //! Builds the findings of `shapes` and their messages.
 
-use crate::diagnostics::counts::capitalised;
-use crate::diagnostics::{Finding, Location, Mark, Rule, Severity};
-use crate::engines::forward::{
-    BoundedSubscript, CheckedStatement, Equality, Instance, Obligation, PlaceOrigin, Subject, SymbolicUnit, Verdict,
-    is_of_callee, truths,
-};
-use crate::solve::conditions::Model;
-use crate::source::Span;
-use crate::symbolic::{Condition, SymbolicVariable, Term, substitute, value_of};
+use camfort_diagnostics::counts::capitalised;
+use camfort_diagnostics::{Finding, Location, Mark, Rule, Severity};
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term, substitute, value_of};
+use camfort_solve::conditions::Model;
+use camfort_source::Span;
 
 use super::listed::UndecidedStatement;
 use super::rules;
+use crate::forward::{
+    BoundedSubscript, CheckedStatement, Equality, Instance, Obligation, PlaceOrigin, Subject, SymbolicUnit, Verdict,
+    is_of_callee, truths,
+};
 
 /// The maximum number of obligations that one finding lists.
 const MAX_REQUIREMENTS: usize = 6;
@@ -71,7 +71,7 @@ fn location(unit: &SymbolicUnit<'_>, judged: &CheckedStatement) -> Location {
     Location::from_span(&unit.code.tree.source.texts, unit.code.tree.statements[judged.statement].span)
 }
 
-fn mark(texts: &crate::source::SourceTexts, span: Span, label: &str) -> Mark {
+fn mark(texts: &camfort_source::SourceTexts, span: Span, label: &str) -> Mark {
     Mark { location: Location::from_span(texts, span), label: label.to_owned(), is_primary: true }
 }
 
@@ -225,17 +225,17 @@ fn iteration_notes(unit: &SymbolicUnit<'_>, instance: &Instance, demand: &Obliga
 fn hint(
     unit: &SymbolicUnit<'_>,
     of: &BoundedSubscript,
-    counter: &crate::engines::forward::Counter,
+    counter: &crate::forward::Counter,
     is_last: bool,
     instance: &Instance,
 ) -> Option<String> {
-    let slope = of.value.coefficient(&crate::symbolic::Atom::SymbolicVariable(counter.place));
-    if slope.abs() != 1 || counter.value != crate::symbolic::place_term(counter.place) {
+    let slope = of.value.coefficient(&camfort_math::symbolic::Atom::SymbolicVariable(counter.place));
+    if slope.abs() != 1 || counter.value != camfort_math::symbolic::place_term(counter.place) {
         return None;
     }
     let value = in_iteration(unit, &of.value, Some(instance));
-    let below = crate::symbolic::difference(&of.lower, &value)?.as_constant().filter(|&by| by > 0);
-    let above = of.upper.as_ref().and_then(|upper| crate::symbolic::difference(&value, upper));
+    let below = camfort_math::symbolic::difference(&of.lower, &value)?.as_constant().filter(|&by| by > 0);
+    let above = of.upper.as_ref().and_then(|upper| camfort_math::symbolic::difference(&value, upper));
     let above = above.and_then(|by| by.as_constant()).filter(|&by| by > 0);
     let by = below.or(above)?;
     let end = if is_last { counter.last.clone()? } else { counter.first.clone() };

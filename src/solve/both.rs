@@ -1,7 +1,8 @@
 //! A solver that runs both Z3 and the native procedure, and checks that they agree.
 
+use camfort_math::region::{IntegerSet, Unf};
+
 use super::{Answer, Native, Solver, Z3};
-use crate::region::{IntegerSet, Unf};
 
 /// A solver that runs both Z3 and the native procedure. The answer is unknown if they disagree or if either gives up.
 #[derive(Clone, Debug, Default)]

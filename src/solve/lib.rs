@@ -1,4 +1,8 @@
 //! Decides whether two unions of index schemes are equal, and finds a witness if they are not.
+//! It also decides whether conditions on integers can be satisfied.
+//!
+//! This is the only crate that links to Z3. It uses `camfort-math`, and knows nothing about Fortran. Debian's libz3 is
+//! older than the Rust bindings expect, so the code uses Z3 only to build terms and to read numbers from models.
 //!
 //! There are two independent procedures. [`Z3`] searches for a model of a quantifier-free linear formula with one
 //! integer per dimension (paper, section 6.2.1). [`Native`] subtracts boxes, which are products of one integer set per

@@ -3,8 +3,9 @@
 use std::collections::HashMap;
 use std::sync::{Mutex, PoisonError};
 
+use camfort_math::region::{IntegerSet, Unf, coalesce};
+
 use super::{Answer, Solver};
-use crate::region::{IntegerSet, Unf, coalesce};
 
 /// A cache of solver answers about set differences, shared by all threads. Sets are normalised (coalesced) before they
 /// are used as keys, so the order of reads and terms does not matter.

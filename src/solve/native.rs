@@ -1,8 +1,9 @@
 //! The native decision procedure for sets of offsets. Each set is a union of *boxes*: products of one integer set per
 //! dimension. To compute `left - right`, it subtracts the boxes of `right` from each box of `left`.
 
+use camfort_math::region::{Budget, Component, Exhausted, IntegerSet, Unf};
+
 use super::solver::{Answer, Solver, ranks_differ, towards_zero};
-use crate::region::{Budget, Component, Exhausted, IntegerSet, Unf};
 
 /// A solver that subtracts boxes (products of one integer set per dimension), with a step limit.
 #[derive(Clone, Debug)]

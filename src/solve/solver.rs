@@ -1,6 +1,6 @@
 //! The interface of a solver, and the behaviour that all solvers share.
 
-use crate::region::{Budget, Component, IntegerSet, Unf};
+use camfort_math::region::{Budget, Component, IntegerSet, Unf};
 
 /// A solver's answer about the difference of two sets.
 #[derive(Clone, PartialEq, Eq, Debug)]

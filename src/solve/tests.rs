@@ -1,11 +1,12 @@
 //! Tests both decision procedures against brute force, and tests the assumptions about the linked Z3 library.
 
-use crate::region::{Component, DecodedIndex, Direction, IntegerSet, Interval, Scheme, SubscriptScheme, Unf};
-use crate::solve::solver::towards_zero;
-use crate::solve::*;
 use ::z3::ast::{Bool, Int};
 use ::z3::{SatResult, Solver as Z3Solver};
+use camfort_math::region::{Component, DecodedIndex, Direction, IntegerSet, Interval, Scheme, SubscriptScheme, Unf};
 use proptest::prelude::*;
+
+use crate::solver::towards_zero;
+use crate::*;
 
 /// Tests the only part of Z3 that we use: building terms, and reading numerals and verdicts.
 #[test]

@@ -6,12 +6,13 @@
 //!
 //! The bindings have one context per thread, which suits us because contexts cannot be shared between threads.
 
-use super::Native;
-use super::solver::{Answer, Solver, ranks_differ, towards_zero};
-use crate::limits;
-use crate::region::{Component, IndexScheme, IntegerSet, Unf};
 use ::z3::ast::{Bool, Int};
 use ::z3::{Params, SatResult};
+use camfort_math::region::{Component, IndexScheme, IntegerSet, Unf};
+use camfort_source::limits;
+
+use super::Native;
+use super::solver::{Answer, Solver, ranks_differ, towards_zero};
 
 /// A solver that uses quantifier-free linear integer arithmetic. Its Z3 state belongs to the thread that uses it.
 #[derive(Clone, Debug)]

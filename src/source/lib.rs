@@ -1,5 +1,9 @@
 //! Turns bytes into logical statements: spans, the line index, source forms, the prescanner and the preprocessor.
 //!
+//! This is the lowest crate, and the only one that deals with lines, columns and source forms. It uses no other crate
+//! of the workspace, and knows nothing about the grammar of statements. It also holds the [`limits`] macros, which all
+//! crates use.
+//!
 //! Entry point: [`prescan()`]; result: [`Prescanned`]. `camfort-rs debug statements FILE` shows it.
 //!
 //! Reading order: [`prescanned`] (the result), [`mod@prescan`] (the driver), `free` and `fixed` (one line of each
@@ -15,6 +19,7 @@ pub mod dump;
 mod fixed;
 pub mod form;
 mod free;
+pub mod limits;
 mod lookback;
 mod notes;
 mod preprocess;

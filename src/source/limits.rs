@@ -1,18 +1,22 @@
 //! Reports the limits that cut an analysis short.
 //!
-//! Every search in this crate is bounded by a count, so results are the same on every machine. A search that reaches
+//! Every search in the workspace is bounded by a count, so results are the same on every machine. A search that reaches
 //! its limit gives a conservative answer. These macros log that event, so that `CAMFORT_LOG=debug` shows why a finding
 //! or a specification is missing.
 
 /// Logs that a limit was reached. The argument is the constant that defines it.
-macro_rules! report {
+#[macro_export]
+#[doc(hidden)]
+macro_rules! __limits_report {
     ($limit:expr) => {
         $crate::limits::log(module_path!(), stringify!($limit), &$limit)
     };
 }
 
 /// Returns the given Boolean condition, and logs that the limit was reached if the condition is true.
-macro_rules! reached {
+#[macro_export]
+#[doc(hidden)]
+macro_rules! __limits_reached {
     ($limit:expr, $is_reached:expr) => {{
         let is_reached = $is_reached;
         if is_reached {
@@ -23,17 +27,20 @@ macro_rules! reached {
 }
 
 /// Returns whether a count is greater than a limit, and logs the limit if so.
-macro_rules! exceeds {
+#[macro_export]
+#[doc(hidden)]
+macro_rules! __limits_exceeds {
     ($count:expr, $limit:expr) => {
         $crate::limits::reached!($limit, $count > $limit)
     };
 }
 
-pub(crate) use {exceeds, reached, report};
+#[doc(inline)]
+pub use {__limits_exceeds as exceeds, __limits_reached as reached, __limits_report as report};
 
 /// Emits the log event for a limit that was reached. All limits share this function, so each use of the macros compiles
 /// to a single call.
 #[cold]
-pub(crate) fn log(module: &str, name: &str, value: &dyn std::fmt::Display) {
+pub fn log(module: &str, name: &str, value: &dyn std::fmt::Display) {
     tracing::debug!("limit reached: {module}::{name} = {value}");
 }

@@ -6,19 +6,20 @@
 use std::collections::HashMap;
 use std::path::PathBuf;
 
+use camfort_diagnostics::edit::{LineInsertion, wrapped};
+use camfort_diagnostics::{Finding, Location, Rule};
+use camfort_math::region::DecodedIndex;
+use camfort_project::analysis::{Analysis, Context};
+use camfort_project::workspace::{FileView, SummaryLookup, analyse_branches};
+use camfort_source::{LineColumn, SourceForm, SourceTexts, Span};
+use camfort_syntax::{Tree, UnitId, UnitKind};
+
 use super::attach::{Attached, RegionScopes, RegionSource, Specifications, mentioned, span_of, whole_span};
 use super::check::{CheckInput, CheckOptions, CheckRequest, Require, check, offsets};
 use super::computations::{Computation, FileFunctions};
 use super::infer::{Inference, InferredComputation, insertions};
 use super::spec::{Region, SpecificationText};
 use super::{Depth, StencilOptions, Stencils, attach, summarise};
-use crate::analysis::{Analysis, Context};
-use crate::diagnostics::edit::{LineInsertion, wrapped};
-use crate::diagnostics::{Finding, Location, Rule};
-use crate::region::DecodedIndex;
-use crate::source::{LineColumn, SourceForm, SourceTexts, Span};
-use crate::syntax::{Tree, UnitId, UnitKind};
-use crate::workspace::{FileView, SummaryLookup, analyse_branches};
 
 /// The options of `Assist`, the stencil analysis for editors.
 #[derive(Clone, Debug)]

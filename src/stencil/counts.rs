@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use camfort_diagnostics::counts::{Additive, counted, table};
+
 use super::infer::{Inference, Reason, Unspecified};
-use crate::diagnostics::counts::{Additive, counted, table};
 
 /// The numbers of specifications that `check` reports in its summary.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -3,15 +3,16 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use camfort_diagnostics::{Levels, Registry};
+use camfort_project::analysis::Context;
+use camfort_project::workspace::{FileView, SummaryLookup};
+use camfort_solve::{DecisionProcedure, Memo, Solver};
+
 use super::attach::{self, ModuleRegions, RegionScopes, RegionsByFile, Specifications};
 use super::check::CheckInput;
 use super::computations::{self, Computation, FileFunctions, Library};
 use super::infer::{self, DraftCache, Inference, InferenceOptions, Language};
 use super::rules;
-use crate::analysis::Context;
-use crate::diagnostics::{self, Levels, Registry};
-use crate::solve::{DecisionProcedure, Memo, Solver};
-use crate::workspace::{FileView, SummaryLookup};
 
 /// The options that all stencil analyses share.
 #[derive(Clone, Debug)]
@@ -37,7 +38,7 @@ pub struct StencilOptions {
 
 impl Default for StencilOptions {
     fn default() -> Self {
-        let rules = Registry::new(&[diagnostics::rules::ALL, rules::ALL]);
+        let rules = Registry::new(&[camfort_diagnostics::rules::ALL, rules::ALL]);
         let (solver, levels) = (DecisionProcedure::default(), Levels::default());
         StencilOptions {
             paper: false,

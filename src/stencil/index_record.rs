@@ -1,9 +1,9 @@
 //! Indices and index ranges as JSON records.
 
+use camfort_math::region::{Component, DecodedIndex, Direction, Interval, IntervalScheme, SOME_FIXED};
 use serde::Serialize;
 
 use super::computations::{ConstantNames, Offsets};
-use crate::region::{Component, DecodedIndex, Direction, Interval, IntervalScheme, SOME_FIXED};
 
 /// A subscript relative to the left side. It is an offset from the expected variable, from another variable of the left
 /// side, or from a variable that is not on the left side. It may also be a fixed index, or `null` for any index.

@@ -1,11 +1,11 @@
 //! Checks that the schemas in `docs` match the record types.
 
+use camfort_diagnostics::documented::{assert_made_from, schema_of};
+use camfort_diagnostics::render::json::{FileRecord, FindingRecord, VERSION};
 use schemars::JsonSchema;
 
 use super::check::WitnessRecord;
 use super::infer::ComputationRecord;
-use crate::diagnostics::documented::{assert_made_from, schema_of};
-use crate::diagnostics::render::json::{FileRecord, FindingRecord, VERSION};
 
 #[derive(JsonSchema)]
 #[schemars(title = "camfort-rs infer --format json")]

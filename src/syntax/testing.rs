@@ -1,11 +1,12 @@
 //! Helpers for the tests of the statement parsers, which treat hand-written cooked text as a whole file.
 
+use camfort_source::{LogicalStatement, Prescanned, SourceForm, SourceTexts, Span};
+
 use super::ast::expression::{Expression, Reference};
 use super::ast::names::{Identifier, NameTable};
 use super::ast::statement::{Statement, StatementKind};
 use super::parse::lexical::{ParseContext, ParsedStatements};
-use super::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
-use crate::source::{LogicalStatement, Prescanned, SourceForm, SourceTexts, Span};
+use super::visit::{Access, StatementVisitor, Visitor, walk_reference, walk_statement};
 
 /// Builds a prescanned file of one statement whose cooked text is its source text.
 pub(crate) fn cooked(form: SourceForm, text: &str) -> Prescanned {

@@ -11,11 +11,11 @@
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
-use camfort_rs::names::{PartClass, SymbolKind};
-use camfort_rs::source::SourceForm;
-use camfort_rs::syntax::visit::{Access, walk_references};
-use camfort_rs::syntax::{ArgumentValue, Reference};
-use camfort_rs::workspace::{Project, SourceOptions};
+use camfort_project::workspace::{Project, SourceOptions};
+use camfort_semantics::names::{PartClass, SymbolKind};
+use camfort_source::SourceForm;
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::{ArgumentValue, Reference};
 use rayon::prelude::*;
 
 use crate::common::{fortran_files, public_package, root};
@@ -392,7 +392,7 @@ fn modules_of(path: &Path) -> Vec<Scope> {
     if !text.to_ascii_lowercase().contains("module") {
         return Vec::new();
     }
-    let form = camfort_rs::source::form::guess_form(path, &bytes);
+    let form = camfort_source::form::guess_form(path, &bytes);
     scan(&text, form).scopes.into_iter().filter(|scope| scope.module.is_some()).collect()
 }
 

@@ -7,11 +7,11 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use camfort_rs::analysis::analyse;
-use camfort_rs::analysis::stencil::check::Require;
-use camfort_rs::analysis::stencil::{Check, CheckOptions, CheckOutcome, StencilOptions};
-use camfort_rs::solve::DecisionProcedure;
-use camfort_rs::workspace::{Project, SourceOptions};
+use camfort_project::analysis::analyse;
+use camfort_project::workspace::{Project, SourceOptions};
+use camfort_solve::DecisionProcedure;
+use camfort_stencil::check::Require;
+use camfort_stencil::{Check, CheckOptions, CheckOutcome, StencilOptions};
 use libtest_mimic::{Failed, Trial};
 
 pub fn trials() -> Vec<Trial> {

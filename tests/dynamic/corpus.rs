@@ -6,12 +6,11 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use camfort_rs::analysis::analyse;
-use camfort_rs::analysis::stencil::{Infer, InferOptions};
-use camfort_rs::diagnostics::Severity;
-use camfort_rs::diagnostics::edit;
-use camfort_rs::syntax::print::unparse;
-use camfort_rs::workspace::{Project, SourceOptions, parse};
+use camfort_diagnostics::{Severity, edit};
+use camfort_project::analysis::analyse;
+use camfort_project::workspace::{Project, SourceOptions, parse};
+use camfort_stencil::{Infer, InferOptions};
+use camfort_syntax::print::unparse;
 use rayon::prelude::*;
 
 use crate::common::{fortran_files, public_package, root};

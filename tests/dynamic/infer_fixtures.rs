@@ -6,11 +6,10 @@
 
 use std::path::{Path, PathBuf};
 
-use camfort_rs::analysis::analyse;
-use camfort_rs::analysis::stencil::{Infer, InferOptions, StencilOptions};
-use camfort_rs::diagnostics::Severity;
-use camfort_rs::diagnostics::edit;
-use camfort_rs::workspace::{Project, SourceOptions};
+use camfort_diagnostics::{Severity, edit};
+use camfort_project::analysis::analyse;
+use camfort_project::workspace::{Project, SourceOptions};
+use camfort_stencil::{Infer, InferOptions, StencilOptions};
 use libtest_mimic::{Failed, Trial};
 
 pub fn trials() -> Vec<Trial> {

@@ -6,10 +6,8 @@
 
 use std::fmt::Write as _;
 
-use camfort_rs::analysis::inputs::data::{
-    Cursor, Fails, GroupEnd, GroupRead, NamelistEvent, NamelistVariable, Scanned, read_group,
-};
-use camfort_rs::analysis::inputs::{DataType, Value};
+use camfort_inputs::data::{Cursor, Fails, GroupEnd, GroupRead, NamelistEvent, NamelistVariable, Scanned, read_group};
+use camfort_inputs::{DataType, Value};
 
 use crate::data_random::Random;
 use crate::records::{Reading, print_value, value};

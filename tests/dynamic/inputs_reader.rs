@@ -5,10 +5,8 @@
 
 use std::fmt::Write as _;
 
-use camfort_rs::analysis::inputs::data::{
-    Cursor, FormatSpecification, FormatSteps, FormattedReader, ListReader, Scanned,
-};
-use camfort_rs::analysis::inputs::{DataType, Value};
+use camfort_inputs::data::{Cursor, FormatSpecification, FormatSteps, FormattedReader, ListReader, Scanned};
+use camfort_inputs::{DataType, Value};
 
 use crate::data_random::Random;
 use crate::records::{Reading, print_value, value};

@@ -1,5 +1,6 @@
 //! The tests whose list is only known at run time: one for each fixture file, and those that need gfortran or a public
 //! package. A test whose prerequisite is missing is reported as ignored, with the reason. If `CI` is set, it fails.
+#![allow(unreachable_pub, reason = "a test program exports nothing")]
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 #[path = "../common/mod.rs"]

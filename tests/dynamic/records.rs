@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use camfort_rs::analysis::inputs::{DataType, Value};
+use camfort_inputs::{DataType, Value};
 
 use crate::data_random::Random;
 

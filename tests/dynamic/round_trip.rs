@@ -10,12 +10,12 @@
 
 use std::path::{Path, PathBuf};
 
-use camfort_rs::source::{FormChoice, PrescanOptions, Span, prescan};
-use camfort_rs::syntax::parse::lexical::{ParseContext, ParsedStatements};
-use camfort_rs::syntax::parse::statement::statement;
-use camfort_rs::syntax::print::unparse;
-use camfort_rs::syntax::{NameTable, StatementKind, Tree, nesting};
-use camfort_rs::workspace::{self, SourceOptions};
+use camfort_project::workspace::{self, SourceOptions};
+use camfort_source::{FormChoice, PrescanOptions, Span, prescan};
+use camfort_syntax::parse::lexical::{ParseContext, ParsedStatements};
+use camfort_syntax::parse::statement::statement;
+use camfort_syntax::print::unparse;
+use camfort_syntax::{NameTable, StatementKind, Tree, nesting};
 use rayon::prelude::*;
 
 use crate::common::{fortran_files, public_package, root};
@@ -179,12 +179,12 @@ pub fn another_folder_round_trips() {
 
 pub fn a_macro_may_follow_the_prefix_module() {
     let text = b"module m\ninterface\nmodule KPP_REAL function f(a)\nend function\nend interface\nend\n";
-    let tree = camfort_rs::workspace::parse(std::path::Path::new("m.F90"), text, &Default::default());
+    let tree = camfort_project::workspace::parse(std::path::Path::new("m.F90"), text, &Default::default());
     assert_eq!((tree.not_understood().count(), tree.unbalanced.len()), (0, 0));
 }
 
 pub fn a_second_type_is_no_macro() {
     let text = b"pure integer HOST real function f(a)\nend function\n";
-    let tree = camfort_rs::workspace::parse(std::path::Path::new("f.F90"), text, &Default::default());
+    let tree = camfort_project::workspace::parse(std::path::Path::new("f.F90"), text, &Default::default());
     assert_eq!(tree.not_understood().count(), 1);
 }

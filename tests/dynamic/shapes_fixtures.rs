@@ -7,11 +7,12 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use camfort_rs::analysis::shapes::{ShapeOptions, Shapes};
-use camfort_rs::analysis::{RULES, analyse};
-use camfort_rs::diagnostics::Levels;
-use camfort_rs::solve::DecisionProcedure;
-use camfort_rs::workspace::{Project, SourceOptions};
+use camfort_diagnostics::Levels;
+use camfort_project::analysis::analyse;
+use camfort_project::workspace::{Project, SourceOptions};
+use camfort_rs::RULES;
+use camfort_shapes::{ShapeOptions, Shapes};
+use camfort_solve::DecisionProcedure;
 use libtest_mimic::{Failed, Trial};
 
 pub fn trials() -> Vec<Trial> {

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use camfort_rs::analysis::axes;
-use camfort_rs::workspace::{Project, SourceOptions};
+use camfort_lints::axes;
+use camfort_project::workspace::{Project, SourceOptions};
 
 use crate::common::Folder;
 

@@ -5,9 +5,10 @@ use std::io::Read;
 use std::path::Path;
 use std::process::Stdio;
 
+use camfort_diagnostics::Example;
+use camfort_rs::RULES;
+
 use crate::common::{Folder, KERNEL};
-use camfort_rs::analysis::RULES;
-use camfort_rs::diagnostics::Example;
 
 const SPECIFICATION: &str = "    != stencil readOnce, backward(depth=1, dim=1) :: a\n";
 

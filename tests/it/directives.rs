@@ -1,9 +1,9 @@
 //! OpenMP and OpenACC directives: every form of `grammar/directives.toml`, continuation lines, and regions.
 
-use camfort_rs::source::{PrescanOptions, prescan};
-use camfort_rs::syntax::directives::{DirectiveApi, Directives, clause_names, directive_names};
-use camfort_rs::syntax::nesting;
-use camfort_rs::syntax::print::tree_text;
+use camfort_source::{PrescanOptions, prescan};
+use camfort_syntax::directives::{DirectiveApi, Directives, clause_names, directive_names};
+use camfort_syntax::nesting;
+use camfort_syntax::print::tree_text;
 use serde::Deserialize;
 
 #[derive(Deserialize)]

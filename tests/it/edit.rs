@@ -3,9 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use camfort_rs::diagnostics::edit::{
-    LineInsertion, WriteError, apply, unified_diff, without_insertions, write_atomically,
-};
+use camfort_diagnostics::edit::{LineInsertion, WriteError, apply, unified_diff, without_insertions, write_atomically};
 use proptest::prelude::*;
 
 fn insertion(before_line: u32, text: &str) -> LineInsertion {

@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use camfort_rs::engines::backward::build::{arithmetic, call, compare, integer, value};
-use camfort_rs::engines::backward::{
+use camfort_math::symbolic::{Condition, SymbolicVariable, constant};
+use camfort_requires::backward::build::{arithmetic, call, compare, integer, value};
+use camfort_requires::backward::{
     Formula, FormulaOperator, FormulaVariable, Kind, RelationalOperator, Type, VariableRoot, all, any, implies, not,
     substitute,
 };
-use camfort_rs::engines::forward::{Footprint, LastAccess};
-use camfort_rs::symbolic::{Condition, SymbolicVariable, constant};
+use camfort_shapes::forward::{Footprint, LastAccess};
 
 fn variable() -> Formula {
     value(Arc::new(FormulaVariable {

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use std::fmt::Write;
 use std::path::Path;
 
-use camfort_rs::analysis::analyse;
-use camfort_rs::analysis::stencil::{Check, CheckOptions, Infer, InferOptions};
-use camfort_rs::workspace::{Project, SourceOptions};
+use camfort_project::analysis::analyse;
+use camfort_project::workspace::{Project, SourceOptions};
+use camfort_stencil::{Check, CheckOptions, Infer, InferOptions};
 
 /// The rules that may report a wrong kernel.
 const CAUGHT: [&str; 2] = ["S010", "S012"];

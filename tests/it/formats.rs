@@ -3,16 +3,17 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use crate::common::{Folder, KERNEL};
-use camfort_rs::analysis::RULES;
-use camfort_rs::analysis::stencil::rules::REGION_DIFFERS;
-use camfort_rs::diagnostics::edit::LineChange;
-use camfort_rs::diagnostics::{
+use camfort_diagnostics::edit::LineChange;
+use camfort_diagnostics::{
     Causes, Contents, DataRecord, Document, Finding, Fix, Format, GapPolicy, Levels, Location, Mark, Note, Output,
     Palette, Report, Severity, Suggestion, rules,
 };
-use camfort_rs::source::{LineColumn, SourceTexts};
+use camfort_rs::RULES;
+use camfort_source::{LineColumn, SourceTexts};
+use camfort_stencil::rules::REGION_DIFFERS;
 use serde_json::Value;
+
+use crate::common::{Folder, KERNEL};
 
 const SOURCE: &str = "\
 subroutine step(a, b, n)

@@ -6,13 +6,13 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::path::Path;
 
-use camfort_rs::names::{ModuleIndex, resolve};
-use camfort_rs::procedures::effects;
-use camfort_rs::source::{FormChoice, PrescanOptions, Prescanned, prescan};
-use camfort_rs::syntax::parse::lexical::{ParseContext, ParsedStatements};
-use camfort_rs::syntax::parse::statement::statement;
-use camfort_rs::syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
-use camfort_rs::syntax::{Expression, Identifier, NameTable, Reference, Statement, StatementId, nesting};
+use camfort_semantics::names::{ModuleIndex, resolve};
+use camfort_semantics::procedures::effects;
+use camfort_source::{FormChoice, PrescanOptions, Prescanned, prescan};
+use camfort_syntax::parse::lexical::{ParseContext, ParsedStatements};
+use camfort_syntax::parse::statement::statement;
+use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
+use camfort_syntax::{Expression, Identifier, NameTable, Reference, Statement, StatementId, nesting};
 use serde::Deserialize;
 
 /// The contents of `grammar/fortran.toml`.

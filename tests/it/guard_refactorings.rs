@@ -9,15 +9,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use camfort_rs::analysis::analyse;
-use camfort_rs::analysis::guard::{Guard, GuardOptions};
-use camfort_rs::analysis::guard::{Snapshot, UseClass, compare};
-use camfort_rs::names::{self, PartClass, Resolved, ScopeKind, SymbolId};
-use camfort_rs::source::Span;
-use camfort_rs::syntax::print::unparse;
-use camfort_rs::syntax::visit::walk_references;
-use camfort_rs::syntax::*;
-use camfort_rs::workspace::{Project, SourceOptions, parse};
+use camfort_project::analysis::analyse;
+use camfort_project::workspace::{Project, SourceOptions, parse};
+use camfort_semantics::names::{self, PartClass, Resolved, ScopeKind, SymbolId};
+use camfort_source::Span;
+use camfort_stencil::guard::{Guard, GuardOptions, Snapshot, UseClass, compare};
+use camfort_syntax::print::unparse;
+use camfort_syntax::visit::walk_references;
+use camfort_syntax::*;
 use rayon::prelude::*;
 
 /// A refactoring of one array.

@@ -1,5 +1,6 @@
 //! The integration tests, with a module for each area. They form one program so that the library is linked once and all
 //! tests run in parallel. Tests whose list is only known at run time are in `tests/dynamic`.
+#![allow(unreachable_pub, reason = "a test program exports nothing")]
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 #[path = "../common/mod.rs"]
@@ -35,7 +36,6 @@ mod inputs_fixtures;
 mod inputs_namelists;
 mod inputs_programs;
 mod large_inputs;
-mod layers;
 mod lint_command;
 mod log;
 mod matches;

@@ -10,7 +10,8 @@ use std::path::Path;
 
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 
-const FOLDERS: [&str; 3] = ["src/program", "src/engines", "src/analysis"];
+const FOLDERS: [&str; 7] =
+    ["src/project/program", "src/stencil", "src/shapes", "src/requires", "src/inputs", "src/lints", "src/lint"];
 
 fn is_block(token: &TokenTree) -> bool {
     matches!(token, TokenTree::Group(group) if group.delimiter() == Delimiter::Brace)

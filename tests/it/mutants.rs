@@ -13,19 +13,19 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use camfort_rs::analysis::analyse;
-use camfort_rs::analysis::stencil::check::Require;
-use camfort_rs::analysis::stencil::computations::{
+use camfort_diagnostics::{Finding, Location, Severity, Suggestion, edit};
+use camfort_math::region::DecodedIndex;
+use camfort_project::analysis::analyse;
+use camfort_project::workspace::{Project, SourceOptions};
+use camfort_semantics::names::Resolved;
+use camfort_source::{SourceTexts, Span};
+use camfort_stencil::check::Require;
+use camfort_stencil::computations::{
     self, AbsoluteIndex, Axis, ClassifiedRead, Computation, Coordinate, WrittenSubscript,
 };
-use camfort_rs::analysis::stencil::spec::ComputationKind;
-use camfort_rs::analysis::stencil::{Check, CheckOptions, Infer, InferOptions};
-use camfort_rs::diagnostics::{Finding, Location, Severity, Suggestion, edit};
-use camfort_rs::names::Resolved;
-use camfort_rs::region::DecodedIndex;
-use camfort_rs::source::{SourceTexts, Span};
-use camfort_rs::syntax::{StatementId, Tree};
-use camfort_rs::workspace::{Project, SourceOptions};
+use camfort_stencil::spec::ComputationKind;
+use camfort_stencil::{Check, CheckOptions, Infer, InferOptions};
+use camfort_syntax::{StatementId, Tree};
 
 use crate::common::{fortran_files, is_asked, replaced, root};
 

@@ -7,9 +7,9 @@
 use std::collections::HashSet;
 use std::path::Path;
 
-use camfort_rs::analysis::parallel;
-use camfort_rs::diagnostics::Finding;
-use camfort_rs::workspace::{Project, SourceOptions};
+use camfort_diagnostics::Finding;
+use camfort_lints::parallel;
+use camfort_project::workspace::{Project, SourceOptions};
 use regex::Regex;
 
 use crate::common::random::Random;

@@ -4,10 +4,10 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use camfort_rs::analysis::analyse;
-use camfort_rs::analysis::stencil::{Infer, InferOptions};
-use camfort_rs::source::SourceForm;
-use camfort_rs::workspace::{Project, SourceOptions};
+use camfort_project::analysis::analyse;
+use camfort_project::workspace::{Project, SourceOptions};
+use camfort_source::SourceForm;
+use camfort_stencil::{Infer, InferOptions};
 use serde::Deserialize;
 
 /// The expected result for one file.

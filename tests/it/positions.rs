@@ -3,9 +3,9 @@
 
 use std::path::{Path, PathBuf};
 
-use camfort_rs::analysis::analyse;
-use camfort_rs::analysis::stencil::{Infer, InferOptions};
-use camfort_rs::workspace::{Project, SourceOptions};
+use camfort_project::analysis::analyse;
+use camfort_project::workspace::{Project, SourceOptions};
+use camfort_stencil::{Infer, InferOptions};
 
 /// Returns the locations of one rule's findings, as `file:line:column-line:column`.
 fn places(files: &[(&str, &[u8])], code: &str) -> Vec<String> {

@@ -9,12 +9,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
-use camfort_rs::analysis::analyse;
-use camfort_rs::analysis::stencil::{Check, CheckOptions, Infer, InferOptions};
-use camfort_rs::diagnostics::{Severity, edit};
-use camfort_rs::source::{SourceForm, Span};
-use camfort_rs::syntax::{Construct, ConstructKind, StatementId, StatementKind, Tree};
-use camfort_rs::workspace::{Project, SourceOptions};
+use camfort_diagnostics::{Severity, edit};
+use camfort_project::analysis::analyse;
+use camfort_project::workspace::{Project, SourceOptions};
+use camfort_source::{SourceForm, Span};
+use camfort_stencil::{Check, CheckOptions, Infer, InferOptions};
+use camfort_syntax::{Construct, ConstructKind, StatementId, StatementKind, Tree};
 
 use crate::common::{fortran_files, replaced, root};
 

@@ -4,10 +4,10 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use camfort_rs::analysis::analyse;
-use camfort_rs::analysis::stencil::infer::Reason;
-use camfort_rs::analysis::stencil::{Infer, InferOptions, StencilOptions};
-use camfort_rs::workspace::{Project, SourceOptions};
+use camfort_project::analysis::analyse;
+use camfort_project::workspace::{Project, SourceOptions};
+use camfort_stencil::infer::Reason;
+use camfort_stencil::{Infer, InferOptions, StencilOptions};
 
 /// Runs inference on a fixture and compares its reasons with the marks. Returns the marked reasons.
 fn check_marks(name: &str, paper: bool) -> BTreeSet<String> {

@@ -6,11 +6,11 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use camfort_rs::analysis::analyse;
-use camfort_rs::analysis::stencil::{Check, CheckOptions, Infer, InferOptions};
-use camfort_rs::diagnostics::edit;
-use camfort_rs::source::FormChoice;
-use camfort_rs::workspace::{Project, SourceOptions};
+use camfort_diagnostics::edit;
+use camfort_project::analysis::analyse;
+use camfort_project::workspace::{Project, SourceOptions};
+use camfort_source::FormChoice;
+use camfort_stencil::{Check, CheckOptions, Infer, InferOptions};
 use proptest::prelude::*;
 
 fn fixtures() -> PathBuf {
@@ -311,7 +311,7 @@ proptest! {
             let edited = edit::apply(&bytes, &result.insertions);
             let original = edit::without_insertions(&edited, &result.insertions);
             prop_assert_eq!(original.as_deref(), Some(bytes.as_slice()));
-            camfort_rs::analysis::parallel::findings(&view);
+            camfort_lints::parallel::findings(&view);
             analyse::<Check>(&view, CheckOptions::default());
         }
     }

@@ -13,19 +13,20 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
-use camfort_rs::analysis::shapes::{ShapeOptions, Shapes};
-use camfort_rs::analysis::{RULES, Session};
-use camfort_rs::diagnostics::Levels;
-use camfort_rs::names::{PartClass, Resolved};
-use camfort_rs::program::DeclaredArrays;
-use camfort_rs::solve::DecisionProcedure;
-use camfort_rs::source::Span;
-use camfort_rs::syntax::visit::walk_references;
-use camfort_rs::syntax::{
+use camfort_diagnostics::Levels;
+use camfort_project::analysis::Session;
+use camfort_project::program::DeclaredArrays;
+use camfort_project::workspace::{FileView, Project, SourceOptions};
+use camfort_rs::RULES;
+use camfort_semantics::names::{PartClass, Resolved};
+use camfort_shapes::{ShapeOptions, Shapes};
+use camfort_solve::DecisionProcedure;
+use camfort_source::Span;
+use camfort_syntax::visit::walk_references;
+use camfort_syntax::{
     ArraySpec, Construct, DimensionSpec, DoControl, DummyArgument, Expression, ExpressionKind, Reference, StatementId,
     StatementKind, Tree,
 };
-use camfort_rs::workspace::{FileView, Project, SourceOptions};
 
 use crate::common::{fortran_files, is_asked, replaced, root};
 

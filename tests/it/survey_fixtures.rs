@@ -7,16 +7,15 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use camfort_rs::analysis::analyse;
-use camfort_rs::analysis::stencil::infer::Reason;
-use camfort_rs::analysis::stencil::{Infer, InferOptions};
-use camfort_rs::analysis::survey::render::tables::{StudyTables, TableTotal};
-use camfort_rs::analysis::survey::{
+use camfort_project::analysis::analyse;
+use camfort_project::workspace::{Project, SourceOptions};
+use camfort_stencil::infer::Reason;
+use camfort_stencil::survey::render::tables::{StudyTables, TableTotal};
+use camfort_stencil::survey::{
     Action, ArrayRow, Assignment, Contiguity, Counts, LeftClass, Position, Relation, Reuse, RightClass,
-    SpecificationOutcome,
+    SpecificationOutcome, Survey, SurveyOptions,
 };
-use camfort_rs::analysis::survey::{Survey, SurveyOptions};
-use camfort_rs::workspace::{Project, SourceOptions};
+use camfort_stencil::{Infer, InferOptions};
 
 use crate::common::{fortran_files, root};
 

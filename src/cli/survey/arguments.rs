@@ -2,10 +2,11 @@
 
 use std::path::PathBuf;
 
+use camfort_stencil::survey::render::SurveyFormat;
 use clap::{Args, Subcommand};
 
-use crate::analysis::survey::render::SurveyFormat;
 use crate::cli::arguments::{ExcludeArguments, SourceArguments};
+use crate::cli::choices::Choice;
 
 /// The examples at the end of `camfort-rs survey --help`.
 pub(crate) const SURVEY_EXAMPLES: &str = "\
@@ -79,7 +80,7 @@ pub(crate) struct SurveyOutput {
     /// array computation (`parquet` writes the rows as Apache Parquet, in builds with the feature `parquet`)
     #[arg(
         long,
-        value_enum,
+        value_parser = SurveyFormat::parser(),
         default_value = "full",
         hide_possible_values = true,
         value_name = "full|json|csv|html|rows"

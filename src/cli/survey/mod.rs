@@ -11,6 +11,12 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use anyhow::{Context, bail};
+use camfort_project::analysis::Session;
+use camfort_stencil::survey::packages::{self, Package};
+use camfort_stencil::survey::partial::{Digest, FileCounts, FileName, PartialHeader};
+use camfort_stencil::survey::partial_file::{self, PartialFile};
+use camfort_stencil::survey::places::FirstOccurrences;
+use camfort_stencil::survey::render::SurveyFormat;
 use chrono::Utc;
 
 use super::Exit;
@@ -18,22 +24,17 @@ use super::config;
 use super::flags::Flags;
 use super::settings::Settings;
 use super::terminal::{Progress, Terminal};
-use crate::analysis::Session;
-use crate::analysis::survey::packages::{self, Package};
-use crate::analysis::survey::partial::{Digest, FileCounts, FileName, PartialHeader};
-use crate::analysis::survey::partial_file::{self, PartialFile};
-use crate::analysis::survey::places::FirstOccurrences;
-use crate::analysis::survey::render::SurveyFormat;
-#[cfg(feature = "parquet")]
-use crate::analysis::survey::render::parquet::ParquetRows;
-use crate::analysis::survey::render::rows::{CsvRows, Rows};
-use crate::analysis::survey::render::{Heading, LevelOfDetail, render};
-use crate::analysis::survey::{Counts, FileSurvey, Study, Survey, SurveyOptions};
-use crate::diagnostics::counts::{Additive, counted};
-use crate::diagnostics::edit::{NewFile, write_new};
-use crate::workspace::discovery::Exclusions;
-use crate::workspace::{Coverage, Driver, FileFailure, FileView, OtherFiles, SourceOptions};
+
 use arguments::{MergeArguments, Share, SurveyArguments, SurveyCommand, SurveyOutput};
+use camfort_diagnostics::counts::{Additive, counted};
+use camfort_diagnostics::edit::{NewFile, write_new};
+use camfort_project::workspace::discovery::Exclusions;
+use camfort_project::workspace::{Coverage, Driver, FileFailure, FileView, OtherFiles, SourceOptions};
+#[cfg(feature = "parquet")]
+use camfort_stencil::survey::render::parquet::ParquetRows;
+use camfort_stencil::survey::render::rows::{CsvRows, Rows};
+use camfort_stencil::survey::render::{Heading, LevelOfDetail, render};
+use camfort_stencil::survey::{Counts, FileSurvey, Study, Survey, SurveyOptions};
 
 /// Runs the command.
 pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {

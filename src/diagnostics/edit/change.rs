@@ -1,8 +1,10 @@
 //! Replacing whole lines.
 
-use super::{line_end_at, lines, split_byte_order_mark, without_line_end};
-use crate::source::line_end;
 use std::collections::BTreeSet;
+
+use camfort_source::line_end;
+
+use super::{line_end_at, lines, split_byte_order_mark, without_line_end};
 
 /// A replacement of whole lines.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]

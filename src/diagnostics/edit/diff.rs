@@ -7,7 +7,7 @@ use std::path::{Component, Path};
 use rustc_hash::FxHashMap;
 use similar::{Algorithm, DiffOp, capture_diff_slices, group_diff_ops};
 
-use crate::diagnostics::paths;
+use crate::paths;
 
 /// The number of context lines around a change, as in `diff -u` and git.
 const CONTEXT: usize = 3;

@@ -7,7 +7,7 @@
 use std::path::{Component, Path, PathBuf};
 use std::{env, fs, io};
 
-use crate::diagnostics::paths;
+use crate::paths;
 
 /// The maximum number of links in one path. Operating systems allow fewer.
 const MAX_LINKS: usize = 256;

@@ -7,7 +7,7 @@
 //!
 //! A *line* ends with LF or CRLF. In a text without any LF, lines end with CR. Otherwise a lone CR is an ordinary byte.
 
-use crate::source::line_end;
+use camfort_source::line_end;
 
 mod attributes;
 mod change;

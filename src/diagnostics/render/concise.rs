@@ -2,7 +2,7 @@
 
 use super::piece::Piece;
 use super::quotation::place;
-use crate::diagnostics::{Entry, Finding, Location, Report};
+use crate::{Entry, Finding, Location, Report};
 
 /// Renders the entries of one file and the findings with the `selected` indices, sorted by location.
 pub fn render<E: Entry>(report: &Report<'_, E>, selected: &[usize]) -> Vec<Piece> {

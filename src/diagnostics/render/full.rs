@@ -6,12 +6,12 @@ use std::fmt::Write;
 use std::ops::Range;
 
 use annotate_snippets::{Annotation, AnnotationKind, Group, Level, Origin, Snippet};
+use camfort_source::{LineColumn, SourceText, SourceTexts};
 
 use super::piece::Piece;
 use super::quotation::{self, place, printable};
 use super::style::Palette;
-use crate::diagnostics::{Entry, Finding, Location, Mark, Report, Severity};
-use crate::source::{LineColumn, SourceText, SourceTexts};
+use crate::{Entry, Finding, Location, Mark, Report, Severity};
 
 /// The maximum number of lines shown of a long statement.
 const MAX_EXCERPT_LENGTH: u32 = 6;

@@ -3,7 +3,7 @@
 use std::fmt::Write;
 use std::path::Path;
 
-use crate::diagnostics::{Finding, Severity, paths};
+use crate::{Finding, Severity, paths};
 
 /// Returns the command for a finding.
 pub(super) fn command(root: &Path, finding: &Finding) -> String {

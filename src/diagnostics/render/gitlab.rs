@@ -5,7 +5,7 @@ use std::path::Path;
 use serde::Serialize;
 
 use super::json;
-use crate::diagnostics::{Finding, Severity, paths};
+use crate::{Finding, Severity, paths};
 
 /// The text before the issues.
 pub(super) const HEAD: &str = "[\n";

@@ -7,7 +7,7 @@
 use std::io;
 use std::path::Path;
 
-#[cfg(test)]
+#[cfg(feature = "schema")]
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde::ser::{SerializeMap, Serializer};
@@ -15,9 +15,9 @@ use serde_json::value::RawValue;
 
 use super::piece::{Contents, Piece};
 use super::spool::Spool;
-use crate::diagnostics::edit::LineChange;
-use crate::diagnostics::{DataRecord, Entry, FileSummary, Finding, Fix, Location, Mark, Report, Suggestion};
-use crate::source::{LineColumn, SourceForm, SourceTexts, Span};
+use crate::edit::LineChange;
+use crate::{DataRecord, Entry, FileSummary, Finding, Fix, Location, Mark, Report, Suggestion};
+use camfort_source::{LineColumn, SourceForm, SourceTexts, Span};
 
 /// The version of the format.
 pub const VERSION: u32 = 1;
@@ -178,11 +178,11 @@ impl Tags {
 
 /// A position: line and column from 1, the column in characters.
 #[derive(Serialize, Debug)]
-#[cfg_attr(test, derive(JsonSchema))]
+#[cfg_attr(feature = "schema", derive(JsonSchema))]
 struct PositionRecord {
-    #[cfg_attr(test, schemars(range(min = 1)))]
+    #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
     line: u32,
-    #[cfg_attr(test, schemars(range(min = 1)))]
+    #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
     column: u32,
 }
 
@@ -195,7 +195,7 @@ impl From<LineColumn> for PositionRecord {
 /// A range from the first character to the position after the last. `path` is present only if it differs from the
 /// record's path, as for an included file.
 #[derive(Serialize, Debug)]
-#[cfg_attr(test, derive(JsonSchema))]
+#[cfg_attr(feature = "schema", derive(JsonSchema))]
 pub struct SpanRecord {
     start: PositionRecord,
     end: PositionRecord,
@@ -218,12 +218,12 @@ impl SpanRecord {
 
 /// A file that was analysed.
 #[derive(Serialize, Debug)]
-#[cfg_attr(test, derive(JsonSchema))]
+#[cfg_attr(feature = "schema", derive(JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct FileRecord {
     path: String,
     /// The source form in which it was read.
-    #[cfg_attr(test, schemars(extend("enum" = ["fixed", "free"])))]
+    #[cfg_attr(feature = "schema", schemars(extend("enum" = ["fixed", "free"])))]
     form: &'static str,
     /// Number of statements.
     statements: usize,
@@ -253,7 +253,7 @@ impl FileRecord {
 
 /// A statement that could not be parsed.
 #[derive(Serialize, Debug)]
-#[cfg_attr(test, derive(JsonSchema))]
+#[cfg_attr(feature = "schema", derive(JsonSchema))]
 struct NotUnderstoodRecord {
     span: SpanRecord,
     reason: String,
@@ -261,14 +261,14 @@ struct NotUnderstoodRecord {
 
 /// A finding.
 #[derive(Serialize, Debug)]
-#[cfg_attr(test, derive(JsonSchema), schemars(rename = "FindingRecord"))]
+#[cfg_attr(feature = "schema", derive(JsonSchema), schemars(rename = "FindingRecord"))]
 pub struct FindingRecord<'f, W> {
     /// The code of the rule.
-    #[cfg_attr(test, schemars(regex(pattern = "^[A-Z][0-9]{3}$")))]
+    #[cfg_attr(feature = "schema", schemars(regex(pattern = "^[A-Z][0-9]{3}$")))]
     code: &'static str,
     /// The name of the rule.
     name: &'static str,
-    #[cfg_attr(test, schemars(extend("enum" = ["note", "warning", "error"])))]
+    #[cfg_attr(feature = "schema", schemars(extend("enum" = ["note", "warning", "error"])))]
     severity: &'static str,
     path: String,
     span: SpanRecord,
@@ -288,7 +288,7 @@ pub struct FindingRecord<'f, W> {
     repairs: Vec<RepairRecord<'f>>,
     fix: Option<FixRecord<'f>>,
     #[serde(flatten)]
-    #[cfg_attr(test, schemars(skip))]
+    #[cfg_attr(feature = "schema", schemars(skip))]
     others: OtherRecords<'f>,
 }
 
@@ -336,7 +336,7 @@ impl Serialize for OtherRecords<'_> {
 
 /// A labelled location that is part of a finding.
 #[derive(Serialize, Debug)]
-#[cfg_attr(test, derive(JsonSchema), schemars(rename = "RelatedRecord"))]
+#[cfg_attr(feature = "schema", derive(JsonSchema), schemars(rename = "RelatedRecord"))]
 #[serde(rename_all = "camelCase")]
 struct RelatedRecord<'f> {
     span: SpanRecord,
@@ -358,7 +358,7 @@ impl<'f> RelatedRecord<'f> {
 
 /// A change of one reference.
 #[derive(Serialize, Debug)]
-#[cfg_attr(test, derive(JsonSchema), schemars(rename = "RepairRecord"))]
+#[cfg_attr(feature = "schema", derive(JsonSchema), schemars(rename = "RepairRecord"))]
 struct RepairRecord<'f> {
     span: SpanRecord,
     /// The new text.
@@ -373,7 +373,7 @@ impl<'f> RepairRecord<'f> {
 
 /// A change of comment lines that removes the finding.
 #[derive(Serialize, Debug)]
-#[cfg_attr(test, derive(JsonSchema), schemars(rename = "FixRecord"))]
+#[cfg_attr(feature = "schema", derive(JsonSchema), schemars(rename = "FixRecord"))]
 #[serde(rename_all = "camelCase")]
 struct FixRecord<'f> {
     /// An imperative description.
@@ -386,7 +386,7 @@ struct FixRecord<'f> {
 
 /// A replacement of whole lines in the finding's file.
 #[derive(Serialize, Debug)]
-#[cfg_attr(test, derive(JsonSchema), schemars(rename = "ChangeRecord"))]
+#[cfg_attr(feature = "schema", derive(JsonSchema), schemars(rename = "ChangeRecord"))]
 #[serde(rename_all = "camelCase")]
 struct ChangeRecord<'f> {
     /// The first line to be replaced, from 1; or, with a count of 0, the line above which the new ones go.

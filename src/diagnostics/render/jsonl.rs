@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use super::json::{Records, Tags, VERSION};
 use super::piece::Piece;
-use crate::diagnostics::{Entry, Report};
+use crate::{Entry, Report};
 
 #[derive(Serialize)]
 struct Version {

@@ -6,7 +6,7 @@ use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
 use super::concise;
 use super::quotation::printable;
-use crate::diagnostics::{Finding, Severity, paths};
+use crate::{Finding, Severity, paths};
 
 /// Returns the name of the JUnit test suite for a source file.
 pub(super) fn name(root: &Path, path: &Path) -> String {

@@ -21,8 +21,8 @@ use super::piece::{Contents, Piece};
 use super::quotation::printable;
 use super::style::Palette;
 use super::{concise, full, github, gitlab, html, jsonl, junit, rdjsonl, sarif};
-use crate::diagnostics::fingerprint::{Fingerprints, fnv1a};
-use crate::diagnostics::{Entry, Finding, GapPolicy, Levels, Registry, Report, Rule, Severity, paths};
+use crate::fingerprint::{Fingerprints, fnv1a};
+use crate::{Entry, Finding, GapPolicy, Levels, Registry, Report, Rule, Severity, paths};
 
 /// The maximum number of shared causes that are listed at the end of a report.
 const MAX_CAUSES: usize = 10;

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::path::Path;
 
-use crate::source::LineColumn;
+use camfort_source::LineColumn;
 
 /// The maximum length of source text that is quoted inside a sentence.
 const MAX_QUOTATION_LENGTH: usize = 40;

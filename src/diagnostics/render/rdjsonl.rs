@@ -2,12 +2,12 @@
 
 use std::path::Path;
 
+use camfort_source::{LineColumn, SourceText, SourceTexts};
 use serde::Serialize;
 
 use super::json;
-use crate::diagnostics::edit::LineChange;
-use crate::diagnostics::{Finding, Location, Severity, Suggestion, paths};
-use crate::source::{LineColumn, SourceText, SourceTexts};
+use crate::edit::LineChange;
+use crate::{Finding, Location, Severity, Suggestion, paths};
 
 #[derive(Serialize)]
 struct Diagnostic {

@@ -7,12 +7,12 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use camfort_source::{LineColumn, SourceText, SourceTexts};
 use serde::Serialize;
 
 use super::json;
-use crate::diagnostics::edit::LineChange;
-use crate::diagnostics::{Finding, Fix, Level, Location, Registry, Rule, Suggestion, explanation, paths};
-use crate::source::{LineColumn, SourceText, SourceTexts};
+use crate::edit::LineChange;
+use crate::{Finding, Fix, Level, Location, Registry, Rule, Suggestion, explanation, paths};
 
 /// The URL of the SARIF schema.
 const SCHEMA: &str = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/os/schemas/sarif-schema-2.1.0.json";

@@ -7,15 +7,15 @@ use std::fs::File;
 use std::path::PathBuf;
 use std::rc::Rc;
 
+use camfort_source::limits;
 use rustc_hash::FxHashMap;
 
 use super::facts::{Catches, DataFault, DataPath, FactKind};
-use crate::analysis::inputs::code::variable_of;
-use crate::analysis::inputs::data::{Cursor, FormatSteps, FormattedReader, ListReader};
-use crate::analysis::inputs::evaluate::{Cell, Data, DataEvaluator, Store, assigned_value, trip_count};
-use crate::analysis::inputs::expression::{DataExpression, DataVariableId, Value};
-use crate::analysis::inputs::plan::*;
-use crate::limits;
+use crate::code::variable_of;
+use crate::data::{Cursor, FormatSteps, FormattedReader, ListReader};
+use crate::evaluate::{Cell, Data, DataEvaluator, Store, assigned_value, trip_count};
+use crate::expression::{DataExpression, DataVariableId, Value};
+use crate::plan::*;
 
 /// The place where execution continues after a sequence of plan steps.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

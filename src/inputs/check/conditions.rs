@@ -3,10 +3,10 @@
 
 use super::checker::{Checker, MAX_FACTS};
 use super::facts::{Catches, DataFault, FactKind};
-use crate::analysis::inputs::data::{DataPosition, FaultKind, Scanned};
-use crate::analysis::inputs::evaluate::{ReadOrigin, scan_text};
-use crate::analysis::inputs::expression::{DataExpression, DataSubscript, Value, text};
-use crate::analysis::inputs::plan::{FailurePoint, ReadStep};
+use crate::data::{DataPosition, FaultKind, Scanned};
+use crate::evaluate::{ReadOrigin, scan_text};
+use crate::expression::{DataExpression, DataSubscript, Value, text};
+use crate::plan::{FailurePoint, ReadStep};
 
 impl<'p> Checker<'p, '_> {
     /// Checks the values read so far against the conditions that must hold after a READ.

@@ -3,9 +3,9 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use crate::analysis::inputs::data::{DataPosition, FaultKind, NamelistEvent, NamelistVariable, Scanned};
-use crate::analysis::inputs::expression::DataType;
-use crate::analysis::inputs::plan::{Caught, FailurePoint, PlanSite, Step};
+use crate::data::{DataPosition, FaultKind, NamelistEvent, NamelistVariable, Scanned};
+use crate::expression::DataType;
+use crate::plan::{Caught, FailurePoint, PlanSite, Step};
 
 /// A data file to be checked against a reading plan.
 #[derive(Clone, Debug)]

@@ -1,11 +1,12 @@
 //! Turns the faults in data files into findings.
 
+use camfort_diagnostics::{Finding, Location, Rule, Severity};
+use camfort_source::LineColumn;
+
 use super::facts::{Catches, DataFault, DataPath, FactKind};
-use crate::analysis::inputs::expression::DataType;
-use crate::analysis::inputs::plan::{FailurePoint, Plan, PlanSite, place};
-use crate::analysis::inputs::rules;
-use crate::diagnostics::{Finding, Location, Rule, Severity};
-use crate::source::LineColumn;
+use crate::expression::DataType;
+use crate::plan::{FailurePoint, Plan, PlanSite, place};
+use crate::rules;
 
 /// Converts the faults in data files to findings.
 pub fn findings(plan: &Plan, data: &[DataPath], facts: &[DataFault]) -> Vec<Finding> {

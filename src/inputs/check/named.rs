@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::facts::DataPath;
-use crate::analysis::inputs::plan::Plan;
+use crate::plan::Plan;
 
 /// An input file of a reading plan: the file's index in the plan, its I/O unit and its name. The unit and the name may
 /// be empty.

@@ -4,14 +4,14 @@ use std::rc::Rc;
 
 use super::checker::{Checker, GROUP_BITS, Go};
 use super::facts::{Catches, DataFault, FactKind};
-use crate::analysis::inputs::code::variable_of;
-use crate::analysis::inputs::data::{
+use crate::code::variable_of;
+use crate::data::{
     DataPosition, Fails, Fault, FaultKind, Field, FormatSpecification, FormatSteps, GroupEnd, GroupRead,
     NamelistElement, NamelistEvent, NamelistVariable, Scanned, read_group,
 };
-use crate::analysis::inputs::evaluate::{Cell, ReadOrigin, trip_count};
-use crate::analysis::inputs::expression::{DataExpression, DataType, DataVariableId, Value, text};
-use crate::analysis::inputs::plan::*;
+use crate::evaluate::{Cell, ReadOrigin, trip_count};
+use crate::expression::{DataExpression, DataType, DataVariableId, Value, text};
+use crate::plan::*;
 
 /// The target of an input item: its variable, its element index if known, and its type.
 type ReadTarget = (Option<DataVariableId>, Option<usize>, DataType);

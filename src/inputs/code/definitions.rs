@@ -1,7 +1,7 @@
 //! The variables that a READ statement assigns.
 
 use super::graph::{InputItem, NodeKind, ReadForm, ReadStatement};
-use crate::analysis::inputs::expression::{DataExpression, DataVariableId};
+use crate::expression::{DataExpression, DataVariableId};
 
 /// Returns the variables that a READ may define.
 pub(crate) fn defined_variables(read: &ReadStatement) -> Vec<DataVariableId> {

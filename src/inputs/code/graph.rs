@@ -8,7 +8,7 @@ use std::sync::Arc;
 use rustc_hash::FxHashMap;
 use smallvec::{SmallVec, smallvec};
 
-use crate::analysis::inputs::expression::{DataExpression, DataType, DataVariable, DataVariableId};
+use crate::expression::{DataExpression, DataType, DataVariable, DataVariableId};
 
 /// A line of a source file.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]

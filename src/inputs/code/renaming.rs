@@ -1,7 +1,7 @@
 //! Maps the variables of a procedure to those of the inlined program.
 
 use super::graph::InputItem;
-use crate::analysis::inputs::expression::{DataExpression, DataSubscript, DataType, DataVariable, DataVariableId};
+use crate::expression::{DataExpression, DataSubscript, DataType, DataVariable, DataVariableId};
 
 /// Returns whether two declarations agree in type and rank, and put each array element at the same position in array
 /// element order.

@@ -6,7 +6,7 @@ use super::format::{DataEdit, EditDescriptor, FormatItem, FormatSpecification};
 use super::list::fitted;
 use super::number::{self, NumberFault};
 use super::scanned::{Fault, FaultKind, Field, Loss, Scanned, quoted};
-use crate::analysis::inputs::expression::{DataType, Value, trimmed};
+use crate::expression::{DataType, Value, trimmed};
 
 /// A format as a flat sequence of steps, with jumps for its groups.
 #[derive(Clone, PartialEq, Debug)]

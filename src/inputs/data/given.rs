@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use super::cursor::DataPosition;
-use crate::analysis::inputs::expression::Value;
+use crate::expression::Value;
 
 /// One occurrence of a declared namelist group in a data file.
 #[derive(Clone, PartialEq, Debug)]

@@ -6,7 +6,7 @@
 
 use super::cursor::{Cursor, DataPosition};
 use super::scanned::{Fault, FaultKind, Field, Loss, Scanned, quoted};
-use crate::analysis::inputs::expression::{DataType, Value};
+use crate::expression::{DataType, Value};
 
 /// The maximum number of bytes of a bad value that are read for a message.
 const LOOKED_AT: usize = 64;

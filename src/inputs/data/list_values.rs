@@ -4,7 +4,7 @@ use super::cursor::Cursor;
 use super::list::{ListReader, PartResult, ReadEnd, Unread, fitted, is_separator};
 use super::number::{self, NumberFault};
 use super::scanned::{FaultKind, Field, Loss};
-use crate::analysis::inputs::expression::Value;
+use crate::expression::Value;
 
 /// The largest repeat count.
 const MAX_REPEATS: u32 = 200_000_000;

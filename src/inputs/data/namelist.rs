@@ -5,7 +5,7 @@ use super::cursor::{Cursor, DataPosition};
 use super::list::{ListReader, is_separator};
 use super::namelist_names::{NameAhead, NameFault, NameMeaning, NamelistVariable, name_ahead, read_name};
 use super::scanned::{Fault, FaultKind, Scanned, quoted};
-use crate::analysis::inputs::expression::DataType;
+use crate::expression::DataType;
 
 /// The variable, array element or substring to which a namelist value is assigned.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

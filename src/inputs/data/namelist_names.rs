@@ -3,7 +3,7 @@
 
 use super::cursor::{Cursor, DataPosition};
 use super::list::is_separator;
-use crate::analysis::inputs::expression::DataType;
+use crate::expression::DataType;
 
 /// The maximum number of array elements that one name in a namelist file may denote.
 const MAX_ELEMENTS: usize = 1 << 22;

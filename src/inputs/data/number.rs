@@ -1,6 +1,6 @@
 //! Converts the characters of a data file to numbers, as the C library does for the Fortran runtime.
 
-use crate::analysis::inputs::expression::{DataType, Value};
+use crate::expression::{DataType, Value};
 
 /// The reason why a string is not a valid number of a type.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

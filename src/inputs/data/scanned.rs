@@ -1,7 +1,7 @@
 //! The result of reading one input item from a data file.
 
 use super::cursor::DataPosition;
-use crate::analysis::inputs::expression::{DataType, Value};
+use crate::expression::{DataType, Value};
 
 /// The result of reading one item from a data file.
 #[derive(Clone, PartialEq, Debug)]

@@ -2,10 +2,10 @@
 
 use std::cmp::Ordering;
 
+use camfort_syntax::intrinsics::{IntegerOperation, compare_strings};
 use serde::{Deserialize, Serialize};
 
-use crate::analysis::inputs::expression::{DataOperator, Value};
-use crate::intrinsics::{IntegerOperation, compare_strings};
+use crate::expression::{DataOperator, Value};
 
 /// A scalar or array value. The elements of an array are in array element order.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]

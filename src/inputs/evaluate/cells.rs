@@ -1,8 +1,9 @@
 //! The known values of variables while a data file is being checked.
 
-use crate::analysis::inputs::data::DataPosition;
-use crate::analysis::inputs::expression::{DataVariable, DataVariableId, Value};
-use crate::limits;
+use camfort_source::limits;
+
+use crate::data::DataPosition;
+use crate::expression::{DataVariable, DataVariableId, Value};
 
 /// The maximum number of elements that are stored for an array.
 const MAX_ELEMENTS: usize = 1 << 24;

@@ -4,16 +4,14 @@
 //! Anything that depends on an unknown value is unknown, so a condition that is false here is false in the program.
 //! Processor-dependent results, such as integer overflow and inexact functions, are also unknown.
 
+use camfort_source::limits;
 use smallvec::SmallVec;
 
 use super::arithmetic::{Data, both, each, negative, operation};
 use super::cells::{ReadOrigin, Store, element_number};
 use super::functions::{self, substring};
 use super::internal::read_from_text;
-use crate::analysis::inputs::expression::{
-    DataExpression, DataSubscript, DataType, DataVariable, DataVariableId, Value, type_of,
-};
-use crate::limits;
+use crate::expression::{DataExpression, DataSubscript, DataType, DataVariable, DataVariableId, Value, type_of};
 
 /// The maximum number of array elements or loop iterations for which a condition is evaluated.
 const MAX_ELEMENTS: i128 = 1 << 22;

@@ -1,8 +1,9 @@
 //! Evaluates intrinsic functions in the conditions on input data. Only results that can be computed exactly are known.
 
+use camfort_syntax::intrinsics;
+
 use super::arithmetic::{Data, as_real, both, each, operation, rounded};
-use crate::analysis::inputs::expression::{CONCATENATE, DataOperator, DataType, Value};
-use crate::intrinsics;
+use crate::expression::{CONCATENATE, DataOperator, DataType, Value};
 
 /// Evaluates an intrinsic function, given by its lower-case name.
 pub(crate) fn call(name: &str, arguments: Vec<Data>) -> Data {

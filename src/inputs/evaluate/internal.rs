@@ -1,7 +1,7 @@
 //! Executes a READ from an internal file.
 
-use crate::analysis::inputs::data::{Cursor, FormatSpecification, FormatSteps, FormattedReader, ListReader, Scanned};
-use crate::analysis::inputs::expression::{InternalRead, Value};
+use crate::data::{Cursor, FormatSpecification, FormatSteps, FormattedReader, ListReader, Scanned};
+use crate::expression::{InternalRead, Value};
 
 /// The value of IOSTAT at the end of a file.
 pub(crate) const END_OF_FILE: i64 = -1;

@@ -1,7 +1,8 @@
 //! Prints expressions as Fortran text.
 
+use camfort_syntax::print::BindingStrength;
+
 use super::tree::{CONCATENATE, DataExpression, DataOperator, DataSubscript, DataVariable, DataVariableId};
-use crate::syntax::print::BindingStrength;
 
 /// Formats an expression. With `is_loose`, a negated comparison is written as its opposite, ignoring NaNs.
 pub(crate) fn text(expression: &DataExpression, variables: &[DataVariable], is_loose: bool) -> String {

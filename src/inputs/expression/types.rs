@@ -1,8 +1,9 @@
 //! The types of expressions, and the conversion of values on assignment.
 
+use camfort_syntax::intrinsics::{self, ResultType};
+
 use super::tree::{DataExpression, DataOperator, DataVariable};
 use super::value::{DataType, Value};
-use crate::intrinsics::{self, ResultType};
 
 /// Returns the type of an expression, if it is known.
 pub(crate) fn type_of(expression: &DataExpression, variables: &[DataVariable]) -> Option<DataType> {

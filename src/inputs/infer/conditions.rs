@@ -13,17 +13,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
+use camfort_source::limits;
 use fixedbitset::FixedBitSet;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::analysis::inputs::code::{
+use crate::code::{
     CodeLine, CodeNodeId, DoLoop, NodeKind, ReadStatement, changed_variables, defined_variables, successors,
     variable_of,
 };
-use crate::analysis::inputs::evaluate::{DataEvaluator, Store};
-use crate::analysis::inputs::expression::{DataExpression, DataOperator, DataVariableId, Value, converted, simplified};
-use crate::analysis::inputs::inline::InlinedProgram;
-use crate::limits;
+use crate::evaluate::{DataEvaluator, Store};
+use crate::expression::{DataExpression, DataOperator, DataVariableId, Value, converted, simplified};
+use crate::inline::InlinedProgram;
 
 /// The maximum number of passes that propagate conditions around loops.
 const PASSES: usize = 3;

@@ -5,9 +5,9 @@ use std::rc::Rc;
 
 use rustc_hash::FxHashMap;
 
-use crate::analysis::inputs::code::{CodeNodeId, NodeKind};
-use crate::analysis::inputs::expression::{DataExpression, DataVariableId};
-use crate::analysis::inputs::inline::InlinedProgram;
+use crate::code::{CodeNodeId, NodeKind};
+use crate::expression::{DataExpression, DataVariableId};
+use crate::inline::InlinedProgram;
 
 /// An input/output unit.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

@@ -9,12 +9,10 @@ use std::rc::Rc;
 use rustc_hash::FxHashMap;
 
 use super::connections::{ConnectionSource, Connections, FileNames, IoUnit};
-use crate::analysis::inputs::code::{
-    CodeNodeId, NodeKind, Open, Positioning, defined_variables, renamed_by, successors, variable_of,
-};
-use crate::analysis::inputs::evaluate::{DataEvaluator, Store};
-use crate::analysis::inputs::expression::{DataExpression, DataVariable, DataVariableId, Value};
-use crate::analysis::inputs::inline::InlinedProgram;
+use crate::code::{CodeNodeId, NodeKind, Open, Positioning, defined_variables, renamed_by, successors, variable_of};
+use crate::evaluate::{DataEvaluator, Store};
+use crate::expression::{DataExpression, DataVariable, DataVariableId, Value};
+use crate::inline::InlinedProgram;
 
 use super::conditions::Flow;
 

@@ -10,9 +10,9 @@ use rustc_hash::FxHashMap;
 use super::conditions::Flow;
 use super::connections::{ConnectionSource, FileNames, IoUnit};
 use super::constants::{self, ConstantState};
-use crate::analysis::inputs::code::{CodeNodeId, NodeKind, Open, Positioning};
-use crate::analysis::inputs::inline::InlinedProgram;
-use crate::analysis::inputs::plan::{PlanFile, Step};
+use crate::code::{CodeNodeId, NodeKind, Open, Positioning};
+use crate::inline::InlinedProgram;
+use crate::plan::{PlanFile, Step};
 
 /// The input files of a program, and the file that each READ reads.
 #[derive(Default)]

@@ -7,7 +7,7 @@ use fixedbitset::FixedBitSet;
 use rustc_hash::FxHashSet;
 
 use super::structure::{Common, MergePoint, Structure};
-use crate::analysis::inputs::code::{CodeNodeId, NodeKind, successors};
+use crate::code::{CodeNodeId, NodeKind, successors};
 
 /// The depth limit of a quick search from a READ. The quick search is tried before the whole graph is searched.
 const NEAR: usize = 200;

@@ -8,9 +8,9 @@ use rustc_hash::FxHashSet;
 
 use super::constants;
 use super::structure::{Enclosure, Structure};
-use crate::analysis::inputs::code::{CodeNodeId, NodeKind, successors};
-use crate::analysis::inputs::expression::{DataExpression, DataVariableId, Value};
-use crate::analysis::inputs::plan::{Count, Repeat, Step};
+use crate::code::{CodeNodeId, NodeKind, successors};
+use crate::expression::{DataExpression, DataVariableId, Value};
+use crate::plan::{Count, Repeat, Step};
 
 impl Structure<'_, '_> {
     /// Adds the plan steps for the loop that begins at `head`, and returns the node after the loop.

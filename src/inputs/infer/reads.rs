@@ -2,12 +2,10 @@
 //! program's error handling.
 
 use super::structure::Structure;
-use crate::analysis::inputs::code::{
-    CodeLine, CodeNodeId, InputItem, NodeKind, ReadForm, ReadStatement, defined_variables, successors,
-};
-use crate::analysis::inputs::data::FormatSpecification;
-use crate::analysis::inputs::expression::{DataExpression, text};
-use crate::analysis::inputs::plan::*;
+use crate::code::{CodeLine, CodeNodeId, InputItem, NodeKind, ReadForm, ReadStatement, defined_variables, successors};
+use crate::data::FormatSpecification;
+use crate::expression::{DataExpression, text};
+use crate::plan::*;
 
 impl Structure<'_, '_> {
     /// Adds the plan step for a READ and returns the next node.

@@ -1,12 +1,12 @@
 //! Jump threading for IOSTAT: a path on which the status is known bypasses the tests of that status.
 
+use camfort_source::limits;
 use rustc_hash::FxHashMap;
 
 use super::constants::{ConstantValues, evaluated, value};
-use crate::analysis::inputs::code::{CodeNodeId, NodeKind, changed_variables, successors};
-use crate::analysis::inputs::expression::{DataExpression, DataType, DataVariableId, Value};
-use crate::analysis::inputs::inline::InlinedProgram;
-use crate::limits;
+use crate::code::{CodeNodeId, NodeKind, changed_variables, successors};
+use crate::expression::{DataExpression, DataType, DataVariableId, Value};
+use crate::inline::InlinedProgram;
 
 /// The maximum number of nodes that are copied after a READ to resolve the tests of its IOSTAT.
 const MAX_COPIED: usize = 12;

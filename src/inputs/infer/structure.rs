@@ -6,6 +6,8 @@
 
 use std::rc::Rc;
 
+use camfort_semantics::flow::NaturalLoops;
+use camfort_source::limits;
 use petgraph::algo::dominators::{self, Dominators};
 use petgraph::graphmap::DiGraphMap;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -14,12 +16,10 @@ use super::conditions::{Flow, Needs};
 use super::connections::FileNames;
 use super::constants::{self, ConstantState};
 use super::files::DataFiles;
-use crate::analysis::inputs::code::{CodeNodeId, NodeKind, successors};
-use crate::analysis::inputs::expression::DataExpression;
-use crate::analysis::inputs::inline::InlinedProgram;
-use crate::analysis::inputs::plan::*;
-use crate::flow::NaturalLoops;
-use crate::limits;
+use crate::code::{CodeNodeId, NodeKind, successors};
+use crate::expression::DataExpression;
+use crate::inline::InlinedProgram;
+use crate::plan::*;
 
 /// The maximum number of steps in a reading plan.
 const MAX_STEPS: usize = 50_000;

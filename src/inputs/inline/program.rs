@@ -8,16 +8,16 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::targets::{CallTarget, SideEffects, TargetKey};
-use crate::analysis::inputs::code::{
+use crate::code::{
     ActualArgument, CallKind, CodeLine, CodeNode, CodeNodeId, CodeVariable, FileCode, GroupVariable, Invocation,
     NodeKind, Owner, Presence, ProcedureCode, ReadForm, UNKNOWN_GROUP, UsedGroup, defined_variables, in_order,
     is_alike, renamed, renamed_item, variable_of,
 };
-use crate::analysis::inputs::expression::{DataExpression, DataVariable, DataVariableId};
-use crate::limits;
+use crate::expression::{DataExpression, DataVariable, DataVariableId};
 
 /// The maximum number of nodes of a program. Further calls are not inlined.
 const MAX_NODES: usize = 20_000;

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use rustc_hash::FxHashSet;
 
-use crate::analysis::inputs::code::{CodeNodeId, CodeVariable, FileCode, Invocation, Owner, ProcedureCode, in_order};
-use crate::analysis::inputs::expression::DataVariableId;
+use crate::code::{CodeNodeId, CodeVariable, FileCode, Invocation, Owner, ProcedureCode, in_order};
+use crate::expression::DataVariableId;
 
 /// A possible callee.
 #[derive(Clone, Debug)]

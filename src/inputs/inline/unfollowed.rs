@@ -9,10 +9,10 @@ use rustc_hash::FxHashSet;
 
 use super::program::{Assembly, Unfollowed};
 use super::targets::{CallTarget, SideEffects, is_known_outside, reached, targets_in};
-use crate::analysis::inputs::code::{
+use crate::code::{
     CallKind, CodeNodeId, FileCode, Invocation, NodeKind, Owner, Positioning, ReadForm, changed_variables,
 };
-use crate::analysis::inputs::expression::{DataExpression, DataVariableId};
+use crate::expression::{DataExpression, DataVariableId};
 
 impl Assembly<'_> {
     /// Returns the possible callees of a call.

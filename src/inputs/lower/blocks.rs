@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use crate::names::{Bounds, Resolved, ScopeKind, SymbolId};
-use crate::syntax::{StatementKind, Tree, UnitId};
+use camfort_semantics::names::{Bounds, Resolved, ScopeKind, SymbolId};
+use camfort_syntax::{StatementKind, Tree, UnitId};
 
 /// The COMMON blocks of the units of a file.
 #[derive(Debug, Default)]

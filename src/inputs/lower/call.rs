@@ -1,19 +1,20 @@
 //! Lowers a CALL: its callee, its arguments, and the variables that it may change.
 
-use super::references::ProcedureUse;
-use super::unit::Lower;
-use crate::analysis::inputs::code::{ActualArgument, CodeNodeId, Invocation, NodeKind, Presence, variable_of};
-use crate::analysis::inputs::expression::{DataExpression, DataOperator, Value};
-use crate::flow::FlowPosition;
-use crate::names::{PartClass, SymbolKind};
-use crate::procedures::ProcedureLocation;
-use crate::program::FatalArgument;
-use crate::program::calls::{CallForm, CallSite, SiteArgument};
-use crate::source::Span;
-use crate::syntax::{
+use camfort_project::program::FatalArgument;
+use camfort_project::program::calls::{CallForm, CallSite, SiteArgument};
+use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::names::{PartClass, SymbolKind};
+use camfort_semantics::procedures::ProcedureLocation;
+use camfort_source::Span;
+use camfort_syntax::{
     Argument as SyntaxArgument, ArgumentValue, Expression, ExpressionKind, Identifier, Reference, StatementId,
     StatementKind, string_contents,
 };
+
+use super::references::ProcedureUse;
+use super::unit::Lower;
+use crate::code::{ActualArgument, CodeNodeId, Invocation, NodeKind, Presence, variable_of};
+use crate::expression::{DataExpression, DataOperator, Value};
 
 /// The maximum number of actual arguments that are bound when a call is inlined.
 const MAX_ARGUMENTS: usize = 1000;

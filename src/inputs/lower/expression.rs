@@ -1,20 +1,19 @@
 //! Lowers syntax expressions to [`DataExpression`]s, and names to variables.
 
-use rustc_hash::FxHashMap;
-
-use super::blocks::CommonBlock;
-use crate::analysis::inputs::code::{CodeVariable, Owner};
-use crate::analysis::inputs::expression::{
-    DataExpression, DataSubscript, DataType, DataVariable, DataVariableId, Value, converted,
+use camfort_project::program::InitialValues;
+use camfort_semantics::names::{
+    BaseType, Bounds, PartClass, Resolved, Shape, Symbol, SymbolId, SymbolKind, SymbolType, TypeId,
 };
-use crate::limits;
-use crate::names::{BaseType, Bounds, PartClass, Resolved, Shape, Symbol, SymbolId, SymbolKind, SymbolType, TypeId};
-use crate::program::InitialValues;
-use crate::source::{SourceNote, Span};
-use crate::syntax::{
+use camfort_source::{SourceNote, Span, limits};
+use camfort_syntax::{
     ArgumentList, ArgumentValue, DimensionSpec, Expression as Syntax, ExpressionKind, Literal, LiteralKind, Name,
     Reference, StatementId, StatementKind, Tree, UnaryOperator, string_contents,
 };
+use rustc_hash::FxHashMap;
+
+use super::blocks::CommonBlock;
+use crate::code::{CodeVariable, Owner};
+use crate::expression::{DataExpression, DataSubscript, DataType, DataVariable, DataVariableId, Value, converted};
 
 /// The maximum number of expression nodes in a value from a declaration. The limit is needed because a chain of named
 /// constants can double the size at each step.
@@ -128,7 +127,7 @@ impl<'t> Lowering<'t> {
 
     /// Returns the module that declares a symbol.
     fn module_of(&self, of: &Symbol) -> Option<String> {
-        let crate::names::ScopeKind::Unit(unit) = self.resolved.scope_kind(of.scope) else { return None };
+        let camfort_semantics::names::ScopeKind::Unit(unit) = self.resolved.scope_kind(of.scope) else { return None };
         Some(self.text(self.tree.module_name(unit)?).to_owned())
     }
 

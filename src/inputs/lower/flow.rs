@@ -1,10 +1,11 @@
 //! Lowers DO, IF, SELECT CASE, other constructs and jumps to loops and branches.
 
+use camfort_source::limits;
+use camfort_syntax::{CaseRange, Construct, ConstructKind, DoControl, Name, StatementId, StatementKind};
+
 use super::unit::{Enclosing, Lower};
-use crate::analysis::inputs::code::{CodeLine, CodeNodeId, DoLoop, NodeKind, successors};
-use crate::analysis::inputs::expression::{DataExpression, DataOperator, DataType, DataVariableId, Value};
-use crate::limits;
-use crate::syntax::{CaseRange, Construct, ConstructKind, DoControl, Name, StatementId, StatementKind};
+use crate::code::{CodeLine, CodeNodeId, DoLoop, NodeKind, successors};
+use crate::expression::{DataExpression, DataOperator, DataType, DataVariableId, Value};
 
 /// The maximum nesting depth of constructs that are modelled.
 const MAX_DEPTH: usize = 100;

@@ -1,12 +1,13 @@
 //! Lowers a READ from an internal file.
 
+use camfort_semantics::flow::FlowPosition;
+use camfort_syntax::{Expression as Syntax, InputOutput, StatementId};
+
 use super::io::Control;
 use super::unit::Lower;
-use crate::analysis::inputs::code::{CodeNodeId, InputItem, NodeKind, ReadForm, ReadStatement, variable_of};
-use crate::analysis::inputs::evaluate::{END_OF_FILE, READ_ERROR};
-use crate::analysis::inputs::expression::{DataExpression, DataOperator, DataType, InternalRead, text};
-use crate::flow::FlowPosition;
-use crate::syntax::{Expression as Syntax, InputOutput, StatementId};
+use crate::code::{CodeNodeId, InputItem, NodeKind, ReadForm, ReadStatement, variable_of};
+use crate::evaluate::{END_OF_FILE, READ_ERROR};
+use crate::expression::{DataExpression, DataOperator, DataType, InternalRead, text};
 
 impl<'t> Lower<'t> {
     /// Lowers a READ from the internal file `unit`.

@@ -1,18 +1,19 @@
 //! Lowers READ, OPEN, CLOSE and other I/O statements to nodes.
 
-use super::expression::data_type;
-use super::unit::Lower;
-use crate::analysis::inputs::code::{
-    CallKind, CodeNodeId, InputItem, NodeKind, Open, Positioning, ReadForm, ReadStatement, UNKNOWN_GROUP,
-};
-use crate::analysis::inputs::evaluate::{END_OF_FILE, READ_ERROR};
-use crate::analysis::inputs::expression::{DataExpression, DataType, Value};
-use crate::flow::FlowPosition;
-use crate::names::{BaseType, SymbolId, SymbolKind};
-use crate::syntax::{
+use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::names::{BaseType, SymbolId, SymbolKind};
+use camfort_syntax::{
     BinaryOperator, Expression as Syntax, ExpressionKind, InputOutput, IoOperation, LiteralKind, Reference,
     StatementId, StatementKind,
 };
+
+use super::expression::data_type;
+use super::unit::Lower;
+use crate::code::{
+    CallKind, CodeNodeId, InputItem, NodeKind, Open, Positioning, ReadForm, ReadStatement, UNKNOWN_GROUP,
+};
+use crate::evaluate::{END_OF_FILE, READ_ERROR};
+use crate::expression::{DataExpression, DataType, Value};
 
 /// The control list of an I/O statement, by keyword.
 pub(super) struct Control<'t> {

@@ -1,8 +1,9 @@
 //! Splits variables of derived type into their scalar and array components of intrinsic type.
 
+use camfort_semantics::names::{BaseType, Bounds, SymbolId, SymbolType};
+use camfort_source::limits;
+
 use super::expression::{Lowering, data_type, shape_bounds};
-use crate::limits;
-use crate::names::{BaseType, Bounds, SymbolId, SymbolType};
 
 /// The maximum depth to which structures are split into components.
 const MAX_DEPTH: usize = 6;

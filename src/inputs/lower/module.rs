@@ -1,10 +1,11 @@
 //! Lowers namelist groups, and collects the groups and initial values that a module exports to other files.
 
+use camfort_semantics::procedures::namelist_symbols;
+use camfort_syntax::{Name, StatementId, StatementKind};
+
 use super::leaves::Leaf;
 use super::unit::Lower;
-use crate::analysis::inputs::code::{GroupVariable, Module, ReadForm, UNKNOWN_GROUP, UsedGroup};
-use crate::procedures::namelist_symbols;
-use crate::syntax::{Name, StatementId, StatementKind};
+use crate::code::{GroupVariable, Module, ReadForm, UNKNOWN_GROUP, UsedGroup};
 
 impl Lower<'_> {
     /// Returns the initial values and namelist groups of the module that is being lowered.

@@ -1,8 +1,9 @@
 //! Lowers binary operations.
 
+use camfort_syntax::{BinaryOperator, ExpressionKind, Operations, StatementId};
+
 use super::expression::Lowering;
-use crate::analysis::inputs::expression::{CONCATENATE, DataExpression, DataOperator, DataType, Value};
-use crate::syntax::{BinaryOperator, ExpressionKind, Operations, StatementId};
+use crate::expression::{CONCATENATE, DataExpression, DataOperator, DataType, Value};
 
 impl Lowering<'_> {
     /// Lowers a chain of binary operations of equal precedence, such as `a + b - c`.

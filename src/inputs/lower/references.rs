@@ -1,11 +1,12 @@
 //! The calls that are not inlined, and the procedures that are passed or assigned. Only their side effects matter.
 
+use camfort_project::program::calls::{CallForm, CallResolution, CallSite};
+use camfort_semantics::procedures::ProcedureLocation;
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::{Reference, StatementId};
+
 use super::unit::Lower;
-use crate::analysis::inputs::code::{CallKind, CodeNodeId, Invocation, NodeKind, Presence};
-use crate::procedures::ProcedureLocation;
-use crate::program::calls::{CallForm, CallResolution, CallSite};
-use crate::syntax::visit::{Access, walk_references};
-use crate::syntax::{Reference, StatementId};
+use crate::code::{CallKind, CodeNodeId, Invocation, NodeKind, Presence};
 
 /// The file, module and name (or key) of a procedure, and the way in which a statement refers to it. The three strings
 /// are empty if the procedure is unknown.

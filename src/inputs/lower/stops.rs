@@ -1,10 +1,11 @@
 //! Lowers STOP statements, and decides which of them are failures.
 
+use camfort_semantics::procedures::{StopReport, is_error_message, literal_text, opening_message};
+use camfort_syntax::{Expression as Syntax, StatementId, StatementKind};
+
 use super::unit::Lower;
-use crate::analysis::inputs::code::{CodeNodeId, NodeKind, successors};
-use crate::analysis::inputs::expression::{DataExpression, DataOperator, Value};
-use crate::procedures::{StopReport, is_error_message, literal_text, opening_message};
-use crate::syntax::{Expression as Syntax, StatementId, StatementKind};
+use crate::code::{CodeNodeId, NodeKind, successors};
+use crate::expression::{DataExpression, DataOperator, Value};
 
 impl Lower<'_> {
     /// Lowers STOP, ERROR STOP or a call of EXIT.

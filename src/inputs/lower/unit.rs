@@ -5,25 +5,24 @@
 
 use std::sync::Arc;
 
+use camfort_project::program::calls::{FileCalls, ProgramCalls};
+use camfort_project::program::{FailureOptions, InitialValues};
+use camfort_project::workspace::FileView;
+use camfort_semantics::flow::{Effects, FlowPosition, is_statement_function};
+use camfort_semantics::names::{Resolved, SymbolId};
+use camfort_semantics::procedures::{FileProcedures, KnownProcedures};
+use camfort_syntax::{
+    ArgumentValue, Construct, DummyArgument, Expression as Syntax, ExpressionKind, Identifier, Intent, IoOperation,
+    Name, Prefix, Reference, Statement, StatementId, StatementKind, Tree, Unit, UnitId, UnitKind, declarative,
+};
 use rustc_hash::FxHashMap;
 
 use super::blocks::CommonBlocks;
 use super::expression::Lowering;
-use crate::analysis::inputs::code::{
+use crate::code::{
     CodeLine, CodeNode, CodeNodeId, CodeVariable, FileCode, NodeKind, Owner, Positioning, ProcedureCode,
 };
-use crate::analysis::inputs::expression::{DataExpression, DataOperator};
-use crate::flow::{Effects, FlowPosition, is_statement_function};
-use crate::names::{Resolved, SymbolId};
-use crate::procedures::{FileProcedures, KnownProcedures};
-use crate::program::FailureOptions;
-use crate::program::InitialValues;
-use crate::program::calls::{FileCalls, ProgramCalls};
-use crate::syntax::{
-    ArgumentValue, Construct, DummyArgument, Expression as Syntax, ExpressionKind, Identifier, Intent, IoOperation,
-    Name, Prefix, Reference, Statement, StatementId, StatementKind, Tree, Unit, UnitId, UnitKind, declarative,
-};
-use crate::workspace::FileView;
+use crate::expression::{DataExpression, DataOperator};
 
 /// Lowers a file. `failures` specifies which calls and statements count as failures.
 pub(crate) fn lower_file(view: &FileView<'_>, program: &ProgramCalls, failures: &FailureOptions) -> FileCode {

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use camfort_project::program::{Collector, FailureOptions};
 use rustc_hash::FxHashMap;
 
 use super::collect::{FileNamelists, GroupReadSite};
@@ -9,9 +10,7 @@ use super::declarations::MemberDeclaration;
 use super::group::{GroupMember, NamelistGroup};
 use super::key::EntityKey;
 use super::usage::ProgramUsage;
-use crate::analysis::inputs::startup::StartupConditions;
-use crate::program::Collector;
-use crate::program::FailureOptions;
+use crate::startup::StartupConditions;
 
 /// The namelist groups that some READ statement of a project uses, in any preprocessor branch.
 #[derive(Debug, Default)]

@@ -3,15 +3,16 @@
 use std::fmt;
 use std::path::Path;
 
+use camfort_diagnostics::Finding;
+use camfort_diagnostics::counts::counted;
+use camfort_source::SourceTexts;
+
 use super::catalogue::Catalogue;
 use super::group::NamelistGroup;
 use super::messages::FileMessages;
 use super::outline::{NamelistOutline, OutlineGroup};
 use super::reading::{GroupMatch, GroupReading};
-use crate::analysis::inputs::data::{DataPosition, GivenGroup};
-use crate::diagnostics::Finding;
-use crate::diagnostics::counts::counted;
-use crate::source::SourceTexts;
+use crate::data::{DataPosition, GivenGroup};
 
 /// The result of checking a namelist file.
 #[derive(Debug, Default)]

@@ -1,5 +1,9 @@
 //! Collects the namelist groups, namelist READs and declarations of one file.
 
+use camfort_project::program::InitialValues;
+use camfort_project::workspace::FileView;
+use camfort_semantics::names::{SymbolId, SymbolKind};
+use camfort_syntax::{ExpressionKind, IoControl, IoOperation, StatementId, StatementKind, Tree};
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 
@@ -10,10 +14,6 @@ use super::key::EntityKey;
 use super::members::member;
 use super::order::certain_from;
 use super::usage::{CertainUse, FileUsage, uses};
-use crate::names::{SymbolId, SymbolKind};
-use crate::program::InitialValues;
-use crate::syntax::{ExpressionKind, IoControl, IoOperation, StatementId, StatementKind, Tree};
-use crate::workspace::FileView;
 
 /// The namelist groups, namelist READs and declarations in one preprocessor configuration of one file.
 #[derive(Debug, Serialize, Deserialize)]

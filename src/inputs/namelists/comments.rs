@@ -1,9 +1,8 @@
 //! Finds the comment that documents a declared name.
 
+use camfort_source::{SourceText, Span};
+use camfort_syntax::Tree;
 use rustc_hash::FxHashMap;
-
-use crate::source::{SourceText, Span};
-use crate::syntax::Tree;
 
 /// The comments of a file and of the files that it includes.
 pub(super) struct DeclarationComments<'t> {

@@ -1,21 +1,21 @@
 //! The parts of a declaration that name resolution does not retain: its position, its comment and its initial value.
 
+use camfort_project::program::InitialValues;
+use camfort_project::workspace::FileView;
+use camfort_semantics::names::{ScopeKind, SymbolId, SymbolKind};
+use camfort_source::Span;
+use camfort_syntax::print::{Style, expression_text};
+use camfort_syntax::{
+    Attribute, Entity, Expression, Initializer, KindSelector, StatementId, StatementKind, Tree, TypeDeclaration,
+    TypeSpecKind,
+};
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 
 use super::comments::DeclarationComments;
 use super::group::{CodeRange, GroupMember};
 use super::key::EntityKey;
-use crate::analysis::inputs::expression::DataType;
-use crate::names::{ScopeKind, SymbolId, SymbolKind};
-use crate::program::InitialValues;
-use crate::source::Span;
-use crate::syntax::print::{Style, expression_text};
-use crate::syntax::{
-    Attribute, Entity, Expression, Initializer, KindSelector, StatementId, StatementKind, Tree, TypeDeclaration,
-    TypeSpecKind,
-};
-use crate::workspace::FileView;
+use crate::expression::DataType;
 
 /// The declaration of a variable or a component.
 #[derive(Debug, Serialize, Deserialize)]

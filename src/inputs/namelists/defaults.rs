@@ -1,15 +1,15 @@
 //! Finds the constants that a procedure assigns to variables before it reads a namelist group.
 
+use camfort_project::workspace::FileView;
+use camfort_semantics::names::PartClass;
+use camfort_syntax::visit::walk_subexpressions;
+use camfort_syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Part, StatementId, StatementKind};
 use serde::{Deserialize, Serialize};
 
 use super::declarations::value_text;
 use super::group::{GroupMember, NamelistGroup};
 use super::key::EntityKey;
 use super::order::is_in_block_of;
-use crate::names::PartClass;
-use crate::syntax::visit::walk_subexpressions;
-use crate::syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Part, StatementId, StatementKind};
-use crate::workspace::FileView;
 
 /// An assignment that precedes a READ.
 #[derive(Debug, Serialize, Deserialize)]

@@ -3,13 +3,13 @@
 use std::fmt;
 use std::path::PathBuf;
 
+use camfort_diagnostics::Location;
+use camfort_source::{LineColumn, SourceTexts, Span};
 use serde::{Deserialize, Serialize};
 
 use super::key::EntityKey;
-use crate::analysis::inputs::data::NamelistVariable;
-use crate::analysis::inputs::expression::DataType;
-use crate::diagnostics::Location;
-use crate::source::{LineColumn, SourceTexts, Span};
+use crate::data::NamelistVariable;
+use crate::expression::DataType;
 
 /// A namelist group of one scope. The member list is the union over all preprocessor branches.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]

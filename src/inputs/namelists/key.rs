@@ -2,10 +2,9 @@
 
 use std::path::PathBuf;
 
+use camfort_project::workspace::FileView;
+use camfort_semantics::names::{DerivedTypeTable, ScopeKind, SymbolId};
 use serde::{Deserialize, Serialize};
-
-use crate::names::{DerivedTypeTable, ScopeKind, SymbolId};
-use crate::workspace::FileView;
 
 /// The declaring file and the qualified name of a namelist group, variable or component.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]

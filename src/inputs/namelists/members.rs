@@ -1,12 +1,13 @@
 //! Converts the symbol of a variable to a member of a namelist group, with the variable's type, bounds and components.
 
+use camfort_project::workspace::FileView;
+use camfort_semantics::names::{BaseType, DerivedTypeTable, Shape, SymbolId, SymbolKind, SymbolType};
+use camfort_source::limits;
+
 use super::group::GroupMember;
 use super::key::EntityKey;
-use crate::analysis::inputs::expression::DataType;
-use crate::analysis::inputs::lower::data_type;
-use crate::limits;
-use crate::names::{BaseType, DerivedTypeTable, Shape, SymbolId, SymbolKind, SymbolType};
-use crate::workspace::FileView;
+use crate::expression::DataType;
+use crate::lower::data_type;
 
 /// The maximum depth of nested structures whose components are listed.
 const MAX_DEPTH: usize = 6;

@@ -2,15 +2,16 @@
 
 use std::ops::Range;
 
+use camfort_diagnostics::{Finding, Location, Severity};
+use camfort_source::SourceText;
+
 use super::catalogue::Catalogue;
 use super::group::{CodeRange, GroupMember, NamelistGroup};
 use super::outline::{OutlineAssignment, OutlineGroup};
-use crate::analysis::inputs::check::{FactKind, fault_message, nearest_name};
-use crate::analysis::inputs::data::{DataPosition, NamelistVariable, quoted};
-use crate::analysis::inputs::expression::DataType;
-use crate::analysis::inputs::rules;
-use crate::diagnostics::{Finding, Location, Severity};
-use crate::source::SourceText;
+use crate::check::{FactKind, fault_message, nearest_name};
+use crate::data::{DataPosition, NamelistVariable, quoted};
+use crate::expression::DataType;
+use crate::rules;
 
 /// The maximum number of other groups that a message suggests for a variable that is in the wrong group.
 const MAX_OTHER_GROUPS: usize = 3;

@@ -1,6 +1,6 @@
 //! Uses the nesting of constructs to decide which statements of a procedure are certainly executed.
 
-use crate::syntax::{ConstructId, StatementId, StatementKind, Tree};
+use camfort_syntax::{ConstructId, StatementId, StatementKind, Tree};
 
 /// Returns whether `inner` lies, at any depth, in the block that directly contains `outer`. The opening statement of a
 /// construct belongs to the block around the construct.

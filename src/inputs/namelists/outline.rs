@@ -1,7 +1,7 @@
 //! The outline of a namelist file: its groups and their assignments, found without knowing any declaration.
 //!
 //! The outline accepts any text, including a file that is being typed. It does not validate values; the reader in
-//! [`data`](crate::analysis::inputs::data) does that. All ranges are byte offsets into the text.
+//! [`data`](crate::data) does that. All ranges are byte offsets into the text.
 
 use std::ops::Range;
 

@@ -1,21 +1,21 @@
 //! Reads one namelist group of a file according to one declaration of that group, and reports the faults.
 //!
-//! The reader in [`data`](crate::analysis::inputs::data) models gfortran's runtime, and decides what is a fault. It
+//! The reader in [`data`](crate::data) models gfortran's runtime, and decides what is a fault. It
 //! receives a copy of the group in which any text that must not be checked is replaced by blanks, so positions are
 //! unchanged.
 
 use std::ops::Range;
 
+use camfort_diagnostics::{Finding, Severity};
+
 use super::catalogue::Catalogue;
 use super::group::NamelistGroup;
 use super::messages::FileMessages;
 use super::outline::{OutlineAssignment, OutlineGroup};
-use crate::analysis::inputs::check::FactKind;
-use crate::analysis::inputs::data::GivenValue;
-use crate::analysis::inputs::data::{
-    Cursor, DataPosition, GroupEnd, GroupRead, NamelistEvent, NamelistVariable, Scanned, read_group,
+use crate::check::FactKind;
+use crate::data::{
+    Cursor, DataPosition, GivenValue, GroupEnd, GroupRead, NamelistEvent, NamelistVariable, Scanned, read_group,
 };
-use crate::diagnostics::{Finding, Severity};
 
 /// The result of reading a group.
 #[derive(Default)]

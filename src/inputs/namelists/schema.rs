@@ -3,14 +3,14 @@
 //! The schema describes an object with one property for each group. An array is a flat list in array element order, in
 //! which `null` leaves an element unchanged.
 
+use camfort_diagnostics::counts::capitalised;
+use camfort_syntax::string_contents;
 use serde_json::{Map, Value, json};
 
 use super::catalogue::Catalogue;
 use super::group::{GroupMember, NamelistGroup};
 use super::table::origin;
-use crate::analysis::inputs::expression::DataType;
-use crate::diagnostics::counts::capitalised;
-use crate::syntax::string_contents;
+use crate::expression::DataType;
 
 /// Builds the JSON Schema for the namelist files of a project.
 pub fn reference_schema(catalogue: &Catalogue) -> Value {

@@ -3,17 +3,17 @@
 //! If a namelist READ is the only definition of a variable in the whole project, the order of execution does not
 //! matter. It is enough that some use is certainly reached, after the READ or from the start of a main program.
 
+use camfort_project::workspace::FileView;
+use camfort_semantics::names::{PartClass, SymbolId, SymbolKind};
+use camfort_syntax::intrinsics::{self, IntrinsicClass};
+use camfort_syntax::visit::{Access, walk_expressions, walk_references};
+use camfort_syntax::{BinaryOperator, ExpressionKind, Reference, StatementId, StatementKind, UnitKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 
 use super::group::CodeRange;
 use super::key::EntityKey;
 use super::order::certain_from;
-use crate::intrinsics::{self, IntrinsicClass};
-use crate::names::{PartClass, SymbolId, SymbolKind};
-use crate::syntax::visit::{Access, walk_expressions, walk_references};
-use crate::syntax::{BinaryOperator, ExpressionKind, Reference, StatementId, StatementKind, UnitKind};
-use crate::workspace::FileView;
 
 /// A use that is certainly executed: the name in the variable's [`EntityKey`], and the location of the use.
 pub(super) type CertainUse = (String, CodeRange);

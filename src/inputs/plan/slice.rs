@@ -3,8 +3,8 @@
 use rustc_hash::FxHashSet;
 
 use super::steps::{Branch, PlanItem, PlannedForm, ReadStep, Repeat, Step};
-use crate::analysis::inputs::code::variable_of;
-use crate::analysis::inputs::expression::{DataExpression, DataVariableId};
+use crate::code::variable_of;
+use crate::expression::{DataExpression, DataVariableId};
 
 /// The variables whose values affect how the program reads its input.
 type Wanted = FxHashSet<DataVariableId>;

@@ -3,7 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::analysis::inputs::expression::{DataExpression, DataType, DataVariable, DataVariableId};
+use crate::expression::{DataExpression, DataType, DataVariable, DataVariableId};
 
 /// A reading plan.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
@@ -323,7 +323,7 @@ pub struct PlanNeed {
 #[cfg(test)]
 mod tests {
     use super::Plan;
-    use crate::diagnostics::documented::{assert_made_from, schema_of};
+    use camfort_diagnostics::documented::{assert_made_from, schema_of};
 
     #[test]
     fn the_schema_is_documented() {

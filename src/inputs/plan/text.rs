@@ -5,8 +5,8 @@ use std::fmt::Write;
 use rustc_hash::FxHashSet;
 
 use super::steps::*;
-use crate::analysis::inputs::code::variable_of;
-use crate::analysis::inputs::expression::{DataExpression, DataOperator, DataVariableId, Value, text};
+use crate::code::variable_of;
+use crate::expression::{DataExpression, DataOperator, DataVariableId, Value, text};
 
 /// Formats a reading plan as text, with one section for each input file.
 pub fn plan_text(plan: &Plan) -> String {

@@ -6,11 +6,11 @@
 
 use std::rc::Rc;
 
+use camfort_source::limits;
 use rustc_hash::FxHashMap;
 
 use super::values::{SymbolicValue, ValueBuilder, ValueOperation};
-use crate::analysis::inputs::expression::DataOperator;
-use crate::limits;
+use crate::expression::DataOperator;
 
 /// The maximum depth to which nested assignments to an error flag or counter are traced back.
 const MAX_DEPTH: usize = 600;

@@ -7,9 +7,9 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::conditions::{Consequence, ProgramConditions, StartupCondition};
 use super::values::{MAX_ELEMENTS, SymbolicValue, ValueOperation, apply, truth};
-use crate::analysis::inputs::data::{GivenGroup, GivenValue};
-use crate::analysis::inputs::evaluate::{Data, each};
-use crate::analysis::inputs::expression::{DataType, Value};
+use crate::data::{GivenGroup, GivenValue};
+use crate::evaluate::{Data, each};
+use crate::expression::{DataType, Value};
 
 /// The maximum number of values in the namelist file that are tried as the cause of one violated condition.
 const MAX_SUSPECTS: usize = 100;

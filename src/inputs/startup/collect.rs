@@ -2,17 +2,16 @@
 
 use std::path::PathBuf;
 
+use camfort_project::program::calls::ProgramCalls;
+use camfort_project::program::{Collector, FailureOptions};
+use camfort_source::limits;
 use rustc_hash::FxHashSet;
 
 use super::conditions::StartupConditions;
 use super::derive;
 use super::program::{FlowTable, LinkedFile, LinkedProgram, ProcedureNumber};
 use super::run::Machine;
-use crate::analysis::inputs::code::{NodeKind, ReadForm};
-use crate::limits;
-use crate::program::Collector;
-use crate::program::FailureOptions;
-use crate::program::calls::ProgramCalls;
+use crate::code::{NodeKind, ReadForm};
 
 /// The total number of execution steps after which no further entry point is started.
 const MAX_STEPS: usize = 12_000_000;

@@ -7,7 +7,7 @@ use super::conditions::{Consequence, ProgramConditions, StartupCondition};
 use super::run::{ExecutionTrace, LiteralRole, PathLiteral, ReachedFailure};
 use super::text::violated_condition;
 use super::values::{SymbolicValue, ValueBuilder, ValueOperation};
-use crate::analysis::inputs::expression::DataOperator;
+use crate::expression::DataOperator;
 
 /// Returns the conditions that the namelist variables must satisfy to avoid the failures in `trace`.
 pub(super) fn conditions(mut trace: ExecutionTrace<'_>) -> ProgramConditions {

@@ -2,14 +2,14 @@
 
 use std::path::Path;
 
+use camfort_diagnostics::{Finding, Location, Severity};
+use camfort_source::LineColumn;
 use rustc_hash::FxHashSet;
 
 use super::check::{FileEvaluation, ViolatedCondition};
 use super::conditions::{Consequence, ProgramConditions, StartupConditions};
-use crate::analysis::inputs::data::{DataPosition, GivenGroup, quoted};
-use crate::analysis::inputs::rules;
-use crate::diagnostics::{Finding, Location, Severity};
-use crate::source::LineColumn;
+use crate::data::{DataPosition, GivenGroup, quoted};
+use crate::rules;
 
 /// The result of checking a namelist file against the conditions that the programs place on its values.
 #[derive(Debug)]

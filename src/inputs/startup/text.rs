@@ -2,8 +2,8 @@
 
 use super::run::ExecutionTrace;
 use super::values::{SymbolicValue, ValueOperation};
-use crate::analysis::inputs::evaluate::Data;
-use crate::analysis::inputs::expression::{DataExpression, DataSubscript, DataVariable, DataVariableId, text};
+use crate::evaluate::Data;
+use crate::expression::{DataExpression, DataSubscript, DataVariable, DataVariableId, text};
 
 /// The maximum number of operators and function calls that are printed for one branch condition.
 const MAX_WRITTEN: usize = 150;

@@ -3,6 +3,9 @@
 //! A procedure may be called for any axes, but each call must map the axes of the procedure to those of the caller
 //! consistently. Every integer argument and every dimension of an array argument contributes one pair to that map.
 
+use camfort_diagnostics::Finding;
+use camfort_diagnostics::counts::counted;
+use camfort_syntax::ConstructId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::evidence::DummyEvidence;
@@ -11,9 +14,6 @@ use super::merge::dummy_for;
 use super::model::Contrast;
 use super::rules::WRONG_AXIS_ARGUMENT;
 use super::sites::{ArgumentSite, CallWithAxes, IndexOrigin, PassedValue, spelling};
-use crate::diagnostics::Finding;
-use crate::diagnostics::counts::counted;
-use crate::syntax::ConstructId;
 
 /// If at least this many calls in a file pass a value of an unexpected axis to the same dummy argument, the deviation
 /// counts as intended.

@@ -3,14 +3,14 @@
 use std::cmp::Reverse;
 use std::fmt::Write;
 
+use camfort_diagnostics::Location;
+use camfort_diagnostics::counts::counted;
+use camfort_project::workspace::FileView;
 use rustc_hash::FxHashMap;
 
 use super::file::AxisFile;
 use super::model::{Contrast, ProgramAxes, written};
 use super::sites::TupleRole;
-use crate::diagnostics::Location;
-use crate::diagnostics::counts::counted;
-use crate::workspace::FileView;
 
 /// An array in a reference or a declaration, with the axes of its dimensions.
 #[derive(Clone, Debug)]

@@ -1,12 +1,12 @@
 //! The evidence that one file contributes to the axes of the program.
 
+use camfort_project::workspace::FileView;
+use camfort_syntax::{Tree, UnitId};
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 
 use super::read::read_sites;
 use super::sites::{AxisVariable, DummySite, FileSites, IndexOrigin, IndexSite, NO_VARIABLES, PassedValue, TupleRole};
-use crate::syntax::{Tree, UnitId};
-use crate::workspace::FileView;
 
 /// The weight of an assignment as evidence that two variables share an axis. A range, a subscript and an argument each
 /// have the weight 1.

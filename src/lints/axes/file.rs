@@ -1,5 +1,10 @@
 //! The ranges, subscripts and calls of one file, together with their inferred axes.
 
+use camfort_diagnostics::counts::counted;
+use camfort_diagnostics::{Finding, Location, Rule, Severity};
+use camfort_project::workspace::FileView;
+use camfort_source::Span;
+use camfort_syntax::{StatementId, Tree, UnitId};
 use rustc_hash::FxHashMap;
 
 use super::dimension::{DimensionAxis, dimension_axes};
@@ -7,11 +12,6 @@ use super::evidence::dimension_evidence;
 use super::model::{ProgramAxes, written};
 use super::read::read_sites;
 use super::sites::{FileSites, IndexSite, TupleRole, TupleSite};
-use crate::diagnostics::counts::counted;
-use crate::diagnostics::{Finding, Location, Rule, Severity};
-use crate::source::Span;
-use crate::syntax::{StatementId, Tree, UnitId};
-use crate::workspace::FileView;
 
 /// A file under analysis.
 pub(super) struct AxisFile<'a> {

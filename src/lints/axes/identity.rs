@@ -1,11 +1,10 @@
 //! Keys for the variables, arrays and procedures of a file that are the same in every file of the project.
 
+use camfort_semantics::flow::canonical;
+use camfort_semantics::names::{Resolved, ScopeKind, SymbolId, SymbolKind, SymbolType, TypeId};
+use camfort_syntax::{ExpressionKind, Name, Part, StatementId, Tree, UnitId, UnitKind};
 use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
-
-use crate::flow::canonical;
-use crate::names::{Resolved, ScopeKind, SymbolId, SymbolKind, SymbolType, TypeId};
-use crate::syntax::{ExpressionKind, Name, Part, StatementId, Tree, UnitId, UnitKind};
 
 /// A variable, a named constant or a component.
 #[derive(Debug)]

@@ -3,6 +3,12 @@
 //! An expression counts if it is a sum, a minimum or a maximum of variables and literals. A product or a function
 //! reference makes the whole expression opaque, so flattened indices such as `i + (j-1)*nx` have no axis.
 
+use camfort_semantics::names::{PartClass, Resolved};
+use camfort_source::{Span, limits};
+use camfort_syntax::{
+    Argument, BinaryOperator, Expression, ExpressionKind, Identifier, Literal, LiteralKind, Name, Part, Reference,
+    StatementId, Tree, UnaryOperator, UnitId,
+};
 use rustc_hash::FxHashMap;
 use smallvec::{SmallVec, smallvec};
 
@@ -10,13 +16,6 @@ use super::identity::Identities;
 use super::sites::{
     ArraySite, AxisVariable, BoundTerm, FileSites, IndexOrigin, IndexSite, NO_VARIABLES, RangeSite, TupleRole,
     TupleSite,
-};
-use crate::limits;
-use crate::names::{PartClass, Resolved};
-use crate::source::Span;
-use crate::syntax::{
-    Argument, BinaryOperator, Expression, ExpressionKind, Identifier, Literal, LiteralKind, Name, Part, Reference,
-    StatementId, Tree, UnaryOperator, UnitId,
 };
 
 /// The largest constant offset of an index. A larger offset selects another part of a packed array, as in

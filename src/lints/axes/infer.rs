@@ -4,13 +4,13 @@
 //! one node. A spelling that turns out to serve several axes, such as `n`, is split into its variables for the second
 //! round. That round also ignores the arguments of *polymorphic* dummies, which receive values of several axes.
 
+use camfort_source::is_name_byte;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::cluster::{Balance, BalancedEdge, NodeGroups};
 use super::evidence::{Tie, TieKind};
 use super::merge::ProgramEvidence;
 use super::sites::spelling;
-use crate::source::is_name_byte;
 
 /// Variables with the same name are assigned to axes separately if more than this percentage of their evidence
 /// contradicts a common axis.

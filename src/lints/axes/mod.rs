@@ -38,10 +38,10 @@ pub use infer::{StatedAxes, stated_spelling};
 pub use model::{ProgramAxes, solve};
 pub use rules::{RETIRED, RULES};
 
+use camfort_diagnostics::Finding;
+use camfort_project::workspace::FileView;
 use rustc_hash::FxHashSet;
 
-use crate::diagnostics::Finding;
-use crate::workspace::FileView;
 use file::AxisFile;
 use ranges::RangeChecker;
 use uses::IndexUses;

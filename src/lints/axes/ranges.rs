@@ -3,6 +3,10 @@
 use std::cell::OnceCell;
 use std::cmp::Reverse;
 
+use camfort_diagnostics::Finding;
+use camfort_diagnostics::counts::counted;
+use camfort_source::Span;
+use camfort_syntax::{StatementId, UnitId};
 use rustc_hash::FxHashMap;
 
 use super::dimension::{AxisBasis, common_axis};
@@ -12,10 +16,6 @@ use super::rules::MIXED_AXIS_RANGE;
 use super::sites::{BoundTerm, IndexOrigin, NO_VARIABLES, RangeSite, TupleRole};
 use super::subscripts::{cite_dimension, exchanged_with, is_permuted, unused_counter};
 use super::uses::{IndexUse, IndexUses};
-use crate::diagnostics::Finding;
-use crate::diagnostics::counts::counted;
-use crate::source::Span;
-use crate::syntax::{StatementId, UnitId};
 
 /// A range with one variable left blank, used to find similar ranges. It lists the variables in order, each with the
 /// end of the range at which it occurs. `None` is the blank.

@@ -1,5 +1,15 @@
 //! Walks over the statements of a file and fills its [`FileSites`].
 
+use camfort_project::workspace::FileView;
+use camfort_semantics::names::PartClass;
+use camfort_source::{Span, limits};
+use camfort_syntax::forms::as_reference;
+use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
+use camfort_syntax::{
+    Argument, ArgumentValue, ArraySpec, BinaryOperator, ConcurrentHeader, ConstructKind, DimensionSpec, DoControl,
+    DummyArgument, Expression, ExpressionKind, Identifier, Initializer, NameTable, Reference, Statement, StatementId,
+    StatementKind, UnitKind, declarative,
+};
 use smallvec::{SmallVec, smallvec};
 
 use super::indices::{IndexReader, opaque};
@@ -7,17 +17,6 @@ use super::sites::{
     ArgumentSite, AssignmentSite, CallWithAxes, DummySite, FileSites, IndexOrigin, IndexSite, NO_VARIABLES,
     PassedValue, ProcedureSite, TupleRole,
 };
-use crate::limits;
-use crate::names::PartClass;
-use crate::source::Span;
-use crate::syntax::forms::as_reference;
-use crate::syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
-use crate::syntax::{
-    Argument, ArgumentValue, ArraySpec, BinaryOperator, ConcurrentHeader, ConstructKind, DimensionSpec, DoControl,
-    DummyArgument, Expression, ExpressionKind, Identifier, Initializer, NameTable, Reference, Statement, StatementId,
-    StatementKind, UnitKind, declarative,
-};
-use crate::workspace::FileView;
 
 /// The maximum number of nested loops whose variables are tracked.
 const MAX_LOOPS: usize = 128;

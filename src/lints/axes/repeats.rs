@@ -3,6 +3,8 @@
 
 use std::cell::LazyCell;
 
+use camfort_diagnostics::Finding;
+use camfort_source::Span;
 use rustc_hash::FxHashMap;
 
 use super::dimension::AxisBasis;
@@ -10,8 +12,6 @@ use super::file::AxisFile;
 use super::model::Contrast;
 use super::rules::{MIXED_AXIS_RANGE, WRONG_AXIS_SUBSCRIPT};
 use super::sites::{IndexOrigin, IndexSite, TupleRole, TupleSite};
-use crate::diagnostics::Finding;
-use crate::source::Span;
 
 /// The maximum number of array references in one statement that are compared with each other.
 const MAX_NEIGHBOURS: usize = 32;

@@ -1,6 +1,6 @@
 //! The X rules and their explanations.
 
-use crate::diagnostics::{Example, Level, RetiredRule, Rule};
+use camfort_diagnostics::{Example, Level, RetiredRule, Rule};
 
 /// All X rules, ordered by code.
 pub const RULES: &[&Rule] = &[&MIXED_AXIS_RANGE, &WRONG_AXIS_SUBSCRIPT, &WRONG_AXIS_ARGUMENT];

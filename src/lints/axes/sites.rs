@@ -2,11 +2,10 @@
 //!
 //! `read` builds these tables from the syntax tree. They are the input both of `collect` and of the rules.
 
+use camfort_source::Span;
+use camfort_syntax::{Name, StatementId, UnitId};
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
-
-use crate::source::Span;
-use crate::syntax::{Name, StatementId, UnitId};
 
 /// An integer variable, named constant or component that can be a size, a bound or an index.
 ///

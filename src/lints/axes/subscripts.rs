@@ -1,5 +1,7 @@
 //! X002: a subscript is on a different axis from its dimension.
 
+use camfort_diagnostics::Finding;
+use camfort_source::Span;
 use rustc_hash::FxHashSet;
 
 use super::dimension::AxisBasis;
@@ -7,8 +9,6 @@ use super::file::AxisFile;
 use super::rules::WRONG_AXIS_SUBSCRIPT;
 use super::sites::{IndexOrigin, RangeSite, TupleRole};
 use super::uses::{IndexSource, IndexUse, IndexUses};
-use crate::diagnostics::Finding;
-use crate::source::Span;
 
 /// Returns the X002 findings of a file, one for each distinct reference of a statement. The ranges in `blamed` already
 /// have a finding.

@@ -1,12 +1,12 @@
 //! Compares each index of a file with the axis of its dimension.
 
+use camfort_syntax::UnitId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::dimension::{AxisBasis, DimensionAxis};
 use super::file::AxisFile;
 use super::model::Contrast;
 use super::sites::{IndexOrigin, IndexSite, NO_VARIABLES, TupleRole, TupleSite};
-use crate::syntax::UnitId;
 
 /// If this many procedures index a dimension with variables of another axis, the deviation counts as a convention.
 const MIN_DEVIATING_PROCEDURES: usize = 3;

@@ -1,20 +1,20 @@
 //! L005: an operation has the same operand twice, or an IF construct tests the same condition twice.
 
+use camfort_diagnostics::Finding;
+use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::names::{BaseType, PartClass, SymbolKind};
+use camfort_semantics::values::ExpressionContext;
+use camfort_syntax::intrinsics::{self, IntrinsicClass};
+use camfort_syntax::visit::{walk_expressions, walk_subexpressions};
+use camfort_syntax::{
+    BinaryOperator, ConstructKind, Expression, ExpressionKind, Name, Operations, Reference, StatementId, StatementKind,
+};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::file::{LoopFile, SlipSite, tier};
 use super::forms::{Shifted, as_reference, designator_form, form, last_subscripts, terms, unparenthesised};
 use super::rules::DUPLICATE_OPERAND;
 use super::unit::LoopUnit;
-use crate::diagnostics::Finding;
-use crate::flow::FlowPosition;
-use crate::intrinsics::{self, IntrinsicClass};
-use crate::names::{BaseType, PartClass, SymbolKind};
-use crate::syntax::visit::{walk_expressions, walk_subexpressions};
-use crate::syntax::{
-    BinaryOperator, ConstructKind, Expression, ExpressionKind, Name, Operations, Reference, StatementId, StatementKind,
-};
-use crate::values::ExpressionContext;
 
 /// The distance, in statements, within which several sums with a repeated term, such as `a(i) + a(i)`, count as a
 /// deliberate pattern.

@@ -3,16 +3,16 @@
 
 use std::collections::BTreeSet;
 
+use camfort_diagnostics::{Finding, Location, Rule, Severity};
+use camfort_semantics::flow::canonical;
+use camfort_semantics::names::{Resolved, SymbolId};
+use camfort_semantics::procedures::{FileProcedures, HiddenText};
+use camfort_semantics::values::ArrayKey;
+use camfort_source::Span;
+use camfort_syntax::{Argument, ArgumentValue, ConstructKind, DimensionSpec, Name, StatementId, StatementKind, Tree};
 use rustc_hash::FxHashMap;
 
 use super::forms::Shifted;
-use crate::diagnostics::{Finding, Location, Rule, Severity};
-use crate::flow::canonical;
-use crate::names::{Resolved, SymbolId};
-use crate::procedures::{FileProcedures, HiddenText};
-use crate::source::Span;
-use crate::syntax::{Argument, ArgumentValue, ConstructKind, DimensionSpec, Name, StatementId, StatementKind, Tree};
-use crate::values::ArrayKey;
 
 /// The maximum number of characters that a message quotes from the source.
 const MAX_QUOTED: usize = 60;

@@ -2,17 +2,17 @@
 
 use std::ops::RangeInclusive;
 
+use camfort_semantics::flow::{FlowPosition, assignment_of, canonical, is_statement_function};
+use camfort_semantics::names::{PartClass, Resolved, SymbolId};
+use camfort_semantics::values::ArrayKey;
+use camfort_syntax::intrinsics::{self, IntrinsicClass};
+use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_argument, walk_expression, walk_statement};
+use camfort_syntax::{
+    Argument, Expression, Identifier, Name, NameTable, Reference, Statement, StatementId, Tree, declarative,
+};
 use rustc_hash::FxHashMap;
 
 use super::forms::as_reference;
-use crate::flow::{FlowPosition, assignment_of, canonical, is_statement_function};
-use crate::intrinsics::{self, IntrinsicClass};
-use crate::names::{PartClass, Resolved, SymbolId};
-use crate::syntax::visit::{Access, StatementVisitor, Visitor, walk_argument, walk_expression, walk_statement};
-use crate::syntax::{
-    Argument, Expression, Identifier, Name, NameTable, Reference, Statement, StatementId, Tree, declarative,
-};
-use crate::values::ArrayKey;
 
 /// One reference in an executable statement.
 #[derive(Clone, Copy, Debug)]

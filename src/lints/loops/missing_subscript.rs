@@ -3,20 +3,20 @@
 //! Each iteration then overwrites the result of the previous one. That is harmless for a work array that the loop also
 //! reads, so both rules need evidence that the loop runs over a dimension of the target.
 
+use camfort_diagnostics::Finding;
+use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::names::{PartClass, SymbolKind};
+use camfort_semantics::values::ArrayKey;
+use camfort_source::{Span, limits};
+use camfort_syntax::intrinsics::{self, IntrinsicClass};
+use camfort_syntax::visit::Access;
+use camfort_syntax::{Argument, ArgumentValue, ConstructKind, Expression, Reference, StatementId, StatementKind};
+
 use super::file::{SlipSite, tier};
 use super::forms::{Shifted, as_name, last_subscripts};
 use super::mentions::{Mention, MentionContext};
 use super::rules::{LOOP_REPEATS_ASSIGNMENT, WHOLE_ARRAY_IN_LOOP};
 use super::unit::{CountedLoop, LoopUnit, span_of};
-use crate::diagnostics::Finding;
-use crate::flow::FlowPosition;
-use crate::intrinsics::{self, IntrinsicClass};
-use crate::limits;
-use crate::names::{PartClass, SymbolKind};
-use crate::source::Span;
-use crate::syntax::visit::Access;
-use crate::syntax::{Argument, ArgumentValue, ConstructKind, Expression, Reference, StatementId, StatementKind};
-use crate::values::ArrayKey;
 
 /// The maximum number of references to the target that are examined in one loop.
 const MAX_REFERENCES: usize = 64;

@@ -22,9 +22,10 @@ mod unit;
 
 pub use rules::RULES;
 
-use crate::diagnostics::Finding;
-use crate::syntax::forms;
-use crate::workspace::FileView;
+use camfort_diagnostics::Finding;
+use camfort_project::workspace::FileView;
+use camfort_syntax::forms;
+
 use file::LoopFile;
 use range::RangeCounts;
 use unit::LoopUnit;

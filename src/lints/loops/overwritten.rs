@@ -1,16 +1,17 @@
 //! L006: an array or element is assigned twice in a row, and nothing reads the first value.
 
+use camfort_diagnostics::Finding;
+use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::names::{PartClass, SymbolKind};
+use camfort_semantics::values::ArrayKey;
+use camfort_syntax::visit::Access;
+use camfort_syntax::{Expression, ExpressionKind, StatementKind};
+
 use super::file::{SlipSite, tier};
 use super::forms::{Shifted, designator_form, form, last_subscripts, terms, unparenthesised};
 use super::mentions::Mention;
 use super::rules::OVERWRITTEN_VALUE;
 use super::unit::{LoopUnit, span_of};
-use crate::diagnostics::Finding;
-use crate::flow::FlowPosition;
-use crate::names::{PartClass, SymbolKind};
-use crate::syntax::visit::Access;
-use crate::syntax::{Expression, ExpressionKind, StatementKind};
-use crate::values::ArrayKey;
 
 /// The maximum distance, in statements, between the two assignments.
 const MAX_DISTANCE: usize = 4;

@@ -1,5 +1,11 @@
 //! L004: the range of a DO loop is reversed, has its step in the wrong place, or has only one iteration.
 
+use camfort_diagnostics::Finding;
+use camfort_diagnostics::counts::counted as counted_noun;
+use camfort_semantics::values::ArrayKey;
+use camfort_source::Span;
+use camfort_syntax::visit::Access;
+use camfort_syntax::{DoControl, StatementKind};
 use rustc_hash::FxHashMap;
 
 use super::file::{LoopFile, SlipSite, WrittenRange, tier};
@@ -7,12 +13,6 @@ use super::forms::{ExpressionForm, Shifted, as_name};
 use super::mentions::{MentionContext, SubscriptSite};
 use super::rules::SUSPICIOUS_LOOP_RANGE;
 use super::unit::{CountedLoop, LoopUnit};
-use crate::diagnostics::Finding;
-use crate::diagnostics::counts::counted as counted_noun;
-use crate::source::Span;
-use crate::syntax::visit::Access;
-use crate::syntax::{DoControl, StatementKind};
-use crate::values::ArrayKey;
 
 /// The largest literal that is taken to be a lower bound, as `1` is in `do k = n, 1`.
 const MAX_LOW_END: i64 = 2;

@@ -6,6 +6,13 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use camfort_diagnostics::{Finding, Severity};
+use camfort_semantics::flow::{DefinitionKind, FlowPosition};
+use camfort_semantics::names::SymbolId;
+use camfort_semantics::values::ArrayKey;
+use camfort_source::limits;
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::{Name, StatementKind};
 use rustc_hash::FxHashSet;
 
 use super::file::{SlipSite, tier};
@@ -13,13 +20,6 @@ use super::forms::{Shifted, as_name};
 use super::mentions::{Mention, MentionContext, SubscriptSite};
 use super::rules::STALE_LOOP_VARIABLE;
 use super::unit::{CountedLoop, LoopUnit, is_read, span_of};
-use crate::diagnostics::{Finding, Severity};
-use crate::flow::{DefinitionKind, FlowPosition};
-use crate::limits;
-use crate::names::SymbolId;
-use crate::syntax::visit::{Access, walk_references};
-use crate::syntax::{Name, StatementKind};
-use crate::values::ArrayKey;
 
 /// The maximum number of reaching definitions that are examined for one read.
 const MAX_DEFINITIONS: usize = 64;

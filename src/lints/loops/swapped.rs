@@ -1,5 +1,13 @@
 //! L007: two actual arguments seem swapped, because each has the name of the other's dummy argument.
 
+use camfort_diagnostics::Finding;
+use camfort_semantics::names::SymbolId;
+use camfort_semantics::procedures::ProcedureLocation;
+use camfort_source::Span;
+use camfort_syntax::visit::{walk_expressions, walk_references};
+use camfort_syntax::{
+    Argument, BinaryOperator, Expression, ExpressionKind, Intent, StatementId, StatementKind, declarative,
+};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::file::{LoopFile, SlipSite, tier};
@@ -7,14 +15,6 @@ use super::forms::{as_name, as_reference};
 use super::mentions::Mention;
 use super::rules::SWAPPED_ARGUMENTS;
 use super::unit::LoopUnit;
-use crate::diagnostics::Finding;
-use crate::names::SymbolId;
-use crate::procedures::ProcedureLocation;
-use crate::source::Span;
-use crate::syntax::visit::{walk_expressions, walk_references};
-use crate::syntax::{
-    Argument, BinaryOperator, Expression, ExpressionKind, Intent, StatementId, StatementKind, declarative,
-};
 
 /// Sets of words in argument names, such as words for axes, directions and buffers. A caller may deliberately swap
 /// arguments whose names differ in these words.

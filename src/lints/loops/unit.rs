@@ -3,6 +3,16 @@
 use std::cell::OnceCell;
 use std::ops::RangeInclusive;
 
+use camfort_semantics::flow::{
+    BlockId, Definition, DefinitionKind, Effects, FlowPosition, LoopId, UnitFlow, Use, canonical, unit_flow,
+};
+use camfort_semantics::names::{PartClass, SymbolId};
+use camfort_semantics::values::ArrayKey;
+use camfort_source::Span;
+use camfort_syntax::visit::Access;
+use camfort_syntax::{
+    DoControl, Expression, Identifier, Intent, Name, Part, Reference, Statement, StatementId, StatementKind, UnitId,
+};
 use fixedbitset::FixedBitSet;
 use oxc_index::IndexVec;
 use rustc_hash::FxHashSet;
@@ -10,16 +20,6 @@ use rustc_hash::FxHashSet;
 use super::file::LoopFile;
 use super::forms::Shifted;
 use super::mentions::{Mention, MentionContext, Mentions};
-use crate::flow::{
-    BlockId, Definition, DefinitionKind, Effects, FlowPosition, LoopId, UnitFlow, Use, canonical, unit_flow,
-};
-use crate::names::{PartClass, SymbolId};
-use crate::source::Span;
-use crate::syntax::visit::Access;
-use crate::syntax::{
-    DoControl, Expression, Identifier, Intent, Name, Part, Reference, Statement, StatementId, StatementKind, UnitId,
-};
-use crate::values::ArrayKey;
 
 /// A DO loop with a variable and bounds.
 #[derive(Clone, Copy, Debug)]

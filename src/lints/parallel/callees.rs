@@ -1,16 +1,17 @@
 //! The procedure references of a statement, and the writes that a callee in the same file makes to its arguments and to
 //! static variables.
 
+use camfort_math::symbolic::{Condition, any_place};
+use camfort_semantics::names::{PartClass, SymbolId, SymbolKind};
+use camfort_semantics::procedures::ProcedureLocation;
+use camfort_semantics::values::accesses::{AccessKind, AccessSubscript, DataAccess, UnitAccesses, ValueOrigin};
+use camfort_source::limits;
+use camfort_syntax::directives::DirectiveApi;
+use camfort_syntax::intrinsics::{self, IntrinsicClass};
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::{DummyArgument, Reference, StatementId, UnitId};
+
 use super::file::ParallelFile;
-use crate::intrinsics::{self, IntrinsicClass};
-use crate::limits;
-use crate::names::{PartClass, SymbolId, SymbolKind};
-use crate::procedures::ProcedureLocation;
-use crate::symbolic::{Condition, any_place};
-use crate::syntax::directives::DirectiveApi;
-use crate::syntax::visit::{Access, walk_references};
-use crate::syntax::{DummyArgument, Reference, StatementId, UnitId};
-use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess, UnitAccesses, ValueOrigin};
 
 /// The maximum number of procedures that are searched for static variables, starting from one call.
 const MAX_CALLEES: usize = 32;

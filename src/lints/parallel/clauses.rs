@@ -1,11 +1,12 @@
 //! Suggests corrections to the clauses of a directive.
 
+use camfort_diagnostics::{Finding, Suggestion};
+use camfort_semantics::names::SymbolId;
+use camfort_source::Span;
+use camfort_syntax::directives::Clause;
+
 use super::file::ParallelFile;
 use super::nest::ParallelConstruct;
-use crate::diagnostics::{Finding, Suggestion};
-use crate::names::SymbolId;
-use crate::source::Span;
-use crate::syntax::directives::Clause;
 
 /// The maximum length of a line in free source form.
 const FREE_COLUMNS: usize = 132;

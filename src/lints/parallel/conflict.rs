@@ -5,17 +5,17 @@
 //! subscripts, any step counts that make the difference 0 give a conflict for all sufficiently large loop bounds. A
 //! parallel loop is also counted from its end, which handles subscripts such as `a(n)` and `a(n+1-i)`.
 
-use rustc_hash::FxHashMap;
-
-use super::invariance::Invariance;
-use crate::limits;
-use crate::solve::conditions::{ConditionSolver, Model, Satisfiable};
-use crate::symbolic::{
+use camfort_math::symbolic::{
     Atom, Condition, Relation, SymbolicVariable, Term, any_place, constant, difference, place_term, places_of,
     substitute,
 };
-use crate::syntax::StatementId;
-use crate::values::accesses::{AccessLoopId, AccessSubscript, DataAccess, LoopCounter, UnitAccesses};
+use camfort_semantics::values::accesses::{AccessLoopId, AccessSubscript, DataAccess, LoopCounter, UnitAccesses};
+use camfort_solve::conditions::{ConditionSolver, Model, Satisfiable};
+use camfort_source::limits;
+use camfort_syntax::StatementId;
+use rustc_hash::FxHashMap;
+
+use super::invariance::Invariance;
 
 /// The maximum number of pairs of accesses that are examined in one construct.
 const MAX_PAIRS: usize = 20_000;

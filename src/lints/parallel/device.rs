@@ -1,15 +1,18 @@
 //! P006: array sections in data clauses that are smaller than the accesses on the device, or larger than the array.
 
+use camfort_diagnostics::{Finding, Severity};
+use camfort_math::symbolic::{Condition, Term};
+use camfort_semantics::names::SymbolId;
+use camfort_semantics::values::accesses::{
+    AccessKind, AccessSubscript, DataAccess, SymbolicRange, UnitAccesses, ValueOrigin,
+};
+use camfort_source::Span;
+use camfort_syntax::directives::DirectiveLeaf::{Kernels, Parallel, Serial, Target};
+use camfort_syntax::directives::{Clause, DirectiveApi};
+use camfort_syntax::{ArgumentValue, Expression, StatementId};
+
 use super::nest::ConstructNest;
 use super::rules::DATA_CLAUSE_TOO_SMALL;
-use crate::diagnostics::{Finding, Severity};
-use crate::names::SymbolId;
-use crate::source::Span;
-use crate::symbolic::{Condition, Term};
-use crate::syntax::directives::DirectiveLeaf::{Kernels, Parallel, Serial, Target};
-use crate::syntax::directives::{Clause, DirectiveApi};
-use crate::syntax::{ArgumentValue, Expression, StatementId};
-use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess, SymbolicRange, UnitAccesses, ValueOrigin};
 
 /// An explicit lower or upper bound of an array section in a data clause.
 struct SectionBound<'f> {

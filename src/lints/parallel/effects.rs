@@ -3,18 +3,17 @@
 
 use std::ops::Range;
 
+use camfort_semantics::names::{PartClass, SymbolKind};
+use camfort_semantics::values::ArrayKey;
+use camfort_semantics::values::accesses::{AccessKind, AccessSubscript, DataAccess, SymbolicRange};
+use camfort_source::{Span, limits};
+use camfort_syntax::directives::DirectiveLeaf::{Atomic, Critical, Ordered, Task};
+use camfort_syntax::visit::walk_references;
+use camfort_syntax::{Intent, StatementId, StatementKind, UnitId};
 use rustc_hash::FxHashMap;
 
 use super::callees::{self, CalleeWrite, RegionCall};
 use super::nest::ConstructNest;
-use crate::limits;
-use crate::names::{PartClass, SymbolKind};
-use crate::source::Span;
-use crate::syntax::directives::DirectiveLeaf::{Atomic, Critical, Ordered, Task};
-use crate::syntax::visit::walk_references;
-use crate::syntax::{Intent, StatementId, StatementKind, UnitId};
-use crate::values::ArrayKey;
-use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess, SymbolicRange};
 
 /// The maximum number of accesses to one variable in a construct that are compared with each other.
 pub(super) const MAX_ACCESSES: usize = 200;

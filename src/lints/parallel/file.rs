@@ -2,18 +2,19 @@
 
 use std::sync::Arc;
 
+use camfort_diagnostics::{Finding, Location, Rule, Severity};
+use camfort_project::workspace::FileView;
+use camfort_semantics::flow::canonical;
+use camfort_semantics::names::{Resolved, SymbolId};
+use camfort_semantics::values::ArrayKey;
+use camfort_semantics::values::accesses::{DataAccess, FileAccesses, OuterConstants};
+use camfort_solve::DecisionProcedure;
+use camfort_solve::conditions::{ConditionSolver, SharedAnswers};
+use camfort_source::Span;
+use camfort_syntax::directives::{Clause, Directives};
+use camfort_syntax::{ConcurrentHeader, DoControl, Identifier, StatementId, StatementKind, Tree};
+
 use super::threadprivate::{Threadprivate, common_members};
-use crate::diagnostics::{Finding, Location, Rule, Severity};
-use crate::flow::canonical;
-use crate::names::{Resolved, SymbolId};
-use crate::solve::DecisionProcedure;
-use crate::solve::conditions::{ConditionSolver, SharedAnswers};
-use crate::source::{self, Span};
-use crate::syntax::directives::{Clause, Directives};
-use crate::syntax::{ConcurrentHeader, DoControl, Identifier, StatementId, StatementKind, Tree};
-use crate::values::ArrayKey;
-use crate::values::accesses::{DataAccess, FileAccesses, OuterConstants};
-use crate::workspace::FileView;
 
 /// A file under analysis.
 pub(super) struct ParallelFile<'t> {
@@ -81,7 +82,7 @@ impl<'t> ParallelFile<'t> {
         let source = &self.tree.source;
         let branches = source.inactive.iter().copied().filter(|span| (within.start..within.end).contains(&span.start));
         let texts = branches.chain(source.is_fypp.then_some(within)).map(|span| source.texts.bytes(span));
-        let mut words = texts.flat_map(source::words);
+        let mut words = texts.flat_map(camfort_source::words);
         words.any(|other| other.eq_ignore_ascii_case(word.as_bytes()))
     }
 

@@ -5,17 +5,17 @@
 
 use std::cell::RefCell;
 
+use camfort_math::symbolic::{Condition, SymbolicVariable, place_term};
+use camfort_semantics::names::{SymbolId, SymbolKind};
+use camfort_semantics::values::ArrayKey;
+use camfort_semantics::values::accesses::{ValueInfo, ValueOrigin};
+use camfort_syntax::Name;
+use camfort_syntax::directives::DirectiveApi;
+use camfort_syntax::directives::DirectiveLeaf::{Parallel, Teams};
 use rustc_hash::FxHashMap;
 
 use super::effects::NestEffects;
 use super::nest::{ConstructNest, ParallelConstruct};
-use crate::names::{SymbolId, SymbolKind};
-use crate::symbolic::{Condition, SymbolicVariable, place_term};
-use crate::syntax::Name;
-use crate::syntax::directives::DirectiveApi;
-use crate::syntax::directives::DirectiveLeaf::{Parallel, Teams};
-use crate::values::ArrayKey;
-use crate::values::accesses::{ValueInfo, ValueOrigin};
 
 /// Decides which values are the same for all threads and iterations of one construct.
 pub(super) struct Invariance<'n, 'f, 't> {

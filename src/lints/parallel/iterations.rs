@@ -1,5 +1,12 @@
 //! P001 and P002: conflicts between the iterations of one parallel loop.
 
+use camfort_diagnostics::{Finding, Severity};
+use camfort_semantics::names::SymbolId;
+use camfort_semantics::values::accesses::{AccessSubscript, DataAccess};
+use camfort_syntax::directives::DirectiveApi;
+use camfort_syntax::directives::DirectiveLeaf::{
+    Distribute, Do, Kernels, Loop, Parallel, Serial, Simd, Target, Taskloop, Teams,
+};
 use rustc_hash::FxHashSet;
 
 use super::conflict::{Concurrency, ConflictFinder, ElementConflict, ParallelAccess};
@@ -9,13 +16,6 @@ use super::nest::{ConstructNest, ParallelConstruct};
 use super::rules::LOOP_CARRIED_DEPENDENCE;
 use super::shared_write::SharedWrite;
 use super::team::{has_one_thread, has_several_teams};
-use crate::diagnostics::{Finding, Severity};
-use crate::names::SymbolId;
-use crate::syntax::directives::DirectiveApi;
-use crate::syntax::directives::DirectiveLeaf::{
-    Distribute, Do, Kernels, Loop, Parallel, Serial, Simd, Target, Taskloop, Teams,
-};
-use crate::values::accesses::{AccessSubscript, DataAccess};
 
 /// If more than this many device loops in a file share a scalar temporary, the sharing counts as a convention.
 const MAX_FORGETFUL_LOOPS: usize = 5;

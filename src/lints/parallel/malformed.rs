@@ -1,10 +1,11 @@
 //! P007: directives that do not parse, and clauses that name undeclared variables.
 
+use camfort_diagnostics::{Finding, Severity};
+use camfort_source::Span;
+use camfort_syntax::directives::{DirectiveFault, ParsedDirective, clause_names, directive_names};
+
 use super::file::ParallelFile;
 use super::rules::MALFORMED_DIRECTIVE;
-use crate::diagnostics::{Finding, Severity};
-use crate::source::Span;
-use crate::syntax::directives::{DirectiveFault, ParsedDirective, clause_names, directive_names};
 
 /// Returns the findings on the directives of a file.
 pub(super) fn findings(file: &ParallelFile<'_>) -> Vec<Finding> {

@@ -31,10 +31,10 @@ mod uniform;
 
 pub use rules::RULES;
 
+use camfort_diagnostics::Finding;
+use camfort_project::workspace::FileView;
 use rustc_hash::FxHashSet;
 
-use crate::diagnostics::Finding;
-use crate::workspace::FileView;
 use effects::NestEffects;
 use file::ParallelFile;
 use iterations::DeviceTemporaries;

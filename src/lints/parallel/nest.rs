@@ -2,16 +2,15 @@
 
 use std::ops::Range;
 
+use camfort_semantics::names::{ScopeKind, SymbolId};
+use camfort_semantics::values::accesses::{AccessLoopId, DataAccess, UnitAccesses};
+use camfort_source::{Span, limits};
+use camfort_syntax::directives::DirectiveLeaf::{self, Parallel, Target, Task, Taskloop, Teams};
+use camfort_syntax::directives::{Clause, DirectiveApi, DirectiveId, DirectiveRegion, ParsedDirective};
+use camfort_syntax::{ConcurrentHeader, Identifier, StatementId, UnitId};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::file::{ParallelFile, concurrent_header};
-use crate::limits;
-use crate::names::{ScopeKind, SymbolId};
-use crate::source::Span;
-use crate::syntax::directives::DirectiveLeaf::{self, Parallel, Target, Task, Taskloop, Teams};
-use crate::syntax::directives::{Clause, DirectiveApi, DirectiveId, DirectiveRegion, ParsedDirective};
-use crate::syntax::{ConcurrentHeader, Identifier, StatementId, UnitId};
-use crate::values::accesses::{AccessLoopId, DataAccess, UnitAccesses};
 
 /// The maximum nesting depth of parallel constructs that is analysed.
 const MAX_DEPTH: usize = 32;

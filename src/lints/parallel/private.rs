@@ -2,6 +2,13 @@
 
 use std::ops::Range;
 
+use camfort_diagnostics::{Finding, Severity};
+use camfort_math::symbolic::Condition;
+use camfort_semantics::names::{SymbolId, SymbolKind};
+use camfort_semantics::values::accesses::{AccessKind, DataAccess};
+use camfort_syntax::StatementId;
+use camfort_syntax::directives::DirectiveApi;
+use camfort_syntax::directives::DirectiveLeaf::{Parallel, Teams};
 use rustc_hash::FxHashMap;
 
 use super::clauses::suggest_clause;
@@ -9,13 +16,6 @@ use super::effects::NestEffects;
 use super::invariance::Invariance;
 use super::nest::{ConstructNest, Sharing, SharingClause};
 use super::rules::{PRIVATE_NOT_INITIALISED, PRIVATE_VALUE_LOST};
-use crate::diagnostics::{Finding, Severity};
-use crate::names::{SymbolId, SymbolKind};
-use crate::symbolic::Condition;
-use crate::syntax::StatementId;
-use crate::syntax::directives::DirectiveApi;
-use crate::syntax::directives::DirectiveLeaf::{Parallel, Teams};
-use crate::values::accesses::{AccessKind, DataAccess};
 
 /// Returns the findings on the private variables of a unit's constructs.
 pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {

@@ -1,6 +1,6 @@
 //! The P rules and their explanations.
 
-use crate::diagnostics::{Example, Level, Rule};
+use camfort_diagnostics::{Example, Level, Rule};
 
 /// All P rules, ordered by code.
 pub const RULES: &[&Rule] = &[

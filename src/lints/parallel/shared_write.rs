@@ -1,5 +1,10 @@
 //! P001: assesses and reports a write that several threads or iterations perform on the same storage.
 
+use camfort_diagnostics::{Finding, Severity};
+use camfort_semantics::values::accesses::{AccessKind, AccessSubscript, DataAccess};
+use camfort_syntax::directives::DirectiveApi;
+use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, StatementId, StatementKind};
+
 use super::clauses::suggest_clause;
 use super::conflict::ElementConflict;
 use super::effects::{CertainAccess, NestEffects};
@@ -7,10 +12,6 @@ use super::invariance::Invariance;
 use super::private::read_after;
 use super::rules::SHARED_WRITE;
 use super::uniform::UniformValues;
-use crate::diagnostics::{Finding, Severity};
-use crate::syntax::directives::DirectiveApi;
-use crate::syntax::{BinaryOperator, Expression, ExpressionKind, StatementId, StatementKind};
-use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess};
 
 /// A write statement whose executions in different threads or iterations conflict.
 pub(super) struct SharedWrite<'a, 'n, 'f, 't> {

@@ -5,19 +5,20 @@
 
 use std::ops::Range;
 
+use camfort_diagnostics::Finding;
+use camfort_source::limits;
+use camfort_syntax::directives::DirectiveLeaf::{
+    Barrier, Do, Masked, Master, Parallel, Section, Sections, Single, Task, Taskgroup, Taskwait,
+};
+use camfort_syntax::directives::{Clause, DirectiveId, ParsedDirective};
+use camfort_syntax::{StatementId, UnitKind};
+
 use super::conflict::{Concurrency, ConflictFinder, ParallelAccess};
 use super::effects::{CertainAccess, NestEffects};
 use super::invariance::Invariance;
 use super::nest::ConstructNest;
 use super::shared_write::tier;
 use super::team::{has_one_thread, unordered_finding};
-use crate::diagnostics::Finding;
-use crate::limits;
-use crate::syntax::directives::DirectiveLeaf::{
-    Barrier, Do, Masked, Master, Parallel, Section, Sections, Single, Task, Taskgroup, Taskwait,
-};
-use crate::syntax::directives::{Clause, DirectiveId, ParsedDirective};
-use crate::syntax::{StatementId, UnitKind};
 
 /// The maximum number of tasks in a unit that are examined.
 const MAX_TASKS: usize = 100;

@@ -5,22 +5,23 @@
 
 use std::ops::Range;
 
+use camfort_diagnostics::{Finding, Severity, Suggestion};
+use camfort_math::symbolic::difference;
+use camfort_semantics::values::accesses::{AccessLoopId, DataAccess};
+use camfort_syntax::StatementId;
+use camfort_syntax::directives::DirectiveApi;
+use camfort_syntax::directives::DirectiveLeaf::{
+    Barrier, Distribute, Do, Flush, Loop, Masked, Master, OtherBlock, Parallel, Section, Sections, Single, Teams,
+    Workshare,
+};
+use camfort_syntax::print::{Style, expression_text};
+
 use super::conflict::{Concurrency, ConflictFinder, ElementConflict, ParallelAccess};
 use super::effects::{CertainAccess, NestEffects};
 use super::invariance::Invariance;
 use super::nest::{ConstructNest, ParallelConstruct};
 use super::rules::MISSING_BARRIER;
 use super::shared_write::{SharedWrite, tier};
-use crate::diagnostics::{Finding, Severity, Suggestion};
-use crate::symbolic::difference;
-use crate::syntax::StatementId;
-use crate::syntax::directives::DirectiveApi;
-use crate::syntax::directives::DirectiveLeaf::{
-    Barrier, Distribute, Do, Flush, Loop, Masked, Master, OtherBlock, Parallel, Section, Sections, Single, Teams,
-    Workshare,
-};
-use crate::syntax::print::{Style, expression_text};
-use crate::values::accesses::{AccessLoopId, DataAccess};
 
 /// Returns the conflicts between the threads of each team in a unit, at most one for each variable in a team.
 pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {

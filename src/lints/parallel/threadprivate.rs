@@ -3,13 +3,11 @@
 use std::cell::RefCell;
 use std::path::{Path, PathBuf};
 
+use camfort_project::workspace::FileView;
+use camfort_semantics::names::SymbolId;
+use camfort_syntax::directives::{DirectiveLeaf, Directives};
+use camfort_syntax::{Name, StatementKind, Tree};
 use rustc_hash::{FxHashMap, FxHashSet};
-
-use crate::names::SymbolId;
-use crate::source;
-use crate::syntax::directives::{DirectiveLeaf, Directives};
-use crate::syntax::{Name, StatementKind, Tree};
-use crate::workspace::FileView;
 
 /// The lower-case names that a file may declare THREADPRIVATE, in any of its scopes. `None` stands for any name.
 type ThreadprivateNames = Option<FxHashSet<String>>;
@@ -72,7 +70,7 @@ fn declared_names(tree: &Tree, directives: &Directives) -> ThreadprivateNames {
     for &span in &tree.source.inactive {
         let text = tree.source.texts.bytes(span).to_ascii_lowercase();
         if memchr::memmem::find(&text, b"threadprivate").is_some() {
-            let in_branch = source::words(&text);
+            let in_branch = camfort_source::words(&text);
             words.extend(in_branch.map(|word| String::from_utf8_lossy(word).into_owned()));
         }
     }

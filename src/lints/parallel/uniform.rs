@@ -2,15 +2,16 @@
 
 use std::ops::Range;
 
+use camfort_math::symbolic::Condition;
+use camfort_semantics::values::ArrayKey;
+use camfort_semantics::values::accesses::{AccessKind, AccessLoopId, AccessSubscript, DataAccess};
+use camfort_source::limits;
+use camfort_syntax::forms::as_name;
+use camfort_syntax::print::{Style, expression_text};
+use camfort_syntax::{StatementId, StatementKind};
+
 use super::effects::{CertainAccess, MAX_ACCESSES, NestEffects};
 use super::invariance::Invariance;
-use crate::limits;
-use crate::symbolic::Condition;
-use crate::syntax::forms::as_name;
-use crate::syntax::print::{Style, expression_text};
-use crate::syntax::{StatementId, StatementKind};
-use crate::values::ArrayKey;
-use crate::values::accesses::{AccessKind, AccessLoopId, AccessSubscript, DataAccess};
 
 /// The maximum number of variables through which one value is traced.
 const MAX_TRACED: usize = 64;

@@ -1,11 +1,12 @@
 //! Matches the editable tokens (sites) of two similar statements or terms (fragments). Operands that have no
 //! counterpart are skipped.
 
+use camfort_syntax::NameTable;
+
 use super::exchange::{AxisExchange, Mirroring};
 use super::fragment::{FileFragments, FragmentId, SkeletonId, SkeletonNode};
 use super::parts::likeness;
 use super::site::{SiteId, SiteKind};
-use crate::syntax::NameTable;
 
 /// A token of one statement or term, and the corresponding token of its twin.
 pub(super) type SitePair = [SiteId; 2];

@@ -1,5 +1,7 @@
 //! Measures the evidence for and against a suspicion. [`Clue`] defines each count.
 
+use camfort_syntax::{Name, StatementId, UnitId};
+
 use super::clue::{Clue, ClueCounts};
 use super::context::TwinContext;
 use super::fragment::{FragmentId, SkeletonLabel};
@@ -10,7 +12,6 @@ use super::site::{IndexBase, OffsetIndex, SiteId, SiteKind, TwinSite, key_of};
 use super::substitution::SubstitutionCause;
 use super::suspicion::{FileSuspicions, TwinSuspicion};
 use super::usage::{SiteAccess, SiteSetting, replaced, scalar_key};
-use crate::syntax::{Name, StatementId, UnitId};
 
 /// The number of tokens on each side of a token that are searched within its statement.
 const SEARCH_RADIUS: usize = 100;

@@ -1,14 +1,15 @@
 //! The facts about a file that all comparisons between similar statements share.
 
+use camfort_diagnostics::Location;
+use camfort_semantics::names::{BaseType, Resolved, Shape, SymbolKind, SymbolType};
+use camfort_source::Span;
+use camfort_syntax::{Name, Reference, StatementId, Tree, UnitId};
+
 use super::fragment::FileFragments;
 use super::pairs::TwinComparison;
 use super::precedents::TwinPrecedents;
 use super::site::{SiteId, SiteKind, SiteValue, TwinSite, key_of};
 use super::usage::SiteUsage;
-use crate::diagnostics::Location;
-use crate::names::{BaseType, Resolved, Shape, SymbolKind, SymbolType};
-use crate::source::Span;
-use crate::syntax::{Name, Reference, StatementId, Tree, UnitId};
 
 /// A file under analysis: its statements reduced to fragments, the comparisons between them, and its usage counts.
 pub(super) struct TwinContext<'c, 't> {

@@ -1,9 +1,10 @@
 //! Writes the expected value of a suspect token as source text, in the spelling that the file uses.
 
+use camfort_source::Span;
+
 use super::context::TwinContext;
 use super::site::{IndexBase, OffsetIndex, SiteKind, SiteValue, TwinSite, key_of};
 use super::suspicion::TwinSuspicion;
-use crate::source::Span;
 
 /// Returns the source text that should replace the suspect token, if it can be written safely.
 pub(super) fn corrected(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Option<String> {

@@ -1,10 +1,10 @@
 //! Handles similar statements for two grid directions, in which two loop variables swap roles: `a(i+1,j)` and
 //! `a(i,j+1)`.
 
+use camfort_syntax::Name;
 use smallvec::SmallVec;
 
 use super::site::{IndexBase, OffsetIndex, SiteKind, SiteValue, TwinSite};
-use crate::syntax::Name;
 
 /// The maximum number of variables in a statement or term that are tried as loop variables that swap roles.
 const MAX_AXES: usize = 3;

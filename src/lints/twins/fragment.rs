@@ -6,18 +6,18 @@
 
 use std::ops::Range;
 
+use camfort_semantics::names::{PartClass, Resolved};
+use camfort_source::Span;
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::{
+    Argument, ArraySpec, BinaryOperator, DimensionSpec, DoControl, Expression, ExpressionKind, Identifier, Literal,
+    LiteralKind, Name, Operations, Reference, StatementId, StatementKind, Tree, UnaryOperator, UnitId,
+};
 use oxc_index::{IndexVec, define_index_type};
 use smallvec::{SmallVec, smallvec};
 
 use super::indices::{IndexList, NeighbourNames};
 use super::site::{OffsetIndex, SiteId, SiteKind, SiteReference, TwinSite, key_of, summand};
-use crate::names::{PartClass, Resolved};
-use crate::source::Span;
-use crate::syntax::visit::{Access, walk_references};
-use crate::syntax::{
-    Argument, ArraySpec, BinaryOperator, DimensionSpec, DoControl, Expression, ExpressionKind, Identifier, Literal,
-    LiteralKind, Name, Operations, Reference, StatementId, StatementKind, Tree, UnaryOperator, UnitId,
-};
 
 /// The maximum length of an array constructor that is compared. Longer ones are tables of data.
 const MAX_CONSTRUCTOR_LENGTH: usize = 6;

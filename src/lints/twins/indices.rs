@@ -1,11 +1,11 @@
 //! Reduces subscripts and bounds to a base and a constant offset.
 
+use camfort_syntax::forms::{Shifted, as_reference, terms};
+use camfort_syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Name, StatementKind, Tree, UnitId};
 use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 
 use super::site::{IndexBase, OffsetIndex, SiteValue, WrittenIndex};
-use crate::syntax::forms::{Shifted, as_reference, terms};
-use crate::syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Name, StatementKind, Tree, UnitId};
 
 /// The scalars that hold a loop variable plus a constant, such as `ip` after `ip = i + 1` or `ip = min(i + 1, n)`.
 #[derive(Default, Debug)]

@@ -37,8 +37,9 @@ mod weights;
 
 pub use rules::RULES;
 
-use crate::diagnostics::Finding;
-use crate::workspace::FileView;
+use camfort_diagnostics::Finding;
+use camfort_project::workspace::FileView;
+
 use context::TwinContext;
 use fragment::FileFragments;
 use pairs::TwinPairs;

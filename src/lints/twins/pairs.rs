@@ -2,6 +2,8 @@
 //!
 //! Each fragment is paired with a bounded number of earlier ones, so the work is linear in the size of the file.
 
+use camfort_source::limits;
+use camfort_syntax::{NameTable, StatementId};
 use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 
@@ -11,8 +13,6 @@ use super::fragment::{FileFragments, FragmentId, SkeletonLabel};
 use super::parts::stem;
 use super::site::{SiteKind, TwinSite, key_of};
 use super::substitution::TwinSubstitution;
-use crate::limits;
-use crate::syntax::{NameTable, StatementId};
 
 /// The maximum number of names, numbers and indices in a fragment that is compared. A comparison takes time quadratic
 /// in this number.

@@ -3,6 +3,7 @@
 //! One pair says little: correct code is full of twins that share a name or an offset on purpose. But if other pairs
 //! that turn `u` into `v` also turn `is-1:ie` into `is:ie`, or `lon` into `lat`, then this pair should too.
 
+use camfort_syntax::StatementId;
 use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 
@@ -10,7 +11,6 @@ use super::fragment::{FileFragments, SkeletonLabel};
 use super::pairs::TwinComparison;
 use super::site::{SiteId, SiteKind, key_of};
 use super::substitution::SubstitutionCause;
-use crate::syntax::StatementId;
 
 /// The maximum number of different replacements that are recorded for one value among the statement pairs that share a
 /// change, such as `u` to `v`.

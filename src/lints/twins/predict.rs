@@ -1,6 +1,7 @@
 //! Predicts each token of a copied statement from the original statement (the model) and from the changes at all other
 //! tokens.
 
+use camfort_syntax::Name;
 use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 
@@ -10,7 +11,6 @@ use super::exchange::AxisExchange;
 use super::parts::{AXIS_VARIABLES, NameChange};
 use super::site::{IndexBase, OffsetIndex, SiteKind, SiteValue, TwinSite};
 use super::substitution::{SubstitutionCause, TwinSubstitution};
-use crate::syntax::Name;
 
 /// A reason to expect a particular value for a token in a copied statement.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -1,5 +1,8 @@
 //! Builds the messages of the twin rules.
 
+use camfort_diagnostics::counts::counted;
+use camfort_diagnostics::{Finding, Rule};
+
 use super::context::TwinContext;
 use super::correction::{corrected, spelling};
 use super::predict::{PredictionSource, expected_exchange};
@@ -7,8 +10,6 @@ use super::rules::{ODD_ONE_OUT, TWIN_NAME_NOT_RENAMED, TWIN_OFFSET_DIFFERS, TWIN
 use super::site::{SiteId, SiteKind};
 use super::suspicion::{FileSuspicions, TwinSuspicion};
 use super::verdict::Accusation;
-use crate::diagnostics::counts::counted;
-use crate::diagnostics::{Finding, Rule};
 
 /// The maximum number of changes that a remark lists.
 const MAX_LISTED_CHANGES: usize = 3;

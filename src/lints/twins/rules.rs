@@ -1,6 +1,6 @@
 //! The T rules and their explanations.
 
-use crate::diagnostics::{Example, Level, Rule};
+use camfort_diagnostics::{Example, Level, Rule};
 
 /// All T rules, ordered by code.
 pub const RULES: &[&Rule] = &[&TWIN_OFFSET_DIFFERS, &TWIN_NAME_NOT_RENAMED, &TWIN_RANGE_DIFFERS, &ODD_ONE_OUT];

@@ -2,13 +2,12 @@
 
 use std::hash::{BuildHasher, Hash};
 
+use camfort_source::Span;
+use camfort_syntax::forms::ExpressionForm;
+use camfort_syntax::{Name, Part, StatementId};
 use oxc_index::define_index_type;
 use rustc_hash::FxBuildHasher;
 use smallvec::SmallVec;
-
-use crate::source::Span;
-use crate::syntax::forms::ExpressionForm;
-use crate::syntax::{Name, Part, StatementId};
 
 define_index_type! {
     /// The index of a site in its file. Sites are numbered in source order.

@@ -1,5 +1,6 @@
 //! Learns the substitution that turns one fragment, the *model*, into its twin, the *copy*.
 
+use camfort_syntax::NameTable;
 use smallvec::SmallVec;
 
 use super::align::SitePair;
@@ -7,7 +8,6 @@ use super::exchange::{AxisExchange, Mirroring};
 use super::fragment::FileFragments;
 use super::parts::{NameChange, likeness};
 use super::site::{IndexBase, OffsetIndex, SiteKind, key_of};
-use crate::syntax::NameTable;
 
 /// The maximum numbers of whole-token changes and of partial name changes that are used to identify a substitution.
 const MAX_CAUSES: [usize; 2] = [3, 2];

@@ -2,6 +2,7 @@
 
 use std::cmp::Reverse;
 
+use camfort_syntax::StatementId;
 use oxc_index::{IndexVec, index_vec};
 use rustc_hash::FxHashMap;
 
@@ -9,7 +10,6 @@ use super::align::SitePair;
 use super::context::TwinContext;
 use super::predict::{PredictionSource, PredictionSupport, SitePrediction, SitePredictor};
 use super::site::{IndexBase, OffsetIndex, SiteId, SiteKind, SiteValue, key_of};
-use crate::syntax::StatementId;
 
 /// The hypothesis that a token in a copied statement should have a different value.
 #[derive(Clone, Debug)]

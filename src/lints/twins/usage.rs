@@ -3,13 +3,13 @@
 //! A copy-and-paste mistake leaves traces outside its statement: the intended variable is set but not read, one name is
 //! used more often than its counterpart, and some tokens occur together only here.
 
+use camfort_syntax::{Name, StatementId, UnitId};
 use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 
 use super::fragment::{FileFragments, FragmentId, SkeletonLabel};
 use super::site::{OffsetIndex, SiteId, SiteKind, SiteValue, TwinSite, key_of, summand};
-use crate::syntax::{Name, StatementId, UnitId};
 
 /// A context in which the occurrences of a token's value are counted over the file.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

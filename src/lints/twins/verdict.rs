@@ -2,6 +2,8 @@
 
 use std::cmp::Reverse;
 
+use camfort_diagnostics::Severity;
+use camfort_semantics::names::SymbolKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::clues::measure;
@@ -10,8 +12,6 @@ use super::fragment::SkeletonLabel;
 use super::site::{IndexBase, OffsetIndex, SiteKind, key_of};
 use super::suspicion::{FileSuspicions, TwinSuspicion};
 use super::weights::WEIGHTS;
-use crate::diagnostics::Severity;
-use crate::names::SymbolKind;
 
 /// The minimum score of a warning. A hundred points multiply the odds of a mistake by e. The thresholds were chosen by
 /// reading the findings on public codes; corpus/found.md has the measurements.

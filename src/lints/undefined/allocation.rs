@@ -1,13 +1,14 @@
 //! U004: an allocatable variable is used while it is certainly not allocated, or allocated while it certainly is.
 
+use camfort_diagnostics::{Finding, Severity};
+use camfort_semantics::values::ArrayKey;
+use camfort_semantics::values::accesses::{AccessKind, DataAccess};
+use camfort_solve::conditions::ConditionSolver;
+use camfort_source::limits;
+use camfort_syntax::StatementKind;
+
 use super::rules::NOT_ALLOCATED;
 use super::variable::{TrackedVariable, UndefinedUse};
-use crate::diagnostics::{Finding, Severity};
-use crate::limits;
-use crate::solve::conditions::ConditionSolver;
-use crate::syntax::StatementKind;
-use crate::values::ArrayKey;
-use crate::values::accesses::{AccessKind, DataAccess};
 
 /// A variable is not checked if more than this many statements may change its allocation status.
 const MAX_CHANGES: usize = 100;

@@ -3,14 +3,15 @@
 //! The rule does not report all reads that some path reaches without a definition. Most of those paths cannot occur: a
 //! chain of tests covers every valid option, a flag records that the value was set, or a search always succeeds.
 
+use camfort_diagnostics::{Finding, Severity};
+use camfort_math::symbolic::{Condition, SymbolicVariable};
+use camfort_semantics::values::ArrayKey;
+use camfort_semantics::values::accesses::{AccessKind, AccessSubscript, DataAccess, UnitAccesses, ValueOrigin};
+use camfort_source::limits;
+use camfort_syntax::StatementId;
+
 use super::rules::CONDITIONALLY_DEFINED;
 use super::variable::{TrackedVariable, UndefinedUse};
-use crate::diagnostics::{Finding, Severity};
-use crate::limits;
-use crate::symbolic::{Condition, SymbolicVariable};
-use crate::syntax::StatementId;
-use crate::values::ArrayKey;
-use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess, UnitAccesses, ValueOrigin};
 
 /// The maximum number of writes that a variable may have and still be checked.
 const MAX_WRITES: usize = 32;

@@ -6,13 +6,16 @@
 //! earlier write can define one of the elements that are read there (a *face*). Pinning the counters leaves only
 //! existential variables, so no quantifier is needed.
 
+use camfort_diagnostics::{Finding, Severity};
+use camfort_math::symbolic::{Condition, Term, place_term, substitute};
+use camfort_semantics::values::accesses::{
+    AccessKind, AccessLoopId, AccessSubscript, DataAccess, SymbolicRange, ValueOrigin,
+};
+use camfort_solve::conditions::ConditionSolver;
+use camfort_source::limits;
+
 use super::rules::ELEMENTS_NOT_DEFINED;
 use super::variable::{TrackedVariable, UndefinedUse};
-use crate::diagnostics::{Finding, Severity};
-use crate::limits;
-use crate::solve::conditions::ConditionSolver;
-use crate::symbolic::{Condition, Term, place_term, substitute};
-use crate::values::accesses::{AccessKind, AccessLoopId, AccessSubscript, DataAccess, SymbolicRange, ValueOrigin};
 
 /// The maximum number of writes that an array may have and still be checked.
 const MAX_WRITES: usize = 64;

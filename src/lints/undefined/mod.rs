@@ -5,7 +5,7 @@
 //! - a write *may precede* a read if some execution performs it first;
 //! - *face*: the elements that a read touches at one end of one dimension.
 //!
-//! Entry point: [`findings`]. The rules work on [`crate::values::accesses`]. Each overestimates the writes and proves
+//! Entry point: [`findings`]. The rules work on [`camfort_semantics::values::accesses`]. Each overestimates the writes and proves
 //! that none of them defines what is read, so a fact that is missing can only remove a finding. A variable gets at most
 //! one finding.
 //!
@@ -25,12 +25,13 @@ pub use rules::RULES;
 use std::cell::LazyCell;
 use std::sync::Arc;
 
-use crate::diagnostics::{Finding, Severity};
-use crate::names::SymbolType;
-use crate::solve::DecisionProcedure;
-use crate::solve::conditions::{ConditionSolver, SharedAnswers};
-use crate::values::accesses::{FileAccesses, OuterConstants};
-use crate::workspace::FileView;
+use camfort_diagnostics::{Finding, Severity};
+use camfort_project::workspace::FileView;
+use camfort_semantics::names::SymbolType;
+use camfort_semantics::values::accesses::{FileAccesses, OuterConstants};
+use camfort_solve::DecisionProcedure;
+use camfort_solve::conditions::{ConditionSolver, SharedAnswers};
+
 use never::ReadSelection;
 use rules::NOT_ALLOCATED;
 use variable::TrackedVariable;

@@ -1,14 +1,14 @@
 //! U001 for private module variables that a procedure reads and that nothing in the module defines.
 
+use camfort_diagnostics::{Finding, Severity};
+use camfort_math::symbolic::Condition;
+use camfort_semantics::names::SymbolId;
+use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses};
+use camfort_syntax::{Attribute, ConstructKind, Name, Prefix, StatementKind, UnitId, UnitKind};
 use rustc_hash::FxHashSet;
 
 use super::rules::NEVER_DEFINED;
 use super::variable::{TrackedVariable, UndefinedUse, is_plain_data};
-use crate::diagnostics::{Finding, Severity};
-use crate::names::SymbolId;
-use crate::symbolic::Condition;
-use crate::syntax::{Attribute, ConstructKind, Name, Prefix, StatementKind, UnitId, UnitKind};
-use crate::values::accesses::{AccessKind, DataAccess, FileAccesses};
 
 /// Returns a finding on the first read of each private variable that its module never defines.
 pub(super) fn findings(file: &FileAccesses<'_>) -> Vec<Finding> {

@@ -1,10 +1,11 @@
 //! U001: a variable is read, and no path from the entry defines any part of it first.
 
+use camfort_diagnostics::{Finding, Severity};
+use camfort_math::symbolic::Condition;
+use camfort_semantics::values::accesses::{AccessKind, AccessSubscript, DataAccess};
+
 use super::rules::NEVER_DEFINED;
 use super::variable::{TrackedVariable, UndefinedUse};
-use crate::diagnostics::{Finding, Severity};
-use crate::symbolic::Condition;
-use crate::values::accesses::{AccessKind, AccessSubscript, DataAccess};
 
 /// The reads that are considered.
 #[derive(Clone, Copy, PartialEq, Eq)]

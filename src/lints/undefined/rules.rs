@@ -1,6 +1,6 @@
 //! The U rules and their explanations.
 
-use crate::diagnostics::{Example, Level, Rule};
+use camfort_diagnostics::{Example, Level, Rule};
 
 /// All U rules, ordered by code.
 pub const RULES: &[&Rule] = &[&NEVER_DEFINED, &ELEMENTS_NOT_DEFINED, &CONDITIONALLY_DEFINED, &NOT_ALLOCATED];

@@ -1,13 +1,12 @@
 //! The variables whose accesses are all visible in one unit, and the order of those accesses.
 
+use camfort_diagnostics::{Finding, Location, Rule, Severity};
+use camfort_math::symbolic::Condition;
+use camfort_semantics::names::{BaseType, Resolved, Symbol, SymbolId, SymbolKind};
+use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses, UnitAccesses};
+use camfort_source::Span;
+use camfort_syntax::{Identifier, Intent, Statement, StatementKind, Tree, UnitId};
 use rustc_hash::FxHashMap;
-
-use crate::diagnostics::{Finding, Location, Rule, Severity};
-use crate::names::{BaseType, Resolved, Symbol, SymbolId, SymbolKind};
-use crate::source::Span;
-use crate::symbolic::Condition;
-use crate::syntax::{Identifier, Intent, Statement, StatementKind, Tree, UnitId};
-use crate::values::accesses::{AccessKind, DataAccess, FileAccesses, UnitAccesses};
 
 /// A variable with its accesses in one unit.
 pub(super) struct TrackedVariable<'a> {

@@ -1,7 +1,7 @@
 //! A limit on the work of a search. Minimal covers and differences of unions are hard problems in the worst case. The
 //! budget counts elementary steps and not time, so results are the same on every machine.
 
-use crate::limits;
+use camfort_source::limits;
 
 /// The error of a search that used up its step budget.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]

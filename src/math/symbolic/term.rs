@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
+use camfort_source::limits;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use super::affine::Affine;
-use crate::limits;
 
 /// An unknown integer, such as the value of a variable at some point, an array extent or a logical value.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use camfort_semantics::names::{Resolved, ScopeKind, SymbolId};
+use camfort_syntax::{ArraySpec, DimensionSpec, NamedGroup, StatementId, StatementKind, Tree, UnitId};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::scan::variable_name;
-use crate::names::{Resolved, ScopeKind, SymbolId};
-use crate::syntax::{ArraySpec, DimensionSpec, NamedGroup, StatementId, StatementKind, Tree, UnitId};
 
 /// The arrays that a file declares, and the members of its COMMON blocks.
 #[derive(Debug, Default)]
@@ -47,7 +47,8 @@ impl<'t> DeclaredArrays<'t> {
             for &member in &members {
                 let of = resolved.symbol(member);
                 // After an array or a member of another type, the storage offset is unknown.
-                let is_plain = |type_: crate::names::SymbolType| type_.kind.is_none() && type_.length.is_none();
+                let is_plain =
+                    |type_: camfort_semantics::names::SymbolType| type_.kind.is_none() && type_.length.is_none();
                 let type_ = of.type_.filter(|type_| of.shape.is_none() && is_plain(*type_));
                 let Some(bytes) = type_.and_then(|type_| type_.bytes()) else { break };
                 found.common.insert(member, format!("/{block}/{offset}"));

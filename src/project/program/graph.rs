@@ -4,6 +4,7 @@
 //! branch, may reach every procedure with the called name or with a name that it is an alias for. Procedures with the
 //! same qualified name are not distinguished. The graph therefore over-approximates the calls.
 
+use camfort_syntax::intrinsics::{self, library_procedure};
 use fixedbitset::FixedBitSet;
 use petgraph::Direction;
 use petgraph::algo::kosaraju_scc;
@@ -12,7 +13,6 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 
 use super::scan::{CalleeForm, CalleeId, CalleeName, FileScan};
-use crate::intrinsics::{self, library_procedure};
 
 /// The contribution of one file to the [`CallGraph`].
 #[derive(Debug, Default, Serialize, Deserialize)]

@@ -1,10 +1,10 @@
 //! The initial values in the declarations of a file.
 
+use camfort_semantics::names::{Resolved, ScopeKind, SymbolId, TypeId};
+use camfort_syntax::{Expression, Initializer, StatementId, StatementKind, Tree, UnitKind};
 use rustc_hash::FxHashMap;
 
 use super::scan::data_values;
-use crate::names::{Resolved, ScopeKind, SymbolId, TypeId};
-use crate::syntax::{Expression, Initializer, StatementId, StatementKind, Tree, UnitKind};
 
 /// The initial values of variables, named constants and components.
 #[derive(Debug, Default)]

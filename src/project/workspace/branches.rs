@@ -6,12 +6,11 @@
 //! configuration does not have must be *confirmed*: the file is analysed again with only the overrides that one branch
 //! needs. The finding is reported with these overrides as its condition.
 
+use camfort_diagnostics::{Finding, Location, Severity, rules};
+use camfort_source::{Configuration, limits};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::view::FileView;
-use crate::diagnostics::{Finding, Location, Severity, rules};
-use crate::limits;
-use crate::source::Configuration;
 
 /// The maximum number of additional analyses of one file. Each analysis tries to confirm a finding with only the macro
 /// overrides that its own `#if` branch needs.

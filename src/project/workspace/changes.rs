@@ -2,9 +2,8 @@
 
 use std::hash::Hash;
 
+use camfort_diagnostics::edit::differences;
 use similar::{Algorithm, DiffOp};
-
-use crate::diagnostics::edit::differences;
 
 /// Maps the lines of an old version of a file to the lines of the new version.
 #[derive(Debug)]

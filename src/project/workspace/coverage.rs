@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use camfort_diagnostics::counts::{Additive, grouped};
+use camfort_semantics::names::NameNote;
+use camfort_source::{LineRole, SourceNote, line_role};
+
 use super::view::FileView;
-use crate::diagnostics::counts::{Additive, grouped};
-use crate::names::NameNote;
-use crate::source::{LineRole, SourceNote, line_role};
 
 /// The coverage of one file or of a whole run, in all configurations. Lines of included files are not counted.
 #[derive(Clone, Debug, Default)]

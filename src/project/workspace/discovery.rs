@@ -12,11 +12,11 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
+use camfort_diagnostics::paths;
 use globset::{Glob, GlobBuilder, GlobSet, GlobSetBuilder};
 use walkdir::{DirEntry, WalkDir};
 
 use super::roots::SourceRoots;
-use crate::diagnostics::paths;
 
 /// Extensions of Fortran files, compared without regard to letter case.
 const EXTENSIONS: [&str; 13] =

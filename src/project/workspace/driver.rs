@@ -6,13 +6,13 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 
 use anyhow::anyhow;
+use camfort_semantics::names::ModuleSummary;
+use camfort_semantics::names::external::external_module;
 use rustc_hash::FxHashMap;
 
 use super::digest::digest;
 use super::in_order::in_order;
 use super::{FileView, ModuleSearch, Project, SourceOptions, discovery};
-use crate::names::ModuleSummary;
-use crate::names::external::external_module;
 
 /// The stack size of a thread. Deeply nested expressions are parsed recursively.
 const STACK_BYTES: usize = 64 << 20;

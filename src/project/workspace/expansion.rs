@@ -11,7 +11,7 @@ use std::io::{self, Write};
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use crate::source::{Prescanned, SourceNote, SourceTexts, Span, line_end};
+use camfort_source::{Prescanned, SourceNote, SourceTexts, Span, line_end};
 
 /// The maximum size of a preprocessor command's output, in bytes.
 const MAX_BYTES: usize = 1 << 30;

@@ -6,9 +6,8 @@ use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
+use camfort_source::prescan::ReadFile;
 use rustc_hash::FxHashSet;
-
-use crate::source::prescan::ReadFile;
 
 /// The maximum size of a file that is read.
 const MAX_BYTES: u64 = 256 << 20;

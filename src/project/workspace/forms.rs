@@ -3,11 +3,11 @@
 use std::fmt::{self, Display, Formatter};
 use std::path::{Path, PathBuf};
 
+use camfort_diagnostics::paths;
+use camfort_source::prescan::FormChoice;
 use globset::{GlobBuilder, GlobSet, GlobSetBuilder};
 
 use super::expansion::ExpansionCommand;
-use crate::diagnostics::paths;
-use crate::source::prescan::FormChoice;
 
 /// The number of significant columns of a fixed-form line.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]

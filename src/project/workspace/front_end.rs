@@ -2,12 +2,13 @@
 
 use std::path::{Path, PathBuf};
 
+use camfort_diagnostics::{Finding, Location, Rule, Severity, paths, rules};
+use camfort_semantics::names::{NameNote, Resolved};
+use camfort_source::{SourceForm, SourceNote, Span};
+use camfort_syntax::Tree;
+
 use super::project::Project;
 use super::syntax_faults::{SyntaxFault, syntax_faults};
-use crate::diagnostics::{Finding, Location, Rule, Severity, paths, rules};
-use crate::names::{NameNote, Resolved};
-use crate::source::{SourceForm, SourceNote, Span};
-use crate::syntax::Tree;
 
 /// The maximum number of findings of one rule in one file. One additional finding states how many were omitted.
 const MAX_OF_A_RULE: usize = 20;

@@ -18,8 +18,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use anyhow::{Context, bail};
-
-use crate::diagnostics::paths;
+use camfort_diagnostics::paths;
 
 /// The environment variables that git inherits. They let git start, and locate the user's own configuration, which may
 /// declare a `safe.directory`.

@@ -5,13 +5,13 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
+use camfort_diagnostics::paths;
+use camfort_source::HeaderChoice;
 use rustc_hash::FxHashMap;
 
 use super::digest::digest;
 use super::discovery::{self, Exclusions};
 use super::files;
-use crate::diagnostics::paths;
-use crate::source::HeaderChoice;
 
 /// The extensions of files that exist to be included.
 const HEADER_EXTENSIONS: [&str; 4] = ["h", "inc", "fh", "h90"];

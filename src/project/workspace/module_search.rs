@@ -8,15 +8,15 @@ use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
+use camfort_semantics::names::{self, ModuleSummary};
+use camfort_source::{BranchScope, Configuration, Prescanned, paths_of_included};
+use camfort_syntax::{StatementKind, Tree};
 use memchr::memmem;
 
 use super::digest::digest;
 use super::openings::{MODULE, Openings, holds_word};
 use super::options::SourceOptions;
 use super::reading::{branch_model, first_prescan, parse_declarations, parse_declarations_in};
-use crate::names::{self, ModuleSummary};
-use crate::source::{BranchScope, Configuration, Prescanned, paths_of_included};
-use crate::syntax::{StatementKind, Tree};
 
 /// The module dependencies of a file.
 #[derive(Debug, Default)]

@@ -1,8 +1,7 @@
 //! A quick scan of line beginnings for statements that may matter to other files.
 
+use camfort_source::{indentation, is_name_byte};
 use memchr::memmem;
-
-use crate::source::{indentation, is_name_byte};
 
 /// The word that opens a module.
 pub(super) const MODULE: &[u8] = b"module";

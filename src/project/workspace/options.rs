@@ -3,13 +3,14 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use camfort_diagnostics::paths;
+use camfort_source::prescan::FormChoice;
+
 use super::build_description::BuildDescription;
 use super::files::Files;
 use super::forms::{FileForms, FixedLineLength};
 use super::header_search::HeaderSearch;
 use super::roots::SourceRoots;
-use crate::diagnostics::paths;
-use crate::source::prescan::FormChoice;
 
 /// The default of [`SourceOptions::max_configurations`].
 pub const DEFAULT_MAX_CONFIGURATIONS: usize = 8;

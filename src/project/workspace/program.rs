@@ -5,12 +5,12 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::bail;
+use camfort_diagnostics::paths;
 use walkdir::WalkDir;
 
 use super::discovery::{self, Exclusions};
 use super::revision::{self, DifferentFiles, MAX_INCLUDE, Revision};
 use super::{SourceOptions, files};
-use crate::diagnostics::paths;
 
 /// A file of a program.
 #[derive(Clone, Debug)]

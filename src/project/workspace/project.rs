@@ -6,6 +6,10 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
+use camfort_semantics::names::{BuildTargets, ModuleIndex, ModuleSummary};
+use camfort_source::form::guess_form;
+use camfort_source::{Configuration, Prescanned, SourceForm};
+use camfort_syntax::Tree;
 use rustc_hash::{FxHashMap, FxHashSet, FxHasher};
 
 use super::discovery::RealPaths;
@@ -13,10 +17,6 @@ use super::module_search::ModuleSearch;
 use super::options::SourceOptions;
 use super::reading::{self, prescan_like};
 use super::view_data::ParsedFiles;
-use crate::names::{BuildTargets, ModuleIndex, ModuleSummary};
-use crate::source::form::guess_form;
-use crate::source::{Configuration, Prescanned, SourceForm};
-use crate::syntax::Tree;
 
 /// The modules of all files, and how files are read.
 #[derive(Debug)]

@@ -7,17 +7,18 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use camfort_source::form::{
+    form_of_extension, has_statement_in_column_six, is_written_for_both_forms, may_be_in, needs_free_continuation,
+};
+use camfort_source::prescan::{FormChoice, PrescanOptions, prescan};
+use camfort_source::{BranchModel, Configuration, Prescanned, SourceForm, SourceNote, Span};
+use camfort_syntax::{ConstructKind, StatementKind, Tree, nesting};
+
 use super::build_description::macro_name;
 use super::expansion::{ExpandedText, not_expanded};
 use super::forms::{FixedLineLength, SpecialFile};
 use super::options::SourceOptions;
 use super::syntax_faults::fails_only_by_design;
-use crate::source::form::{
-    form_of_extension, has_statement_in_column_six, is_written_for_both_forms, may_be_in, needs_free_continuation,
-};
-use crate::source::prescan::{FormChoice, PrescanOptions, prescan};
-use crate::source::{BranchModel, Configuration, Prescanned, SourceForm, SourceNote, Span};
-use crate::syntax::{ConstructKind, StatementKind, Tree, nesting};
 
 /// The default number of significant columns of a fixed-form line.
 const STANDARD_COLUMNS: u32 = 72;
@@ -327,11 +328,11 @@ fn failures(tree: &Tree) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::names::summarise;
+    use camfort_semantics::names::summarise;
 
     #[test]
     fn the_exports_of_a_file_do_not_depend_on_its_executable_statements() {
-        let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+        let root = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."));
         let options = SourceOptions::default();
         let mut known = 0;
         for folder in ["corpus", "tests/fixtures"] {

@@ -10,11 +10,11 @@ use std::process::Stdio;
 use std::sync::Arc;
 
 use anyhow::{Context, anyhow, bail};
+use camfort_diagnostics::paths;
 
 use super::discovery::{self, Exclusions};
 use super::git::{GitQuery, Repository, path_from_bytes};
 use super::{Files, SourceOptions, files};
-use crate::diagnostics::paths;
 
 /// The maximum size of a source file that is read from a revision, in bytes.
 const MAX_BYTES: u64 = 64 << 20;

@@ -8,8 +8,8 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use crate::diagnostics::paths::{self, project, real};
-use crate::source::prescan::MayInclude;
+use camfort_diagnostics::paths::{self, project, real};
+use camfort_source::prescan::MayInclude;
 
 /// The directories from which sources may be read. The default allows all.
 #[derive(Clone, Debug, Default)]

@@ -7,14 +7,13 @@ use std::hash::{Hash, Hasher};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
+use camfort_source::{Configuration, limits};
 use rustc_hash::FxHasher;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use super::order::{FileDependencies, Order, SccId};
 use super::{FileCache, FileView, Project};
-use crate::limits;
-use crate::source::Configuration;
 
 /// The maximum depth of cross-file summary lookups.
 const MAX_SUMMARY_DEPTH: u8 = 3;

@@ -6,11 +6,10 @@
 
 use std::cell::LazyCell;
 
+use camfort_diagnostics::{Rule, rules};
+use camfort_source::{Span, is_name_byte};
+use camfort_syntax::{StatementId, StatementKind, Tree, UnitId, UnitKind};
 use rustc_hash::{FxHashMap, FxHashSet};
-
-use crate::diagnostics::{Rule, rules};
-use crate::source::{Span, is_name_byte};
-use crate::syntax::{StatementId, StatementKind, Tree, UnitId, UnitKind};
 
 /// The minimum number of unparsed statements for which a file is assumed not to be Fortran. They must also be at least
 /// a third of the file's statements.

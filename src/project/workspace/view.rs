@@ -4,15 +4,15 @@ use std::io;
 use std::path::Path;
 use std::sync::Arc;
 
+use camfort_diagnostics::Finding;
+use camfort_semantics::names::{self, Resolved};
+use camfort_source::{BranchModel, BranchScope, Configuration, SourceText, SourceTexts, Span, is_conditional_line};
+use camfort_syntax::Tree;
 use rustc_hash::FxHashSet;
 
 use super::project::{Project, fingerprint};
 use super::view_data::ViewData;
 use super::{front_end, reading};
-use crate::diagnostics::Finding;
-use crate::names::{self, Resolved};
-use crate::source::{BranchModel, BranchScope, Configuration, SourceText, SourceTexts, Span, is_conditional_line};
-use crate::syntax::Tree;
 
 /// A file of a project, or a buffer that replaces it, in one preprocessor configuration. The syntax tree and the
 /// resolved names are computed on first use, and clones share them.

@@ -3,11 +3,10 @@
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
+use camfort_semantics::names::Resolved;
+use camfort_source::{BranchModel, Configuration, SourceTexts};
+use camfort_syntax::Tree;
 use rustc_hash::FxHashMap;
-
-use crate::names::Resolved;
-use crate::source::{BranchModel, Configuration, SourceTexts};
-use crate::syntax::Tree;
 
 /// The maximum total size of the statements whose syntax trees a project caches, in bytes. The trees and names take
 /// about 25 times as much memory.

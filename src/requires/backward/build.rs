@@ -6,13 +6,14 @@
 
 use std::sync::Arc;
 
+use camfort_syntax::intrinsics::{IntegerOperation, compare_strings};
+
 use super::connect::{all, any, implies, not};
 use super::formula::{
     ComponentReference, Formula, FormulaOperator, FormulaSubscript, FormulaVariable, Kind, Real, Type,
 };
 use super::linear::Linear;
 use super::relation::{RelationalOperator, SignedRelation};
-use crate::intrinsics::{IntegerOperation, compare_strings};
 
 /// Builds an integer constant.
 pub fn integer(value: i64) -> Formula {

@@ -1,11 +1,12 @@
 //! Rewrites conditions on a character code, such as `iachar(c) == 65`, as conditions on the character itself.
 
+use camfort_source::limits;
+
 use super::build;
 use super::connect::{all, any};
 use super::formula::{Formula, FormulaOperator, Kind, Type};
 use super::relation::RelationalOperator;
 use super::substitute::substitute;
-use crate::limits;
 
 /// The maximum number of characters that a rewritten condition lists.
 const MAX_LISTED: usize = 8;

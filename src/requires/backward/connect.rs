@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
+use camfort_source::limits;
+
 use super::build::{arithmetic, call, compare, integer, logical, order};
 use super::formula::{Formula, FormulaOperator, Kind, QuantifiedRange, Type};
 use super::linear::Linear;
 use super::relation::{RelationalOperator, SignedRelation};
 use super::substitute::replace;
-use crate::limits;
 
 /// The limit on the product of two conditions' sizes in a test for implication. Larger pairs are only tested for being
 /// negations of each other.

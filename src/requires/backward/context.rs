@@ -1,10 +1,11 @@
 //! Simplifies a condition using its context. In `a or (b and c)`, `c` matters only where `a` is false and `b` is true.
 //! This removes unknown parts that do not affect the result.
 
+use camfort_source::limits;
+
 use super::build::logical;
 use super::connect::{all, any, entails, implies, not};
 use super::formula::{Formula, Kind};
-use crate::limits;
 
 /// The maximum size of a condition that is simplified using its context.
 const MAX_SIZE: u32 = 500;

@@ -8,15 +8,15 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
+use camfort_math::symbolic::{self, Condition, SymbolicVariable, Term, constant, place_term};
+use camfort_solve::DecisionProcedure;
+use camfort_solve::conditions::{ConditionSolver, SharedAnswers};
+use camfort_source::limits;
 use rustc_hash::FxHashMap;
 
 use super::build::number;
 use super::formula::{Formula, FormulaOperator, Kind, Type};
 use super::relation::{RelationalOperator, SignedRelation};
-use crate::limits;
-use crate::solve::DecisionProcedure;
-use crate::solve::conditions::{ConditionSolver, SharedAnswers};
-use crate::symbolic::{self, Condition, SymbolicVariable, Term, constant, place_term};
 
 /// The maximum size of a condition that is sent to the solver.
 const MAX_SIZE: u32 = 400;

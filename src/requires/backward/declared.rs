@@ -1,12 +1,12 @@
 //! The part of a procedure's contract that follows from its declarations and its side effects.
 
+use camfort_semantics::names::SymbolId;
+use camfort_syntax::{DimensionSpec, DummyArgument, Intent};
 use rustc_hash::FxHashSet;
 
 use super::formula::{Formula, Type, VariableRoot};
 use super::procedure::{CalleeDummy, ProcedureContract};
 use super::unit::BackwardUnit;
-use crate::names::SymbolId;
-use crate::syntax::{DimensionSpec, DummyArgument, Intent};
 
 /// Returns a contract with the dummy arguments of a unit and the variables that it may change.
 pub(super) fn declared_contract(unit: &BackwardUnit<'_>) -> ProcedureContract {

@@ -1,14 +1,15 @@
 //! Finds where a unit ends the program normally. The code after such a point is unreachable, in the callers too.
 
+use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::names::SymbolKind;
+use camfort_syntax::{Reference, StatementId, StatementKind};
+
 use super::build;
 use super::connect::{all, any, not};
 use super::failure::{Failures, NormalEnd};
 use super::formula::Formula;
 use super::procedure::Ends;
 use super::unit::{BackwardUnit, Callee};
-use crate::flow::FlowPosition;
-use crate::names::SymbolKind;
-use crate::syntax::{Reference, StatementId, StatementKind};
 
 /// Returns the statements of a unit that may end the program without a failure.
 pub(super) fn normal_ends(unit: &BackwardUnit<'_>, failures: &Failures) -> Vec<NormalEnd> {

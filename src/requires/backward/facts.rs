@@ -3,6 +3,7 @@
 
 use std::ops::Range;
 
+use camfort_semantics::flow::{BlockId, ControlFlow, FlowPosition};
 use oxc_index::{IndexVec, index_vec};
 
 use super::build::{logical, merge};
@@ -12,7 +13,6 @@ use super::given_back::known_choices;
 use super::propagate::{BackwardAnalysis, Propagation};
 use super::substitute::are_same;
 use super::unit::edge_conditions;
-use crate::flow::{BlockId, ControlFlow, FlowPosition};
 
 /// The maximum size of a recorded fact.
 const MAX_SIZE: u32 = 5;

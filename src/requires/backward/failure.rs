@@ -1,10 +1,10 @@
 //! The failure points of a unit, and their conditions.
 
+use camfort_semantics::flow::FlowPosition;
 use rustc_hash::FxHashMap;
 
 use super::formula::{Formula, SourceLocation};
 use super::procedure::{GivenUp, Requirement, Undecided};
-use crate::flow::FlowPosition;
 
 /// A point where the program may fail, with the condition that must hold there to avoid the failure.
 #[derive(Clone, Debug)]

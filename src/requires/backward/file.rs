@@ -4,6 +4,15 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use camfort_project::program::calls::{CallComponent, CallResolution, CallSite, FileCalls, PublicProcedures};
+use camfort_project::program::{DeclaredArrays, FailureOptions, InitialValues, ProgramEffects, ProgramModel};
+use camfort_project::workspace::{FileView, StoredSummary, SummaryLookup};
+use camfort_semantics::flow::{FlowPosition, unit_flow};
+use camfort_semantics::names::SymbolId;
+use camfort_semantics::procedures::ProcedureLocation;
+use camfort_solve::DecisionProcedure;
+use camfort_solve::conditions::SharedAnswers;
+use camfort_syntax::{Reference, StatementId, UnitId};
 use serde::{Deserialize, Serialize};
 
 use super::decide::Decider;
@@ -14,17 +23,6 @@ use super::unit::{
     BackwardUnit, Callee, CalleeLookup, ExpressionLowering, StatementTransformer, UnitChanges, UnitVariables,
     UnknownValues,
 };
-use crate::flow::{FlowPosition, unit_flow};
-use crate::names::SymbolId;
-use crate::procedures::ProcedureLocation;
-use crate::program::FailureOptions;
-use crate::program::calls::{CallComponent, CallResolution, CallSite, FileCalls, PublicProcedures};
-use crate::program::{DeclaredArrays, InitialValues};
-use crate::program::{ProgramEffects, ProgramModel};
-use crate::solve::DecisionProcedure;
-use crate::solve::conditions::SharedAnswers;
-use crate::syntax::{Reference, StatementId, UnitId};
-use crate::workspace::{FileView, StoredSummary, SummaryLookup};
 
 /// The results of the analysis of a file, in the form that the analysis of other files uses.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]

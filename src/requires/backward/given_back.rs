@@ -1,10 +1,11 @@
 //! Conditions on the values that a unit returns. A unit that fails returns nothing, so its result is unconstrained on
 //! that path.
 
+use camfort_semantics::flow::FlowPosition;
+
 use super::build::{self, merge};
 use super::formula::{Formula, Kind, Type};
 use super::propagate::{Precondition, Propagation, chosen};
-use crate::flow::FlowPosition;
 
 /// The maximum size of a failure condition that is recorded while a unit's returned value is computed.
 const MAX_SIZE: u32 = 8;

@@ -3,11 +3,11 @@
 //! In a sequence of checks such as `if (n < 0) error stop`, each check is analysed as if the earlier checks had passed.
 //! Skipping them all at once prevents a sequence of n checks from taking n² steps.
 
+use camfort_semantics::flow::FlowPosition;
+use camfort_syntax::{StatementKind, declarative};
 use oxc_index::IndexVec;
 
 use super::propagate::{BackwardAnalysis, Propagation};
-use crate::flow::FlowPosition;
-use crate::syntax::{StatementKind, declarative};
 
 impl BackwardAnalysis<'_> {
     /// Returns whether a statement is a declaration without effects, or a one-line IF that does nothing but fail.

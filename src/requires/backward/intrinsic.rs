@@ -1,11 +1,13 @@
 //! Simplifies references to intrinsic functions.
 
+use camfort_source::limits;
+use camfort_syntax::intrinsics;
+
 use super::build::{arithmetic, compare, integer, logical, merge, number, real, text};
 use super::connect::{all, any};
 use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, Type};
 use super::relation::RelationalOperator;
 use super::substitute::substitute;
-use crate::{intrinsics, limits};
 
 /// The maximum number of elements of an array that is expanded element by element.
 const MAX_ELEMENTS: usize = 32;

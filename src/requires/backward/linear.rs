@@ -1,8 +1,9 @@
 //! Integer expressions as sums.
 
+use camfort_source::limits;
+
 use super::build::{arithmetic, integer, negative};
 use super::formula::{Formula, FormulaOperator, Kind, Type};
-use crate::limits;
 
 /// A linear sum `c1*x1 + c2*x2 + ... + constant` with non-zero coefficients. The terms are in source order.
 #[derive(Clone, Debug, PartialEq)]

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use camfort_syntax::Intent;
 use serde::{Deserialize, Serialize};
 
 use super::formula::{Formula, SourceLocation, Type, VariableRoot};
-use crate::syntax::Intent;
 
 /// The requirements and effects of a procedure, as its callers see them. It does not refer to any syntax tree.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]

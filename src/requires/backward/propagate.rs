@@ -11,6 +11,9 @@
 use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
 
+use camfort_semantics::flow::{BlockId, FlowPosition, LoopForest};
+use camfort_source::limits;
+use camfort_syntax::StatementKind;
 use fixedbitset::FixedBitSet;
 use oxc_index::{IndexVec, index_vec};
 use rustc_hash::FxHashMap;
@@ -21,9 +24,6 @@ use super::failure::{Failure, Failures};
 use super::formula::Formula;
 use super::procedure::GivenUp;
 use super::unit::{BackwardUnit, LoopChanges, edge_conditions};
-use crate::flow::{BlockId, FlowPosition, LoopForest};
-use crate::limits;
-use crate::syntax::StatementKind;
 
 /// The precondition at a point, or `None` if all paths from there fail elsewhere.
 pub(super) type Precondition = Option<Formula>;

@@ -1,5 +1,8 @@
 //! Recognises procedures whose purpose is to check, report and stop. A STOP in such a procedure is intended.
 
+use camfort_semantics::flow::{BlockId, FlowPosition};
+use camfort_syntax::{Intent, StatementId, StatementKind, UnitKind};
+
 use super::build;
 use super::designator::base;
 use super::ends::is_exit;
@@ -7,8 +10,6 @@ use super::failure::Failures;
 use super::formula::{Type, VariableRoot};
 use super::procedure::ProcedureContract;
 use super::unit::BackwardUnit;
-use crate::flow::{BlockId, FlowPosition};
-use crate::syntax::{Intent, StatementId, StatementKind, UnitKind};
 
 /// Returns whether a unit is a procedure that only checks and reports.
 ///

@@ -1,5 +1,15 @@
 //! Finds the failure points of a unit: STOP, ERROR STOP, calls that end the program, and calls that may fail.
 
+use camfort_project::program::{FailureOptions, FatalProcedure};
+use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::names::SymbolKind;
+use camfort_semantics::procedures::StopReport;
+use camfort_source::limits;
+use camfort_syntax::{
+    BinaryOperator, Expression, ExpressionKind, Reference, Statement, StatementId, StatementKind, UnitKind,
+    construct_part, declarative, jump,
+};
+
 use super::build;
 use super::connect::any;
 use super::ends::normal_ends;
@@ -9,15 +19,6 @@ use super::procedure::{GivenUp, Requirement};
 use super::propagate::BackwardAnalysis;
 use super::relation::RelationalOperator;
 use super::unit::{BackwardUnit, Callee};
-use crate::flow::FlowPosition;
-use crate::limits;
-use crate::names::SymbolKind;
-use crate::procedures::StopReport;
-use crate::program::{FailureOptions, FatalProcedure};
-use crate::syntax::{
-    BinaryOperator, Expression, ExpressionKind, Reference, Statement, StatementId, StatementKind, UnitKind,
-    construct_part, declarative, jump,
-};
 
 /// The maximum length of a call chain along which a requirement is propagated. Without a limit, a chain of n procedures
 /// has n² requirements with up to n calls each.
@@ -57,7 +58,7 @@ fn is_governed(unit: &BackwardUnit<'_>, failures: &Failures, position: FlowPosit
     let stop = control.block_of[position];
     let backward = BackwardAnalysis::new(unit, failures);
     let mut met = vec![false; control.blocks.len()];
-    let mut pending = vec![crate::flow::BlockId::new(0)];
+    let mut pending = vec![camfort_semantics::flow::BlockId::new(0)];
     while let Some(block) = pending.pop() {
         let end = if block == stop { position } else { control.blocks[block].last + 1 };
         if backward.may_leave_in_action(block, end) {
@@ -221,7 +222,7 @@ impl FailingStatement<'_> {
                 let name = unit.tree.names.get(&only.value)?;
                 unit.lowering.reference(
                     self.id,
-                    &Reference::of_name(crate::syntax::Identifier { name, span: Default::default() }),
+                    &Reference::of_name(camfort_syntax::Identifier { name, span: Default::default() }),
                 )?
             }
         };
@@ -297,7 +298,7 @@ fn text_of(formula: &Formula) -> Option<String> {
 
 /// Returns whether the expression at a span is evaluated whenever its statement is executed. Evaluation may be skipped
 /// for a later operand of `.and.` or `.or.`, under a mask, and in a loop within the statement.
-fn is_evaluated(kind: &StatementKind, span: crate::source::Span) -> bool {
+fn is_evaluated(kind: &StatementKind, span: camfort_source::Span) -> bool {
     if matches!(
         kind,
         StatementKind::Where { .. }
@@ -309,9 +310,9 @@ fn is_evaluated(kind: &StatementKind, span: crate::source::Span) -> bool {
         return false;
     }
     let mut is_sure = true;
-    let names = crate::syntax::NameTable::default();
-    crate::syntax::visit::walk_expressions(&names, kind, &mut |expression| {
-        crate::syntax::visit::walk_subexpressions(expression, &mut |inner| {
+    let names = camfort_syntax::NameTable::default();
+    camfort_syntax::visit::walk_expressions(&names, kind, &mut |expression| {
+        camfort_syntax::visit::walk_subexpressions(expression, &mut |inner| {
             if let ExpressionKind::Binary(operations) = &inner.kind {
                 is_sure &= !operations.rest.iter().any(|(operator, operand)| {
                     matches!(operator, BinaryOperator::And | BinaryOperator::Or) && operand.span.encloses(span)

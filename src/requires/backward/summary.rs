@@ -3,6 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::names::{SymbolId, SymbolKind};
+use camfort_source::limits;
+use camfort_syntax::{StatementId, StatementKind, UnitKind};
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 
@@ -20,10 +24,6 @@ use super::procedure::{Ends, GivenUp, ProcedureContract, Requirement, Undecided}
 use super::propagate::{BackwardAnalysis, Goal, Precondition};
 use super::reporting::{only_reports, only_stops, takes_message};
 use super::unit::{BackwardUnit, on_entry};
-use crate::flow::FlowPosition;
-use crate::limits;
-use crate::names::{SymbolId, SymbolKind};
-use crate::syntax::{StatementId, StatementKind, UnitKind};
 
 /// The result of analysing one unit.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -316,30 +316,34 @@ fn given_back(unit: &BackwardUnit<'_>, procedure: &ProcedureContract) -> Vec<For
     };
     let mut met: FxHashSet<SymbolId> = FxHashSet::default();
     for &id in &unit.flow.statements {
-        crate::syntax::visit::walk_references(&unit.tree.names, &unit.tree.statements[id].kind, &mut |reference, _| {
-            let has_lists = reference.parts.iter().any(|part| !part.lists.is_empty());
-            let mut is_new = || match reference.as_name().and_then(|name| unit.resolved.symbol_at(id, name.name)) {
-                Some(symbol) => met.insert(symbol),
-                None => true,
-            };
-            if has_lists || !is_new() {
-                return;
-            }
-            let Some(value) = unit.lowering.reference(id, reference) else { return };
-            let is_plain = value.rank() == 0 && value.type_() != Type::Other;
-            let is_named_constant = matches!(value.kind(), Kind::Value(variable)
-            if unit.variables.symbol_of(&variable.root).is_some_and(|symbol| {
-                matches!(unit.resolved.symbol(symbol).kind, SymbolKind::Parameter(_))
-            }));
-            if is_plain && !is_named_constant && base(&value).is_some_and(|root| is_given(&root)) {
-                found.insert(value);
-            }
-        });
+        camfort_syntax::visit::walk_references(
+            &unit.tree.names,
+            &unit.tree.statements[id].kind,
+            &mut |reference, _| {
+                let has_lists = reference.parts.iter().any(|part| !part.lists.is_empty());
+                let mut is_new = || match reference.as_name().and_then(|name| unit.resolved.symbol_at(id, name.name)) {
+                    Some(symbol) => met.insert(symbol),
+                    None => true,
+                };
+                if has_lists || !is_new() {
+                    return;
+                }
+                let Some(value) = unit.lowering.reference(id, reference) else { return };
+                let is_plain = value.rank() == 0 && value.type_() != Type::Other;
+                let is_named_constant = matches!(value.kind(), Kind::Value(variable)
+                if unit.variables.symbol_of(&variable.root).is_some_and(|symbol| {
+                    matches!(unit.resolved.symbol(symbol).kind, SymbolKind::Parameter(_))
+                }));
+                if is_plain && !is_named_constant && base(&value).is_some_and(|root| is_given(&root)) {
+                    found.insert(value);
+                }
+            },
+        );
     }
     // Include the variables that a namelist assigns, even arrays.
     for &id in &unit.flow.statements {
         let StatementKind::InputOutput(transfer) = &unit.tree.statements[id].kind else { continue };
-        if let Some(group) = crate::procedures::namelist_read(unit.tree, unit.resolved, id, transfer) {
+        if let Some(group) = camfort_semantics::procedures::namelist_read(unit.tree, unit.resolved, id, transfer) {
             let variables = unit.variables.in_namelist(id, group).into_iter();
             found.extend(variables.filter(|value| base(value).is_some_and(|root| is_given(&root))));
         }

@@ -3,15 +3,15 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use camfort_project::program::{Collector, FailureOptions, ProgramModel};
+use camfort_project::workspace::{FileSummaries, FileView, Project, SourceOptions, SummaryLookup};
+use camfort_solve::DecisionProcedure;
+use camfort_syntax::{StatementKind, UnitId};
+
 use super::formula::{Formula, VariableRoot};
 use super::procedure::{Ends, GivenUp, ProcedureContract};
 use super::text::text;
 use super::{FileConditions, Options, PreconditionSummary};
-use crate::program::FailureOptions;
-use crate::program::{Collector, ProgramModel};
-use crate::solve::DecisionProcedure;
-use crate::syntax::{StatementKind, UnitId};
-use crate::workspace::{FileSummaries, FileView, Project, SourceOptions, SummaryLookup};
 
 /// Analyses a source file, and passes the result and the id of procedure `p` to `inspect`.
 fn analyse<R>(source: &str, inspect: impl FnOnce(&FileConditions<'_>, UnitId) -> R) -> R {

@@ -1,9 +1,10 @@
 //! Prints expressions as Fortran text.
 
+use camfort_syntax::print::BindingStrength;
+
 use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, QuantifiedRange, Real};
 use super::relation::SignedRelation;
 use super::sections::as_section;
-use crate::syntax::print::BindingStrength;
 
 /// Returns the text of an expression.
 pub fn text(formula: &Formula) -> String {

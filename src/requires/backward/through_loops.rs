@@ -1,6 +1,7 @@
 //! The precondition on entry to a loop. If the target statement is inside the loop, the precondition covers all
 //! iterations. If it is after the loop, the precondition accounts for the loop's effects.
 
+use camfort_semantics::flow::{BlockId, FlowPosition};
 use fixedbitset::FixedBitSet;
 
 use super::build;
@@ -9,7 +10,6 @@ use super::designator::{base, change_variable};
 use super::formula::{Formula, FormulaOperator, Kind, VariableRoot};
 use super::propagate::{Precondition, Propagation, chosen};
 use super::unit::{Counting, increment};
-use crate::flow::{BlockId, FlowPosition};
 
 /// The maximum number of fixed-point iterations for a loop that is not a counted DO loop.
 const MAX_ROUNDS: usize = 3;

@@ -1,7 +1,8 @@
 //! Type and rank of an expression.
 
+use camfort_syntax::intrinsics::{self, ResultShape, ResultType};
+
 use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, Type};
-use crate::intrinsics::{self, ResultShape, ResultType};
 
 /// Returns the type and the rank of the expression whose top node is `kind`.
 pub(super) fn type_and_rank(kind: &Kind) -> (Type, u8) {

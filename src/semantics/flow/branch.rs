@@ -3,11 +3,11 @@
 
 use std::cmp::Ordering;
 
+use camfort_syntax::{CaseRange, DoControl, Expression, StatementId, StatementKind, Tree, declarative};
 use oxc_index::IndexSlice;
 
 use super::graph::{BlockId, ControlFlow};
 use super::position::FlowPosition;
-use crate::syntax::{CaseRange, DoControl, Expression, StatementId, StatementKind, Tree, declarative};
 
 /// The rule by which the last statement of a basic block selects the next block.
 #[derive(Clone, Debug)]

@@ -2,12 +2,12 @@
 
 use std::fmt::Write;
 
+use camfort_syntax::{StatementId, Tree};
 use petgraph::graph::NodeIndex;
 
 use super::position::FlowPosition;
 use super::{InductionVariable, Reaching, UnitFlow};
 use crate::names::Resolved;
-use crate::syntax::{StatementId, Tree};
 
 /// Formats a unit's blocks with their successors, its loops with their induction variables, and the definitions that
 /// reach each use.

@@ -1,12 +1,12 @@
 //! The effects of a unit's statements on scalars, as plain data: definitions, possible modifications and uses. The
 //! `procedures` module computes these effects, because they depend on the callees.
 
+use camfort_syntax::Name;
 use oxc_index::{IndexVec, define_index_type};
 use rustc_hash::FxHashMap;
 
 use super::position::FlowPosition;
 use crate::names::SymbolId;
-use crate::syntax::Name;
 
 define_index_type! {
     /// A scalar variable of a unit: a name, perhaps with components (`d%x`).

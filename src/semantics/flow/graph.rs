@@ -1,5 +1,10 @@
 //! The control-flow graph of a unit: basic blocks and their edges.
 
+use camfort_syntax::intrinsics::{self, IntrinsicClass};
+use camfort_syntax::{
+    Argument, ArgumentValue, Construct, ConstructId, ConstructKind, DoControl, ExpressionKind, IoControl, Literal,
+    LiteralKind, Name, RankCase, Reference, Statement, StatementId, StatementKind, Tree, TypeGuard, declarative,
+};
 use fixedbitset::FixedBitSet;
 use oxc_index::{IndexSlice, IndexVec, define_index_type, index_vec};
 use petgraph::graph::{DiGraph, NodeIndex};
@@ -8,13 +13,7 @@ use smallvec::{SmallVec, smallvec};
 
 use super::loops::LoopNest;
 use super::position::FlowPosition;
-use crate::intrinsics::{self, IntrinsicClass};
 use crate::names::{Resolved, SymbolKind};
-use crate::syntax::declarative;
-use crate::syntax::{
-    Argument, ArgumentValue, Construct, ConstructId, ConstructKind, DoControl, ExpressionKind, IoControl, Literal,
-    LiteralKind, Name, RankCase, Reference, Statement, StatementId, StatementKind, Tree, TypeGuard,
-};
 
 define_index_type! {
     /// Index of a block in [`ControlFlow::blocks`].

@@ -1,13 +1,13 @@
 //! The loops of a unit and their induction variables.
 
+use camfort_syntax::{
+    ConcurrentHeader, ConstructKind, DoControl, Expression, ExpressionKind, StatementId, StatementKind, Tree,
+    UnaryOperator,
+};
 use oxc_index::{IndexSlice, IndexVec, define_index_type};
 
 use super::position::FlowPosition;
 use crate::names::{Resolved, SymbolId};
-use crate::syntax::{
-    ConcurrentHeader, ConstructKind, DoControl, Expression, ExpressionKind, StatementId, StatementKind, Tree,
-    UnaryOperator,
-};
 
 define_index_type! {
     /// Index of a loop in [`LoopNest::loops`].

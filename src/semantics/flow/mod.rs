@@ -37,13 +37,12 @@ pub use scalar::{associated_element, canonical, may_be_scalar, scalar_at, scalar
 pub use statement::{assignment_of, is_statement_function, names_in_text};
 pub use values::{SsaValue, SsaValues};
 
+use camfort_syntax::{StatementId, Tree, UnitId};
+use fixedbitset::FixedBitSet;
 use oxc_index::{IndexVec, index_vec};
 
-use dominators::Dominators;
-use fixedbitset::FixedBitSet;
-
 use crate::names::{Resolved, SymbolId};
-use crate::syntax::{StatementId, Tree, UnitId};
+use dominators::Dominators;
 
 /// The control flow and data flow of one program unit.
 #[derive(Clone, Debug)]

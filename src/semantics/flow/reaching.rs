@@ -191,8 +191,8 @@ mod tests {
     use crate::flow::{UnitFlow, own_statements, unit_flow};
     use crate::names::{ModuleIndex, Resolved, resolve};
     use crate::procedures::effects;
-    use crate::source::{PrescanOptions, prescan};
-    use crate::syntax::{Tree, UnitId, nesting};
+    use camfort_source::{PrescanOptions, prescan};
+    use camfort_syntax::{Tree, UnitId, nesting};
 
     /// Analyses a main program that consists of the statements in `text`. The tests number its lines from 0.
     fn flow(text: &str) -> (Tree, Resolved, UnitFlow) {

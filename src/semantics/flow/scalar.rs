@@ -1,7 +1,8 @@
 //! Resolves references to scalar variables: plain names, components and associate names.
 
+use camfort_syntax::{ArgumentList, Expression, ExpressionKind, Name, Part, Reference, StatementId, Tree};
+
 use crate::names::{PartClass, Resolved, SymbolId, SymbolKind};
-use crate::syntax::{ArgumentList, Expression, ExpressionKind, Name, Part, Reference, StatementId, Tree};
 
 /// Returns the scalar variable that a reference denotes, if any, as its base symbol and components. `x` and `d%x`
 /// qualify, but the array element `a(i)` does not.

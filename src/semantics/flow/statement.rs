@@ -1,7 +1,8 @@
 //! The local properties of one statement: the assignment that it performs, and the names in its text.
 
+use camfort_syntax::{Expression, Name, Reference, Statement, StatementId, StatementKind, Tree};
+
 use crate::names::{Resolved, SymbolKind};
-use crate::syntax::{Expression, Name, Reference, Statement, StatementId, StatementKind, Tree};
 
 /// Returns the assignment that a statement performs, and whether it is unconditional. It is conditional in `if (…) a =
 /// b`.
@@ -21,7 +22,7 @@ pub fn is_statement_function(resolved: &Resolved, id: StatementId, target: &Refe
 /// Returns the words in a statement's source text that are in the tree's name table.
 pub fn names_in_text<'t>(tree: &'t Tree, statement: &Statement) -> impl Iterator<Item = Name> + 't {
     let text = tree.source.texts.bytes(statement.span).to_ascii_lowercase();
-    let words: Vec<String> = crate::source::words(&text)
+    let words: Vec<String> = camfort_source::words(&text)
         .filter(|word| word.first().is_some_and(|byte| byte.is_ascii_alphabetic()))
         .map(|word| String::from_utf8_lossy(word).into_owned())
         .collect();

@@ -5,12 +5,12 @@
 //! searched one by one. For a long chain, the lookup takes the innermost enclosing link among those that declare the
 //! name. The links of a gate are numbered in source order, so the links nested in one link have consecutive numbers.
 
+use camfort_syntax::Name;
 use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
 
 use super::scopes::{HostAssociation, Scope, ScopeKind, Scopes};
 use super::symbol::ScopeId;
-use crate::syntax::Name;
 
 /// The number of scopes that are searched one by one before the index is used.
 const NEAR: usize = 8;

@@ -1,5 +1,6 @@
 //! Classifies each part of a reference such as `a(i)%b(j)`, and computes the ranks of associate names.
 
+use camfort_syntax::*;
 use smallvec::{SmallVec, smallvec};
 
 use super::declared::Properties;
@@ -8,7 +9,6 @@ use super::resolve::Resolution;
 use super::resolved::{Member, Resolved, is_complex_part};
 use super::symbol::*;
 use super::unseen::TypeOwner;
-use crate::syntax::*;
 
 /// The meaning of each part of a reference such as `a(i)%b(j)`, in order. Most references have one part.
 pub type PartClasses = SmallVec<[PartClass; 4]>;

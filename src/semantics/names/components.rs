@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use camfort_syntax::visit::Access;
+use camfort_syntax::{Name, Reference};
 use rustc_hash::FxHashSet;
 
 use super::declared::{DeclaredBase, DeclaredType, Properties};
@@ -10,8 +12,6 @@ use super::resolve::Resolution;
 use super::resolved::{Member, is_complex_part};
 use super::symbol::{BaseType, ScopeId, Shape, SymbolType, TypeComponent, TypeId};
 use super::unseen::TypeOwner;
-use crate::syntax::visit::Access;
-use crate::syntax::{Name, Reference};
 
 impl Resolution<'_> {
     /// Creates placeholders for derived types that the file's declarations refer to but whose definitions were not

@@ -1,10 +1,10 @@
 //! Classifies names with incomplete declarations by the [evidence](super::evidence) of their uses.
 
+use camfort_syntax::intrinsics;
 use rustc_hash::FxHashMap;
 
 use super::resolve::Resolution;
 use super::symbol::{Shape, Symbol, SymbolId, SymbolKind};
-use crate::intrinsics;
 
 impl Resolution<'_> {
     /// Classifies names from their uses where their declarations are inconclusive.

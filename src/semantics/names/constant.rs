@@ -7,13 +7,14 @@
 use std::hash::Hash;
 use std::sync::Arc;
 
-use super::symbol::{BaseType, Bounds, SymbolType};
-use crate::intrinsics::{self, Evaluation, IntegerOperation, Intrinsic};
-use crate::limits;
-use crate::syntax::{
+use camfort_source::limits;
+use camfort_syntax::intrinsics::{self, Evaluation, IntegerOperation, Intrinsic};
+use camfort_syntax::{
     ArgumentList, ArgumentValue, BinaryOperator, Expression, ExpressionKind, Literal, LiteralKind, Name, NameTable,
     UnaryOperator,
 };
+
+use super::symbol::{BaseType, Bounds, SymbolType};
 
 /// The maximum nesting depth of a constant expression. No real program exceeds it.
 const DEPTH_LIMIT: u32 = 64;

@@ -2,14 +2,15 @@
 //!
 //! Entry point: [`declare`]; result: [`Declarations`], the scopes with their declared names.
 
+use camfort_source::Span;
+use camfort_syntax::*;
+
 use super::declared::*;
 use super::entity::type_of;
 use super::external::external_include;
 use super::interface::attach_interfaces;
 use super::scopes::{HostAssociation, ScopeKind, Scopes, Unseen};
 use super::symbol::{BaseType, ScopeId};
-use crate::source::Span;
-use crate::syntax::*;
 
 /// The scopes of a tree with their declarations.
 #[derive(Clone, Debug)]

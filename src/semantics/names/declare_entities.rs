@@ -1,13 +1,14 @@
 //! Collects the entities of type declarations, attribute statements, procedure declarations, PARAMETER, enumerators,
 //! COMMON, EQUIVALENCE, NAMELIST and Cray pointers.
 
+use camfort_syntax::intrinsics::IntegerOperation;
+use camfort_syntax::*;
+
 use super::constant::Constant;
 use super::declare::DeclarationCollector;
 use super::declared::*;
 use super::entity::{shape_of, type_of};
 use super::symbol::{BaseType, ScopeId};
-use crate::intrinsics::IntegerOperation;
-use crate::syntax::*;
 
 impl DeclarationCollector<'_> {
     pub(super) fn type_declaration(&mut self, scope: ScopeId, declaration: &TypeDeclaration) {

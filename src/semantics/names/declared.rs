@@ -6,12 +6,12 @@
 use std::borrow::Borrow;
 use std::hash::Hash;
 
+use camfort_source::Span;
+use camfort_syntax::{Intent, Name, StatementId};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::constant::Constant;
 use super::symbol::BaseType;
-use crate::source::Span;
-use crate::syntax::{Intent, Name, StatementId};
 
 /// A declared name.
 #[derive(Clone, PartialEq, Debug)]

@@ -1,10 +1,11 @@
 //! Finds the missing module or type on which the meaning of a reference may depend.
 
+use camfort_syntax::{ExpressionKind, Name, Part, Reference, StatementId, Tree};
+
 use super::index::UseTarget;
 use super::resolved::{Member, Resolved};
 use super::symbol::{ScopeId, Symbol, SymbolKind};
 use super::unseen::TypeOwner;
-use crate::syntax::{ExpressionKind, Name, Part, Reference, StatementId, Tree};
 
 /// The reason why the meaning of a reference is unknown.
 #[derive(Clone, PartialEq, Eq, Debug)]

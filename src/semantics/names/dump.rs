@@ -2,10 +2,11 @@
 
 use std::fmt::Write;
 
+use camfort_syntax::Tree;
+
 use super::resolved::Resolved;
 use super::scopes::ScopeKind;
 use super::symbol::*;
-use crate::syntax::Tree;
 
 impl Resolved {
     /// Formats all scopes with their symbols, and the problems that name resolution found.

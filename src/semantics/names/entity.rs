@@ -4,15 +4,15 @@
 use std::hash::Hash;
 use std::sync::Arc;
 
+use camfort_syntax::{
+    ArraySpec, DimensionSpec, Expression, IntrinsicType, KindSelector, Length, Name, NameTable, TypeSpec, TypeSpecKind,
+};
+
 use super::constant::{Constant, Environment, evaluate, evaluate_elements};
 use super::declared::*;
 use super::symbol::{
     BaseType, Bounds, DerivedTypeTable, InterfaceDummy, MemberIndex, ProcedureInterface, Shape, SymbolKind, SymbolType,
     TypeComponent, TypeId,
-};
-use crate::syntax::Name;
-use crate::syntax::{
-    ArraySpec, DimensionSpec, Expression, IntrinsicType, KindSelector, Length, NameTable, TypeSpec, TypeSpecKind,
 };
 
 /// Returns the type that a type specification declares. A `length` after the entity's name overrides that of the type.

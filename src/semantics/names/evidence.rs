@@ -1,8 +1,8 @@
 //! Infers the meaning of incompletely declared names from their uses. `x(i) = 1` makes `x` an array, and `y = f(x)`
 //! makes an undeclared `f` an external function, as in Fortran 77.
 
-use crate::syntax::visit::Access;
-use crate::syntax::{ArgumentValue, Part, Reference};
+use camfort_syntax::visit::Access;
+use camfort_syntax::{ArgumentValue, Part, Reference};
 
 /// How a name is used in a file.
 #[derive(Clone, Copy, Debug, Default)]

@@ -3,7 +3,7 @@
 //! Their names are recognised by prefix, so that `use mpi` does not make every undeclared name in the scope doubtful
 //! (possibly imported). A library name with arguments is always a procedure, never an array.
 
-use crate::intrinsics::{MPI, NETCDF, OPENMP};
+use camfort_syntax::intrinsics::{MPI, NETCDF, OPENMP};
 
 /// A known module or include file that comes from the compiler or a library.
 #[derive(Debug, PartialEq, Eq)]

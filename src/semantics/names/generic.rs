@@ -3,11 +3,12 @@
 
 use std::ops::ControlFlow;
 
+use camfort_syntax::Tree;
+
 use super::index::{LookUp, NameSource, UseTarget};
 use super::resolved::{ImportOrigin, Resolved};
 use super::scopes::Unseen;
 use super::symbol::{ProcedureInterface, ScopeId, SymbolId, SymbolKind};
-use crate::syntax::Tree;
 
 /// The name by which a specific procedure is known.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

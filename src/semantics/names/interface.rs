@@ -1,9 +1,10 @@
 //! Builds the interface of each procedure from the declarations of its dummy arguments and result.
 
+use camfort_syntax::{DummyArgument, Name, Prefix, StatementKind, Subprogram, Tree, UnitKind};
+
 use super::declared::{Declared, DeclaredInterface, DeclaredKind};
 use super::scopes::{Scope, Scopes};
 use super::symbol::ScopeId;
-use crate::syntax::{DummyArgument, Name, Prefix, StatementKind, Subprogram, Tree, UnitKind};
 
 /// Attaches an interface to the symbol that each contained procedure or interface body has in its host's scope.
 pub(super) fn attach_interfaces(tree: &Tree, scopes: &mut Scopes) {

@@ -62,7 +62,7 @@ pub use scopes::ScopeKind;
 pub use summary::fingerprint;
 pub use symbol::*;
 
-use crate::syntax::Tree;
+use camfort_syntax::Tree;
 
 /// Summarises a file for other files: its modules and submodules, and the names of its external functions.
 pub fn summarise(tree: &Tree) -> Vec<ModuleSummary> {

@@ -6,6 +6,9 @@
 //! 4. Each name in each statement is looked up, and imported or implicitly declared if necessary. Its use is recorded.
 //! 5. The recorded uses decide what the undeclared names are.
 
+use camfort_source::Span;
+use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
+use camfort_syntax::*;
 use oxc_index::{IndexVec, index_vec};
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -20,9 +23,6 @@ use super::scopes::{FILE_SCOPE, ScopeKind, Scopes};
 use super::summary::{declared_type, summaries_of, summary_name};
 use super::symbol::*;
 use super::unseen::UnseenTypes;
-use crate::source::Span;
-use crate::syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
-use crate::syntax::*;
 
 /// The state of name resolution for one file.
 pub(super) struct Resolution<'t> {

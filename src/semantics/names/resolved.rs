@@ -1,9 +1,11 @@
 //! The result of name resolution for one file, and its queries.
 
-use oxc_index::IndexVec;
 use std::path::Path;
 use std::sync::Arc;
 
+use camfort_source::Span;
+use camfort_syntax::{Expression, Name, NameTable, Reference, StatementId, Tree};
+use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
 
 use super::chains::Chains;
@@ -14,8 +16,6 @@ use super::index::{LookUp, ModuleIndex, SharedSymbol, UseTarget};
 use super::scopes::{FILE_SCOPE, HostAssociation, Scope, ScopeKind, Scopes, Unseen};
 use super::symbol::*;
 use super::unseen::{TypeOwner, UnseenTypes};
-use crate::source::Span;
-use crate::syntax::{Expression, Name, NameTable, Reference, StatementId, Tree};
 
 /// The origin of an imported name.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

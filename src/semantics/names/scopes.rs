@@ -4,14 +4,14 @@
 //! SELECT RANK, derived types and DEC structures. Scope 0 contains the stray statements between units, and unit *n* has
 //! scope *n* + 1.
 
+use camfort_source::Span;
+use camfort_syntax::{ConstructId, ConstructKind, Name, Prefix, StatementId, StatementKind, Tree, UnitId, UnitKind};
 use oxc_index::{IndexSlice, IndexVec, index_vec};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::declared::{Accessibility, Declared, DeclaredBinding, DeclaredType, DeclaredUse};
 use super::external::External;
 use super::symbol::ScopeId;
-use crate::source::Span;
-use crate::syntax::{ConstructId, ConstructKind, Name, Prefix, StatementId, StatementKind, Tree, UnitId, UnitKind};
 
 /// The scope of any statements that lie outside all program units.
 pub(super) const FILE_SCOPE: ScopeId = ScopeId::from_raw(0);

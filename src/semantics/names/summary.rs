@@ -3,13 +3,13 @@
 use std::collections::HashMap;
 use std::hash::Hasher;
 
+use camfort_syntax::{Name, StatementId, StatementKind, Tree, Unit, UnitId, UnitKind, calls_or_transfers};
 use rustc_hash::FxHasher;
 
 use super::declare::Declarations;
 use super::declared::*;
 use super::scopes::{Scopes, Unseen};
 use super::symbol::ScopeId;
-use crate::syntax::{Name, StatementId, StatementKind, Tree, Unit, UnitId, UnitKind, calls_or_transfers};
 
 /// Returns a summary of the file's external functions, or `None` if it has none.
 pub(super) fn summary_outside_modules(tree: &Tree) -> Option<ModuleSummary> {

@@ -5,13 +5,13 @@
 
 use std::sync::Arc;
 
+use camfort_source::Span;
+use camfort_syntax::{Argument, Intent, Name, NameTable, StatementId};
 use oxc_index::define_index_type;
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
 use super::declared::{DeclaredBinding, Properties};
-use crate::source::Span;
-use crate::syntax::{Argument, Intent, Name, NameTable, StatementId};
 
 define_index_type! {
     /// Index of a scope in one [`Resolved`](super::Resolved).

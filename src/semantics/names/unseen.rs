@@ -4,10 +4,10 @@
 //! Such a type is identified by its name. If even the name is unknown, it is identified by the variable or component
 //! that has the type.
 
+use camfort_syntax::Name;
 use rustc_hash::FxHashMap;
 
 use super::symbol::{DerivedTypeTable, MemberIndex, TypeComponent, TypeId};
-use crate::syntax::Name;
 
 /// The identity of a type whose declaration was not found.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

@@ -1,12 +1,13 @@
 //! The effect of a CALL on its arguments.
 
+use camfort_syntax::intrinsics::{self, Intrinsic, IntrinsicClass};
+use camfort_syntax::visit::{Access, walk_argument, walk_indices, walk_list};
+use camfort_syntax::{Argument, ExpressionKind, Intent, Part, Reference};
+
 use super::effects::EffectCollector;
 use super::known::{ArgumentEffect, ArgumentEffects};
 use crate::flow::{DefinitionKind, canonical, scalar_of};
-use crate::intrinsics::{self, Intrinsic, IntrinsicClass};
 use crate::names::{InterfaceDummy, PassedObject, ProcedureInterface, SymbolId, SymbolKind};
-use crate::syntax::visit::{Access, walk_argument, walk_indices, walk_list};
-use crate::syntax::{Argument, ExpressionKind, Intent, Part, Reference};
 
 impl<'t> EffectCollector<'t> {
     /// Records a call, or an undefined macro that may expand to a call. Every argument may change, unless it is known

@@ -1,5 +1,14 @@
 //! The effects of a statement on scalars: its definitions, possible modifications and uses.
 
+use camfort_syntax::visit::{
+    Access, StatementVisitor, Visitor, walk_expression, walk_indices, walk_reference, walk_statement,
+    walk_subexpressions,
+};
+use camfort_syntax::{
+    ArgumentValue, DummyArgument, Expression, ExpressionKind, Identifier, InputOutput, Intent, Name, NameTable, Part,
+    Reference, Statement, StatementId, StatementKind, Tree, declarative,
+};
+
 use super::known::KnownProcedures;
 use super::namelist::{namelist_read, namelist_symbols};
 use crate::flow::{
@@ -7,15 +16,6 @@ use crate::flow::{
     names_in_text, scalar_at, scalar_of, selector_of,
 };
 use crate::names::{BaseType, PartClass, Resolved, SymbolId, SymbolKind};
-use crate::syntax::declarative;
-use crate::syntax::visit::{
-    Access, StatementVisitor, Visitor, walk_expression, walk_indices, walk_reference, walk_statement,
-    walk_subexpressions,
-};
-use crate::syntax::{
-    ArgumentValue, DummyArgument, Expression, ExpressionKind, Identifier, InputOutput, Intent, Name, NameTable, Part,
-    Reference, Statement, StatementId, StatementKind, Tree,
-};
 
 /// Collects the effects of a unit's own statements.
 pub fn effects(tree: &Tree, resolved: &Resolved, statements: &[StatementId]) -> Effects {

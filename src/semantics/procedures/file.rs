@@ -3,6 +3,8 @@
 use std::cell::OnceCell;
 use std::path::Path;
 
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::{DummyArgument, Name, Part, Reference, StatementId, Subprogram, Tree, Unit, UnitId, UnitKind};
 use oxc_index::{IndexSlice, IndexVec};
 use rustc_hash::FxHashMap;
 
@@ -11,8 +13,6 @@ use super::known::{KnownProcedures, NonlocalArrays, NonlocalScalars};
 use super::summaries::Summaries;
 use crate::flow::{Effects, FlowPosition, own_statements};
 use crate::names::{BoundProcedure, Resolved, ScopeKind, Symbol, SymbolId, SymbolKind};
-use crate::syntax::visit::{Access, walk_references};
-use crate::syntax::{DummyArgument, Name, Part, Reference, StatementId, Subprogram, Tree, Unit, UnitId, UnitKind};
 
 /// The location of a procedure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

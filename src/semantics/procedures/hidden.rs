@@ -2,10 +2,9 @@
 
 use std::cell::OnceCell;
 
+use camfort_source::{SourceNote, Span, is_conditional_line};
+use camfort_syntax::{Name, StatementId, StatementKind, Tree};
 use rustc_hash::FxHashMap;
-
-use crate::source::{self, SourceNote, Span, is_conditional_line};
-use crate::syntax::{Name, StatementId, StatementKind, Tree};
 
 /// The missing include files, undefined macros, unparsed statements and inactive preprocessor branches of a file.
 pub struct HiddenText<'t> {
@@ -58,7 +57,7 @@ fn inactive_names(tree: &Tree) -> FxHashMap<Name, Vec<u32>> {
     };
     for span in tree.source.inactive.iter().copied().chain(lines.filter(is_conditional)) {
         let text = tree.source.texts.bytes(span).to_ascii_lowercase();
-        let words = source::words(&text).filter_map(|word| std::str::from_utf8(word).ok());
+        let words = camfort_source::words(&text).filter_map(|word| std::str::from_utf8(word).ok());
         for name in words.filter_map(|word| tree.names.get(word)) {
             names.entry(name).or_default().push(span.start);
         }

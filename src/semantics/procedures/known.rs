@@ -2,8 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use camfort_syntax::{Intent, Name};
+
 use crate::names::SymbolId;
-use crate::syntax::{Intent, Name};
 
 /// The effect of a subroutine on a scalar argument.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -1,7 +1,8 @@
 //! Namelist groups, and the statements that read them.
 
+use camfort_syntax::{ExpressionKind, InputOutput, Name, StatementId, StatementKind, Tree};
+
 use crate::names::{Resolved, SymbolId, SymbolKind};
-use crate::syntax::{ExpressionKind, InputOutput, Name, StatementId, StatementKind, Tree};
 
 /// Returns the namelist group that a statement reads or writes.
 pub fn namelist_read(tree: &Tree, resolved: &Resolved, id: StatementId, transfer: &InputOutput) -> Option<Name> {

@@ -5,12 +5,13 @@
 
 use std::collections::BTreeSet;
 
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::{StatementId, UnitId};
+
 use super::file::FileProcedures;
 use super::known::{NonlocalArrays, NonlocalScalars};
 use crate::flow::{Definition, DefinitionKind, Effects, FlowPosition, Use, canonical};
 use crate::names::{PartClass, SymbolId, SymbolKind};
-use crate::syntax::visit::{Access, walk_references};
-use crate::syntax::{StatementId, UnitId};
 
 impl FileProcedures<'_> {
     /// Returns the non-local arrays that the given procedures and their callees in this file read. Only arrays that are

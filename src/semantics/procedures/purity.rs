@@ -3,13 +3,13 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
+use camfort_syntax::{Prefix, StatementId, StatementKind, Subprogram, UnitId, UnitKind, declarative};
+
 use super::file::{FileProcedures, ProcedureLocation};
 use super::known::KnownProcedures;
 use super::summaries::Dependencies;
 use crate::flow::Effects;
 use crate::names::{ScopeKind, SymbolId};
-use crate::syntax::declarative;
-use crate::syntax::{Prefix, StatementId, StatementKind, Subprogram, UnitId, UnitKind};
 
 impl FileProcedures<'_> {
     /// Returns whether a symbol is a function of this file that evidently changes only its own variables. A directly or

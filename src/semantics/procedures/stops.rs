@@ -1,7 +1,7 @@
 //! Reads the message that precedes a STOP without a code. Many programs report an error and then end with such a STOP,
 //! although its exit status means success, so only the words of the message tell a failure from a normal end.
 
-use crate::syntax::{
+use camfort_syntax::{
     ConstructId, ConstructKind, Expression, ExpressionKind, IoOperation, LiteralKind, StatementId, StatementKind, Tree,
     UnitKind, string_contents,
 };

@@ -1,11 +1,12 @@
 //! Tests of effects that are easy to miss: in the action of an IF, in specifiers, through associate names, and in
 //! unparsed statements.
 
+use camfort_source::{PrescanOptions, prescan};
+use camfort_syntax::{Tree, UnitId, nesting};
+
 use super::effects;
 use crate::flow::{Effects, FlowPosition, own_statements};
 use crate::names::{ModuleIndex, Resolved, SymbolId, resolve};
-use crate::source::{PrescanOptions, prescan};
-use crate::syntax::{Tree, UnitId, nesting};
 
 /// A test subroutine and the statement under test.
 struct Case {

@@ -1,7 +1,8 @@
 //! Identifies an array by the chain of names that leads to it.
 
+use camfort_syntax::{Name, Part};
+
 use crate::names::SymbolId;
-use crate::syntax::{Name, Part};
 
 /// An array: a name, perhaps with the components that lead to it (`d%y`).
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

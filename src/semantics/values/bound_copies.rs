@@ -1,12 +1,12 @@
 //! Integer variables that only ever hold a lower bound of an array: `lb = lbound(b)`.
 
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::{Expression, ExpressionKind, Reference, StatementKind, Tree};
 use rustc_hash::FxHashMap;
 
 use super::bounded::Bounded;
 use super::expression::ExpressionContext;
 use crate::names::{Resolved, SymbolId};
-use crate::syntax::visit::{Access, walk_references};
-use crate::syntax::{Expression, ExpressionKind, Reference, StatementKind, Tree};
 
 /// A variable that may hold a copy of a lower bound: a scalar, or an array element with its constant subscript.
 type Holder = (SymbolId, Option<i64>);

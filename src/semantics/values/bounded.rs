@@ -1,11 +1,12 @@
 //! Identifies arrays, so that their lower bounds can be tracked.
 
+use camfort_syntax::intrinsics::Evaluation;
+use camfort_syntax::{Expression, ExpressionKind, Name, Reference};
+
 use super::array::ArrayKey;
 use super::expression::ExpressionContext;
 use crate::flow::canonical;
-use crate::intrinsics::Evaluation;
 use crate::names::{PartClass, TypeId};
-use crate::syntax::{Expression, ExpressionKind, Name, Reference};
 
 /// The identity of an array for tracking its bounds. All objects of a type share one key per component.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

@@ -4,6 +4,10 @@
 //! Unknown bounds may still be equal, because `allocate (a(lbound(b, 1):n))`, `allocate (a, source=b)` and `a = b` copy
 //! them. So an unknown lower bound is identified by its array, or by the array that it was copied from.
 
+use camfort_syntax::{
+    ArgumentValue, ArraySpec, DimensionSpec, Expression, ExpressionKind, Identifier, Reference, StatementId,
+    StatementKind, Tree, declarative,
+};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::bound_copies::BoundCopies;
@@ -11,11 +15,6 @@ use super::bounded::{Bounded, BoundedKey, GivenBound};
 use super::expression::ExpressionContext;
 use super::index::{Index, OpaqueDependencies};
 use crate::names::{PartClass, Resolved, ScopeKind, SymbolId};
-use crate::syntax::declarative;
-use crate::syntax::{
-    ArgumentValue, ArraySpec, DimensionSpec, Expression, ExpressionKind, Identifier, Reference, StatementId,
-    StatementKind, Tree,
-};
 
 /// The maximum length of a chain of copied bounds.
 const COPIES: usize = 8;

@@ -2,12 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use camfort_syntax::{Expression, Reference, StatementId, Tree};
+
 use super::bounds::LowerBounds;
 use super::expression::ExpressionContext;
 use super::memo::ScalarMemo;
 use crate::flow::{FlowPosition, Reaching, UnitFlow, assignment_of, is_statement_function};
 use crate::names::{Resolved, SymbolId};
-use crate::syntax::{Expression, Reference, StatementId, Tree};
 
 /// A program unit with the information that determines the values of its scalars and indices.
 pub struct ValueContext<'t> {

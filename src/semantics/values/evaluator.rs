@@ -6,17 +6,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use camfort_source::{Span, limits};
+use camfort_syntax::intrinsics::{self, Evaluation};
+use camfort_syntax::visit::walk_subexpressions;
+use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, Reference, UnaryOperator};
+
 use super::bounded::Bounded;
 use super::context::ValueContext;
 use super::expression::ExpressionContext;
 use super::index::{Index, IndexSelection, IndexSum, OpaqueDependencies, VALUES, combined};
 use crate::flow::{FlowPosition, canonical};
-use crate::intrinsics::{self, Evaluation};
-use crate::limits;
 use crate::names::{PartClass, SymbolId};
-use crate::source::Span;
-use crate::syntax::visit::walk_subexpressions;
-use crate::syntax::{BinaryOperator, Expression, ExpressionKind, Reference, UnaryOperator};
 
 /// The maximum length of the text that is substituted for a variable inside a non-linear part of an index (an opaque
 /// atom).
@@ -176,7 +176,7 @@ impl<'a, 't> Evaluator<'a, 't> {
         }
     }
 
-    fn symbol(&self, name: crate::syntax::Name) -> Option<SymbolId> {
+    fn symbol(&self, name: camfort_syntax::Name) -> Option<SymbolId> {
         Some(self.meant(self.context.resolved.symbol_at(self.context.statement, name)?))
     }
 

@@ -1,11 +1,12 @@
 //! The properties of an expression that depend only on its scope, and not on the flow of the unit.
 
+use camfort_source::Span;
+use camfort_syntax::intrinsics::{self, Intrinsic};
+use camfort_syntax::{ArgumentList, Expression, ExpressionKind, Literal, LiteralKind, Reference, StatementId, Tree};
+
 use super::array::ArrayKey;
 use crate::flow::canonical;
-use crate::intrinsics::{self, Intrinsic};
 use crate::names::{PartClass, Resolved};
-use crate::source::Span;
-use crate::syntax::{ArgumentList, Expression, ExpressionKind, Literal, LiteralKind, Reference, StatementId, Tree};
 
 /// The statement that contains an expression, for looking up names.
 #[derive(Clone, Copy)]

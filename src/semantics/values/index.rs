@@ -5,10 +5,11 @@
 
 use std::collections::BTreeSet;
 
+use camfort_math::symbolic::Affine;
+use camfort_source::limits;
+
 use crate::flow::BlockId;
-use crate::limits;
 use crate::names::SymbolId;
-use crate::symbolic::Affine;
 
 /// The maximum number of values that are tracked for one index.
 pub(super) const VALUES: usize = 16;

@@ -1,10 +1,9 @@
 //! Conditional forward jumps, which old code uses in place of IF blocks.
 
+use camfort_syntax::{StatementId, StatementKind, Tree, declarative};
 use rustc_hash::FxHashMap;
 
 use crate::flow::UnitFlow;
-use crate::syntax::declarative;
-use crate::syntax::{StatementId, StatementKind, Tree};
 
 /// A conditional forward jump.
 #[derive(Clone, Copy, Debug)]

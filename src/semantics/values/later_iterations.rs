@@ -5,13 +5,14 @@
 
 use std::cmp::Ordering;
 
+use camfort_syntax::{
+    BinaryOperator, ConstructKind, Expression, ExpressionKind, StatementId, StatementKind, UnaryOperator,
+};
+
 use super::context::ValueContext;
 use super::evaluator::Evaluator;
 use super::index::{IndexAtom, IndexSum, combined};
 use crate::flow::{DefinitionKind, FlowPosition, LoopId, Reaching};
-use crate::syntax::{
-    BinaryOperator, ConstructKind, Expression, ExpressionKind, StatementId, StatementKind, UnaryOperator,
-};
 
 impl ValueContext<'_> {
     /// Returns the loops in which no value of an earlier iteration reaches a use, because one of the use's reaching

@@ -4,15 +4,16 @@
 //! `mod(i, n) + 1` is the next position if *i* runs from 1 to *n*. If *i* runs to `n*m`, or is also divided by *n*, the
 //! remainder and the quotient instead unpack two indices from one.
 
+use camfort_syntax::visit::{walk_expressions, walk_subexpressions};
+use camfort_syntax::{
+    BinaryOperator, ConcurrentHeader, DoControl, Expression, ExpressionKind, StatementId, StatementKind,
+};
+
 use super::context::ValueContext;
 use super::evaluator::Evaluator;
 use super::index::{Index, IndexSum};
 use crate::flow::{LoopId, canonical};
 use crate::names::SymbolId;
-use crate::syntax::visit::{walk_expressions, walk_subexpressions};
-use crate::syntax::{
-    BinaryOperator, ConcurrentHeader, DoControl, Expression, ExpressionKind, StatementId, StatementKind,
-};
 
 impl Evaluator<'_, '_> {
     /// Returns whether the enclosing loop with the counter `symbol` provably covers at most one period of length

@@ -6,14 +6,15 @@
 
 use std::rc::Rc;
 
+use camfort_source::limits;
+use camfort_syntax::visit::walk_subexpressions;
+use camfort_syntax::{Expression, ExpressionKind, Intent, StatementKind};
+
 use super::context::ValueContext;
 use super::evaluator::Evaluator;
 use super::index::{Index, IndexAtom, IndexSelection, OpaqueDependencies, VALUES, computed};
 use crate::flow::{DefinitionKind, FlowPosition, LoopId, Reaching, VariableId, canonical, selector_of};
-use crate::limits;
 use crate::names::{Symbol, SymbolId, SymbolKind};
-use crate::syntax::visit::walk_subexpressions;
-use crate::syntax::{Expression, ExpressionKind, Intent, StatementKind};
 
 /// The maximum length of a chain of assignments that is followed.
 const DEPTH: usize = 64;

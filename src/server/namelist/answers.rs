@@ -1,5 +1,8 @@
 //! The answers to requests about a position in a namelist file.
 
+use camfort_diagnostics::paths;
+use camfort_inputs::namelists::{Catalogue, CodeRange, GroupMember, NamelistGroup};
+use camfort_project::workspace::Files;
 use gen_lsp_types::{
     CompletionItem, CompletionItemKind, CompletionItemTextEdit, Contents, Documentation, Hover,
     Location as PlaceOfFile, MarkupContent, MarkupKind, Position, Range, TextEdit,
@@ -8,10 +11,7 @@ use rustc_hash::FxHashSet;
 
 use super::cursor::name_at;
 use super::hover::{group_text, member_text};
-use crate::analysis::inputs::namelists::{Catalogue, CodeRange, GroupMember, NamelistGroup};
-use crate::diagnostics::paths;
 use crate::server::lines::{LineIndex, PositionMap};
-use crate::workspace::Files;
 
 /// A namelist file with the groups of its project.
 pub(crate) struct NamelistDocument<'d> {

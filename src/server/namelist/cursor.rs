@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-use crate::analysis::inputs::namelists::{NamelistOutline, OutlineGroup};
-use crate::source::is_name_byte;
+use camfort_inputs::namelists::{NamelistOutline, OutlineGroup};
+use camfort_source::is_name_byte;
 
 /// A name at the cursor. The name is empty if the user could type one there but has not started.
 #[derive(PartialEq, Eq, Debug)]

@@ -1,7 +1,7 @@
 //! Describes namelist groups and their variables in Markdown.
 
-use crate::analysis::inputs::namelists::{CodeRange, GroupMember, NamelistGroup};
-use crate::diagnostics::counts::counted;
+use camfort_diagnostics::counts::counted;
+use camfort_inputs::namelists::{CodeRange, GroupMember, NamelistGroup};
 
 /// Describes a group by its number of variables and the statements that read it.
 pub(super) fn group_text(group: &NamelistGroup) -> String {

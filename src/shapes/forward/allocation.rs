@@ -1,8 +1,8 @@
 //! The arrays that a procedure leaves allocated, and their bounds in its callers.
 
-use crate::symbolic::{Condition, Relation, Term};
-use crate::syntax::{ExpressionKind, StatementId};
-use crate::values::ArrayKey;
+use camfort_math::symbolic::{Condition, Relation, Term};
+use camfort_semantics::values::ArrayKey;
+use camfort_syntax::{ExpressionKind, StatementId};
 
 use super::call::CallSubstitution;
 use super::state::{DimensionBounds, Dimensions, SymbolicState, explicit_dimension};

@@ -1,14 +1,13 @@
 //! Instantiates a callee's preconditions as proof obligations at the call site.
 
+use camfort_diagnostics::Rule;
+use camfort_math::symbolic::{Condition, Relation, SymbolicVariable, Term, constant, place_term, substitute};
+use camfort_project::program::calls::CallSite;
+use camfort_semantics::names::{BaseType, SymbolType};
+use camfort_semantics::values::ArrayKey;
+use camfort_syntax::{Expression, ExpressionKind, Reference};
 use rustc_hash::FxHashMap;
 use thin_vec::ThinVec;
-
-use crate::diagnostics::Rule;
-use crate::names::{BaseType, SymbolType};
-use crate::program::calls::CallSite;
-use crate::symbolic::{Condition, Relation, SymbolicVariable, Term, constant, place_term, substitute};
-use crate::syntax::{Expression, ExpressionKind, Reference};
-use crate::values::ArrayKey;
 
 use super::code::ProcedureCall;
 use super::footprint::{Footprint, LastAccess};
@@ -46,7 +45,7 @@ impl<'c> CallSubstitution<'c> {
     /// Translates a term of the callee into the caller's terms.
     pub fn term(&mut self, point: &mut Point<'_, '_>, term: &Term) -> Option<Term> {
         let mut places = Vec::new();
-        crate::symbolic::places_of(term, &mut places);
+        camfort_math::symbolic::places_of(term, &mut places);
         self.bind(point, places)?;
         substitute(term, &|place| self.terms.get(&place).cloned())
     }
@@ -165,7 +164,7 @@ impl<'c> CallSubstitution<'c> {
         if reference.parts.iter().any(|part| !part.lists.is_empty()) {
             return None;
         }
-        let symbol = crate::flow::canonical(point.unit.code.resolved, point.symbol(reference)?);
+        let symbol = camfort_semantics::flow::canonical(point.unit.code.resolved, point.symbol(reference)?);
         let mut key = ArrayKey::new(symbol, &reference.parts);
         for component in &entry.components {
             key.components.push(point.unit.code.tree.names.get(component)?);

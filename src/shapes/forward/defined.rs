@@ -1,8 +1,8 @@
 //! Recognises defined operations and assignments by the types of their operands. Only the combinations in tables 10.2
 //! and 10.8 are intrinsic. A defined operation has no conformance obligations.
 
-use crate::names::BaseType;
-use crate::syntax::{BinaryOperator, Expression, ExpressionKind, LiteralKind, Operations, Reference, UnaryOperator};
+use camfort_semantics::names::BaseType;
+use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, LiteralKind, Operations, Reference, UnaryOperator};
 
 use super::point::Point;
 

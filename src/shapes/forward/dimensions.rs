@@ -1,9 +1,9 @@
 //! The bounds of arrays: from their declarations, from the symbolic state, or from whole-program facts.
 
-use crate::names::{ScopeKind, SymbolId};
-use crate::symbolic::{Condition, constant, place_term};
-use crate::syntax::{ArraySpec, DimensionSpec, Expression, Reference, StatementId};
-use crate::values::ArrayKey;
+use camfort_math::symbolic::{Condition, constant, place_term};
+use camfort_semantics::names::{ScopeKind, SymbolId};
+use camfort_semantics::values::ArrayKey;
+use camfort_syntax::{ArraySpec, DimensionSpec, Expression, Reference, StatementId};
 
 use super::obligation::NamedArray;
 use super::point::Point;

@@ -2,11 +2,10 @@
 
 use std::cmp::Ordering;
 
+use camfort_math::symbolic::{Condition, constant};
+use camfort_semantics::flow::{BlockId, BranchChoice, FlowPosition};
+use camfort_syntax::{CaseRange, Expression, StatementKind};
 use thin_vec::ThinVec;
-
-use crate::flow::{BlockId, BranchChoice, FlowPosition};
-use crate::symbolic::{Condition, constant};
-use crate::syntax::{CaseRange, Expression, StatementKind};
 
 use super::point::Point;
 use super::store::{PlaceInfo, PlaceOrigin};
@@ -85,7 +84,7 @@ fn select_case(
     )
 }
 
-fn in_range(point: &mut Point<'_, '_>, value: &crate::symbolic::Term, range: &CaseRange) -> Option<Condition> {
+fn in_range(point: &mut Point<'_, '_>, value: &camfort_math::symbolic::Term, range: &CaseRange) -> Option<Condition> {
     match range {
         CaseRange::Value(expression) => Condition::equal(value, &point.integer(expression)),
         CaseRange::Range(lower, upper) => {

@@ -1,10 +1,10 @@
 //! The values of array elements. Two reads have the same unknown value if their array and subscripts are equal and the
 //! array has not changed between them.
 
-use crate::names::{PartClass, SymbolKind};
-use crate::symbolic::{SymbolicVariable, Term, places_of};
-use crate::syntax::{Expression, Reference};
-use crate::values::ArrayKey;
+use camfort_math::symbolic::{SymbolicVariable, Term, places_of};
+use camfort_semantics::names::{PartClass, SymbolKind};
+use camfort_semantics::values::ArrayKey;
+use camfort_syntax::{Expression, Reference};
 
 use super::point::Point;
 use super::state::ArrayElement;

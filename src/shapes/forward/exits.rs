@@ -1,9 +1,8 @@
 //! The ways in which control leaves a unit: its own exits, and calls that may end the program.
 
+use camfort_math::symbolic::{Condition, SymbolicVariable};
+use camfort_syntax::StatementId;
 use rustc_hash::{FxHashMap, FxHashSet};
-
-use crate::symbolic::{Condition, SymbolicVariable};
-use crate::syntax::StatementId;
 
 use super::region::LoopRegionId;
 use super::state::SymbolicState;

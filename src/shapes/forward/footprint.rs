@@ -3,11 +3,10 @@
 //! A dummy array is often declared larger than any statement needs. An actual argument that is smaller than the
 //! declaration then does no harm, so a caller must know which elements the procedure really uses.
 
+use camfort_math::symbolic::{Condition, Term, difference};
+use camfort_semantics::names::SymbolId;
+use camfort_source::Span;
 use serde::{Deserialize, Serialize};
-
-use crate::names::SymbolId;
-use crate::source::Span;
-use crate::symbolic::{Condition, Term, difference};
 
 /// The maximum number of accesses in a footprint.
 const MAX_ACCESSES: usize = 8;
@@ -60,7 +59,7 @@ impl Footprint {
         }
         self.ends.retain(|known| !covers(&access, known));
         self.ends.insert(if is_whole(&access) { 0 } else { self.ends.len() }, access);
-        if crate::limits::exceeds!(self.ends.len(), MAX_ACCESSES) {
+        if camfort_source::limits::exceeds!(self.ends.len(), MAX_ACCESSES) {
             self.ends.pop();
         }
     }

@@ -3,8 +3,8 @@
 //! In a counted loop such a variable is a linear function of the iteration. In `do while (n < limit)` it takes the
 //! place of the loop variable, so that the last iteration is known.
 
-use crate::symbolic::{Atom, Condition, Relation, Term, constant, difference, maximum, place_term};
-use crate::syntax::{DoControl, StatementKind};
+use camfort_math::symbolic::{Atom, Condition, Relation, Term, constant, difference, maximum, place_term};
+use camfort_syntax::{DoControl, StatementKind};
 
 use super::region::{Counter, LoopRegionId, is_within};
 use super::state::SymbolicState;

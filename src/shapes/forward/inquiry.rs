@@ -1,8 +1,8 @@
 //! The results of inquiry functions: the extents and bounds of arrays.
 
-use crate::intrinsics::Intrinsic;
-use crate::symbolic::{Condition, Term, constant, places_of, product, sum};
-use crate::syntax::ArgumentList;
+use camfort_math::symbolic::{Condition, Term, constant, places_of, product, sum};
+use camfort_syntax::ArgumentList;
+use camfort_syntax::intrinsics::Intrinsic;
 
 use super::point::Point;
 use super::state::DimensionBounds;

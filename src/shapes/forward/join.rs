@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::symbolic::{Condition, Term, place_term};
-use crate::values::ArrayKey;
+use camfort_math::symbolic::{Condition, Term, place_term};
+use camfort_semantics::values::ArrayKey;
 
 use super::region::LoopRegionId;
 use super::state::{DimensionBounds, Dimensions, SymbolicState, from_extent};

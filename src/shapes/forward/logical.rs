@@ -1,10 +1,10 @@
 //! Translates logical expressions into conditions.
 
-use crate::flow::canonical;
-use crate::names::BaseType;
-use crate::symbolic::{Atom, Condition, Term, constant, place_term};
-use crate::syntax::{BinaryOperator, Expression, ExpressionKind, LiteralKind, Operations, Reference, UnaryOperator};
-use crate::values::ArrayKey;
+use camfort_math::symbolic::{Atom, Condition, Term, constant, place_term};
+use camfort_semantics::flow::canonical;
+use camfort_semantics::names::BaseType;
+use camfort_semantics::values::ArrayKey;
+use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, LiteralKind, Operations, Reference, UnaryOperator};
 
 use super::point::Point;
 use super::store::{Aspect, PlaceInfo, PlaceOrigin};

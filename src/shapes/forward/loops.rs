@@ -1,11 +1,10 @@
 //! The effect of a loop on the symbolic state: the values in an arbitrary iteration, and those after the last.
 
+use camfort_math::symbolic::{Atom, Condition, maximum, minimum, place_term};
+use camfort_semantics::flow::{BlockId, FlowPosition, UnitFlow};
+use camfort_syntax::{ConcurrentHeader, DoControl, Expression, Reference, StatementId, StatementKind};
 use rustc_hash::FxHashSet;
 use thin_vec::ThinVec;
-
-use crate::flow::{BlockId, FlowPosition, UnitFlow};
-use crate::symbolic::{Atom, Condition, maximum, minimum, place_term};
-use crate::syntax::{ConcurrentHeader, DoControl, Expression, Reference, StatementId, StatementKind};
 
 use super::point::Point;
 use super::region::{LoopRegion, LoopRegionId};

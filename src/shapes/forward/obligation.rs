@@ -1,8 +1,8 @@
 //! The obligations that an analysis attaches to a statement.
 
-use crate::diagnostics::Rule;
-use crate::source::Span;
-use crate::symbolic::{Condition, Term};
+use camfort_diagnostics::Rule;
+use camfort_math::symbolic::{Condition, Term};
+use camfort_source::Span;
 
 use super::footprint::DummyAccess;
 use super::point::Point;
@@ -179,8 +179,8 @@ pub trait DemandSource {
     fn demands(&self, point: &mut Point<'_, '_>) -> StatementObligations;
 
     /// Returns the extents of an expression, if they are known. The list is empty for a scalar.
-    fn shape(&self, point: &mut Point<'_, '_>, expression: &crate::syntax::Expression) -> Option<Vec<Term>>;
+    fn shape(&self, point: &mut Point<'_, '_>, expression: &camfort_syntax::Expression) -> Option<Vec<Term>>;
 
     /// Returns the number of elements that an actual argument passes by sequence association, if that is known.
-    fn storage(&self, point: &mut Point<'_, '_>, actual: &crate::syntax::Expression) -> Option<Term>;
+    fn storage(&self, point: &mut Point<'_, '_>, actual: &camfort_syntax::Expression) -> Option<Term>;
 }

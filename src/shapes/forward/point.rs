@@ -2,19 +2,19 @@
 
 use std::sync::Arc;
 
-use crate::flow::{associated_element, canonical, scalar_of};
-use crate::intrinsics::{Evaluation, Intrinsic};
-use crate::names::{PartClass, SymbolId};
-use crate::source::Span;
-use crate::symbolic::{
+use camfort_math::symbolic::{
     Condition, SymbolicVariable, Term, absolute, constant, difference, maximum, minimum, modulo, places_of, product,
     quotient, remainder, sum,
 };
-use crate::syntax::visit::walk_subexpressions;
-use crate::syntax::{
+use camfort_semantics::flow::{associated_element, canonical, scalar_of};
+use camfort_semantics::names::{PartClass, SymbolId};
+use camfort_semantics::values::{ArrayKey, ExpressionContext};
+use camfort_source::Span;
+use camfort_syntax::intrinsics::{Evaluation, Intrinsic};
+use camfort_syntax::visit::walk_subexpressions;
+use camfort_syntax::{
     ArgumentList, BinaryOperator, Expression, ExpressionKind, Name, Operations, Reference, StatementId, UnaryOperator,
 };
-use crate::values::{ArrayKey, ExpressionContext};
 
 use super::region::LoopRegionId;
 use super::state::{DimensionBounds, SymbolicState};
@@ -321,7 +321,7 @@ impl<'t> Point<'_, 't> {
     }
 
     /// Classifies each part of a reference.
-    pub fn classes(&self, reference: &Reference) -> crate::names::PartClasses {
+    pub fn classes(&self, reference: &Reference) -> camfort_semantics::names::PartClasses {
         self.unit.code.resolved.classify(self.unit.code.tree, self.statement, reference)
     }
 

@@ -7,14 +7,13 @@
 
 use std::rc::Rc;
 
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term};
+use camfort_semantics::flow::{BlockId, FlowPosition, LoopId, UnitFlow};
+use camfort_source::limits;
+use camfort_syntax::{Name, StatementId, StatementKind, Tree};
 use oxc_index::{IndexVec, define_index_type};
 use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
-
-use crate::flow::{BlockId, FlowPosition, LoopId, UnitFlow};
-use crate::limits;
-use crate::symbolic::{Condition, SymbolicVariable, Term};
-use crate::syntax::{Name, StatementId, StatementKind, Tree};
 
 define_index_type! {
     /// The index of a region in its unit. The first region is the unit itself.

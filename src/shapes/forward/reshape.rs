@@ -1,11 +1,11 @@
 //! Statements that change the shape of an array: ALLOCATE, pointer assignment, ASSOCIATE, BLOCK, `move_alloc`, and
 //! assignment to an allocatable array.
 
-use crate::flow::canonical;
-use crate::names::ScopeKind;
-use crate::symbolic::{Term, constant};
-use crate::syntax::{Argument, ArgumentValue, Expression, Identifier, Reference, StatementId, StatementKind};
-use crate::values::ArrayKey;
+use camfort_math::symbolic::{Term, constant};
+use camfort_semantics::flow::canonical;
+use camfort_semantics::names::ScopeKind;
+use camfort_semantics::values::ArrayKey;
+use camfort_syntax::{Argument, ArgumentValue, Expression, Identifier, Reference, StatementId, StatementKind};
 
 use super::code::argument_reference;
 use super::point::Point;

@@ -1,12 +1,12 @@
 //! The facts that follow from reaching a statement: earlier calls returned, and earlier exits were not taken. Also
 //! computes the condition under which a procedure returns.
 
-use crate::flow::{BlockId, FlowPosition};
-use crate::limits;
-use crate::names::SymbolId;
-use crate::symbolic::{Condition, SymbolicVariable, places_of};
-use crate::syntax::{ConstructId, ConstructKind, Reference, StatementId, StatementKind};
-use crate::values::ArrayKey;
+use camfort_math::symbolic::{Condition, SymbolicVariable, places_of};
+use camfort_semantics::flow::{BlockId, FlowPosition};
+use camfort_semantics::names::SymbolId;
+use camfort_semantics::values::ArrayKey;
+use camfort_source::limits;
+use camfort_syntax::{ConstructId, ConstructKind, Reference, StatementId, StatementKind};
 
 use super::call::CallSubstitution;
 use super::code::ProcedureCall;

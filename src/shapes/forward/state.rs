@@ -3,10 +3,9 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use camfort_math::symbolic::{Term, constant, difference, maximum, sum};
+use camfort_semantics::values::ArrayKey;
 use serde::{Deserialize, Serialize};
-
-use crate::symbolic::{Term, constant, difference, maximum, sum};
-use crate::values::ArrayKey;
 
 /// The bounds of one dimension of an array.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]

@@ -3,12 +3,12 @@
 //! A stated fact holds on entry to every unit in which its names are dummy arguments, shared variables or named
 //! constants. A plain name that is not declared in the unit stands for one unknown integer in all facts.
 
-use crate::flow::canonical;
-use crate::names::{SymbolKind, SymbolType};
-use crate::program::data::{SizeOperand, StatedFact};
-use crate::symbolic::{Condition, constant};
-use crate::syntax::Name;
-use crate::values::ArrayKey;
+use camfort_math::symbolic::{Condition, constant};
+use camfort_project::program::data::{SizeOperand, StatedFact};
+use camfort_semantics::flow::canonical;
+use camfort_semantics::names::{SymbolKind, SymbolType};
+use camfort_semantics::values::ArrayKey;
+use camfort_syntax::Name;
 
 use super::entry::FactContradiction;
 use super::region::LoopRegionId;

@@ -2,14 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use camfort_math::symbolic::{Atom, Condition, constant};
+use camfort_project::program::variable_name;
+use camfort_semantics::flow::{FlowPosition, canonical, is_statement_function};
+use camfort_semantics::names::{BaseType, PartClass, SymbolId, SymbolKind};
+use camfort_semantics::values::ArrayKey;
+use camfort_syntax::{Expression, Intent, Reference, StatementId, StatementKind, declarative};
 use thin_vec::ThinVec;
-
-use crate::flow::{FlowPosition, canonical, is_statement_function};
-use crate::names::{BaseType, PartClass, SymbolId, SymbolKind};
-use crate::program::variable_name;
-use crate::symbolic::{Atom, Condition, constant};
-use crate::syntax::{Expression, Intent, Reference, StatementId, StatementKind, declarative};
-use crate::values::ArrayKey;
 
 use super::code::StatementCalls;
 use super::point::Point;

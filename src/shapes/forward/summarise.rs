@@ -2,11 +2,10 @@
 
 use std::path::Path;
 
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term, place_term, substitute};
+use camfort_source::limits;
 use rustc_hash::FxHashMap;
 use thin_vec::ThinVec;
-
-use crate::limits;
-use crate::symbolic::{Condition, SymbolicVariable, Term, place_term, substitute};
 
 use super::check::{CheckedStatement, Verdict};
 use super::footprint::{Footprint, LastAccess};
@@ -90,7 +89,7 @@ impl Numbering {
 
     fn term(&mut self, unit: &mut SymbolicUnit<'_>, term: &Term) -> Option<Term> {
         let mut places = Vec::new();
-        crate::symbolic::places_of(term, &mut places);
+        camfort_math::symbolic::places_of(term, &mut places);
         self.take(unit, places);
         substitute(term, &|place| self.numbers.get(&place).map(|&number| place_term(number)))
     }

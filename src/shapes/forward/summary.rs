@@ -4,14 +4,13 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use camfort_diagnostics::Rule;
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term, any_place};
+use camfort_project::program::CallChanges;
+use camfort_project::program::calls::CallSite;
+use camfort_semantics::names::SymbolType;
+use camfort_syntax::StatementId;
 use serde::{Deserialize, Serialize};
-
-use crate::diagnostics::Rule;
-use crate::names::SymbolType;
-use crate::program::CallChanges;
-use crate::program::calls::CallSite;
-use crate::symbolic::{Condition, SymbolicVariable, Term, any_place};
-use crate::syntax::StatementId;
 
 use super::footprint::Footprint;
 use super::state::DimensionBounds;

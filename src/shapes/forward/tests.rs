@@ -5,17 +5,18 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
+use camfort_diagnostics::rules::STATEMENT_NOT_UNDERSTOOD;
+use camfort_math::symbolic::{Condition, Term, constant};
+use camfort_project::program::calls::CallSite;
+use camfort_project::program::{CallChanges, DeclaredArrays, InitialValues, ProgramModel};
+use camfort_project::workspace::{Project, SourceOptions};
+use camfort_semantics::flow::unit_flow;
+use camfort_semantics::procedures::FileProcedures;
+use camfort_solve::DecisionProcedure;
+use camfort_solve::conditions::ConditionSolver;
+use camfort_syntax::{Expression, StatementId, StatementKind};
+
 use super::*;
-use crate::diagnostics::rules::STATEMENT_NOT_UNDERSTOOD;
-use crate::flow::unit_flow;
-use crate::procedures::FileProcedures;
-use crate::program::calls::CallSite;
-use crate::program::{CallChanges, ProgramModel};
-use crate::solve::DecisionProcedure;
-use crate::solve::conditions::ConditionSolver;
-use crate::symbolic::{Condition, Term, constant};
-use crate::syntax::{Expression, StatementId, StatementKind};
-use crate::workspace::{Project, SourceOptions};
 
 struct PrintedConditions;
 

@@ -1,8 +1,8 @@
 //! Classifies the type of an expression. Integers are modelled, while other data is opaque and assumed to be unrelated
 //! to sizes.
 
-use crate::intrinsics::ResultType;
-use crate::syntax::{BinaryOperator, Expression, ExpressionKind, LiteralKind, Reference, UnaryOperator};
+use camfort_syntax::intrinsics::ResultType;
+use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, LiteralKind, Reference, UnaryOperator};
 
 use super::point::Point;
 

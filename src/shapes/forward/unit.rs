@@ -1,11 +1,10 @@
 //! A unit under symbolic execution.
 
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term};
+use camfort_semantics::values::ArrayKey;
+use camfort_solve::conditions::ConditionSolver;
+use camfort_syntax::{Reference, StatementId};
 use rustc_hash::FxHashMap;
-
-use crate::solve::conditions::ConditionSolver;
-use crate::symbolic::{Condition, SymbolicVariable, Term};
-use crate::syntax::{Reference, StatementId};
-use crate::values::ArrayKey;
 
 use super::code::UnitCode;
 use super::entry::{EntryValues, ProgramFacts, StatedInUnit};

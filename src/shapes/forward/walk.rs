@@ -5,13 +5,12 @@
 //! direction has two advantages: the path condition of a block is known before its obligations are checked, and one
 //! state serves all of them.
 
+use camfort_math::symbolic::{Condition, constant, places_of};
+use camfort_semantics::flow::{BlockId, FlowPosition};
+use camfort_semantics::values::ArrayKey;
+use camfort_source::limits;
+use camfort_syntax::{DoControl, Expression, StatementId, StatementKind};
 use rustc_hash::FxHashMap;
-
-use crate::flow::{BlockId, FlowPosition};
-use crate::limits;
-use crate::symbolic::{Condition, constant, places_of};
-use crate::syntax::{DoControl, Expression, StatementId, StatementKind};
-use crate::values::ArrayKey;
 
 use super::point::Point;
 use super::region::{LoopRegion, LoopRegionId, chain};

@@ -1,6 +1,6 @@
 //! The rules about subscripts, sections and substrings.
 
-use crate::diagnostics::{Example, Level, Rule};
+use camfort_diagnostics::{Example, Level, Rule};
 
 use super::defaults::OF_SHAPES;
 

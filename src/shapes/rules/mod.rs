@@ -6,7 +6,7 @@ mod conformance;
 mod defaults;
 mod values;
 
-use crate::diagnostics::Rule;
+use camfort_diagnostics::Rule;
 
 pub(super) use arguments::{
     ARGUMENT_TOO_SMALL, CALL_BREAKS_ASSUMPTION, COUNT_EXCEEDS_BUFFER, DUMMY_BOUNDS_DIFFER, PERMUTED_EXTENTS,

@@ -1,6 +1,6 @@
 //! The rules about code that is correct only for some values, and about facts that the user states.
 
-use crate::diagnostics::{Example, Level, Rule};
+use camfort_diagnostics::{Example, Level, Rule};
 
 use super::defaults::OF_SHAPES;
 

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use camfort_math::symbolic::{Condition, SymbolicVariable};
+
 use super::linear::Problem;
-use crate::symbolic::{Condition, SymbolicVariable};
 
 /// The values of symbolic variables. A variable that is absent may have any value.
 pub type Model = BTreeMap<SymbolicVariable, i64>;

@@ -1,12 +1,13 @@
 //! Fourier-Motzkin elimination. Because the variables are integers, each linear inequality (*row*) is divided by the
 //! greatest common divisor of its coefficients, and its constant is rounded down.
 
+use camfort_math::symbolic::gcd;
+use camfort_source::limits;
+
 use super::answer::{Preference, preferred};
 use super::conjunction::Conjunction;
 use super::linear::{Row, Variable};
 use super::rows::Inequalities;
-use crate::limits;
-use crate::symbolic::gcd;
 
 /// The maximum number of linear constraints in one conjunction during elimination.
 const MAX_ROWS: usize = 120;

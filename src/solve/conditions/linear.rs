@@ -2,10 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use camfort_math::symbolic::{Affine, Applied, Atom, Condition, Operation, Relation, SymbolicVariable, Term};
+use camfort_source::limits;
 use rustc_hash::FxHashMap;
-
-use crate::limits;
-use crate::symbolic::{Affine, Applied, Atom, Condition, Operation, Relation, SymbolicVariable, Term};
 
 /// The index of a solver variable in a linear `Problem`.
 pub(super) type Variable = u32;

@@ -24,18 +24,18 @@ mod z3;
 
 use std::sync::Arc;
 
+use camfort_math::symbolic::Condition;
+use camfort_source::limits;
 use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 
 use super::DecisionProcedure;
-use crate::limits;
-use crate::symbolic::Condition;
+use answer::Effort;
 use linear::Problem;
 use native::Decided;
 use repair::Valuation;
 use shared::AnswerKey;
 
-use answer::Effort;
 pub use answer::{Model, Satisfiable};
 pub use shared::SharedAnswers;
 

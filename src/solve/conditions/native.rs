@@ -1,13 +1,14 @@
 //! The built-in (native) decision procedure for conditions. It solves the linear constraints outside disjunctions by
 //! variable elimination, and splits a disjunction into cases only if the resulting model violates that disjunction.
 
+use camfort_math::symbolic::Condition;
+use camfort_source::limits;
+
 use super::answer::{Effort, Model, Preference, Satisfiable, model, preferred};
 use super::bounds::VariableBounds;
 use super::conjunction::{Alternatives, Conjunction};
 use super::elimination::{Eliminated, eliminate};
 use super::linear::{LinearFormula, Problem, Variable, value_of};
-use crate::limits;
-use crate::symbolic::Condition;
 
 /// The maximum number of conjunctions examined for one query.
 const MAX_CASES: u32 = 100;

@@ -2,8 +2,9 @@
 //! their conjuncts, so few values need to change. Each step satisfies one violated conjunct, by the change that
 //! violates the fewest other conjuncts.
 
+use camfort_math::symbolic::{Atom, Condition, Relation, SymbolicVariable, Term, places_of, value_of};
+
 use super::answer::{Preference, preferred};
-use crate::symbolic::{Atom, Condition, Relation, SymbolicVariable, Term, places_of, value_of};
 
 /// The maximum number of candidate value changes that one step of the local search tries.
 const MAX_CHANGES: usize = 12;

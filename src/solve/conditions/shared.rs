@@ -4,12 +4,12 @@
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term};
 use rustc_hash::FxHashMap;
 use twox_hash::XxHash3_128;
 
 use super::answer::{Effort, Satisfiable};
-use crate::solve::DecisionProcedure;
-use crate::symbolic::{Atom, Condition, SymbolicVariable, Term};
+use crate::DecisionProcedure;
 
 /// The maximum number of cached answers.
 const MAX_KEPT: usize = 1 << 16;

@@ -1,11 +1,11 @@
 //! Compares the native decision procedure and Z3 with each other, and with exhaustive search over small values.
 
+use camfort_math::symbolic::{
+    Relation, SymbolicVariable, Term, constant, maximum, minimum, modulo, place_term, product, quotient, remainder,
+};
 use proptest::prelude::*;
 
 use super::*;
-use crate::symbolic::{
-    Relation, SymbolicVariable, Term, constant, maximum, minimum, modulo, place_term, product, quotient, remainder,
-};
 
 /// The number of variables in random conditions.
 const PLACES: u32 = 3;

@@ -3,13 +3,14 @@
 
 use std::{panic, thread};
 
-use super::answer::{Satisfiable, model};
-use super::linear::{LinearFormula, Problem, Row};
-use crate::limits;
-use crate::solve::z3::require_room;
-use crate::symbolic::Condition;
 use ::z3::ast::{Bool, Int};
 use ::z3::{Params, SatResult};
+use camfort_math::symbolic::Condition;
+use camfort_source::limits;
+
+use super::answer::{Satisfiable, model};
+use super::linear::{LinearFormula, Problem, Row};
+use crate::z3::require_room;
 
 /// The resource limit of one query, in Z3's own unit. Reaching the limit takes a few milliseconds.
 const RESOURCES: u32 = 8_000;

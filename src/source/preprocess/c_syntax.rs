@@ -4,20 +4,16 @@ use std::borrow::Cow;
 
 use memchr::memmem;
 
-use crate::source::classes::first_nonblank;
-use crate::source::cook::LexicalContext;
-use crate::source::prescan::{Prescanner, ScanFrame};
-use crate::source::prescanned::SourceForm;
-use crate::source::span::Span;
+use crate::classes::first_nonblank;
+use crate::cook::LexicalContext;
+use crate::prescan::{Prescanner, ScanFrame};
+use crate::prescanned::SourceForm;
+use crate::span::Span;
 
 impl Prescanner<'_> {
     /// Blanks out the end of a C comment that began on an earlier line. Returns `None` if the line contains nothing
     /// else.
-    pub(in crate::source) fn behind_c_comment<'l>(
-        &self,
-        line: &'l [u8],
-        frame: &mut ScanFrame,
-    ) -> Option<Cow<'l, [u8]>> {
+    pub(crate) fn behind_c_comment<'l>(&self, line: &'l [u8], frame: &mut ScanFrame) -> Option<Cow<'l, [u8]>> {
         if !frame.in_c_comment {
             return Some(Cow::Borrowed(line));
         }
@@ -31,7 +27,7 @@ impl Prescanner<'_> {
 
     /// Blanks out the C comments in a line of code. In a file that is not preprocessed, only a comment at the start of
     /// a line is recognised, because no Fortran can begin like that.
-    pub(in crate::source) fn without_c_comments<'l>(
+    pub(crate) fn without_c_comments<'l>(
         &self,
         line: Cow<'l, [u8]>,
         bytes: &[u8],
@@ -83,7 +79,7 @@ impl Prescanner<'_> {
 
     /// Handles a line that a trailing backslash joins to the comment above it. If the line is code, reports it and
     /// returns true. Losing code in this way is never intended, and compilers disagree on how to treat such a line.
-    pub(in crate::source) fn is_lost_in_comment(&mut self, line: &[u8], offset: u32) -> bool {
+    pub(crate) fn is_lost_in_comment(&mut self, line: &[u8], offset: u32) -> bool {
         let is_lost = first_nonblank(line).is_some() && !self.begins_as_comment(line);
         if is_lost {
             let reason = "The preprocessor joins this line to the comment above it, which ends in a backslash";
@@ -94,7 +90,7 @@ impl Prescanner<'_> {
 
     /// Removes a trailing backslash from a line of code and returns whether there was a backslash. The next line then
     /// continues this line directly, whatever its columns.
-    pub(in crate::source) fn splice<'l>(&self, text: &'l [u8]) -> (&'l [u8], bool) {
+    pub(crate) fn splice<'l>(&self, text: &'l [u8]) -> (&'l [u8], bool) {
         match text.strip_suffix(b"\\") {
             Some(head) if self.preprocessor.is_used => (head, true),
             _ => (text, false),

@@ -3,15 +3,15 @@
 use super::expression::evaluate;
 use super::identifier::{is_word_byte, split_word};
 use super::macros::Macro;
-use crate::source::prescan::{Prescanner, ScanFrame};
-use crate::source::prescanned::{SourceForm, SourceNote};
-use crate::source::span::Span;
+use crate::prescan::{Prescanner, ScanFrame};
+use crate::prescanned::{SourceForm, SourceNote};
+use crate::span::Span;
 
 /// The number of columns before the statement field of a fixed-form line.
 const STATEMENT_FIELD: usize = 6;
 
 /// A preprocessor conditional whose `#endif` has not been reached yet.
-pub(in crate::source) struct Conditional {
+pub(crate) struct Conditional {
     /// The span of the line that opened the conditional.
     span: Span,
     /// Whether the enclosing lines are active.
@@ -127,7 +127,7 @@ impl Prescanner<'_> {
     }
 
     /// Closes the conditionals that are still open at the end of a file.
-    pub(in crate::source) fn close_conditionals(&mut self, frame: &ScanFrame) {
+    pub(crate) fn close_conditionals(&mut self, frame: &ScanFrame) {
         let end = frame.base + frame.bytes.len() as u32;
         let was_skipping = self.preprocessor.is_skipping();
         while self.preprocessor.conditionals.len() > frame.conditionals_before

@@ -9,7 +9,7 @@ use std::rc::Rc;
 
 use super::identifier::is_word_byte;
 use super::macros::{BodyPiece, Macro, MacroTable, trim};
-use crate::source::classes::first_nonblank;
+use crate::classes::first_nonblank;
 
 /// The maximum size of one macro expansion in bytes.
 const USE_LIMIT: usize = 1 << 16;

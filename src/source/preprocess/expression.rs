@@ -2,7 +2,7 @@
 
 use super::identifier::{is_word_byte, split_word};
 use super::macros::MacroTable;
-use crate::source::classes::first_nonblank;
+use crate::classes::first_nonblank;
 
 /// The maximum nesting depth of parentheses and unary operators.
 const DEPTH_LIMIT: u32 = 100;

@@ -4,16 +4,16 @@
 //! inline expression `${…}$` is replaced by a name of the same length, formed from its letters. The real text is
 //! unknown, so the affected statements are marked ([`LogicalStatement::hides`]) and get no inferred specifications.
 //!
-//! [`LogicalStatement::hides`]: crate::source::LogicalStatement::hides
+//! [`LogicalStatement::hides`]: crate::LogicalStatement::hides
 
 use std::borrow::Cow;
 
 use memchr::memmem;
 
 use super::kinds::HIDDEN_STATEMENT;
-use crate::source::classes::{first_nonblank, trim_end};
-use crate::source::cook::TextOrigin;
-use crate::source::prescan::{Continuation, Prescanner, ScanFrame};
+use crate::classes::{first_nonblank, trim_end};
+use crate::cook::TextOrigin;
+use crate::prescan::{Continuation, Prescanner, ScanFrame};
 
 /// The delimiters of text that fypp evaluates within a line.
 const INLINE: [(&[u8], &[u8]); 3] = [(b"${", b"}$"), (b"@{", b"}@"), (b"#{", b"}#")];
@@ -67,7 +67,7 @@ impl Prescanner<'_> {
     }
 
     /// Replaces each inline fypp expression, such as `${kind}$`, in a line of code by a name of the same length.
-    pub(in crate::source) fn with_names_for_inline<'l>(&mut self, line: Cow<'l, [u8]>) -> Cow<'l, [u8]> {
+    pub(crate) fn with_names_for_inline<'l>(&mut self, line: Cow<'l, [u8]>) -> Cow<'l, [u8]> {
         self.cooker.line_hides = false;
         if !self.preprocessor.is_fypp || self.begins_as_comment(&line) {
             return line;

@@ -1,7 +1,7 @@
 //! Identifiers as the preprocessor defines them.
 
-use crate::source::classes::first_nonblank;
-use crate::source::prescanned::is_name_byte;
+use crate::classes::first_nonblank;
+use crate::prescanned::is_name_byte;
 
 /// Returns whether a byte can be part of a macro's name.
 pub(super) fn is_word_byte(byte: u8) -> bool {

@@ -6,9 +6,9 @@ use std::rc::Rc;
 
 use super::expand::unquoted_name;
 use super::identifier::split_word;
-use crate::source::prescan::{HeaderChoice, PrescanOptions, Prescanner};
-use crate::source::prescanned::{IncludeObstacle, SourceNote};
-use crate::source::span::Span;
+use crate::prescan::{HeaderChoice, PrescanOptions, Prescanner};
+use crate::prescanned::{IncludeObstacle, SourceNote};
+use crate::span::Span;
 
 /// The maximum nesting depth of included files.
 const DEPTH_LIMIT: usize = 64;
@@ -19,7 +19,7 @@ const TEXT_LIMIT: usize = 10_000;
 
 impl Prescanner<'_> {
     /// Opens the files that INCLUDE lines have requested. The frame of the including file must be on the stack.
-    pub(in crate::source) fn open_includes(&mut self) {
+    pub(crate) fn open_includes(&mut self) {
         let asked = std::mem::take(&mut self.cooker.includes);
         for (name, span) in asked.into_iter().rev() {
             self.include(&name, span, true);

@@ -4,8 +4,8 @@ use std::path::Path;
 
 use memchr::memmem;
 
-use crate::source::SourceForm;
-use crate::source::form::form_of_extension;
+use crate::SourceForm;
+use crate::form::form_of_extension;
 
 /// A placeholder for an unknown statement that a fypp or pFUnit directive generates.
 pub const HIDDEN_STATEMENT: &[u8] = b"__hidden__";

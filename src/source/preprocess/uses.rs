@@ -1,11 +1,11 @@
 //! Finds macro uses in statement text, including across continuation lines, and cooks their expansions.
 
 use super::expand::{ArgumentScan, ExpansionError, ListEnd, Token, token};
-use crate::source::classes::{first_nonblank, trim_end};
-use crate::source::cook::{CookingEnd, LexicalContext, TextOrigin};
-use crate::source::prescan::Prescanner;
-use crate::source::prescanned::SourceForm;
-use crate::source::span::{Span, line_end};
+use crate::classes::{first_nonblank, trim_end};
+use crate::cook::{CookingEnd, LexicalContext, TextOrigin};
+use crate::prescan::Prescanner;
+use crate::prescanned::SourceForm;
+use crate::span::{Span, line_end};
 
 /// The maximum size in bytes of an argument list that spans several lines.
 const PENDING_LIMIT: usize = 1 << 14;
@@ -23,8 +23,8 @@ pub(super) struct PendingUse {
 
 impl Prescanner<'_> {
     /// Processes statement text that may use macros. Returns the reason why the text ends, as
-    /// [`crate::source::cook::Cooker::cook`] does.
-    pub(in crate::source) fn feed_expanded(&mut self, text: &[u8], offset: u32) -> CookingEnd {
+    /// [`crate::cook::Cooker::cook`] does.
+    pub(crate) fn feed_expanded(&mut self, text: &[u8], offset: u32) -> CookingEnd {
         let quote = match self.cooker.context {
             _ if self.cooker.awaiting => self.preprocessor.pending.quote,
             LexicalContext::Quoted(quote) => Some(quote),
@@ -60,7 +60,7 @@ impl Prescanner<'_> {
     /// Returns whether the unclosed argument list of a macro call continues on the lines at `offset`, although the
     /// call's line has no continuation mark. The preprocessor joins such lines, because it knows nothing of Fortran
     /// continuation.
-    pub(in crate::source) fn arguments_go_on(&mut self, offset: u32) -> bool {
+    pub(crate) fn arguments_go_on(&mut self, offset: u32) -> bool {
         let pending = &self.preprocessor.pending;
         if !self.cooker.awaiting || pending.quote.is_some() || pending.text.len() > PENDING_LIMIT {
             return false;
@@ -95,7 +95,7 @@ impl Prescanner<'_> {
     }
 
     /// Cooks the text of a macro use if the statement ended before the argument list was closed.
-    pub(in crate::source) fn flush_awaiting(&mut self) {
+    pub(crate) fn flush_awaiting(&mut self) {
         if std::mem::take(&mut self.cooker.awaiting) {
             let pending = std::mem::take(&mut self.preprocessor.pending);
             self.expand_code(&pending.text, TextOrigin::Mapped(&pending.origins), false);

@@ -2,8 +2,8 @@
 
 use super::FormChoice::Fixed;
 use super::{PrescanOptions, cooked, cooked_with, notes, options, options_with_files};
-use crate::source::SourceNote;
-use crate::source::fixed::{Card, read_card};
+use crate::SourceNote;
+use crate::fixed::{Card, read_card};
 
 #[test]
 fn column_one_signs_make_comments() {

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use super::{FormChoice, PrescanOptions, Prescanned, SourceForm, prescan, statements};
 
 fn directory() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/parse")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/fixtures/parse")
 }
 
 fn fixture(name: &str) -> Prescanned {

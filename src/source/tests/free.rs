@@ -2,7 +2,7 @@
 
 use super::FormChoice::{Auto, Free};
 use super::{PrescanOptions, cooked, cooked_with, notes, options, statements};
-use crate::source::{SourceForm, SourceNote, prescan};
+use crate::{SourceForm, SourceNote, prescan};
 
 #[test]
 fn case_and_blanks_are_canonical() {
@@ -124,7 +124,7 @@ fn floods_are_summarised() {
 fn sentinel_lines_are_code_only_on_request() {
     let source = "a = 1\n!$ b = 2 &\n!$ & + 3\n!$omp barrier\n";
     cooked(Free, source, &["a=1"]);
-    let configuration = crate::source::Configuration { has_openmp: true, ..Default::default() };
+    let configuration = crate::Configuration { has_openmp: true, ..Default::default() };
     cooked_with(&PrescanOptions { configuration, ..options(Free) }, source, &["a=1", "b=2+3"]);
 }
 

@@ -2,7 +2,7 @@
 
 use super::FormChoice::{Fixed, Free};
 use super::{PrescanOptions, cooked, cooked_with, notes, options, options_with_files, prescan, statements};
-use crate::source::{FormChoice, IncludeObstacle, SourceNote, Span};
+use crate::{FormChoice, IncludeObstacle, SourceNote, Span};
 
 /// Checks whether a condition holds when `ONE` is defined as 1 and `EMPTY` as nothing.
 #[track_caller]

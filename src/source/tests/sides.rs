@@ -2,7 +2,7 @@
 
 use super::FormChoice::{Fixed, Free};
 use super::{options, prescan};
-use crate::source::prescan::FormChoice;
+use crate::prescan::FormChoice;
 
 /// Checks the comments of a source. Each expected comment is its text, the number of statements that start before it,
 /// and whether it has its own line.
@@ -81,5 +81,5 @@ fn spans_reach_from_label_to_last_byte() {
 #[test]
 fn dump_shows_places_labels_and_text() {
     let prescanned = prescan("a.f90", b"program p\n 10 continue; x = 1\n".to_vec(), &options(Free));
-    assert_eq!(crate::source::dump(&prescanned), "1:1\t-\tprogram p\n2:2\t10\tcontinue\n2:15\t-\tx=1\n");
+    assert_eq!(crate::dump(&prescanned), "1:1\t-\tprogram p\n2:2\t10\tcontinue\n2:15\t-\tx=1\n");
 }

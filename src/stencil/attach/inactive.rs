@@ -1,8 +1,9 @@
 //! Finds specifications in inactive preprocessor branches.
 
-use crate::analysis::stencil::spec::{is_meant, recognise};
-use crate::source::{SourceForm, Span, line_end};
-use crate::syntax::Tree;
+use camfort_source::{SourceForm, Span, line_end};
+use camfort_syntax::Tree;
+
+use crate::spec::{is_meant, recognise};
 
 /// Returns the spans of the specification comments in inactive branches, which are not checked.
 pub fn inactive(tree: &Tree) -> Vec<Span> {

@@ -3,10 +3,11 @@
 use std::ops::Range;
 use std::path::PathBuf;
 
+use camfort_diagnostics::edit::LineChange;
+use camfort_syntax::Tree;
+
 use super::whole_span;
-use crate::analysis::stencil::spec::SpecificationText;
-use crate::diagnostics::edit::LineChange;
-use crate::syntax::Tree;
+use crate::spec::SpecificationText;
 
 /// The source lines that one specification comment occupies.
 #[derive(Clone, PartialEq, Eq, Debug)]

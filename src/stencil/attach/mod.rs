@@ -3,7 +3,7 @@
 //!
 //! A *group* is a sequence of specification comments above one statement. Each of them is *attached* to that statement.
 //! Entry point: [`specifications`]; result: [`Specifications`], with findings for malformed and unattached comments.
-//! [`crate::analysis::stencil::check`] decides whether an attached specification holds.
+//! [`crate::check`] decides whether an attached specification holds.
 
 mod inactive;
 mod lines;
@@ -17,15 +17,16 @@ pub use lines::CommentLines;
 pub use position::{denote_finding, finding, span_of, whole_span};
 pub use regions::{DeclaredRegion, ModuleRegions, RegionScopes, RegionSource, RegionsByFile, mentioned};
 
+use camfort_diagnostics::Finding;
+use camfort_semantics::names::Resolved;
+use camfort_source::Span;
+use camfort_syntax::{ConstructKind, StatementId, StatementKind, Tree, UnitId};
+
 use super::rules;
 use super::spec::{
     OldSpelling, ParsedSpecification, Specification, SpecificationLine, SpecificationText, is_declaration,
     misspelt_keyword, parse, specification_texts,
 };
-use crate::diagnostics::Finding;
-use crate::names::Resolved;
-use crate::source::Span;
-use crate::syntax::{ConstructKind, StatementId, StatementKind, Tree, UnitId};
 use position::{comment_texts, statement_below, unit_at};
 use regions::RegionDeclarations;
 
@@ -132,7 +133,7 @@ fn read(
 /// of a DO, FORALL or WHERE construct. For any other statement, returns an error message.
 fn target(tree: &Tree, next: StatementId) -> Result<Option<StatementId>, &'static str> {
     let Some(statement) = tree.statements.get(next) else { return Err("No statement follows this specification") };
-    if crate::flow::assignment_of(&statement.kind).is_some() {
+    if camfort_semantics::flow::assignment_of(&statement.kind).is_some() {
         return Ok(None);
     }
     if let StatementKind::Unparsed(_) = statement.kind {

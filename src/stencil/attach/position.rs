@@ -1,10 +1,11 @@
 //! The source locations of specification comments, and findings at those locations.
 
-use crate::analysis::stencil::rules;
-use crate::analysis::stencil::spec::{CommentText, DenoteError, SpecificationText};
-use crate::diagnostics::{Finding, Location, Rule};
-use crate::source::{Comment, Span};
-use crate::syntax::{StatementId, Tree, UnitId};
+use camfort_diagnostics::{Finding, Location, Rule};
+use camfort_source::{Comment, Span};
+use camfort_syntax::{StatementId, Tree, UnitId};
+
+use crate::rules;
+use crate::spec::{CommentText, DenoteError, SpecificationText};
 
 /// Returns the source span of the `length` bytes at `offset` in a specification's text.
 pub fn span_of(text: &SpecificationText, offset: usize, length: usize) -> Span {

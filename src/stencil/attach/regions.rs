@@ -3,18 +3,18 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::path::Path;
 
+use camfort_diagnostics::Finding;
+use camfort_project::workspace::{PerFile, Project};
+use camfort_semantics::names::{Resolved, SymbolKind};
+use camfort_source::{Span, limits};
+use camfort_syntax::{Tree, UnitId, UnitKind};
+
 use super::position::{comment_texts, denote_finding, finding, span_of, statement_below, unit_at};
-use crate::analysis::stencil::rules;
-use crate::analysis::stencil::spec::{
+use crate::rules;
+use crate::spec::{
     Denotation, DenoteError, HIGHEST_RANK, Meanings, OldSpelling, Region, RegionDeclaration, SpecificationLine,
     SpecificationText, SpelledName, denote, parse, specification_texts,
 };
-use crate::diagnostics::Finding;
-use crate::limits;
-use crate::names::{Resolved, SymbolKind};
-use crate::source::Span;
-use crate::syntax::{Tree, UnitId, UnitKind};
-use crate::workspace::{PerFile, Project};
 
 /// The declaration of a region variable.
 #[derive(Clone, Debug)]

@@ -2,9 +2,10 @@
 
 use std::path::Path;
 
+use camfort_project::workspace::{Project, SourceOptions};
+
 use super::*;
-use crate::analysis::stencil::spec::Region;
-use crate::workspace::{Project, SourceOptions};
+use crate::spec::Region;
 
 /// Calls `look` with the specifications in a Fortran source text and the scopes of their region variables.
 fn with_scopes<T>(file: &str, text: &str, look: impl FnOnce(&Specifications, &RegionScopes<'_>) -> T) -> T {

@@ -1,15 +1,15 @@
 //! The analysis `check`: verifies every specification of a file against its code.
 
+use camfort_diagnostics::{Finding, Location, Rule};
+use camfort_project::analysis::{Analysis, Context};
+use camfort_project::workspace::{FileView, SummaryLookup, analyse_branches};
+use camfort_solve::Solver;
 use rustc_hash::FxHashMap;
 
 use super::check;
 use super::input::{CheckInput, CheckRequest, Checked, ClaimFilter, Require};
-use crate::analysis::stencil::computations::FileFunctions;
-use crate::analysis::stencil::{Depth, StencilOptions, Stencils, summarise};
-use crate::analysis::{Analysis, Context};
-use crate::diagnostics::{Finding, Location, Rule};
-use crate::solve::Solver;
-use crate::workspace::{FileView, SummaryLookup, analyse_branches};
+use crate::computations::FileFunctions;
+use crate::{Depth, StencilOptions, Stencils, summarise};
 
 /// The options of `check`.
 #[derive(Clone, Debug, Default)]

@@ -2,9 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::analysis::stencil::spec::Region;
-use crate::diagnostics::Finding;
-use crate::syntax::StatementId;
+use camfort_diagnostics::Finding;
+use camfort_syntax::StatementId;
+
+use crate::spec::Region;
 
 /// The edits to one comment.
 #[derive(Clone, Debug, Default)]

@@ -1,12 +1,13 @@
 //! The claims of a file with their verdicts, for use by other analyses.
 
+use camfort_solve::Solver;
+
 use super::claim::{self, Claim};
 use super::conformance;
 use super::input::CheckInput;
 use super::locate::locate;
-use crate::analysis::stencil::attach::Attached;
-use crate::analysis::stencil::computations::{ArrayAccess, Computation, Undescribed};
-use crate::solve::Solver;
+use crate::attach::Attached;
+use crate::computations::{ArrayAccess, Computation, Undescribed};
 
 /// A claim of one specification about one array, with its verdict.
 #[derive(Clone, Copy, Debug)]

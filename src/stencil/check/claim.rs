@@ -1,11 +1,12 @@
 //! Claims: the part of a specification that describes one array.
 
+use camfort_diagnostics::Finding;
+use camfort_semantics::values::ArrayKey;
+
 use super::input::CheckInput;
-use crate::analysis::stencil::attach::{Attached, denote_finding};
-use crate::analysis::stencil::computations::{ArrayAccess, Computation, Undescribed};
-use crate::analysis::stencil::spec::{Approximation, Denotation, DenoteError, SpelledName, on_paper};
-use crate::diagnostics::Finding;
-use crate::values::ArrayKey;
+use crate::attach::{Attached, denote_finding};
+use crate::computations::{ArrayAccess, Computation, Undescribed};
+use crate::spec::{Approximation, Denotation, DenoteError, SpelledName, on_paper};
 
 /// The part of a specification that describes one array.
 #[derive(Clone, Copy, Debug)]

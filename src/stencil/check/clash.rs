@@ -1,12 +1,13 @@
 //! Finds duplicate and contradictory claims on one array among the specifications above one statement.
 
+use camfort_diagnostics::{Finding, Location, Mark};
+use camfort_solve::{Answer, Comparison, Solver, compare};
+
 use super::claim::DenotedClaim;
 use super::input::CheckInput;
-use crate::analysis::stencil::attach::{finding, span_of, whole_span};
-use crate::analysis::stencil::rules;
-use crate::analysis::stencil::spec::Approximation;
-use crate::diagnostics::{Finding, Location, Mark};
-use crate::solve::{Answer, Comparison, Solver, compare};
+use crate::attach::{finding, span_of, whole_span};
+use crate::rules;
+use crate::spec::Approximation;
 
 /// Checks whether a claim repeats (S007) or contradicts (S008) an earlier claim on the same array, and if so returns
 /// the finding and the earlier claim. If the solver cannot decide, nothing is reported and each claim is checked

@@ -1,18 +1,19 @@
 //! Findings about the comments themselves: old keywords, overlong expressions, unused region variables, and
 //! specifications that are unchecked or missing.
 
+use camfort_diagnostics::{Finding, Note};
+use camfort_source::Span;
+use camfort_syntax::Tree;
+
 use super::attributed::{AttributedFinding, CommentEdit};
 use super::claim::DenotedClaim;
 use super::fix;
 use super::input::{CheckInput, CheckRequest, Require};
 use super::rewrite::last_of_inferred_group;
-use crate::analysis::stencil::attach::{finding, inactive, span_of, whole_span};
-use crate::analysis::stencil::infer::{Covered, InferredSpecification, remaining};
-use crate::analysis::stencil::rules;
-use crate::analysis::stencil::spec::{OldSpelling, Region, SpecificationText, is_declaration, shorter};
-use crate::diagnostics::{Finding, Note};
-use crate::source::Span;
-use crate::syntax::Tree;
+use crate::attach::{finding, inactive, span_of, whole_span};
+use crate::infer::{Covered, InferredSpecification, remaining};
+use crate::rules;
+use crate::spec::{OldSpelling, Region, SpecificationText, is_declaration, shorter};
 
 /// Returns the findings for malformed or unattached specification comments, unused region variables (S004) and obsolete
 /// keywords (S017).

@@ -1,11 +1,12 @@
 //! Decides whether the reads of one array satisfy the claims that the comments above the statement make about it.
 
+use camfort_math::region::{Interval, Unf};
+use camfort_solve::{Answer, Solver};
+
 use super::claim::DenotedClaim;
 use super::sets::ComparedSets;
-use crate::analysis::stencil::computations::{ArrayAccess, RelativeRead, RelativeReads};
-use crate::analysis::stencil::spec::{Approximation, ComputationKind, Specification};
-use crate::region::{Interval, Unf};
-use crate::solve::{Answer, Solver};
+use crate::computations::{ArrayAccess, RelativeRead, RelativeReads};
+use crate::spec::{Approximation, ComputationKind, Specification};
 
 /// The properties of an array's reads that a specification describes.
 #[derive(Clone, Copy, Debug)]

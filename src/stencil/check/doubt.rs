@@ -1,15 +1,16 @@
 //! Finds the Fortran names whose meaning is unknown and could change whether a specification holds. The specification
 //! is then reported as not checked (S018), and never as wrong.
 
+use camfort_semantics::flow::assignment_of;
+use camfort_semantics::names::Doubt;
+use camfort_source::Span;
+use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
+use camfort_syntax::{Expression, Identifier, NameTable, Reference, Statement, StatementId};
+
 use super::claim::{Claim, arrays};
 use super::input::CheckInput;
-use crate::analysis::stencil::computations::{ArrayAccess, Computation, Reason, Undescribed};
-use crate::analysis::stencil::spec::SpelledName;
-use crate::flow::assignment_of;
-use crate::names::Doubt;
-use crate::source::Span;
-use crate::syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
-use crate::syntax::{Expression, Identifier, NameTable, Reference, Statement, StatementId};
+use crate::computations::{ArrayAccess, Computation, Reason, Undescribed};
+use crate::spec::SpelledName;
 
 /// Returns a sentence about a name of unknown meaning in the reads of an array, if there is such a name. `of_kind` is
 /// set if the violation is a `stencil` specified as an `access` or the reverse; the assignment's left side is then

@@ -1,5 +1,8 @@
 //! Turns a verdict into a finding: the fault, its location, the actual reads and a suggested repair.
 
+use camfort_diagnostics::{DataRecord, Finding, Location, Mark, Note, Rule};
+use camfort_math::region::{Component, DecodedIndex, Direction, IntegerSet, Unf};
+use camfort_source::Span;
 use serde::Serialize;
 
 use super::claim::{Claim, DenotedClaim, arrays};
@@ -7,17 +10,12 @@ use super::conformance::Violation;
 use super::input::CheckInput;
 use super::sets::{self, ComparedSets};
 use super::{doubt, notation};
-use crate::analysis::stencil::attach::{Attached, finding, span_of, whole_span};
-use crate::analysis::stencil::computations::{
-    ArrayAccess, Axis, Computation, LeftSide, Offsets, RelativeRead, Undescribed,
-};
-use crate::analysis::stencil::index_record::{IndexRecord, index_record};
-use crate::analysis::stencil::infer::Approximation;
-use crate::analysis::stencil::rules;
-use crate::analysis::stencil::spec::{ComputationKind, SpelledName};
-use crate::diagnostics::{DataRecord, Finding, Location, Mark, Note, Rule};
-use crate::region::{Component, DecodedIndex, Direction, IntegerSet, Unf};
-use crate::source::Span;
+use crate::attach::{Attached, finding, span_of, whole_span};
+use crate::computations::{ArrayAccess, Axis, Computation, LeftSide, Offsets, RelativeRead, Undescribed};
+use crate::index_record::{IndexRecord, index_record};
+use crate::infer::Approximation;
+use crate::rules;
+use crate::spec::{ComputationKind, SpelledName};
 
 /// The maximum number of references that one finding marks.
 const MAX_MARKED: usize = 4;

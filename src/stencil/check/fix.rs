@@ -7,16 +7,17 @@
 
 use std::collections::BTreeSet;
 
+use camfort_diagnostics::edit::LineChange;
+use camfort_diagnostics::{Fix, Rule};
+use camfort_syntax::Tree;
+
 use super::attributed::{AttributedFinding, CommentEdits};
 use super::claim::Claim;
 use super::input::CheckInput;
 use super::rewrite::{RewrittenGroups, lines_instead, rewritten, todays_words};
-use crate::analysis::stencil::attach::DeclaredRegion;
-use crate::analysis::stencil::infer::{InferredComputation, insertion_point, is_included_or_expanded};
-use crate::analysis::stencil::rules;
-use crate::diagnostics::edit::LineChange;
-use crate::diagnostics::{Fix, Rule};
-use crate::syntax::Tree;
+use crate::attach::DeclaredRegion;
+use crate::infer::{InferredComputation, insertion_point, is_included_or_expanded};
+use crate::rules;
 
 /// Returns the edits that remove the array of each given claim from the claim's comment.
 pub(super) fn dropping<'s>(claims: impl IntoIterator<Item = Claim<'s>>) -> CommentEdits {

@@ -3,12 +3,13 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use crate::analysis::stencil::attach::{RegionScopes, Specifications};
-use crate::analysis::stencil::computations::Computation;
-use crate::analysis::stencil::infer::{Covered, Inference};
-use crate::diagnostics::{Finding, Levels, Location, Registry, Rule};
-use crate::source::Span;
-use crate::syntax::StatementId;
+use camfort_diagnostics::{Finding, Levels, Location, Registry, Rule};
+use camfort_source::Span;
+use camfort_syntax::StatementId;
+
+use crate::attach::{RegionScopes, Specifications};
+use crate::computations::Computation;
+use crate::infer::{Covered, Inference};
 
 /// Which computations must have a specification.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]

@@ -1,16 +1,17 @@
 //! Resolves a name in a specification to an array of a computation.
 
+use camfort_diagnostics::Finding;
+use camfort_semantics::flow::canonical;
+use camfort_semantics::names::SymbolId;
+use camfort_syntax::StatementId;
+
 use super::claim::{Claim, ComputationArray, arrays};
 use super::finding::not_read;
 use super::input::CheckInput;
-use crate::analysis::stencil::attach::{Attached, finding, span_of};
-use crate::analysis::stencil::computations::Computation;
-use crate::analysis::stencil::rules;
-use crate::analysis::stencil::spec::SpelledName;
-use crate::diagnostics::Finding;
-use crate::flow::canonical;
-use crate::names::SymbolId;
-use crate::syntax::StatementId;
+use crate::attach::{Attached, finding, span_of};
+use crate::computations::Computation;
+use crate::rules;
+use crate::spec::SpelledName;
 
 /// Finds the array that a name in a specification refers to.
 ///

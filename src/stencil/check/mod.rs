@@ -30,16 +30,17 @@ mod tests;
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
+use camfort_diagnostics::{Allowances, Finding, Level, Location, Note, Rule};
+use camfort_math::region::{Component, Interval, Unf};
+use camfort_semantics::values::ArrayKey;
+use camfort_solve::{Answer, Solver};
+use camfort_syntax::StatementId;
+
 use super::attach::{Attached, finding as finding_at, whole_span};
 use super::computations::{ArrayAccess, Computation};
 use super::infer::{Approximation, Covered, Language, regions_of, specifications_of};
 use super::rules;
 use super::spec::SpelledName;
-use crate::diagnostics::{Allowances, Finding, Level, Location, Note, Rule};
-use crate::region::{Component, Interval, Unf};
-use crate::solve::{Answer, Solver};
-use crate::syntax::StatementId;
-use crate::values::ArrayKey;
 
 pub use analysis::{Check, CheckOptions, CheckOutcome};
 pub use checked_claim::{CheckedClaim, claims};

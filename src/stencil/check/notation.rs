@@ -1,12 +1,11 @@
 //! Formats sets, offsets and array references for messages.
 
+use camfort_math::region::{Component, DecodedIndex, Direction, IndexScheme, IntegerSet, SOME_FIXED, Unf};
+use camfort_source::Span;
+use camfort_syntax::Tree;
+
 use super::input::CheckInput;
-use crate::analysis::stencil::computations::{
-    ArrayAccess, Axis, ClassifiedRead, Coordinate, LeftSide, WrittenSubscript,
-};
-use crate::region::{Component, DecodedIndex, Direction, IndexScheme, IntegerSet, SOME_FIXED, Unf};
-use crate::source::Span;
-use crate::syntax::Tree;
+use crate::computations::{ArrayAccess, Axis, ClassifiedRead, Coordinate, LeftSide, WrittenSubscript};
 
 /// The maximum number of products, such as `(-1..1, 0)`, that are printed for one set.
 const MAX_BOXES: usize = 4;

@@ -6,12 +6,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use camfort_diagnostics::edit::LineChange;
+use camfort_syntax::{StatementId, Tree};
+
 use super::attributed::{CommentEdit, CommentEdits};
 use super::input::CheckInput;
-use crate::analysis::stencil::attach::{Attached, CommentLines};
-use crate::analysis::stencil::spec::{OldSpelling, Specification, SpecificationText};
-use crate::diagnostics::edit::LineChange;
-use crate::syntax::{StatementId, Tree};
+use crate::attach::{Attached, CommentLines};
+use crate::spec::{OldSpelling, Specification, SpecificationText};
 
 /// The line changes for the specification comments above one statement.
 #[derive(Default)]

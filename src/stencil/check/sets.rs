@@ -2,14 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::analysis::stencil::computations::{ClassifiedRead, Coordinate, Offsets, RelativeRead, spoken};
-use crate::analysis::stencil::infer::scheme;
-use crate::analysis::stencil::spec::Approximation;
-use crate::region::{
+use camfort_math::region::{
     ANY_FIXED, Component, DecodedIndex, Direction, Extent, IndexScheme, IntegerSet, Interval, SOME_FIXED, Unf,
 };
-use crate::solve::{Answer, Native, Solver};
-use crate::source::Span;
+use camfort_solve::{Answer, Native, Solver};
+use camfort_source::Span;
+
+use crate::computations::{ClassifiedRead, Coordinate, Offsets, RelativeRead, spoken};
+use crate::infer::scheme;
+use crate::spec::Approximation;
 
 /// The two sets of indices that are compared for one array: the set that the code reads, and the specified set.
 #[derive(Clone, Debug)]

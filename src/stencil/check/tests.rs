@@ -3,14 +3,15 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use crate::analysis::stencil::attach::{ModuleRegions, RegionScopes, RegionsByFile};
-use crate::analysis::stencil::check::*;
-use crate::analysis::stencil::infer::Inference;
-use crate::analysis::stencil::{attach, computations};
-use crate::diagnostics::{Levels, Registry};
-use crate::region::{IntegerSet, Unf};
-use crate::solve::Answer;
-use crate::workspace::{Project, SourceOptions};
+use camfort_diagnostics::{Levels, Registry};
+use camfort_math::region::{IntegerSet, Unf};
+use camfort_project::workspace::{Project, SourceOptions};
+use camfort_solve::Answer;
+
+use crate::attach::{self, ModuleRegions, RegionScopes, RegionsByFile};
+use crate::check::*;
+use crate::computations;
+use crate::infer::Inference;
 
 /// A solver that always gives the same answer.
 struct Stubborn(Answer);

@@ -3,10 +3,11 @@
 //! The *alignment* of a dimension records which section (axis) of the left side it corresponds to. In
 //! `b(:) = sum(a, dim=2)`, dimension 1 of `a` is aligned with the section of `b`, and dimension 2 is reduced.
 
+use camfort_syntax::intrinsics::{Intrinsic, ResultShape};
+use camfort_syntax::{ArgumentList, BinaryOperator, Expression, ExpressionKind, UnaryOperator};
+
 use super::Reason;
 use super::reader::Reader;
-use crate::intrinsics::{Intrinsic, ResultShape};
-use crate::syntax::{ArgumentList, BinaryOperator, Expression, ExpressionKind, UnaryOperator};
 
 /// How one dimension of an array expression corresponds to the array sections on the left side of the assignment.
 #[derive(Clone, Debug)]

@@ -1,6 +1,14 @@
 //! Finds the reads made through function references, using function summaries ([`super::function`]) and the expressions
 //! of statement functions.
 
+use camfort_semantics::flow::canonical;
+use camfort_semantics::names::{PartClass, PassedObject, ScopeKind, SymbolId, SymbolKind};
+use camfort_semantics::values::{
+    ArrayKey, Bindings, Evaluator, ExpressionContext, Index, OpaqueDependencies, combined, computed,
+};
+use camfort_source::{Span, limits};
+use camfort_syntax::{Argument, ArgumentList, Expression, ExpressionKind, Part, Reference, StatementId, StatementKind};
+
 use super::Reason;
 use super::alignment::Alignments;
 use super::dimension::{DimensionKind, Start};
@@ -10,12 +18,6 @@ use super::function::{
 };
 use super::reader::Reader;
 use super::subscript::{ArrayReference, Subscript, SubscriptKind, spelling};
-use crate::flow::canonical;
-use crate::limits;
-use crate::names::{PartClass, PassedObject, ScopeKind, SymbolId, SymbolKind};
-use crate::source::Span;
-use crate::syntax::{Argument, ArgumentList, Expression, ExpressionKind, Part, Reference, StatementId, StatementKind};
-use crate::values::{ArrayKey, Bindings, Evaluator, ExpressionContext, Index, OpaqueDependencies, combined, computed};
 
 /// The maximum nesting depth of statement functions that are inlined.
 const DEPTH: usize = 16;

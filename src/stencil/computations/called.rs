@@ -7,6 +7,12 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use camfort_semantics::flow::{FlowPosition, VariableId, scalar_of};
+use camfort_semantics::names::{PartClass, ProcedureInterface, SymbolId, SymbolKind};
+use camfort_semantics::values::{ExpressionContext, ValueContext};
+use camfort_source::Span;
+use camfort_syntax::visit::{walk_references, walk_subexpressions};
+use camfort_syntax::{Argument, ArgumentList, Expression, ExpressionKind, Intent, Reference, StatementKind};
 use thin_vec::ThinVec;
 
 use super::alignment::Alignments;
@@ -14,12 +20,6 @@ use super::function::{FunctionReads, OutputArgument, SubroutineReads, object_arg
 use super::reader::Reader;
 use super::subscript::ArrayReference;
 use super::unit::UnitContext;
-use crate::flow::{FlowPosition, VariableId, scalar_of};
-use crate::names::{PartClass, ProcedureInterface, SymbolId, SymbolKind};
-use crate::source::Span;
-use crate::syntax::visit::{walk_references, walk_subexpressions};
-use crate::syntax::{Argument, ArgumentList, Expression, ExpressionKind, Intent, Reference, StatementKind};
-use crate::values::{ExpressionContext, ValueContext};
 
 /// The array reads of a CALL that flow into one variable that the CALL assigns.
 #[derive(Default)]

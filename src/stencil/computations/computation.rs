@@ -3,16 +3,17 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
+use camfort_semantics::names::SymbolId;
+use camfort_semantics::values::ArrayKey;
+use camfort_source::Span;
+use camfort_syntax::{StatementId, UnitId};
+
 use super::Reason;
 use super::coordinate::{ClassifiedRead, LeftSide};
-use crate::analysis::stencil::spec::ComputationKind;
-use crate::names::SymbolId;
-use crate::source::Span;
-use crate::syntax::{StatementId, UnitId};
-use crate::values::ArrayKey;
+use crate::spec::ComputationKind;
 
 /// The indices of one read, which the paper calls a subscript scheme. Each dimension has an encoded index (see
-/// [`crate::region::DecodedIndex`]), or `None` if it is unconstrained.
+/// [`camfort_math::region::DecodedIndex`]), or `None` if it is unconstrained.
 pub type Offsets = Vec<Option<i64>>;
 
 /// The spellings of named constants that form whole subscripts, keyed by dimension (from 0) and encoded index.

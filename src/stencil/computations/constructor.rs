@@ -4,17 +4,18 @@
 //! the left. The variable of an implied DO is bound to such a sum over the axis of the left side. Substituting it into
 //! the subscripts gives the offsets of the reads.
 
+use camfort_semantics::flow::canonical;
+use camfort_semantics::names::SymbolId;
+use camfort_semantics::values::{Bindings, Evaluator, Index, OpaqueDependencies};
+use camfort_syntax::intrinsics::ResultShape;
+use camfort_syntax::{Argument, Expression, ExpressionKind, ImpliedDo, Section};
+
 use super::Reason;
 use super::alignment::{Alignment, Alignments};
 use super::dimension::{DimensionKind, Start};
 use super::reader::Reader;
 use super::section::is_one;
 use super::subscript::{Subscript, SubscriptKind};
-use crate::flow::canonical;
-use crate::intrinsics::ResultShape;
-use crate::names::SymbolId;
-use crate::syntax::{Argument, Expression, ExpressionKind, ImpliedDo, Section};
-use crate::values::{Bindings, Evaluator, Index, OpaqueDependencies};
 
 /// The section of the assignment's left side that an array constructor corresponds to, and the constructor's shift
 /// along that section.

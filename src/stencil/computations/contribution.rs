@@ -2,8 +2,9 @@
 
 use std::rc::Rc;
 
+use camfort_semantics::flow::{FlowPosition, LoopId, VariableId};
+
 use super::subscript::ArrayReference;
-use crate::flow::{FlowPosition, LoopId, VariableId};
 
 /// An iteration distance, shared by all reads at that distance.
 pub(super) type SharedDistance = Rc<[(LoopId, Option<i64>)]>;

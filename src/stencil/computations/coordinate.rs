@@ -9,22 +9,21 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use camfort_math::region::{DecodedIndex, SOME_FIXED};
+use camfort_semantics::flow::{BlockId, FlowPosition, LoopId};
+use camfort_semantics::names::SymbolId;
+use camfort_semantics::values::{
+    ArrayKey, ExpressionContext, Index, IndexAtom, IndexSelection, IndexSum, ValueContext, are_paired,
+};
+use camfort_source::{Span, limits};
+use camfort_syntax::{Reference, StatementId, Tree};
 use smallvec::{SmallVec, smallvec};
 
 use super::Reason;
 use super::contribution::{Contribution, Root};
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use super::unit::UnitContext;
-use crate::analysis::stencil::spec::ComputationKind;
-use crate::flow::{BlockId, FlowPosition, LoopId};
-use crate::limits;
-use crate::names::SymbolId;
-use crate::region::{DecodedIndex, SOME_FIXED};
-use crate::source::Span;
-use crate::syntax::{Reference, StatementId, Tree};
-use crate::values::{
-    ArrayKey, ExpressionContext, Index, IndexAtom, IndexSelection, IndexSum, ValueContext, are_paired,
-};
+use crate::spec::ComputationKind;
 
 /// The loop variable or array section along which a subscript varies.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

@@ -1,8 +1,8 @@
 //! The dimensions of an array reference.
 
-use crate::source::Span;
-use crate::syntax::{ArgumentValue, Expression, Section};
-use crate::values::Index;
+use camfort_semantics::values::Index;
+use camfort_source::Span;
+use camfort_syntax::{ArgumentValue, Expression, Section};
 
 /// The first index and the stride of an array section.
 #[derive(Clone, Debug)]

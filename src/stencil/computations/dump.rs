@@ -2,8 +2,9 @@
 
 use std::fmt::Write;
 
+use camfort_syntax::Tree;
+
 use super::Computation;
-use crate::syntax::Tree;
 
 /// Formats each root with the offsets of its reads, array by array.
 pub fn dump(tree: &Tree, computations: &[Computation]) -> String {

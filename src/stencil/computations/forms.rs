@@ -4,6 +4,10 @@
 //! The two agree: the reads of an array can be classified if and only if all their indices are neighbourhood or
 //! absolute indices.
 
+use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::values::{Distance, IndexAtom, IndexSum, ValueContext};
+use camfort_source::Span;
+
 use super::Computation;
 use super::Reason;
 use super::contribution::{Contribution, Root};
@@ -11,9 +15,6 @@ use super::coordinate::{Axis, Coordinate, classify_one, coordinates};
 use super::relative;
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use super::unit::UnitContext;
-use crate::flow::FlowPosition;
-use crate::source::Span;
-use crate::values::{Distance, IndexAtom, IndexSum, ValueContext};
 
 /// The class of one subscript by its form, such as `i + c` or `f * i + c`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]

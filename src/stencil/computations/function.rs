@@ -12,15 +12,15 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
+use camfort_math::symbolic::Affine;
+use camfort_semantics::names::{BoundProcedure, PassedObject, Shape, SymbolId};
+use camfort_semantics::procedures::{FileProcedures, ProcedureLocation, Summaries};
+use camfort_semantics::values::LowerBounds;
+use camfort_source::Span;
+use camfort_syntax::{Argument, ArgumentList, ArgumentValue, Expression, ExpressionKind, Intent, Reference, UnitId};
 use rustc_hash::FxHashMap;
 
 use super::Reason;
-use crate::names::{BoundProcedure, PassedObject, Shape, SymbolId};
-use crate::procedures::{FileProcedures, ProcedureLocation, Summaries};
-use crate::source::Span;
-use crate::symbolic::Affine;
-use crate::syntax::{Argument, ArgumentList, ArgumentValue, Expression, ExpressionKind, Intent, Reference, UnitId};
-use crate::values::LowerBounds;
 
 /// The array reads on which one result of a procedure depends.
 #[derive(Clone, Debug, Default)]

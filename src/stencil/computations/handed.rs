@@ -3,14 +3,15 @@
 //! If the dummy argument is an array, passing an element gives access to all following elements (sequence association,
 //! clause 15.5.2.12). So `vlmax(a(i), 3)` may read `a` at *i*, *i + 1*, *i + 2*, or anywhere else.
 
+use camfort_semantics::names::{BaseType, PartClass, SymbolId, SymbolKind};
+use camfort_semantics::values::ArrayKey;
+use camfort_source::Span;
+use camfort_syntax::{Argument, ArgumentList, Expression, ExpressionKind, Part, Reference, UnitId};
+
 use super::Reason;
 use super::alignment::Alignments;
 use super::reader::Reader;
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
-use crate::names::{BaseType, PartClass, SymbolId, SymbolKind};
-use crate::source::Span;
-use crate::syntax::{Argument, ArgumentList, Expression, ExpressionKind, Part, Reference, UnitId};
-use crate::values::ArrayKey;
 
 /// The rank of a dummy argument, if it is known.
 enum Taken {

@@ -53,17 +53,17 @@ pub use summarise::file_functions;
 
 use std::collections::BTreeSet;
 
+use camfort_semantics::flow::{assignment_of, unit_flow};
+use camfort_semantics::names::Resolved;
+use camfort_semantics::procedures::FileProcedures;
+use camfort_semantics::values::{ExpressionContext, ScalarMemo, ValueContext};
+use camfort_syntax::{StatementId, StatementKind, Tree};
+
 use contribution::Root;
 use function::Functions;
 use reads::is_array_valued;
 use roots::Further;
 use unit::UnitContext;
-
-use crate::flow::{assignment_of, unit_flow};
-use crate::names::Resolved;
-use crate::procedures::FileProcedures;
-use crate::syntax::{StatementId, StatementKind, Tree};
-use crate::values::{ExpressionContext, ScalarMemo, ValueContext};
 
 /// Returns all computations of a file in source order: the roots, and the assignments in `wanted`, which are those with
 /// a specification. `library` supplies the summaries of functions in other files.

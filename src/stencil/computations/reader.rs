@@ -1,11 +1,12 @@
 //! The visitor that collects the reads on one side of an assignment. Other files add its methods for each kind of
 //! expression.
 
+use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::values::{Evaluator, ExpressionContext, ValueContext};
+
 use super::dimension::Start;
 use super::subscript::ArrayReference;
 use super::unit::UnitContext;
-use crate::flow::FlowPosition;
-use crate::values::{Evaluator, ExpressionContext, ValueContext};
 
 /// Collects the array reads of one assignment.
 pub(super) struct Reader<'a, 't> {

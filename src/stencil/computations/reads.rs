@@ -8,6 +8,14 @@
 //!
 //! Entry points: [`references`] for an assignment, [`Reader`] for any expression.
 
+use camfort_semantics::flow::{FlowPosition, associated_element, canonical, selector_of};
+use camfort_semantics::names::{PartClass, SymbolId, SymbolKind};
+use camfort_semantics::values::{ArrayKey, Evaluator, ExpressionContext, Index, OpaqueDependencies};
+use camfort_source::Span;
+use camfort_syntax::{
+    Argument, ArgumentList, ArgumentValue, BinaryOperator, Expression, ExpressionKind, ImpliedDo, Part, Reference,
+    Section, StatementId, UnaryOperator,
+};
 use rustc_hash::FxHashMap;
 
 use super::Reason;
@@ -16,14 +24,6 @@ use super::dimension::{DimensionKind, ReferenceDimension};
 use super::reader::Reader;
 use super::subscript::{ArrayReference, Subscript, SubscriptKind, spelling};
 use super::unit::UnitContext;
-use crate::flow::{FlowPosition, associated_element, canonical, selector_of};
-use crate::names::{PartClass, SymbolId, SymbolKind};
-use crate::source::Span;
-use crate::syntax::{
-    Argument, ArgumentList, ArgumentValue, BinaryOperator, Expression, ExpressionKind, ImpliedDo, Part, Reference,
-    Section, StatementId, UnaryOperator,
-};
-use crate::values::{ArrayKey, Evaluator, ExpressionContext, Index, OpaqueDependencies};
 
 /// Returns the array references of an assignment. The first list has the array that it writes, if any; in paper mode,
 /// it has one entry per subscripted part. The second has the reads in the right side and in the subscripts of both

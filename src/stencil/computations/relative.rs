@@ -3,6 +3,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use camfort_math::region::{ANY_FIXED, DecodedIndex, Direction};
+use camfort_semantics::flow::{DefinitionKind, FlowPosition, UnitFlow};
+use camfort_semantics::names::{Resolved, SymbolId};
+use camfort_semantics::values::{ArrayKey, ValueContext};
+use camfort_source::Span;
+use camfort_syntax::Tree;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::contribution::{Contribution, Root};
@@ -11,13 +17,7 @@ use super::coordinate::{
 };
 use super::unit::UnitContext;
 use super::{ArrayAccess, Computation, ConstantNames, Offsets, Reason, RelativeRead, Undescribed};
-use crate::analysis::stencil::spec::ComputationKind;
-use crate::flow::{DefinitionKind, FlowPosition, UnitFlow};
-use crate::names::{Resolved, SymbolId};
-use crate::region::{ANY_FIXED, DecodedIndex, Direction};
-use crate::source::Span;
-use crate::syntax::Tree;
-use crate::values::{ArrayKey, ValueContext};
+use crate::spec::ComputationKind;
 
 /// Groups the reads that flow to a root assignment by array. The arrays are in the order of their first reads.
 pub(super) fn by_array(root: &Root) -> Vec<(ArrayKey, Vec<&Contribution>)> {
@@ -62,7 +62,7 @@ pub(super) fn names_in_unparsed(
     for definition in unparsed {
         found.entry(definition.position).or_insert_with(|| {
             let id = flow.statements[definition.position];
-            let names = crate::flow::names_in_text(tree, &tree.statements[id]);
+            let names = camfort_semantics::flow::names_in_text(tree, &tree.statements[id]);
             names.filter_map(|name| resolved.symbol_at(id, name)).collect()
         });
     }

@@ -2,6 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use camfort_semantics::flow::{DefinitionKind, FlowPosition};
+use camfort_semantics::values::{Index, ValueContext};
+use camfort_syntax::visit::walk_indices;
+use camfort_syntax::{Expression, ExpressionKind, Reference};
 use fixedbitset::FixedBitSet;
 
 use super::contribution::{Contribution, Root};
@@ -9,10 +13,6 @@ use super::reads::is_array_valued;
 use super::search::FlowSearch;
 use super::subscript::{ArrayReference, SubscriptKind};
 use super::unit::UnitContext;
-use crate::flow::{DefinitionKind, FlowPosition};
-use crate::syntax::visit::walk_indices;
-use crate::syntax::{Expression, ExpressionKind, Reference};
-use crate::values::{Index, ValueContext};
 
 /// The assignments to describe in addition to the computation roots.
 #[derive(Clone, Copy, Debug)]

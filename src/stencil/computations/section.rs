@@ -1,5 +1,13 @@
 //! Array sections: their first element, and their offset from the left side.
 
+use camfort_semantics::flow::canonical;
+use camfort_semantics::names::{PartClass, Shape};
+use camfort_semantics::values::{
+    Bindings, Bounded, BoundedKey, Evaluator, ExpressionContext, Index, IndexAtom, LowerBound, OpaqueDependencies,
+};
+use camfort_source::Span;
+use camfort_syntax::visit::walk_subexpressions;
+use camfort_syntax::{ArgumentValue, Expression, ExpressionKind, Reference, Section, StatementId};
 use smallvec::SmallVec;
 
 use super::Reason;
@@ -7,14 +15,6 @@ use super::alignment::Alignment;
 use super::dimension::{DimensionKind, ReferenceDimension, Start};
 use super::reader::Reader;
 use super::subscript::SubscriptKind;
-use crate::flow::canonical;
-use crate::names::{PartClass, Shape};
-use crate::source::Span;
-use crate::syntax::visit::walk_subexpressions;
-use crate::syntax::{ArgumentValue, Expression, ExpressionKind, Reference, Section, StatementId};
-use crate::values::{
-    Bindings, Bounded, BoundedKey, Evaluator, ExpressionContext, Index, IndexAtom, LowerBound, OpaqueDependencies,
-};
 
 /// The maximum length of an array section that is expanded into individual reads.
 const WINDOW: i64 = 64;

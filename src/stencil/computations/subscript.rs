@@ -2,10 +2,11 @@
 
 use std::borrow::Cow;
 
+use camfort_semantics::values::{ArrayKey, ExpressionContext, Index};
+use camfort_source::Span;
+use camfort_syntax::{Name, Part, StatementId};
+
 use super::Reason;
-use crate::source::Span;
-use crate::syntax::{Name, Part, StatementId};
-use crate::values::{ArrayKey, ExpressionContext, Index};
 
 /// One subscript with its span.
 #[derive(Clone, Debug)]

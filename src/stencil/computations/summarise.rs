@@ -3,6 +3,14 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use camfort_semantics::flow::{Effects, FlowPosition, VariableId, Variables, unit_flow};
+use camfort_semantics::names::{Resolved, SymbolId};
+use camfort_semantics::procedures::{
+    ArgumentEffect, ArgumentEffects, Dependencies, FileProcedures, KnownProcedures, ProcedureLocation,
+};
+use camfort_semantics::values::{Index, IndexAtom, ScalarMemo, ValueContext};
+use camfort_source::limits;
+use camfort_syntax::{DummyArgument, Intent, Name, StatementKind, Tree, UnitId};
 use rustc_hash::FxHashSet;
 
 use super::contribution::{Contribution, Root};
@@ -14,14 +22,6 @@ use super::search::FlowSearch;
 use super::subscript::SubscriptKind;
 use super::unit::UnitContext;
 use super::{Reason, relative};
-use crate::flow::{Effects, FlowPosition, VariableId, Variables, unit_flow};
-use crate::limits;
-use crate::names::{Resolved, SymbolId};
-use crate::procedures::{
-    ArgumentEffect, ArgumentEffects, Dependencies, FileProcedures, KnownProcedures, ProcedureLocation,
-};
-use crate::syntax::{DummyArgument, Intent, Name, StatementKind, Tree, UnitId};
-use crate::values::{Index, IndexAtom, ScalarMemo, ValueContext};
 
 /// The maximum number of reads in a summary.
 const READS: usize = 256;

@@ -3,15 +3,15 @@
 use std::cell::{Cell, OnceCell};
 use std::collections::BTreeMap;
 
+use camfort_semantics::flow::{DefinitionKind, FlowPosition};
+use camfort_semantics::names::SymbolId;
+use camfort_semantics::values::ValueContext;
+use camfort_source::limits;
+use camfort_syntax::StatementKind;
+use camfort_syntax::visit::walk_references;
 use rustc_hash::FxHashSet;
 
 use super::function::Functions;
-use crate::flow::{DefinitionKind, FlowPosition};
-use crate::limits;
-use crate::names::SymbolId;
-use crate::syntax::StatementKind;
-use crate::syntax::visit::walk_references;
-use crate::values::ValueContext;
 
 /// The maximum number of function references and associate names that are inlined in one unit.
 const INLINED: usize = 1 << 14;

@@ -9,9 +9,9 @@ use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::fmt::{Display, Formatter};
 
-use crate::symbolic::Affine;
-use crate::syntax::print::{Style, expression_text};
-use crate::syntax::{
+use camfort_math::symbolic::Affine;
+use camfort_syntax::print::{Style, expression_text};
+use camfort_syntax::{
     Argument, ArgumentValue, BinaryOperator, DimensionSpec, Expression, ExpressionKind, Literal, LiteralKind,
     NameTable, Section, UnaryOperator,
 };
@@ -373,8 +373,9 @@ pub(super) fn split(text: &str, separator: char) -> Vec<&str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::source::{PrescanOptions, prescan::prescan};
-    use crate::syntax::{StatementKind, nesting};
+    use camfort_source::PrescanOptions;
+    use camfort_source::prescan::prescan;
+    use camfort_syntax::{StatementKind, nesting};
 
     /// Parses a Fortran expression, and returns its sum and the text of that sum.
     fn sum(text: &str) -> (TextualSum, String) {

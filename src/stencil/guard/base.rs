@@ -3,11 +3,11 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
+use camfort_project::workspace::discovery::Exclusions;
+use camfort_project::workspace::program::{self, Program, Versions};
+use camfort_project::workspace::{SourceOptions, files, revision};
 
 use super::{Snapshot, lock};
-use crate::workspace::discovery::Exclusions;
-use crate::workspace::program::{self, Program, Versions};
-use crate::workspace::{SourceOptions, files, revision};
 
 /// The version that a program is compared with.
 #[derive(Debug)]

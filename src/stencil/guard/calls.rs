@@ -2,6 +2,8 @@
 
 use std::collections::HashMap;
 
+use camfort_syntax::intrinsics::{self, ResultShape};
+
 use super::affine::SymbolicSubscript;
 use super::aligned::Aligned;
 use super::changes::ChangedArrays;
@@ -9,7 +11,6 @@ use super::disambiguate::{INTERFACE_BODY, nearest, plain_name};
 use super::report::UseClass;
 use super::snapshot::{ArrayDeclaration, ArrayUse, Snapshot, UnitSnapshot, UseKind, list, own_name};
 use super::verdict::UseVerdict;
-use crate::intrinsics::{self, ResultShape};
 
 /// The procedures of the old and new program, by name.
 pub(super) struct ProceduresByName<'a, 's> {

@@ -7,20 +7,20 @@
 
 use std::sync::Arc;
 
+use camfort_semantics::flow::{canonical, names_in_text, selector_of};
+use camfort_semantics::names::{PartClass, Resolved, SymbolId, SymbolType};
+use camfort_source::Span;
+use camfort_syntax::declarative;
+use camfort_syntax::intrinsics::{self, Intrinsic, IntrinsicClass, ResultShape};
+use camfort_syntax::visit::{
+    Access, StatementVisitor, Visitor, walk_argument, walk_expression, walk_list, walk_reference, walk_statement,
+};
+use camfort_syntax::*;
 use thin_vec::ThinVec;
 
 use super::affine::{SymbolicSubscript, sum_of};
 use super::record::FileRecorder;
 use super::snapshot::{ArrayUse, LoopBounds, UseKind, exact};
-use crate::flow::{canonical, names_in_text, selector_of};
-use crate::intrinsics::{self, Intrinsic, IntrinsicClass, ResultShape};
-use crate::names::{PartClass, Resolved, SymbolId, SymbolType};
-use crate::source::Span;
-use crate::syntax::declarative;
-use crate::syntax::visit::{
-    Access, StatementVisitor, Visitor, walk_argument, walk_expression, walk_list, walk_reference, walk_statement,
-};
-use crate::syntax::*;
 
 /// Collects the array uses of a statement, in source order.
 pub(super) struct UseCollector<'r, 't> {

@@ -6,16 +6,17 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use crate::analysis::stencil::attach::{CommentLines, DeclaredRegion, RegionScopes, RegionSource, whole_span};
-use crate::analysis::stencil::check::{self, CheckInput};
-use crate::analysis::stencil::computations::{ArrayAccess, Computation, Offsets, on_paper};
-use crate::analysis::stencil::infer::{Reason, is_included_or_expanded};
-use crate::analysis::stencil::spec::{self, HIGHEST_RANK, Region, RegionDeclaration, Specification, SpecificationText};
-use crate::diagnostics::Location;
-use crate::region::{DecodedIndex, Direction, Interval, Unf};
-use crate::solve::Solver;
-use crate::source::Span;
-use crate::syntax::{StatementId, UnitId, UnitKind};
+use camfort_diagnostics::Location;
+use camfort_math::region::{DecodedIndex, Direction, Interval, Unf};
+use camfort_solve::Solver;
+use camfort_source::Span;
+use camfort_syntax::{StatementId, UnitId, UnitKind};
+
+use crate::attach::{CommentLines, DeclaredRegion, RegionScopes, RegionSource, whole_span};
+use crate::check::{self, CheckInput};
+use crate::computations::{ArrayAccess, Computation, Offsets, on_paper};
+use crate::infer::{Reason, is_included_or_expanded};
+use crate::spec::{self, HIGHEST_RANK, Region, RegionDeclaration, Specification, SpecificationText};
 
 /// The specification comments of a file and of its included files.
 #[derive(Clone, Debug)]

@@ -9,8 +9,8 @@ use super::report::{ArrayReport, ComparedUse, UseClass};
 use super::rules;
 use super::snapshot::{ArrayDeclaration, list};
 use super::spelling::Speller;
-use crate::diagnostics::counts::counted;
-use crate::diagnostics::{Allowances, Finding, Location, Mark, Note, Rule};
+use camfort_diagnostics::counts::counted;
+use camfort_diagnostics::{Allowances, Finding, Location, Mark, Note, Rule};
 
 /// The description of a compared array. It accompanies the finding that precedes the array's uses.
 #[derive(Serialize, Debug)]

@@ -8,6 +8,13 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 
+use camfort_diagnostics::edit::{self, LineChange};
+use camfort_diagnostics::{Finding, Fix, Location, Note};
+use camfort_project::analysis::Session;
+use camfort_project::workspace::program::Program;
+use camfort_project::workspace::{Driver, OtherFiles, Project, SourceOptions};
+use camfort_source::LineColumn;
+
 use super::affected::Words;
 use super::comments::{CommentPlace, FileComments};
 use super::compare::ProgramComparison;
@@ -15,13 +22,7 @@ use super::out_of_date::UseOutcomes;
 use super::rules::SPECIFICATION_OUT_OF_DATE;
 use super::snapshot::{Snapshot, UnitSnapshot};
 use super::variables::{NewText, Renewal, renewals};
-use crate::analysis::Session;
-use crate::analysis::stencil::{Check, CheckOptions, rules};
-use crate::diagnostics::edit::{self, LineChange};
-use crate::diagnostics::{Finding, Fix, Location, Note};
-use crate::source::LineColumn;
-use crate::workspace::program::Program;
-use crate::workspace::{Driver, OtherFiles, Project, SourceOptions};
+use crate::{Check, CheckOptions, rules};
 
 /// The context for checking the comments of a program.
 pub struct Comments<'c> {

@@ -4,8 +4,9 @@
 //! agree with is chosen. A lower bound that moves together with its upper bound (`1:n` to `0:n-1`) shifts all indices.
 //! A lower bound that moves alone adds elements and shifts nothing.
 
+use camfort_source::limits;
+
 use super::affine::{SymbolicSubscript, TextualSum};
-use crate::limits;
 
 /// The highest array rank for which every permutation of the dimensions is tried. For higher ranks, only
 /// order-preserving mappings and single swaps are tried.

@@ -10,13 +10,13 @@ use std::hash::Hash;
 use std::ops::Range;
 use std::sync::Arc;
 
+use camfort_diagnostics::edit::differences;
+use camfort_diagnostics::fingerprint::fnv1a;
 use similar::{Algorithm, DiffOp};
 
 use super::affine::renamed;
 use super::disambiguate::plain_name;
 use super::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, UseKind, own_name};
-use crate::diagnostics::edit::differences;
-use crate::diagnostics::fingerprint::fnv1a;
 
 /// The minimum fraction of statements that two program units must have in common to be matched.
 const LEAST_SHARED: f64 = 0.5;

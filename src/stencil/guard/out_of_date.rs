@@ -6,15 +6,16 @@
 use std::collections::HashMap;
 use std::path::PathBuf;
 
+use camfort_diagnostics::Location;
+use camfort_math::region::{Budget, Component, IntegerSet, Interval, Scheme, Unf};
+use camfort_source::LineColumn;
+
 use super::comments::{CommentClaim, ReadArray, SpecificationComment};
 use super::compare::ProgramComparison;
 use super::layout::Layout;
 use super::region::{STEPS, in_dimensions};
 use super::report::UseClass;
-use crate::analysis::stencil::infer::{Approximation, scheme};
-use crate::diagnostics::Location;
-use crate::region::{Budget, Component, IntegerSet, Interval, Scheme, Unf};
-use crate::source::LineColumn;
+use crate::infer::{Approximation, scheme};
 
 /// A file path with a line and column.
 type SourcePosition = (PathBuf, LineColumn);

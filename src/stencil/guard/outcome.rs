@@ -1,14 +1,15 @@
 //! Compares two recorded versions of a program and computes all findings.
 
+use camfort_diagnostics::Finding;
+use camfort_project::analysis::Analysis;
+use camfort_project::workspace::Driver;
+use camfort_project::workspace::program::Program;
+
 use super::compare::{ProgramComparison, compare};
 use super::findings::{ArrayFindings, groups};
 use super::fixes::Comments;
 use super::recording::{Guard, Sides};
-use crate::analysis::Analysis;
-use crate::analysis::stencil::CheckOptions;
-use crate::diagnostics::Finding;
-use crate::workspace::Driver;
-use crate::workspace::program::Program;
+use crate::CheckOptions;
 
 /// The result of `guard`, without the findings that comments suppress.
 pub struct GuardOutcome {

@@ -6,6 +6,10 @@ use std::collections::HashMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use camfort_diagnostics::fingerprint::fnv1a;
+use camfort_semantics::names::{BaseType, Resolved, ScopeKind, Symbol, SymbolId, SymbolType};
+use camfort_source::Span;
+use camfort_syntax::*;
 use oxc_index::IndexVec;
 use thin_vec::ThinVec;
 
@@ -13,11 +17,7 @@ use super::affine::SymbolicSubscript;
 use super::collect::UseCollector;
 use super::disambiguate::plain_name;
 use super::snapshot::{ArrayDeclaration, Pool, Provenance, StatementSnapshot, UnitSnapshot, exact};
-use crate::analysis::stencil::infer::Inference;
-use crate::diagnostics::fingerprint::fnv1a;
-use crate::names::{BaseType, Resolved, ScopeKind, Symbol, SymbolId, SymbolType};
-use crate::source::Span;
-use crate::syntax::*;
+use crate::infer::Inference;
 
 /// Records the program units of a file. `file` is the name by which the comparison knows the file, and `inference`
 /// contains the file's inferred specifications.
@@ -25,7 +25,7 @@ pub(super) fn units(tree: &Tree, resolved: &Resolved, inference: &Inference, fil
     let (texts, subscripts, bounds) = (Pool::default(), Pool::default(), Pool::default());
     let recorder =
         FileRecorder { tree, resolved, blocks: common_blocks(tree), paths: paths(tree), texts, subscripts, bounds };
-    let of_unit = |(id, unit): (UnitId, &crate::syntax::Unit)| UnitSnapshot {
+    let of_unit = |(id, unit): (UnitId, &camfort_syntax::Unit)| UnitSnapshot {
         name: tree.unit_path(id),
         kind: kind_name(unit.kind).to_owned(),
         file: file.to_owned(),

@@ -5,20 +5,21 @@ use std::ops::ControlFlow;
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use camfort_diagnostics::counts::Additive;
+use camfort_diagnostics::{Allowances, Registry, Rule, paths};
+use camfort_project::analysis::{Analysis, Context, Session};
+use camfort_project::workspace::program::{Program, SourceFile, Versions};
+use camfort_project::workspace::{Coverage, Driver, FileView, OtherFiles, Project, SummaryLookup};
+
 use super::affected::{Concern, Words, concerns, keep_concerned};
 use super::branches::add_configuration;
 use super::record::units;
 use super::rules;
 use super::snapshot::{Snapshot, UnitSnapshot};
 use super::spelling::{NameSpelling, ProgramSpellings, Speller, name_spellings};
-use crate::analysis::stencil::computations::{self, FileFunctions};
-use crate::analysis::stencil::infer::{self, DraftCache, InferenceOptions, Language};
-use crate::analysis::stencil::summarise;
-use crate::analysis::{Analysis, Context, Session};
-use crate::diagnostics::counts::Additive;
-use crate::diagnostics::{Allowances, Registry, Rule, paths};
-use crate::workspace::program::{Program, SourceFile, Versions};
-use crate::workspace::{Coverage, Driver, FileView, OtherFiles, Project, SummaryLookup};
+use crate::computations::{self, FileFunctions};
+use crate::infer::{self, DraftCache, InferenceOptions, Language};
+use crate::summarise;
 
 /// The options of `guard`.
 #[derive(Clone, Copy, Debug, Default)]

@@ -1,10 +1,9 @@
 //! Transforms a stencil specification according to a change of the array's dimensions.
 
+use camfort_math::region::{Budget, Component, IntegerSet, Scheme, Unf};
+
 use super::layout::Layout;
-use crate::analysis::stencil::spec::{
-    Approximation, Meanings, Specification, SpecificationLine, denote, on_paper, parse,
-};
-use crate::region::{Budget, Component, IntegerSet, Scheme, Unf};
+use crate::spec::{Approximation, Meanings, Specification, SpecificationLine, denote, on_paper, parse};
 
 /// The maximum number of computation steps for comparing two stencil regions.
 pub(super) const STEPS: u64 = 1 << 20;

@@ -1,6 +1,6 @@
 //! The G rules and their explanations. Each example is a pair of program versions.
 
-use crate::diagnostics::{Example, Level, Rule};
+use camfort_diagnostics::{Example, Level, Rule};
 
 /// All G rules, ordered by code.
 pub const ALL: &[&Rule] = &[

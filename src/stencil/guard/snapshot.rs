@@ -11,13 +11,13 @@ use std::hash::Hash;
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use camfort_diagnostics::Location;
+use camfort_source::LineColumn;
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
 use super::affine::{SymbolicSubscript, split};
-use crate::diagnostics::Location;
-use crate::source::LineColumn;
 
 /// The recorded form of a program.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]

@@ -8,12 +8,11 @@ use std::cmp::Ordering;
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use camfort_diagnostics::Location;
+use camfort_source::{LineColumn, is_name_byte};
+use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
+use camfort_syntax::{Expression, Identifier, Name, NameTable, Reference, Statement, StatementId, Tree};
 use rustc_hash::FxHashMap;
-
-use crate::diagnostics::Location;
-use crate::source::{LineColumn, is_name_byte};
-use crate::syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
-use crate::syntax::{Expression, Identifier, Name, NameTable, Reference, Statement, StatementId, Tree};
 
 /// The letter case with which a file spells a name, from one position up to the next different spelling.
 #[derive(PartialEq, Eq, Debug)]

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
+use camfort_syntax::intrinsics::{self, ResultShape};
 use thin_vec::ThinVec;
 
 use super::affine::{SymbolicSubscript, TextualSum, is_over};
@@ -14,7 +15,6 @@ use super::region::{self, Specified};
 use super::report::{ArrayReport, ComparedUse, UseClass};
 use super::snapshot::{ArrayUse, LoopBounds, StatementSnapshot, UnitSnapshot, UseKind};
 use super::verdict::{self, LoopChange, Pair, UseVerdict};
-use crate::intrinsics::{self, ResultShape};
 
 pub(super) struct UnitLoops<'s> {
     unit: &'s UnitSnapshot,

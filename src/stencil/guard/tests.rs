@@ -3,17 +3,17 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use camfort_diagnostics::documented::{assert_made_from, schema_of};
+use camfort_diagnostics::render::json::{FindingRecord, VERSION};
+use camfort_project::analysis::Session;
+use camfort_project::workspace::{Project, SourceOptions};
 use schemars::JsonSchema;
 
 use super::affected::{Words, keep_concerned};
 use super::findings::{ArrayRecord, UseRecord};
 use super::snapshot::{Provenance, exact};
 use super::{Guard, GuardOptions, ProgramComparison, Snapshot, UseClass, lock};
-use crate::analysis::Session;
-use crate::analysis::stencil::check::WitnessRecord;
-use crate::diagnostics::documented::{assert_made_from, schema_of};
-use crate::diagnostics::render::json::{FindingRecord, VERSION};
-use crate::workspace::{Project, SourceOptions};
+use crate::check::WitnessRecord;
 
 #[derive(JsonSchema)]
 #[schemars(title = "camfort-rs guard --format json")]

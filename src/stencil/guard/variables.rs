@@ -7,14 +7,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use camfort_math::region::{Direction, Interval};
+use camfort_source::LineColumn;
+
 use super::comments::{
     CommentPlace, FileComments, FollowedDimension, ReadArray, RecordedRegion, RegionVariableId, SpecificationComment,
 };
 use super::layout::Layout;
 use super::out_of_date::{ReadChange, UseOutcomes};
-use crate::analysis::stencil::spec::{Region, RegionConstant, RegionDeclaration, Specification, flatten};
-use crate::region::{Direction, Interval};
-use crate::source::LineColumn;
+use crate::spec::{Region, RegionConstant, RegionDeclaration, Specification, flatten};
 
 /// The new text for a specification comment.
 #[derive(Clone, Debug)]

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use camfort_diagnostics::counts::counted;
+
 use super::affine::{SymbolicSubscript, TextualSum, is_over, renamed_sum, shifted};
 use super::layout::Layout;
 use super::report::UseClass;
 use super::snapshot::{ArrayUse, LoopBounds, UseKind};
-use crate::diagnostics::counts::counted;
 
 /// The verdict on one use of an array.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -2,18 +2,19 @@
 
 use std::path::Path;
 
+use camfort_diagnostics::edit::wrapped;
+use camfort_diagnostics::{Finding, Rule, Severity};
+use camfort_project::analysis::{Analysis, Context};
+use camfort_project::workspace::{FileView, PerFile, SummaryLookup, analyse_branches};
+use camfort_source::SourceNote;
+use camfort_syntax::Tree;
+
 use super::included::{Agreement, IncludedInsertions, Inclusion, inclusions};
 use super::outcome::InferOutcome;
 use super::{Inference, InferenceFilter, branches, insertions};
-use crate::analysis::stencil::check::{self, CheckRequest, Checked, Require};
-use crate::analysis::stencil::computations::FileFunctions;
-use crate::analysis::stencil::{Depth, StencilOptions, Stencils, rules, summarise};
-use crate::analysis::{Analysis, Context};
-use crate::diagnostics::edit::wrapped;
-use crate::diagnostics::{self, Finding, Rule, Severity};
-use crate::source::SourceNote;
-use crate::syntax::Tree;
-use crate::workspace::{FileView, PerFile, SummaryLookup, analyse_branches};
+use crate::check::{self, CheckRequest, Checked, Require};
+use crate::computations::FileFunctions;
+use crate::{Depth, StencilOptions, Stencils, rules, summarise};
 
 /// The options of `infer`.
 #[derive(Clone, Debug)]
@@ -171,6 +172,7 @@ fn leave_checking_out(checked: &mut Checked) {
 /// that guess.
 fn warn_of_form(tree: &Tree, findings: &mut [Finding]) {
     let is_guessed = tree.source.notes.iter().any(|(_, note)| matches!(note, SourceNote::FormGuessed { .. }));
-    let of_form = findings.iter_mut().filter(|finding| finding.rule == &diagnostics::rules::SOURCE_FORM_GUESSED);
+    let of_form =
+        findings.iter_mut().filter(|finding| finding.rule == &camfort_diagnostics::rules::SOURCE_FORM_GUESSED);
     of_form.filter(|_| is_guessed).for_each(|finding| finding.severity = Severity::Warning);
 }

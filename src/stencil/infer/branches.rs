@@ -1,13 +1,13 @@
 //! Merges the inference results of all preprocessor configurations of a file. A statement is annotated if the
 //! configurations agree on its comments.
 
+use camfort_diagnostics::edit::LineInsertion;
+use camfort_project::workspace::FileView;
+use camfort_source::Span;
+use camfort_syntax::StatementId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{InferOutcome, InferredComputation, Reason};
-use crate::diagnostics::edit::LineInsertion;
-use crate::source::Span;
-use crate::syntax::StatementId;
-use crate::workspace::FileView;
 
 /// Merges the outcomes of the other preprocessor configurations into the outcome of the primary configuration.
 ///

@@ -3,18 +3,20 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
+use camfort_math::region::{
+    Component, Inferred, Interval, RegionLanguage, Scheme, SubscriptScheme, Unf, infer_regions,
+};
+use camfort_source::Span;
+use camfort_syntax::Tree;
 use rustc_hash::FxHashMap;
 
 use super::place::InsertionPoints;
 use super::{Border, Inference, InferredComputation, InferredSpecification, ListedRead, Reason, Unspecified};
-use crate::analysis::stencil::computations::{
+use crate::computations::{
     ArrayAccess, Computation, ConstantNames, Offsets, RelativeRead, Undescribed, on_paper, spoken,
 };
-use crate::analysis::stencil::index_record::index_records;
-use crate::analysis::stencil::spec::{Approximation, ComputationKind, specification_text};
-use crate::region::{Component, Inferred, Interval, RegionLanguage, Scheme, SubscriptScheme, Unf, infer_regions};
-use crate::source::Span;
-use crate::syntax::Tree;
+use crate::index_record::index_records;
+use crate::spec::{Approximation, ComputationKind, specification_text};
 
 /// The options of inference.
 #[derive(Clone, Copy, Debug, Default)]

@@ -1,10 +1,11 @@
 //! Inferred specifications as notes for the findings of other analyses.
 
+use camfort_diagnostics::Note;
+use camfort_project::analysis::AnalysisState;
+use camfort_project::workspace::FileView;
+use camfort_syntax::StatementId;
+
 use super::{Infer, InferOptions};
-use crate::analysis::AnalysisState;
-use crate::diagnostics::Note;
-use crate::syntax::StatementId;
-use crate::workspace::FileView;
 
 /// Returns, for each statement and array name, one note for each inferred specification of the array at the statement.
 pub fn describe_reads(view: &FileView<'_>, reads: &[(StatementId, &str)]) -> Vec<Vec<Note>> {

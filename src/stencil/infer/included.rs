@@ -5,12 +5,13 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use camfort_diagnostics::edit::LineInsertion;
+use camfort_project::workspace::Project;
+use camfort_source::Span;
+use camfort_syntax::Tree;
+
 use super::insertions::{Covered, lines_above};
 use super::{Inference, InferredComputation, Reason};
-use crate::diagnostics::edit::LineInsertion;
-use crate::source::Span;
-use crate::syntax::Tree;
-use crate::workspace::Project;
 
 /// One inclusion of a file, with the specification comments to insert above each of the file's statements, by line
 /// number.

@@ -2,11 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use camfort_diagnostics::edit::LineInsertion;
+use camfort_source::SourceForm;
+use camfort_source::form::{guess_form, is_written_for_both_forms};
+use camfort_syntax::{StatementId, Tree};
+
 use super::{Inference, InferredComputation, InferredSpecification};
-use crate::diagnostics::edit::LineInsertion;
-use crate::source::SourceForm;
-use crate::source::form::{guess_form, is_written_for_both_forms};
-use crate::syntax::{StatementId, Tree};
 
 /// The lower-case names of the arrays that already have a specification, for each statement.
 pub type Covered = BTreeMap<StatementId, BTreeSet<String>>;

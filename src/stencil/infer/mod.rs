@@ -29,9 +29,9 @@ use super::computations::ConstantNames;
 pub use super::computations::Reason;
 use super::index_record::IndexRecord;
 pub use super::spec::{Approximation, ComputationKind};
-use crate::region::{Component, Interval, IntervalKind, Unf};
-use crate::source::Span;
-use crate::syntax::StatementId;
+use camfort_math::region::{Component, Interval, IntervalKind, Unf};
+use camfort_source::Span;
+use camfort_syntax::StatementId;
 
 /// The array computations of one file with their inferred specifications, in source order.
 #[derive(Clone, Debug, Default)]

@@ -3,8 +3,9 @@
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
+use camfort_source::SourceTexts;
+
 use super::{Inference, InferredComputation, InferredSpecification, remaining};
-use crate::source::SourceTexts;
 
 /// A filter that restricts inference to one procedure, range of lines or array. The default filter excludes nothing.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

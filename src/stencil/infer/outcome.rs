@@ -1,8 +1,9 @@
 //! The result of `infer` for one file.
 
+use camfort_diagnostics::Finding;
+use camfort_diagnostics::edit::LineInsertion;
+
 use super::{Covered, IncludedInsertions, Inference};
-use crate::diagnostics::Finding;
-use crate::diagnostics::edit::LineInsertion;
 
 /// The result of `infer` for a file.
 #[derive(Clone, Debug)]

@@ -3,12 +3,12 @@
 //! If the first statement of that line opens a loop, FORALL or WHERE around the computation, the comments go above that
 //! construct. A specification there applies to the only computation in the construct that reads the specified array.
 
+use camfort_source::{LogicalStatement, SourceNote};
+use camfort_syntax::{ConstructKind, StatementId, Tree};
 use rustc_hash::FxHashMap;
 
 use super::Reason;
-use crate::analysis::stencil::computations::Computation;
-use crate::source::{LogicalStatement, SourceNote};
-use crate::syntax::{ConstructKind, StatementId, Tree};
+use crate::computations::Computation;
 
 /// Finds the statements above which the inferred specification comments of a file are inserted.
 pub struct InsertionPoints<'t> {

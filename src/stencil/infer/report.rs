@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
+use camfort_diagnostics::render::json::{SpanRecord, path_text};
+use camfort_diagnostics::render::quotation::{place, quoted};
+use camfort_diagnostics::{Entry, Location, Palette};
+use camfort_source::{SourceTexts, Span};
 use serde::Serialize;
 
 use super::{Approximation, Border, ComputationKind, InferredComputation, ListedRead, Unspecified, remaining};
-use crate::analysis::stencil::index_record::{IndexRecord, RangeRecord, range_records};
-use crate::diagnostics::render::json::{SpanRecord, path_text};
-use crate::diagnostics::render::quotation::{place, quoted};
-use crate::diagnostics::{Entry, Location, Palette};
-use crate::source::{SourceTexts, Span};
+use crate::index_record::{IndexRecord, RangeRecord, range_records};
 
 /// Which details of each computation the human-readable formats show.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]

@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use camfort_math::region::{DecodedIndex, Direction};
+use camfort_project::workspace::{Project, SourceOptions};
 use proptest::prelude::*;
 
 use super::*;
-use crate::analysis::stencil::computations::{NoLibrary, computations};
-use crate::analysis::stencil::spec::{Meanings, SpecificationLine, denote, parse};
-use crate::region::{DecodedIndex, Direction};
-use crate::workspace::{Project, SourceOptions};
+use crate::computations::{NoLibrary, computations};
+use crate::spec::{Meanings, SpecificationLine, denote, parse};
 
 /// Infers the specifications of one assignment in a nest of loops over `i` and `j`.
 fn inferred(assignment: &str) -> InferredComputation {

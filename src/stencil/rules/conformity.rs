@@ -1,8 +1,9 @@
 //! The rules that compare a specification with its code.
 
+use camfort_diagnostics::rules::PLAIN_LOOP;
+use camfort_diagnostics::{Example, Level, Rule};
+
 use super::SPECIFIED_LOOP;
-use crate::diagnostics::rules::PLAIN_LOOP;
-use crate::diagnostics::{Example, Level, Rule};
 
 /// The rule S010, `region-differs`.
 pub static REGION_DIFFERS: Rule = Rule {

@@ -1,7 +1,8 @@
 //! The rules about loop variables, fixed indices and bounds.
 
+use camfort_diagnostics::{Example, Level, Rule};
+
 use super::SPECIFIED_LOOP;
-use crate::diagnostics::{Example, Level, Rule};
 
 /// The rule S024, `other-loop-variable`.
 pub static OTHER_LOOP_VARIABLE: Rule = Rule {

@@ -8,7 +8,7 @@ pub use conformity::*;
 pub use direction::*;
 pub use specification::*;
 
-use crate::diagnostics::Rule;
+use camfort_diagnostics::Rule;
 
 /// All stencil rules, ordered by code.
 pub const ALL: &[&Rule] = &[

@@ -1,7 +1,8 @@
 //! The rules about the syntax, scope and attachment of specifications.
 
+use camfort_diagnostics::{Example, Level, Rule};
+
 use super::SPECIFIED_LOOP;
-use crate::diagnostics::{Example, Level, Rule};
 
 /// The rule S001, `malformed-specification`.
 pub static MALFORMED_SPECIFICATION: Rule = Rule {

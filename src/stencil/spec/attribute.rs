@@ -1,9 +1,11 @@
 //! The region constants of the specification language, such as `forward`, and their attributes, such as `depth`.
 
+use std::collections::BTreeSet;
+
+use camfort_math::region::{DecodedIndex, Direction, Interval};
+
 use self::RegionAttribute::{Along, At, By, Depth, Dim, Free, Nonpointed};
 use super::tree::{RegionConstant, SpelledName};
-use crate::region::{DecodedIndex, Direction, Interval};
-use std::collections::BTreeSet;
 
 /// The keyword, attributes and meaning of one region constant, such as `forward`.
 pub(super) struct ConstantForm {

@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use crate::source::indentation;
+use camfort_source::indentation;
 
 /// The words that a specification begins with.
 const KEYWORDS: [&str; 3] = ["stencil", "access", "region"];

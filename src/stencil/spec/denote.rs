@@ -1,8 +1,10 @@
 //! The meaning of a region expression: a union of interval schemes (paper, section 4.2).
 
-use super::tree::{Region, RegionConstant, SpelledName, convert};
-use crate::region::{Component, DecodedIndex, Direction, Interval, IntervalScheme, Scheme, Unf, shortest};
 use std::collections::BTreeMap;
+
+use camfort_math::region::{Component, DecodedIndex, Direction, Interval, IntervalScheme, Scheme, Unf, shortest};
+
+use super::tree::{Region, RegionConstant, SpelledName, convert};
 
 /// The maximum array rank for which regions are evaluated. It allows a reference such as `a(…)%b(…)%c(…)%d(…)` with
 /// fifteen subscripts in each part. Region variables belong to no array, so they are evaluated at this rank.
@@ -191,7 +193,7 @@ fn within_bounds(rank: usize, schemes: Vec<IntervalScheme>) -> Result<Vec<Interv
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::analysis::stencil::spec::{SpecificationLine, parse};
+    use crate::spec::{SpecificationLine, parse};
 
     fn region(text: &str) -> Region {
         match parse(format!("region :: r = {text}").as_bytes()).map(|parsed| parsed.line) {

@@ -1,6 +1,6 @@
 //! Restricts a region to the language of the paper.
 
-use crate::region::{Component, Direction, Interval, IntervalScheme, Unf};
+use camfort_math::region::{Component, Direction, Interval, IntervalScheme, Unf};
 
 /// Converts a region to the paper's model, which ignores which loop variable an offset is relative to, and treats fixed
 /// indices as unconstrained.
@@ -19,7 +19,7 @@ pub fn on_paper(union: &Unf<Interval>) -> Unf<Interval> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::region::DecodedIndex;
+    use camfort_math::region::DecodedIndex;
 
     #[test]
     fn directions_and_fixed_indices_are_lost() {

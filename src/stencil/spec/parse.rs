@@ -3,13 +3,9 @@
 //! It is a recursive descent parser built with nom. Each alternative is chosen by its first token, so an error points
 //! to the first character that cannot continue a specification.
 
-use super::attribute::RegionAttribute::{self, Along, At, By, Depth, Dim, Free, Nonpointed};
-use super::attribute::{Attributes, CONSTANTS, ConstantForm};
-use super::comment::is_word_byte;
-use super::tree::{
-    Approximation, ComputationKind, Region, RegionDeclaration, Specification, SpecificationLine, SpelledName, flatten,
-};
-use crate::region::{DecodedIndex, Direction, HIGHEST_DIMENSION, REACH};
+use std::cell::RefCell;
+
+use camfort_math::region::{DecodedIndex, Direction, HIGHEST_DIMENSION, REACH};
 use nom::branch::alt;
 use nom::bytes::complete::{tag, take_while, take_while1};
 use nom::combinator::{cut, opt, peek, recognize, verify};
@@ -17,7 +13,13 @@ use nom::error::{ErrorKind, ParseError};
 use nom::multi::many0;
 use nom::sequence::{delimited, pair, preceded};
 use nom::{IResult, Parser};
-use std::cell::RefCell;
+
+use super::attribute::RegionAttribute::{self, Along, At, By, Depth, Dim, Free, Nonpointed};
+use super::attribute::{Attributes, CONSTANTS, ConstantForm};
+use super::comment::is_word_byte;
+use super::tree::{
+    Approximation, ComputationKind, Region, RegionDeclaration, Specification, SpecificationLine, SpelledName, flatten,
+};
 
 /// The maximum nesting of parentheses. It is more than anyone writes, and safe for any thread's stack.
 pub const MAX_NESTING: usize = 64;

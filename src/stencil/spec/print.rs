@@ -1,12 +1,14 @@
 //! Prints specifications in a normal form: `readOnce` before the bound, attributes in alphabetical order, and only the
 //! necessary parentheses. The output parses back to the same tree.
 
+use std::fmt::{Display, Formatter, Result};
+
+use camfort_math::region::{DecodedIndex, Direction, Interval, IntervalKind, Unf};
+
 use super::tree::{
     Approximation, ComputationKind, IndexNames, Region, RegionConstant, RegionDeclaration, Specification,
     SpecificationLine, SpelledName, convert,
 };
-use crate::region::{DecodedIndex, Direction, Interval, IntervalKind, Unf};
-use std::fmt::{Display, Formatter, Result};
 
 /// Returns the text of an inferred specification, such as
 /// `stencil readOnce, pointed(dim=1)*centered(depth=1, dim=2) :: a`. Returns `None` if there is no array, if the union
@@ -137,7 +139,7 @@ impl Display for SpecificationLine {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::region::{Component, Inferred, RegionLanguage, Scheme, infer_regions};
+    use camfort_math::region::{Component, Inferred, RegionLanguage, Scheme, infer_regions};
 
     fn exact(offsets: &[[i64; 2]]) -> Unf<Interval> {
         let reads: Vec<_> = offsets.iter().map(|at| Scheme::new(at.map(Component::Within).to_vec())).collect();

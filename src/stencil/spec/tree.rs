@@ -1,7 +1,8 @@
 //! The syntax tree of a specification.
 
-use crate::region::{Component, DecodedIndex, Direction, Interval, IntervalScheme, Unf, split};
 use std::cmp::Ordering;
+
+use camfort_math::region::{Component, DecodedIndex, Direction, Interval, IntervalScheme, Unf, split};
 
 /// Whether a specification describes a stencil or an access.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

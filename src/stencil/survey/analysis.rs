@@ -1,13 +1,13 @@
 //! The per-file analysis of `survey`.
 
+use camfort_diagnostics::Rule;
+use camfort_project::analysis::{Analysis, Context};
+use camfort_project::workspace::{FileView, SummaryLookup};
 use rustc_hash::FxHashSet;
 
 use super::{Assignment, FileSurvey, survey};
-use crate::analysis::stencil::computations::{self, FileFunctions};
-use crate::analysis::stencil::summarise;
-use crate::analysis::{Analysis, Context};
-use crate::diagnostics::Rule;
-use crate::workspace::{FileView, SummaryLookup};
+use crate::computations::{self, FileFunctions};
+use crate::summarise;
 
 /// The options of `survey`.
 #[derive(Clone, Copy, Debug, Default)]

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::class::{Category, LeftClass, Relation, Reuse, RightClass};
 use super::pattern::{self, OffsetVector};
-use crate::analysis::stencil::computations::{Axis, FormedRead, IndexForm};
+use crate::computations::{Axis, FormedRead, IndexForm};
 
 /// The induction variable or section that a subscript varies with, and its factor, such as `i` and 2 for `2*i+1`.
 /// Subscripts with different factors count as unrelated, as in `b(i) = a(2*i)`.

@@ -32,9 +32,10 @@ pub use outcome::{SpecificationClass, SpecificationOutcome};
 pub use pattern::{MAX_POINTS, OffsetVector, points};
 pub use size::Sizes;
 
-use super::stencil::computations::{FormedComputation, Reason};
-use super::stencil::infer::{InsertionPoints, Language};
-use crate::syntax::Tree;
+use camfort_syntax::Tree;
+
+use crate::computations::{FormedComputation, Reason};
+use crate::infer::{InsertionPoints, Language};
 
 /// The survey's results for one file.
 #[derive(Clone, Debug, Default)]

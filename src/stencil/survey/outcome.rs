@@ -1,13 +1,13 @@
 //! The kind of specification that is inferred for one array in one computation (paper, section 7), or the reason why
 //! none is inferred.
 
+use camfort_math::region::IntervalKind;
 use serde::{Deserialize, Serialize};
 
 use super::class::{Action, Bound};
-use crate::analysis::stencil::computations::{ArrayAccess, Reason};
-use crate::analysis::stencil::infer::{Approximation, ComputationKind, Language, regions_of};
-use crate::analysis::stencil::spec::{Region, convert};
-use crate::region::IntervalKind;
+use crate::computations::{ArrayAccess, Reason};
+use crate::infer::{Approximation, ComputationKind, Language, regions_of};
+use crate::spec::{Region, convert};
 
 /// The result of inference for one array in one computation.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
@@ -179,7 +179,7 @@ impl Operators {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::analysis::stencil::spec::{SpecificationLine, parse};
+    use crate::spec::{SpecificationLine, parse};
 
     fn action_of(region: &str) -> (Action, u32, u32, bool) {
         let parsed = parse(format!("stencil {region} :: a").as_bytes()).expect("it is a specification").line;

@@ -5,9 +5,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
+use camfort_project::workspace::discovery::{self, DiscoveredFiles, Exclusions};
 
 use super::partial::FileName;
-use crate::workspace::discovery::{self, DiscoveredFiles, Exclusions};
 
 /// A set of source files that the survey analyses together and reports under one name.
 #[derive(Debug)]

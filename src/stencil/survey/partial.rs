@@ -4,11 +4,11 @@
 use std::collections::BTreeMap;
 use std::io::{self, BufRead};
 
+use camfort_diagnostics::fingerprint::fnv1a;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use super::counts::{Counts, Study};
-use crate::diagnostics::fingerprint::fnv1a;
 
 /// The format version, which is raised when records change their meaning.
 const VERSION: u32 = 1;

@@ -5,10 +5,10 @@ use std::io::{BufRead, BufReader, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, anyhow, bail};
+use camfort_diagnostics::edit::{NewFile, refuse_escaping_links};
+use camfort_project::workspace::files;
 
 use super::partial::{Digest, FileCounts, FileName, PartialHeader, PartialMerge, PartialReader, line};
-use crate::diagnostics::edit::{NewFile, refuse_escaping_links};
-use crate::workspace::files;
 
 /// A partial result file that is open for appending.
 pub struct PartialFile {

@@ -4,8 +4,8 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::source::{SourceForm, SourceNote};
-use crate::syntax::Tree;
+use camfort_source::{SourceForm, SourceNote};
+use camfort_syntax::Tree;
 
 /// The sizes of some files.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]

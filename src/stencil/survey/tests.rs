@@ -188,7 +188,7 @@ proptest! {
         let mut counts = Counts::default();
         let chosen = some.into_iter().filter_map(|number| records.get(number));
         chosen.for_each(|record| counts.add(&record.counts));
-        for table in crate::analysis::survey::render::tables::StudyTables::new(&counts).tables {
+        for table in crate::survey::render::tables::StudyTables::new(&counts).tables {
             let whole = match table.whole.name() {
                 "computations" => counts.computations(),
                 "assignments" => counts.assignments,

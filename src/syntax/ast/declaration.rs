@@ -1,10 +1,10 @@
 //! Types, attributes and declared entities (clauses 7 and 8 of the standard).
 
+use camfort_source::Span;
 use serde::{Deserialize, Serialize};
 
 use super::expression::{ArgumentList, Expression, Reference};
 use super::names::{Identifier, Name};
-use crate::source::Span;
 
 /// R702 type-spec, R703 declaration-type-spec.
 #[derive(Clone, PartialEq, Debug)]

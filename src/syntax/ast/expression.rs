@@ -9,12 +9,12 @@
 //! Most nodes are references, so these are compact: a plain name needs no allocation, and a list that is usually empty
 //! takes one word.
 
+use camfort_source::Span;
 use smallvec::{SmallVec, smallvec};
 use thin_vec::ThinVec;
 
 use super::declaration::TypeSpec;
 use super::names::{Identifier, Name, NameTable};
-use crate::source::Span;
 
 /// An expression with its source span (R1022 expr).
 #[derive(Clone, PartialEq, Debug)]

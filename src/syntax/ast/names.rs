@@ -1,10 +1,9 @@
 //! Interned names, which are compared and hashed as integers.
 
+use camfort_source::Span;
 use string_interner::StringInterner;
 use string_interner::backend::StringBackend;
 use string_interner::symbol::SymbolU32;
-
-use crate::source::Span;
 
 /// An interned lower-case name or literal text. It is valid only in the tree that created it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

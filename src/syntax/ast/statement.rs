@@ -5,103 +5,105 @@
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
+use camfort_source::Span;
 use thin_vec::ThinVec;
 
 use super::declaration::*;
 use super::expression::{ArgumentList, Expression, Reference};
 use super::input_output::InputOutput;
 use super::names::{Identifier, Name};
-use crate::source::Span;
 
 /// A match pattern for the non-executable statements, except those that declare array shapes.
+#[macro_export]
 macro_rules! shapeless_declarative {
     () => {
-        $crate::syntax::StatementKind::Program(_)
-            | $crate::syntax::StatementKind::Module(_)
-            | $crate::syntax::StatementKind::Submodule { .. }
-            | $crate::syntax::StatementKind::BlockData(_)
-            | $crate::syntax::StatementKind::Subroutine(_)
-            | $crate::syntax::StatementKind::Function(_)
-            | $crate::syntax::StatementKind::ModuleProcedure { .. }
-            | $crate::syntax::StatementKind::Entry { .. }
-            | $crate::syntax::StatementKind::Contains
-            | $crate::syntax::StatementKind::Use { .. }
-            | $crate::syntax::StatementKind::Import { .. }
-            | $crate::syntax::StatementKind::Implicit(_)
-            | $crate::syntax::StatementKind::ProcedureDeclaration { .. }
-            | $crate::syntax::StatementKind::Parameter(_)
-            | $crate::syntax::StatementKind::Data(_)
-            | $crate::syntax::StatementKind::Equivalence(_)
-            | $crate::syntax::StatementKind::Namelist(_)
-            | $crate::syntax::StatementKind::Interface { .. }
-            | $crate::syntax::StatementKind::DerivedType { .. }
-            | $crate::syntax::StatementKind::Template { .. }
-            | $crate::syntax::StatementKind::Require(_)
-            | $crate::syntax::StatementKind::Instantiate(_)
-            | $crate::syntax::StatementKind::Deferred(_)
-            | $crate::syntax::StatementKind::Sequence
-            | $crate::syntax::StatementKind::TypeBoundProcedure { .. }
-            | $crate::syntax::StatementKind::Generic { .. }
-            | $crate::syntax::StatementKind::Final(_)
-            | $crate::syntax::StatementKind::Enum { .. }
-            | $crate::syntax::StatementKind::Enumerator(_)
-            | $crate::syntax::StatementKind::EnumerationType { .. }
-            | $crate::syntax::StatementKind::Structure { .. }
-            | $crate::syntax::StatementKind::Union
-            | $crate::syntax::StatementKind::Map
-            | $crate::syntax::StatementKind::Format(_)
+        $crate::StatementKind::Program(_)
+            | $crate::StatementKind::Module(_)
+            | $crate::StatementKind::Submodule { .. }
+            | $crate::StatementKind::BlockData(_)
+            | $crate::StatementKind::Subroutine(_)
+            | $crate::StatementKind::Function(_)
+            | $crate::StatementKind::ModuleProcedure { .. }
+            | $crate::StatementKind::Entry { .. }
+            | $crate::StatementKind::Contains
+            | $crate::StatementKind::Use { .. }
+            | $crate::StatementKind::Import { .. }
+            | $crate::StatementKind::Implicit(_)
+            | $crate::StatementKind::ProcedureDeclaration { .. }
+            | $crate::StatementKind::Parameter(_)
+            | $crate::StatementKind::Data(_)
+            | $crate::StatementKind::Equivalence(_)
+            | $crate::StatementKind::Namelist(_)
+            | $crate::StatementKind::Interface { .. }
+            | $crate::StatementKind::DerivedType { .. }
+            | $crate::StatementKind::Template { .. }
+            | $crate::StatementKind::Require(_)
+            | $crate::StatementKind::Instantiate(_)
+            | $crate::StatementKind::Deferred(_)
+            | $crate::StatementKind::Sequence
+            | $crate::StatementKind::TypeBoundProcedure { .. }
+            | $crate::StatementKind::Generic { .. }
+            | $crate::StatementKind::Final(_)
+            | $crate::StatementKind::Enum { .. }
+            | $crate::StatementKind::Enumerator(_)
+            | $crate::StatementKind::EnumerationType { .. }
+            | $crate::StatementKind::Structure { .. }
+            | $crate::StatementKind::Union
+            | $crate::StatementKind::Map
+            | $crate::StatementKind::Format(_)
     };
 }
 
 /// A match pattern for the non-executable statements. Most phases treat these statements alike, so adding a statement
 /// kind here handles it in all of those phases. Cray pointers are excluded, because they have an effect without being
 /// executed.
+#[macro_export]
 macro_rules! declarative {
     () => {
-        $crate::syntax::ast::statement::shapeless_declarative!()
-            | $crate::syntax::StatementKind::TypeDeclaration(_)
-            | $crate::syntax::StatementKind::Records(_)
-            | $crate::syntax::StatementKind::AttributeStatement { .. }
-            | $crate::syntax::StatementKind::Common(_)
+        $crate::shapeless_declarative!()
+            | $crate::StatementKind::TypeDeclaration(_)
+            | $crate::StatementKind::Records(_)
+            | $crate::StatementKind::AttributeStatement { .. }
+            | $crate::StatementKind::Common(_)
     };
 }
 
 /// A match pattern for the statements that only transfer control within their program unit, such as GO TO.
+#[macro_export]
 macro_rules! jump {
     () => {
-        $crate::syntax::StatementKind::GoTo(_)
-            | $crate::syntax::StatementKind::ComputedGoTo(..)
-            | $crate::syntax::StatementKind::AssignedGoTo(..)
-            | $crate::syntax::StatementKind::ArithmeticIf(..)
-            | $crate::syntax::StatementKind::Cycle(_)
-            | $crate::syntax::StatementKind::Exit(_)
+        $crate::StatementKind::GoTo(_)
+            | $crate::StatementKind::ComputedGoTo(..)
+            | $crate::StatementKind::AssignedGoTo(..)
+            | $crate::StatementKind::ArithmeticIf(..)
+            | $crate::StatementKind::Cycle(_)
+            | $crate::StatementKind::Exit(_)
     };
 }
 
 /// A pattern for END, and for the statements that open or continue an executable construct other than DO.
+#[macro_export]
 macro_rules! construct_part {
     () => {
-        $crate::syntax::StatementKind::IfThen(_)
-            | $crate::syntax::StatementKind::ElseIf(..)
-            | $crate::syntax::StatementKind::Else(_)
-            | $crate::syntax::StatementKind::SelectCase(_)
-            | $crate::syntax::StatementKind::Case { .. }
-            | $crate::syntax::StatementKind::SelectType(_)
-            | $crate::syntax::StatementKind::TypeGuard(..)
-            | $crate::syntax::StatementKind::SelectRank(_)
-            | $crate::syntax::StatementKind::RankCase(..)
-            | $crate::syntax::StatementKind::WhereConstruct(_)
-            | $crate::syntax::StatementKind::ElseWhere(..)
-            | $crate::syntax::StatementKind::ForallConstruct(_)
-            | $crate::syntax::StatementKind::Associate(_)
-            | $crate::syntax::StatementKind::Block
-            | $crate::syntax::StatementKind::Critical(_)
-            | $crate::syntax::StatementKind::ChangeTeam { .. }
-            | $crate::syntax::StatementKind::End { .. }
+        $crate::StatementKind::IfThen(_)
+            | $crate::StatementKind::ElseIf(..)
+            | $crate::StatementKind::Else(_)
+            | $crate::StatementKind::SelectCase(_)
+            | $crate::StatementKind::Case { .. }
+            | $crate::StatementKind::SelectType(_)
+            | $crate::StatementKind::TypeGuard(..)
+            | $crate::StatementKind::SelectRank(_)
+            | $crate::StatementKind::RankCase(..)
+            | $crate::StatementKind::WhereConstruct(_)
+            | $crate::StatementKind::ElseWhere(..)
+            | $crate::StatementKind::ForallConstruct(_)
+            | $crate::StatementKind::Associate(_)
+            | $crate::StatementKind::Block
+            | $crate::StatementKind::Critical(_)
+            | $crate::StatementKind::ChangeTeam { .. }
+            | $crate::StatementKind::End { .. }
     };
 }
-
-pub(crate) use {construct_part, declarative, jump, shapeless_declarative};
 
 /// A statement with its source span.
 #[derive(Clone, PartialEq, Debug)]

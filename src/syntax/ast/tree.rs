@@ -5,13 +5,13 @@
 
 use std::borrow::Cow;
 
-use super::expression::{Expression, ExpressionKind};
+use camfort_source::{Prescanned, Span, is_name_byte};
 use oxc_index::{IndexVec, define_index_type};
 
 use super::declaration::Prefix;
+use super::expression::{Expression, ExpressionKind};
 use super::names::{Identifier, Name, NameTable};
 use super::statement::{Statement, StatementKind, Subprogram};
-use crate::source::{Prescanned, Span, is_name_byte};
 
 define_index_type! {
     /// Index of a statement in [`Tree::statements`].

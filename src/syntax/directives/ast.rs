@@ -2,13 +2,13 @@
 
 use std::ops::Range;
 
+use camfort_source::Span;
+use camfort_source::directives::DirectiveApi;
 use oxc_index::define_index_type;
 
-use crate::source::Span;
-use crate::source::directives::DirectiveApi;
-use crate::syntax::ast::expression::{Expression, ExpressionKind, Reference};
-use crate::syntax::ast::names::Identifier;
-use crate::syntax::ast::tree::StatementId;
+use crate::ast::expression::{Expression, ExpressionKind, Reference};
+use crate::ast::names::Identifier;
+use crate::ast::tree::StatementId;
 
 define_index_type! {
     /// Index of a directive in [`Directives::all`](super::Directives::all).

@@ -12,16 +12,16 @@ mod parse;
 mod regions;
 mod vocabulary;
 
-pub use crate::source::directives::DirectiveApi;
 pub use ast::{Clause, DirectiveFault, DirectiveId, DirectiveLeaf, DirectiveRegion, ParsedDirective};
+pub use camfort_source::directives::DirectiveApi;
 pub use vocabulary::{clause_names, directive_names};
 
+use camfort_source::directives::join;
 use oxc_index::IndexVec;
 
 use super::ast::names::NameTable;
 use super::ast::tree::Tree;
 use super::parse::lexical::{ParseContext, ParsedStatements};
-use crate::source::directives::join;
 
 /// The OpenMP and OpenACC directives of a file.
 #[derive(Clone, Debug, Default)]

@@ -4,6 +4,8 @@
 //! blanks at all. The parser therefore takes the longest known word at the start of the text, whatever follows that
 //! word.
 
+use camfort_source::directives::{DirectiveApi, JoinedDirective};
+use camfort_source::{Span, is_name_byte};
 use nom::Parser;
 use nom::branch::alt;
 use nom::combinator::opt;
@@ -11,16 +13,14 @@ use nom::sequence::delimited;
 
 use super::ast::{Clause, DirectiveFault, DirectiveLeaf, ParsedDirective};
 use super::vocabulary::{self, ClauseSyntax};
-use crate::source::directives::{DirectiveApi, JoinedDirective};
-use crate::source::{Span, is_name_byte};
-use crate::syntax::ast::expression::{Expression, ExpressionKind};
-use crate::syntax::ast::names::Identifier;
-use crate::syntax::ast::tree::StatementId;
-use crate::syntax::parse::expression::expression;
-use crate::syntax::parse::lexical::{
+use crate::ast::expression::{Expression, ExpressionKind};
+use crate::ast::names::Identifier;
+use crate::ast::tree::StatementId;
+use crate::parse::expression::expression;
+use crate::parse::lexical::{
     Input, ParseContext, Parsed, blank, comma_list, fail, identifier, optional, parenthesised, symbol, word_length,
 };
-use crate::syntax::parse::reference::reference;
+use crate::parse::reference::reference;
 
 pub(super) fn directive(cx: &ParseContext<'_>, joined: JoinedDirective) -> ParsedDirective {
     let mut directive = ParsedDirective {

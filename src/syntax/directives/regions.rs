@@ -1,10 +1,10 @@
 //! Attaches directives to the statements that they govern.
 
+use camfort_source::directives::DirectiveApi;
 use oxc_index::IndexVec;
 
 use super::ast::{DirectiveId, DirectiveLeaf, DirectiveRegion, ParsedDirective};
-use crate::source::directives::DirectiveApi;
-use crate::syntax::ast::tree::{ConstructKind, StatementId, Tree};
+use crate::ast::tree::{ConstructKind, StatementId, Tree};
 
 /// Returns the regions of a file in the order of their opening directives.
 pub(super) fn attach(tree: &Tree, directives: &IndexVec<DirectiveId, ParsedDirective>) -> Vec<DirectiveRegion> {

@@ -1,7 +1,8 @@
 //! The names of the directives and clauses of OpenMP and OpenACC.
 
+use camfort_source::directives::DirectiveApi;
+
 use super::ast::DirectiveLeaf::{self, *};
-use crate::source::directives::DirectiveApi;
 
 const OPENMP_DIRECTIVES: &[DirectiveLeaf] = &[
     Atomic,

@@ -1,7 +1,7 @@
 //! The row type of the tables of intrinsic procedures.
 
 use super::evaluate::Evaluation;
-use crate::syntax::{ArgumentList, Expression, Intent, NameTable};
+use crate::{ArgumentList, Expression, Intent, NameTable};
 
 /// An intrinsic procedure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -173,13 +173,13 @@ macro_rules! rows {
 
 macro_rules! intent {
     () => {
-        $crate::syntax::Intent::In
+        $crate::Intent::In
     };
     (out) => {
-        $crate::syntax::Intent::Out
+        $crate::Intent::Out
     };
     (inout) => {
-        $crate::syntax::Intent::InOut
+        $crate::Intent::InOut
     };
 }
 

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use super::*;
-use crate::syntax::Intent;
+use crate::Intent;
 
 const ELEMENTAL: &str = "abs achar acos acosd acosh acospi adjustl adjustr aimag aint anint asin asind asinh asinpi atan atan2 \
     atan2d atan2pi atand atanh atanpi bessel_j0 bessel_j1 bessel_jn bessel_y0 bessel_y1 bessel_yn bge bgt ble blt btest ceiling \

@@ -19,6 +19,7 @@ mod tests;
 pub(super) mod unbalanced;
 mod units;
 
+use camfort_source::Prescanned;
 use oxc_index::IndexVec;
 use rustc_hash::FxHashSet;
 
@@ -33,7 +34,6 @@ use super::parse::entity::has_double_colon;
 use super::parse::io::type_output_of;
 use super::parse::lexical::{ParseContext, ParsedStatements};
 use super::parse::statement::statement;
-use crate::source::Prescanned;
 
 /// Parses the statements of a prescanned file, and groups them into constructs and program units.
 pub fn parse(source: Prescanned) -> Tree {
@@ -92,7 +92,7 @@ const END_KINDS: usize = EndOf::Team as usize + 1;
 pub(super) struct Builder {
     pub(super) tree: Tree,
     /// Open units, outermost first.
-    pub(in crate::syntax::nesting) units: Vec<OpenUnit>,
+    pub(in crate::nesting) units: Vec<OpenUnit>,
     /// Open constructs of all open units, outermost first.
     pub(super) open: Vec<ConstructId>,
     /// For each kind of END, the number of unparsed statements that may have opened a matching construct or unit. That

@@ -3,10 +3,10 @@
 //! Entry point: [`block_role`]. An unparsed statement is classified by its first words, so that the nesting around it
 //! stays correct.
 
-use crate::syntax::ast::statement::{EndOf, StatementKind};
-use crate::syntax::ast::tree::{ConstructKind, StatementId, Tree, UnitKind};
-use crate::syntax::parse::end::end_ahead;
-use crate::syntax::parse::lexical::{Input, ParseContext, ParsedStatements, keyword, word_length};
+use crate::ast::statement::{EndOf, StatementKind};
+use crate::ast::tree::{ConstructKind, StatementId, Tree, UnitKind};
+use crate::parse::end::end_ahead;
+use crate::parse::lexical::{Input, ParseContext, ParsedStatements, keyword, word_length};
 
 /// The role of a statement in the block structure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

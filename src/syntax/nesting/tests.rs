@@ -3,12 +3,12 @@
 
 use std::fmt::Write;
 
+use camfort_source::{FormChoice, PrescanOptions, prescan};
 use proptest::prelude::*;
 
 use super::parse;
-use crate::source::{FormChoice, PrescanOptions, prescan};
-use crate::syntax::ast::tree::{ConstructId, StatementId, Tree, UnitId};
-use crate::syntax::{ConstructKind, StatementKind, UnitKind};
+use crate::ast::tree::{ConstructId, StatementId, Tree, UnitId};
+use crate::{ConstructKind, StatementKind, UnitKind};
 
 fn tree(form: FormChoice, text: &str) -> Tree {
     parse(prescan("test.f90", text.as_bytes().to_vec(), &PrescanOptions { form, ..PrescanOptions::default() }))

@@ -1,8 +1,8 @@
 //! The wording of messages about unbalanced constructs (F006). Keywords are in UPPER CASE and names in 'quotes'.
 
-use crate::syntax::ast::names::Name;
-use crate::syntax::ast::statement::{EndOf, StatementKind};
-use crate::syntax::ast::tree::{ConstructId, ConstructKind, Tree, UnitId, UnitKind};
+use crate::ast::names::Name;
+use crate::ast::statement::{EndOf, StatementKind};
+use crate::ast::tree::{ConstructId, ConstructKind, Tree, UnitId, UnitKind};
 
 /// Returns the keywords for a kind of END statement, as shown in messages.
 pub(crate) fn end_text(of: EndOf) -> &'static str {

@@ -4,9 +4,9 @@ use rustc_hash::FxHashMap;
 
 use super::unbalanced::{end_text, unit_text};
 use super::{Builder, before_it, end_name};
-use crate::syntax::ast::names::Name;
-use crate::syntax::ast::statement::{EndOf, StatementKind};
-use crate::syntax::ast::tree::{ConstructKind, StatementId, Unit, UnitId, UnitKind};
+use crate::ast::names::Name;
+use crate::ast::statement::{EndOf, StatementKind};
+use crate::ast::tree::{ConstructKind, StatementId, Unit, UnitId, UnitKind};
 
 /// Number of kinds in [`ConstructKind`], of which `Where` is the last.
 const CONSTRUCT_KINDS: usize = ConstructKind::Where as usize + 1;

@@ -4,9 +4,9 @@ use super::assignment::optional_type_spec;
 use super::expression::expression;
 use super::lexical::{Input, ParseContext, Parsed, comma_list, fail, identifier, parenthesised};
 use super::reference::{keyword_length, reference};
-use crate::syntax::ast::expression::{Expression, Reference};
-use crate::syntax::ast::names::Identifier;
-use crate::syntax::ast::statement::StatementKind;
+use crate::ast::expression::{Expression, Reference};
+use crate::ast::names::Identifier;
+use crate::ast::statement::StatementKind;
 
 /// An item in an ALLOCATE or DEALLOCATE list: an object, or an option such as `stat=`.
 enum AllocationItem {

@@ -7,7 +7,7 @@ use super::assignment::{optional_expression, optional_type_spec};
 use super::classify::type_spec_ahead;
 use super::expression::expression;
 use super::lexical::{Input, ParseContext, Parsed, comma_list, fail, identifier, parenthesised, symbol, word_length};
-use crate::syntax::ast::expression::{Expression, ExpressionKind, ImpliedDo};
+use crate::ast::expression::{Expression, ExpressionKind, ImpliedDo};
 
 /// Parses an expression that begins with `(` and is not an array constructor.
 pub(super) fn bracketed<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {

@@ -5,8 +5,9 @@
 //! PARAMETER statement.) Entry point: [`is_assignment`]. All scans are linear, and skip character and Hollerith
 //! constants.
 
+use camfort_source::is_name_byte;
+
 use super::literal::quoted_length;
-use crate::source::is_name_byte;
 
 /// Returns whether a statement is an assignment or a pointer assignment (or a statement function, which looks the
 /// same).
@@ -24,7 +25,7 @@ pub(crate) fn is_assignment(text: &[u8]) -> bool {
 
 /// Returns whether an executable statement, or the action of a one-line IF, is a CALL, READ, WRITE, PRINT, OPEN or
 /// CLOSE, or is not recognised. Other I/O statements are not detected.
-pub(crate) fn calls_or_transfers(text: &[u8]) -> bool {
+pub fn calls_or_transfers(text: &[u8]) -> bool {
     const BEGINNINGS: [&[u8]; 6] = [b"call", b"read", b"write(", b"print", b"open(", b"close("];
     if is_assignment(text) {
         return false;

@@ -11,8 +11,8 @@ use super::lexical::{
 };
 use super::reference::reference;
 use super::statement::action;
-use crate::syntax::ast::expression::ExpressionKind;
-use crate::syntax::ast::statement::StatementKind;
+use crate::ast::expression::ExpressionKind;
+use crate::ast::statement::StatementKind;
 
 /// Parses R1135 if-then-stmt, R1139 if-stmt, or Fortran 77's arithmetic IF.
 pub(super) fn if_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
@@ -133,7 +133,7 @@ pub(super) fn pause<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, S
 fn expression_or_end<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
-) -> Parsed<'i, Option<Box<crate::syntax::ast::expression::Expression>>> {
+) -> Parsed<'i, Option<Box<crate::ast::expression::Expression>>> {
     if input.is_empty() {
         return Ok((input, None));
     }
@@ -174,10 +174,7 @@ pub(super) fn associate<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
 }
 
 /// Parses R1104 association, R1113 coarray-association.
-fn association<'i>(
-    cx: &ParseContext<'_>,
-    input: Input<'i>,
-) -> Parsed<'i, crate::syntax::ast::declaration::Association> {
+fn association<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, crate::ast::declaration::Association> {
     let (rest, name) = identifier(cx, input)?;
     let (rest, coshape) = match rest.first() {
         Some(b'[') => {
@@ -188,17 +185,17 @@ fn association<'i>(
     };
     let (rest, ()) = symbol("=>", rest)?;
     let (rest, selector) = expression(cx, rest)?;
-    Ok((rest, crate::syntax::ast::declaration::Association { name, coshape, selector }))
+    Ok((rest, crate::ast::declaration::Association { name, coshape, selector }))
 }
 
 /// Parses R811 explicit-coshape-spec in CHANGE TEAM.
-fn coshape<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, crate::syntax::ast::declaration::Coshape> {
-    use crate::syntax::ast::declaration::{Coshape, DimensionSpec};
+fn coshape<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, crate::ast::declaration::Coshape> {
+    use crate::ast::declaration::{Coshape, DimensionSpec};
     let (rest, list) = super::reference::image_selector(cx, input)?;
     let mut dimensions = Vec::with_capacity(list.items.len());
     for item in list.items {
-        use crate::syntax::ast::expression::{ArgumentValue, Section};
-        let is_star = |value: &crate::syntax::ast::expression::Expression| matches!(value.kind, ExpressionKind::Star);
+        use crate::ast::expression::{ArgumentValue, Section};
+        let is_star = |value: &crate::ast::expression::Expression| matches!(value.kind, ExpressionKind::Star);
         dimensions.push(match item.value {
             ArgumentValue::Expression(value) if is_star(&value) => DimensionSpec::Star(None),
             ArgumentValue::Expression(value) => DimensionSpec::Explicit(None, value),

@@ -16,9 +16,9 @@ use super::reference::argument_list;
 use super::template::template_statement;
 use super::type_spec::{record_type, type_spec};
 use super::{derived_type, end, specification, unit};
-use crate::syntax::ast::declaration::{ArraySpec, Attribute, Coshape, Entity, GenericSpec};
-use crate::syntax::ast::names::Identifier;
-use crate::syntax::ast::statement::{StatementKind, TypeDeclaration};
+use crate::ast::declaration::{ArraySpec, Attribute, Coshape, Entity, GenericSpec};
+use crate::ast::names::Identifier;
+use crate::ast::statement::{StatementKind, TypeDeclaration};
 
 /// A parser of a whole statement, including its leading keyword.
 type DeclarationParser = for<'a, 'c, 'i> fn(&'a ParseContext<'c>, Input<'i>) -> Parsed<'i, StatementKind>;

@@ -1,12 +1,13 @@
 //! Tests of specification statements. Each test checks a statement's `StatementKind` variant and its fully
 //! parenthesised text.
 
+use camfort_source::{PrescanOptions, SourceForm, prescan};
+
 use super::declaration::specification_statement;
-use crate::source::{PrescanOptions, SourceForm, prescan};
-use crate::syntax::nesting::parse;
-use crate::syntax::print::{Style, form_name, statement_text};
-use crate::syntax::testing::with_cooked;
-use crate::syntax::{NameTable, StatementId, StatementKind};
+use crate::nesting::parse;
+use crate::print::{Style, form_name, statement_text};
+use crate::testing::with_cooked;
+use crate::{NameTable, StatementId, StatementKind};
 
 /// Returns the name of a statement's variant, followed by its fully parenthesised text.
 fn bracketed(kind: &StatementKind, names: &NameTable) -> String {

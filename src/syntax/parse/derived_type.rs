@@ -7,10 +7,10 @@ use super::entity::{attributes_and_colons, entity, generic_spec, plain_entity};
 use super::expression::expression;
 use super::lexical::{Input, ParseContext, Parsed, comma_list, identifier, keyword, optional, parenthesised, symbol};
 use super::type_spec::{type_spec, type_spec_ahead};
-use crate::syntax::ast::declaration::{Attribute, Binding};
-use crate::syntax::ast::expression::Expression;
-use crate::syntax::ast::names::Identifier;
-use crate::syntax::ast::statement::{StatementKind, TypeSpecOrName};
+use crate::ast::declaration::{Attribute, Binding};
+use crate::ast::expression::Expression;
+use crate::ast::names::Identifier;
+use crate::ast::statement::{StatementKind, TypeSpecOrName};
 
 /// Parses R727 derived-type-stmt.
 pub(super) fn derived_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {

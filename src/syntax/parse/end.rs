@@ -5,9 +5,9 @@
 use super::entity::generic_spec;
 use super::lexical::{Input, ParseContext, Parsed, blank, fail, identifier, keyword};
 use super::reference::argument_list;
-use crate::syntax::ast::declaration::GenericSpec;
-use crate::syntax::ast::names::Identifier;
-use crate::syntax::ast::statement::{EndOf, StatementKind};
+use crate::ast::declaration::GenericSpec;
+use crate::ast::names::Identifier;
+use crate::ast::statement::{EndOf, StatementKind};
 
 /// The keywords that may follow END. If one is a prefix of another, the longer comes first.
 const ENDS: &[(&str, EndOf)] = &[

@@ -2,16 +2,17 @@
 //!
 //! Entry points: [`entity`], [`plain_entity`] (where a slash is not an initial value), [`attribute`], [`generic_spec`].
 
+use camfort_source::{hollerith_length, is_name_byte};
+
 use super::expression::{expression, operand};
 use super::lexical::{Input, ParseContext, Parsed, blank, comma_list, fail, identifier, parenthesised, symbol};
 use super::reference::argument_list;
 use super::type_spec::char_length;
-use crate::source::{hollerith_length, is_name_byte};
-use crate::syntax::ast::declaration::{
+use crate::ast::declaration::{
     ArraySpec, Attribute, Coshape, DimensionSpec, Entity, GenericSpec, Initializer, Intent, Length,
 };
-use crate::syntax::ast::expression::{Expression, ExpressionKind};
-use crate::syntax::ast::names::Identifier;
+use crate::ast::expression::{Expression, ExpressionKind};
+use crate::ast::names::Identifier;
 
 /// Parses R803 entity-decl, R739 component-decl, with the initial values of R805 and the DEC form `/ … /`.
 pub(crate) fn entity<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Entity> {

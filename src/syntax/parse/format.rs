@@ -2,7 +2,7 @@
 
 use super::lexical::{Input, ParseContext, Parsed, fail, symbol};
 use super::literal::quoted_length;
-use crate::syntax::ast::statement::StatementKind;
+use crate::ast::statement::StatementKind;
 
 /// Parses R1301 format-stmt, after the keyword.
 pub(super) fn format<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
@@ -42,8 +42,8 @@ fn closing_bracket(text: Input<'_>) -> Option<usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::source::SourceForm;
-    use crate::syntax::testing::with_cooked;
+    use crate::testing::with_cooked;
+    use camfort_source::SourceForm;
 
     fn text(format_text: &str) -> Option<String> {
         with_cooked(SourceForm::Fixed, format_text, |cx, input| match format(cx, input) {

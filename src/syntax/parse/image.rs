@@ -3,8 +3,8 @@
 use super::io::unlock_file;
 use super::lexical::{Input, ParseContext, Parsed, fail};
 use super::reference::argument_list;
-use crate::syntax::ast::expression::{ArgumentValue, ExpressionKind, LiteralKind};
-use crate::syntax::ast::statement::StatementKind;
+use crate::ast::expression::{ArgumentValue, ExpressionKind, LiteralKind};
+use crate::ast::statement::StatementKind;
 
 /// Defines the parsers of image control statements. Each entry gives the function's name, the statement's keywords, and
 /// whether a parenthesised list follows them.

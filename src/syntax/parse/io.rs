@@ -8,10 +8,10 @@ use super::expression::expression;
 use super::lexical::{Input, ParseContext, Parsed, comma_list, digits, fail, identifier, parenthesised, word_length};
 use super::literal::number;
 use super::reference::{argument_list, keyword_length, star};
-use crate::syntax::ast::expression::{ArgumentValue, Expression, ExpressionKind, Reference};
-use crate::syntax::ast::input_output::{DEFINED_FILE_ITEMS, InputOutput, IoControl, IoOperation};
-use crate::syntax::ast::names::Identifier;
-use crate::syntax::ast::statement::StatementKind;
+use crate::ast::expression::{ArgumentValue, Expression, ExpressionKind, Reference};
+use crate::ast::input_output::{DEFINED_FILE_ITEMS, InputOutput, IoControl, IoOperation};
+use crate::ast::names::Identifier;
+use crate::ast::statement::StatementKind;
 
 /// Defines the parsers of I/O statements. Each entry names the function, the operation, and the parser of the text
 /// after the keyword.

@@ -5,11 +5,11 @@
 
 use std::cell::{Cell, OnceCell, RefCell};
 
+use camfort_source::{LogicalStatement, Prescanned, SourceForm, Span, is_name_byte};
 use nom::error::{ErrorKind, ParseError};
 use nom::{Err, IResult};
 
-use crate::source::{LogicalStatement, Prescanned, SourceForm, Span, is_name_byte};
-use crate::syntax::ast::names::{Identifier, Name, NameTable};
+use crate::ast::names::{Identifier, Name, NameTable};
 
 /// The rest of a statement's cooked text.
 pub type Input<'a> = &'a [u8];

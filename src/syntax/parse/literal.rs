@@ -3,10 +3,11 @@
 //! Entry points: [`number`], [`character`], [`logical`] and [`named_constant_prefix`], chosen by the first byte. A
 //! literal stores its exact text, interned. Only integer and logical constants are evaluated here.
 
+use camfort_source::is_name_byte;
+
 use super::expression::dotted_name;
 use super::lexical::{Input, ParseContext, Parsed, blank, fail, word_length};
-use crate::source::is_name_byte;
-use crate::syntax::ast::expression::{Expression, ExpressionKind, Literal, LiteralKind};
+use crate::ast::expression::{Expression, ExpressionKind, Literal, LiteralKind};
 
 /// Builds the literal whose text runs from the start of `input` to the start of `rest`.
 fn literal<'i>(cx: &ParseContext<'_>, input: Input<'i>, rest: Input<'i>, kind: LiteralKind) -> Parsed<'i, Expression> {

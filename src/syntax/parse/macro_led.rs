@@ -12,9 +12,9 @@ use super::lexical::{Input, ParseContext, Parsed, blank, comma_list, digits, end
 use super::macro_word::{gap_in_name, macro_word};
 use super::type_spec::{char_length, macro_type_spec};
 use super::unit;
-use crate::syntax::ast::declaration::{Length, TypeSpec, TypeSpecKind};
-use crate::syntax::ast::names::Identifier;
-use crate::syntax::ast::statement::{StatementKind, TypeDeclaration};
+use crate::ast::declaration::{Length, TypeSpec, TypeSpecKind};
+use crate::ast::names::Identifier;
+use crate::ast::statement::{StatementKind, TypeDeclaration};
 
 /// Parses a statement that begins with an undefined macro. Returns `None` if it does not begin with a macro, or begins
 /// with a word that `is_keyword` accepts.

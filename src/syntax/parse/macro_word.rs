@@ -1,7 +1,7 @@
 //! Recognises the name of an undefined macro at the start of a statement or among the prefixes of a subprogram.
 
 use super::lexical::{Input, ParseContext, blank, identifier, word_length};
-use crate::syntax::ast::names::Identifier;
+use crate::ast::names::Identifier;
 
 /// Returns the name at the start of a statement and the remaining text, if another name or a length such as `*8`
 /// follows. In fixed form, the name ends at the first blank in the source.

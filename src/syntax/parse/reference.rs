@@ -3,16 +3,16 @@
 //! Entry points: [`reference()`], [`argument_list`], [`section`]. Name resolution later decides whether a name with a
 //! list is an element, a call, a substring or a constructor.
 
+use camfort_source::is_name_byte;
 use smallvec::{SmallVec, smallvec};
 use thin_vec::{ThinVec, thin_vec};
 
 use super::expression::{dotted_name, expression, intrinsic_operator};
 use super::lexical::{Input, ParseContext, Parsed, blank, fail, identifier, label, symbol, word_length};
-use crate::source::is_name_byte;
-use crate::syntax::ast::expression::{
+use crate::ast::expression::{
     Argument, ArgumentList, ArgumentValue, Expression, ExpressionKind, Part, Reference, Section,
 };
-use crate::syntax::ast::names::Identifier;
+use crate::ast::names::Identifier;
 
 /// Parses R901 designator, R911 data-ref, R1520 function-reference, R1522 procedure-designator: parts joined by `%` or
 /// by `.` (a DEC extension).

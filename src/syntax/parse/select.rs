@@ -7,7 +7,7 @@ use super::lexical::{
     Input, ParseContext, Parsed, comma_list, identifier, keyword, parenthesised, symbol, word_length,
 };
 
-use crate::syntax::ast::statement::{CaseRange, RankCase, Selector, StatementKind, TypeGuard};
+use crate::ast::statement::{CaseRange, RankCase, Selector, StatementKind, TypeGuard};
 
 /// Parses R1141 select-case-stmt, after the keywords.
 pub(super) fn select_case<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {

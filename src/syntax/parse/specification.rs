@@ -10,12 +10,10 @@ use super::lexical::{
 };
 use super::reference::reference;
 use super::type_spec::implicit_type_spec;
-use crate::syntax::ast::declaration::{
-    CrayPointer, DataSet, EquivalenceSet, GenericSpec, NamedGroup, TypeSpec, UseItem,
-};
-use crate::syntax::ast::expression::Expression;
-use crate::syntax::ast::names::Identifier;
-use crate::syntax::ast::statement::{ImplicitRule, StatementKind};
+use crate::ast::declaration::{CrayPointer, DataSet, EquivalenceSet, GenericSpec, NamedGroup, TypeSpec, UseItem};
+use crate::ast::expression::Expression;
+use crate::ast::names::Identifier;
+use crate::ast::statement::{ImplicitRule, StatementKind};
 
 /// Parses R851 parameter-stmt, or the DEC form without parentheses.
 pub(super) fn parameter<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {

@@ -9,9 +9,9 @@ use super::lexical::{
     Input, ParseContext, Parsed, comma_list, end_of_statement, identifier, keyword, optional, parenthesised,
 };
 use super::unit;
-use crate::syntax::ast::declaration::Attribute;
-use crate::syntax::ast::names::Name;
-use crate::syntax::ast::statement::StatementKind;
+use crate::ast::declaration::Attribute;
+use crate::ast::names::Name;
+use crate::ast::statement::StatementKind;
 
 /// Parses a statement that belongs to templates or begins a generic subprogram. Returns `None` for any other statement.
 pub(super) fn template_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {

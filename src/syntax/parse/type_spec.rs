@@ -3,14 +3,15 @@
 //! Entry point: [`type_spec`]; result: one [`TypeSpec`]. [`implicit_type_spec`] is for IMPLICIT, where a parenthesis
 //! after the type may start the list of letters. [`macro_type_spec`] is for an undefined macro that is used as a type.
 
+use camfort_source::is_name_byte;
+
 use super::classify::behind_brackets;
 use super::expression::expression;
 use super::lexical::{Input, ParseContext, Parsed, blank, digits, fail, identifier, keyword, parenthesised, symbol};
 use super::reference::argument_list;
-use crate::source::is_name_byte;
-use crate::syntax::ast::declaration::{IntrinsicType, KindSelector, Length, TypeSpec, TypeSpecKind};
-use crate::syntax::ast::expression::{ArgumentList, Expression, ExpressionKind, Literal, LiteralKind};
-use crate::syntax::ast::names::Identifier;
+use crate::ast::declaration::{IntrinsicType, KindSelector, Length, TypeSpec, TypeSpecKind};
+use crate::ast::expression::{ArgumentList, Expression, ExpressionKind, Literal, LiteralKind};
+use crate::ast::names::Identifier;
 
 /// The keywords of the intrinsic types (R704 intrinsic-type-spec), including the DEC extensions.
 const INTRINSIC_TYPES: &[(&str, IntrinsicType)] = &[

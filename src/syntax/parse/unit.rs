@@ -4,6 +4,8 @@
 //! Each parser starts at its keyword and returns the unconsumed text. [`header_behind_prefix`] distinguishes a FUNCTION
 //! statement from a declaration of variables whose names begin with a keyword.
 
+use camfort_source::is_name_byte;
+
 use super::entity::generic_spec;
 use super::lexical::{
     Input, ParseContext, Parsed, blank, comma_list, fail, identifier, keyword, optional, parenthesised, symbol,
@@ -12,10 +14,9 @@ use super::lexical::{
 use super::macro_word::macro_word;
 use super::reference::argument_list;
 use super::type_spec::{char_length, name_with_arguments, type_spec};
-use crate::source::is_name_byte;
-use crate::syntax::ast::declaration::{DummyArgument, Length, Prefix, TypeSpec};
-use crate::syntax::ast::names::Identifier;
-use crate::syntax::ast::statement::{StatementKind, Subprogram, Suffix};
+use crate::ast::declaration::{DummyArgument, Length, Prefix, TypeSpec};
+use crate::ast::names::Identifier;
+use crate::ast::statement::{StatementKind, Subprogram, Suffix};
 
 /// R1527 prefix-spec: the keywords.
 const PREFIXES: &[(&str, Prefix)] = &[

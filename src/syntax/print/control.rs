@@ -1,10 +1,10 @@
 //! Prints action statements and the headers of constructs (clauses 9 to 11).
 
 use super::Writer;
-use crate::syntax::ast::declaration::{Association, TypeSpec};
-use crate::syntax::ast::expression::{Expression, Reference};
-use crate::syntax::ast::names::Identifier;
-use crate::syntax::ast::statement::*;
+use crate::ast::declaration::{Association, TypeSpec};
+use crate::ast::expression::{Expression, Reference};
+use crate::ast::names::Identifier;
+use crate::ast::statement::*;
 
 impl Writer<'_> {
     pub(super) fn assignment(&mut self, target: &Reference, sign: &str, value: &Expression) {

@@ -1,9 +1,9 @@
 //! Directives as text, for `camfort-rs debug tree FILE`.
 
 use super::{Style, expression_text};
-use crate::syntax::ast::names::NameTable;
-use crate::syntax::ast::tree::{StatementId, Tree};
-use crate::syntax::directives::{Clause, DirectiveFault, DirectiveId, Directives};
+use crate::ast::names::NameTable;
+use crate::ast::tree::{StatementId, Tree};
+use crate::directives::{Clause, DirectiveFault, DirectiveId, Directives};
 
 /// Formats a directive on one line, followed by its parse error or by the line numbers of the statements that it
 /// governs.

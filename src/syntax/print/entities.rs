@@ -1,8 +1,8 @@
 //! Prints attributes and declared entities (clause 8).
 
 use super::Writer;
-use crate::syntax::ast::declaration::*;
-use crate::syntax::ast::expression::Expression;
+use crate::ast::declaration::*;
+use crate::ast::expression::Expression;
 
 impl Writer<'_> {
     /// Prints the part of a declaration before its names: the keyword or type, the attributes, and `::`.
@@ -183,6 +183,6 @@ impl Writer<'_> {
 }
 
 fn is_number(value: &Expression) -> bool {
-    use crate::syntax::ast::expression::{ExpressionKind, LiteralKind};
+    use crate::ast::expression::{ExpressionKind, LiteralKind};
     matches!(&value.kind, ExpressionKind::Literal(literal) if matches!(literal.kind, LiteralKind::Integer(_)))
 }

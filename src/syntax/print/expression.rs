@@ -1,7 +1,7 @@
 //! Prints expressions, designators and their lists (clauses 7, 9 and 10).
 
 use super::{Style, Writer};
-use crate::syntax::ast::expression::*;
+use crate::ast::expression::*;
 
 impl Writer<'_> {
     pub(super) fn expressions(&mut self, expressions: &[Expression]) {

@@ -1,10 +1,10 @@
 //! Prints specification statements (clauses 8 and 14).
 
 use super::Writer;
-use crate::syntax::ast::declaration::*;
-use crate::syntax::ast::expression::Expression;
-use crate::syntax::ast::names::Identifier;
-use crate::syntax::ast::statement::{ImplicitRule, TypeDeclaration};
+use crate::ast::declaration::*;
+use crate::ast::expression::Expression;
+use crate::ast::names::Identifier;
+use crate::ast::statement::{ImplicitRule, TypeDeclaration};
 
 impl Writer<'_> {
     /// Prints R801 type-declaration-stmt.

@@ -1,7 +1,7 @@
 //! Prints a statement by dispatching on its form.
 
 use super::Writer;
-use crate::syntax::ast::statement::StatementKind;
+use crate::ast::statement::StatementKind;
 
 impl Writer<'_> {
     /// Prints a statement without its label. An unparsed statement becomes a comment with the reason.

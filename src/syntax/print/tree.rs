@@ -8,9 +8,9 @@ use std::fmt::{self, Write};
 
 use super::directive::directive_text;
 use super::{MAX_DEPTH, Style, Writer, depths};
-use crate::syntax::ast::statement::StatementKind;
-use crate::syntax::ast::tree::Tree;
-use crate::syntax::directives::Directives;
+use crate::ast::statement::StatementKind;
+use crate::ast::tree::Tree;
+use crate::directives::Directives;
 
 /// Returns a listing of a tree that shows its structure, with one line per statement.
 pub fn tree_text(tree: &Tree) -> String {

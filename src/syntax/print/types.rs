@@ -1,10 +1,10 @@
 //! Prints types, and the statements that define them (clause 7).
 
 use super::Writer;
-use crate::syntax::ast::declaration::*;
-use crate::syntax::ast::expression::{ArgumentList, Expression};
-use crate::syntax::ast::names::{Identifier, Name};
-use crate::syntax::ast::statement::TypeSpecOrName;
+use crate::ast::declaration::*;
+use crate::ast::expression::{ArgumentList, Expression};
+use crate::ast::names::{Identifier, Name};
+use crate::ast::statement::TypeSpecOrName;
 
 impl Writer<'_> {
     /// Prints R703 declaration-type-spec.

@@ -1,11 +1,11 @@
 //! Prints the headers and END statements of program units and their parts (clauses 14 and 15).
 
 use super::Writer;
-use crate::syntax::ast::declaration::{DummyArgument, GenericSpec, Prefix};
-use crate::syntax::ast::expression::ArgumentList;
-use crate::syntax::ast::names::Identifier;
-use crate::syntax::ast::statement::{EndOf, Subprogram, Suffix};
-use crate::syntax::nesting::unbalanced::end_text;
+use crate::ast::declaration::{DummyArgument, GenericSpec, Prefix};
+use crate::ast::expression::ArgumentList;
+use crate::ast::names::Identifier;
+use crate::ast::statement::{EndOf, Subprogram, Suffix};
+use crate::nesting::unbalanced::end_text;
 
 impl Writer<'_> {
     /// Prints R1417 submodule-stmt.

@@ -5,11 +5,11 @@ use super::access::Access;
 use super::declaration::{walk_dimensions, walk_names};
 use super::expression::walk_type_spec;
 use super::visitor::{StatementVisitor, Visitor};
-use crate::syntax::ast::declaration::Association;
-use crate::syntax::ast::expression::{ArgumentList, ArgumentValue, Expression, Reference};
-use crate::syntax::ast::input_output::*;
-use crate::syntax::ast::names::{Identifier, Name};
-use crate::syntax::ast::statement::*;
+use crate::ast::declaration::Association;
+use crate::ast::expression::{ArgumentList, ArgumentValue, Expression, Reference};
+use crate::ast::input_output::*;
+use crate::ast::names::{Identifier, Name};
+use crate::ast::statement::*;
 
 pub(super) fn walk_objects<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, references: &'t [Reference], access: Access) {
     references.iter().for_each(|reference| visitor.reference(reference, access));

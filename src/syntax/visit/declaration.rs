@@ -4,10 +4,10 @@
 use super::access::Access;
 use super::expression::{walk_length, walk_list, walk_type_spec};
 use super::visitor::Visitor;
-use crate::syntax::ast::declaration::*;
-use crate::syntax::ast::expression::Expression;
-use crate::syntax::ast::names::Identifier;
-use crate::syntax::ast::statement::*;
+use crate::ast::declaration::*;
+use crate::ast::expression::Expression;
+use crate::ast::names::Identifier;
+use crate::ast::statement::*;
 
 pub(super) fn walk_names<'t, V: Visitor<'t> + ?Sized>(
     visitor: &mut V,

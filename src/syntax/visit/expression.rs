@@ -2,8 +2,8 @@
 
 use super::access::Access;
 use super::visitor::Visitor;
-use crate::syntax::ast::declaration::{KindSelector, Length, TypeSpec, TypeSpecKind};
-use crate::syntax::ast::expression::*;
+use crate::ast::declaration::{KindSelector, Length, TypeSpec, TypeSpecKind};
+use crate::ast::expression::*;
 
 /// Visits the direct children of an expression. `access` is the access mode of the expression itself. The items of an
 /// implied DO inherit the access mode of the enclosing list.

@@ -1,9 +1,9 @@
 //! The callbacks of a traversal.
 
 use super::access::Access;
-use crate::syntax::ast::expression::{Expression, Reference};
-use crate::syntax::ast::names::{Identifier, NameTable};
-use crate::syntax::ast::statement::Statement;
+use crate::ast::expression::{Expression, Reference};
+use crate::ast::names::{Identifier, NameTable};
+use crate::ast::statement::Statement;
 
 /// Receives the names and expressions of an expression, a declaration or a statement. A walk does not descend into the
 /// nodes that it passes to the visitor. The visitor does that itself, so it can act before or after descending, or not

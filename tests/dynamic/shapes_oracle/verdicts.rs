@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use camfort_rs::analysis::shapes::{ShapeOptions, Shapes};
-use camfort_rs::analysis::{RULES, Session, analyse};
-use camfort_rs::diagnostics::Levels;
-use camfort_rs::solve::DecisionProcedure;
-use camfort_rs::workspace::{Project, SourceOptions};
+use camfort_diagnostics::Levels;
+use camfort_project::analysis::{Session, analyse};
+use camfort_project::workspace::{Project, SourceOptions};
+use camfort_rs::RULES;
+use camfort_shapes::{ShapeOptions, Shapes};
+use camfort_solve::DecisionProcedure;
 
 use super::program::Counting;
 

@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use camfort_rs::analysis::analyse;
-use camfort_rs::analysis::stencil::infer::{Approximation, ComputationKind, InferredSpecification};
-use camfort_rs::analysis::stencil::{Infer, InferOptions};
-use camfort_rs::region::{DecodedIndex, Direction};
-use camfort_rs::workspace::{Project, SourceOptions};
+use camfort_math::region::{DecodedIndex, Direction};
+use camfort_project::analysis::analyse;
+use camfort_project::workspace::{Project, SourceOptions};
+use camfort_stencil::infer::{Approximation, ComputationKind, InferredSpecification};
+use camfort_stencil::{Infer, InferOptions};
 use tempfile::TempDir;
 
 use super::kernel::{Index, Kernel, Read};

@@ -3,11 +3,11 @@
 use std::collections::{BTreeSet, HashSet};
 use std::path::Path;
 
+use camfort_source::{LineColumn, SourceText, SourceTexts};
 use serde::Serialize;
 
-use crate::diagnostics::render::quotation::printable;
-use crate::diagnostics::{Finding, Location, Mark, paths};
-use crate::source::{LineColumn, SourceText, SourceTexts};
+use crate::render::quotation::printable;
+use crate::{Finding, Location, Mark, paths};
 
 /// Lines shown before and after a mark.
 const CONTEXT_LINES: u32 = 2;

@@ -9,14 +9,14 @@ mod excerpt;
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use camfort_source::SourceTexts;
 use minijinja::value::Serde;
 use minijinja::{Environment, Value, context};
 
 use super::piece::Piece;
 use super::quotation::printable;
-use crate::diagnostics::picture::Picture;
-use crate::diagnostics::{ComparisonSide, Finding, Rule, StatementComparison, paths};
-use crate::source::SourceTexts;
+use crate::picture::Picture;
+use crate::{ComparisonSide, Finding, Rule, StatementComparison, paths};
 
 /// The text before the first finding.
 pub(super) const HEAD: &str = include_str!("head.html");

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::workspace::FileView;
+use camfort_project::workspace::FileView;
 
 /// The lines of one branch of an `#if`.
 #[derive(Clone, Debug)]

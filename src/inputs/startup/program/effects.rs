@@ -2,15 +2,15 @@
 
 use std::rc::Rc;
 
+use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::linked::{LinkedProgram, ProcedureNumber};
 use super::storage::{SlotNumber, SlotTable};
-use crate::analysis::inputs::code::{
+use crate::code::{
     ActualArgument, CallKind, CodeNodeId, Invocation, NodeKind, Owner, UNKNOWN_GROUP, changed_variables, variable_of,
 };
-use crate::analysis::inputs::expression::DataVariableId;
-use crate::limits;
+use crate::expression::DataVariableId;
 
 /// The maximum depth of nested calls that are examined to show that an argument is unchanged.
 const MAX_DEPTH: usize = 32;

@@ -2,11 +2,11 @@
 
 use std::rc::Rc;
 
+use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::linked::{LinkedProgram, ProcedureNumber};
-use crate::analysis::inputs::code::{CodeNode, CodeNodeId, NodeKind, in_order, successors};
-use crate::limits;
+use crate::code::{CodeNode, CodeNodeId, NodeKind, in_order, successors};
 
 /// The maximum length of a chain of calls that is searched for a procedure that always fails.
 const MAX_DEPTH: usize = 16;

@@ -1,17 +1,17 @@
 //! Numbers the procedures of all files, and resolves their calls.
 
+use camfort_project::program::FailureOptions;
+use camfort_project::program::calls::ProgramCalls;
+use camfort_project::workspace::FileView;
 use rustc_hash::FxHashMap;
 
 use super::branches::{BuildBranch, open_branches};
-use crate::analysis::inputs::code::{
+use crate::code::{
     CallKind, CodeLine, CodeNodeId, CodeVariable, FileCode, GroupVariable, Invocation, NodeKind, Owner, ProcedureCode,
     ReadForm,
 };
-use crate::analysis::inputs::expression::DataExpression;
-use crate::analysis::inputs::lower::lower_file;
-use crate::program::FailureOptions;
-use crate::program::calls::ProgramCalls;
-use crate::workspace::FileView;
+use crate::expression::DataExpression;
+use crate::lower::lower_file;
 
 /// A lowered file, with the additional facts that can be computed only from its syntax tree.
 #[derive(Debug)]

@@ -2,10 +2,10 @@
 
 use super::machine::Machine;
 use super::paths::{MergeContext, PathState};
-use crate::analysis::inputs::code::{CodeLine, InputItem, NodeKind};
-use crate::analysis::inputs::expression::{DataExpression, DataOperator, DataVariableId};
-use crate::analysis::inputs::startup::conditions::Consequence;
-use crate::analysis::inputs::startup::values::{SymbolicValue, ValueOperation};
+use crate::code::{CodeLine, InputItem, NodeKind};
+use crate::expression::{DataExpression, DataOperator, DataVariableId};
+use crate::startup::conditions::Consequence;
+use crate::startup::values::{SymbolicValue, ValueOperation};
 
 /// The maximum number of source locations that are recorded for the same bounds test.
 const MAX_PLACES: usize = 4;

@@ -1,13 +1,14 @@
 //! Executes calls. A callee that is too expensive, ambiguous or recursive is replaced by its side effects.
 
+use camfort_source::limits;
+
 use super::machine::{CallFrame, ExecutionTrace, Machine};
 use super::paths::{MergeContext, PathState};
-use crate::analysis::inputs::code::{ActualArgument, CodeLine, CodeNodeId, Invocation, Owner, Presence, variable_of};
-use crate::analysis::inputs::expression::{DataExpression, DataVariableId};
-use crate::analysis::inputs::startup::conditions::Consequence;
-use crate::analysis::inputs::startup::program::{ProcedureNumber, SlotNumber};
-use crate::analysis::inputs::startup::values::{SymbolicValue, ValueOperation};
-use crate::limits;
+use crate::code::{ActualArgument, CodeLine, CodeNodeId, Invocation, Owner, Presence, variable_of};
+use crate::expression::{DataExpression, DataVariableId};
+use crate::startup::conditions::Consequence;
+use crate::startup::program::{ProcedureNumber, SlotNumber};
+use crate::startup::values::{SymbolicValue, ValueOperation};
 
 /// The maximum depth of the call stack.
 const MAX_DEPTH: usize = 32;

@@ -5,13 +5,14 @@
 
 use std::rc::Rc;
 
+use camfort_source::limits;
+
 use super::machine::Machine;
 use super::paths::{LiteralRole, LivePaths, MergeContext, PathState};
-use crate::analysis::inputs::code::{CodeNodeId, NodeKind, Positioning, successors};
-use crate::analysis::inputs::expression::DataExpression;
-use crate::analysis::inputs::startup::conditions::Consequence;
-use crate::analysis::inputs::startup::values::SymbolicValue;
-use crate::limits;
+use crate::code::{CodeNodeId, NodeKind, Positioning, successors};
+use crate::expression::DataExpression;
+use crate::startup::conditions::Consequence;
+use crate::startup::values::SymbolicValue;
 
 /// The maximum number of steps of an execution. The remaining paths are abandoned.
 const MAX_STEPS: usize = 4_000_000;

@@ -2,12 +2,10 @@
 
 use super::machine::Machine;
 use super::paths::{MergeContext, PathState};
-use crate::analysis::inputs::code::{Owner, variable_of};
-use crate::analysis::inputs::expression::{
-    DataExpression, DataSubscript, DataType, DataVariable, DataVariableId, Value,
-};
-use crate::analysis::inputs::startup::program::SlotNumber;
-use crate::analysis::inputs::startup::values::{SymbolicValue, ValueBuilder, ValueOperation};
+use crate::code::{Owner, variable_of};
+use crate::expression::{DataExpression, DataSubscript, DataType, DataVariable, DataVariableId, Value};
+use crate::startup::program::SlotNumber;
+use crate::startup::values::{SymbolicValue, ValueBuilder, ValueOperation};
 
 impl MergeContext for Machine<'_, '_> {
     fn builder(&mut self) -> &mut ValueBuilder {

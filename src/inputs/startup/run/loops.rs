@@ -7,11 +7,11 @@ use rustc_hash::FxHashMap;
 
 use super::machine::Machine;
 use super::paths::{LiteralRole, LivePaths, MergeContext, PathState};
-use crate::analysis::inputs::code::{CodeNodeId, CodeVariable, DoLoop, NodeKind, Owner, successors};
-use crate::analysis::inputs::evaluate::trip_count;
-use crate::analysis::inputs::expression::{DataExpression, DataOperator, DataVariableId, Value};
-use crate::analysis::inputs::startup::program::LoopBody;
-use crate::analysis::inputs::startup::values::{SymbolicValue, ValueOperation};
+use crate::code::{CodeNodeId, CodeVariable, DoLoop, NodeKind, Owner, successors};
+use crate::evaluate::trip_count;
+use crate::expression::{DataExpression, DataOperator, DataVariableId, Value};
+use crate::startup::program::LoopBody;
+use crate::startup::values::{SymbolicValue, ValueOperation};
 
 /// The maximum product of the trip counts of nested loops that are unrolled.
 const MAX_UNROLLED: i128 = 128;

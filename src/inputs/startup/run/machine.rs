@@ -5,13 +5,13 @@ use std::rc::Rc;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::paths::{LiteralRole, PathLiteral, PathState};
-use crate::analysis::inputs::code::{CodeLine, CodeVariable, Owner, ProcedureCode};
-use crate::analysis::inputs::expression::DataVariableId;
-use crate::analysis::inputs::startup::conditions::{Consequence, ExecutedRead, InputVariable};
-use crate::analysis::inputs::startup::program::{
+use crate::code::{CodeLine, CodeVariable, Owner, ProcedureCode};
+use crate::expression::DataVariableId;
+use crate::startup::conditions::{Consequence, ExecutedRead, InputVariable};
+use crate::startup::program::{
     ChangeSummary, EffectTable, FlowTable, LinkedProgram, ProcedureFlow, ProcedureNumber, SlotNumber, SlotTable,
 };
-use crate::analysis::inputs::startup::values::{SymbolicValue, ValueBuilder};
+use crate::startup::values::{SymbolicValue, ValueBuilder};
 
 /// A failure that symbolic execution has reached, on a path whose condition depends on a namelist variable.
 #[derive(Debug)]

@@ -8,9 +8,9 @@ use std::rc::Rc;
 
 use smallvec::{SmallVec, smallvec};
 
-use crate::analysis::inputs::code::CodeNodeId;
-use crate::analysis::inputs::startup::program::SlotNumber;
-use crate::analysis::inputs::startup::values::{SymbolicValue, ValueBuilder};
+use crate::code::CodeNodeId;
+use crate::startup::program::SlotNumber;
+use crate::startup::values::{SymbolicValue, ValueBuilder};
 
 /// The number of storage slots in one page of a `PathState`. Paths share a page until one of them writes to it.
 const PAGE: usize = 64;

@@ -2,12 +2,12 @@
 
 use super::machine::Machine;
 use super::paths::{LiteralRole, MergeContext, PathState};
-use crate::analysis::inputs::code::{
+use crate::code::{
     CodeNodeId, CodeVariable, NodeKind, Open, Owner, ReadStatement, changed_variables, defined_variables, in_order,
 };
-use crate::analysis::inputs::expression::{DataExpression, DataOperator, Value};
-use crate::analysis::inputs::startup::conditions::{ExecutedRead, InputVariable};
-use crate::analysis::inputs::startup::values::{SymbolicValue, ValueOperation};
+use crate::expression::{DataExpression, DataOperator, Value};
+use crate::startup::conditions::{ExecutedRead, InputVariable};
+use crate::startup::values::{SymbolicValue, ValueOperation};
 
 /// The unit number of standard input.
 const STANDARD_INPUT: i128 = 5;

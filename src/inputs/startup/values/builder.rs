@@ -4,8 +4,8 @@ use rustc_hash::FxHashMap;
 
 use super::graph::{SymbolicValue, ValueGraph, ValueNode, ValueOperation};
 use super::operations::apply;
-use crate::analysis::inputs::evaluate::Data;
-use crate::analysis::inputs::expression::{DataOperator, Value};
+use crate::evaluate::Data;
+use crate::expression::{DataOperator, Value};
 
 /// The influence that the contents of a namelist file can have on a value.
 #[derive(Clone, Copy, Debug, Default)]

@@ -3,8 +3,8 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 
-use crate::analysis::inputs::evaluate::Data;
-use crate::analysis::inputs::expression::{DataOperator, DataType};
+use crate::evaluate::Data;
+use crate::expression::{DataOperator, DataType};
 
 /// A node of a [`ValueGraph`], or an unknown value. Unknown values have no node, only an identity.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]

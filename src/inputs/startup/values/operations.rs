@@ -1,10 +1,10 @@
 //! Evaluates the operations of the value graph on known and partly known data.
 
 use super::graph::{ValueGraph, ValueOperation};
-use crate::analysis::inputs::evaluate::{
+use crate::evaluate::{
     Data, assigned_value, both, call_intrinsic, each, element_number, negative, operation, substring, trip_count,
 };
-use crate::analysis::inputs::expression::{DataType, Value};
+use crate::expression::{DataType, Value};
 
 /// The maximum number of elements of an array whose values are tracked. Larger arrays usually hold simulation data
 /// rather than settings.

@@ -1,8 +1,9 @@
 //! The call sites of a file, resolved only as far as the declarations in scope allow.
 
+use camfort_semantics::procedures::{FileProcedures, ProcedureLocation};
+use camfort_syntax::{Reference, StatementId};
+
 use super::designation::{DesignatedSite, Designation, SiteFinder};
-use crate::procedures::{FileProcedures, ProcedureLocation};
-use crate::syntax::{Reference, StatementId};
 use crate::workspace::FileView;
 
 /// The call sites of a file, with the procedures that they name according to the declarations in scope.

@@ -3,22 +3,22 @@
 use std::borrow::Cow;
 use std::rc::Rc;
 
+use camfort_semantics::flow::is_statement_function;
+use camfort_semantics::names::{
+    PartClass, PassedObject, ProcedureInterface, ScopeId, Specific, SpecificBinding, SpecificProcedure, Specifics,
+    SymbolId, SymbolKind, SymbolType,
+};
+use camfort_semantics::procedures::{FileProcedures, ProcedureLocation};
+use camfort_source::Span;
+use camfort_syntax::visit::{Access, walk_expressions, walk_references};
+use camfort_syntax::{
+    BinaryOperator, Expression, ExpressionKind, Name, Part, Reference, StatementId, StatementKind, UnaryOperator,
+    intrinsics,
+};
 use rustc_hash::FxHashMap;
 
 use super::overload::{ArgumentFit, StatementTypes};
 use super::site::{CallForm, CallResolution, CallSite, SiteArgument};
-use crate::flow::is_statement_function;
-use crate::intrinsics;
-use crate::names::{
-    PartClass, PassedObject, ProcedureInterface, ScopeId, Specific, SpecificBinding, SpecificProcedure, Specifics,
-    SymbolId, SymbolKind, SymbolType,
-};
-use crate::procedures::{FileProcedures, ProcedureLocation};
-use crate::source::Span;
-use crate::syntax::visit::{Access, walk_expressions, walk_references};
-use crate::syntax::{
-    BinaryOperator, Expression, ExpressionKind, Name, Part, Reference, StatementId, StatementKind, UnaryOperator,
-};
 
 /// The procedure that a call names, as far as the declarations in scope determine it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -2,11 +2,11 @@
 
 use std::path::{Path, PathBuf};
 
+use camfort_semantics::names::{fingerprint, nearest_files};
+use camfort_syntax::{StatementKind, Tree, UnitKind};
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
-use crate::names::{fingerprint, nearest_files};
-use crate::syntax::{StatementKind, Tree, UnitKind};
 use crate::workspace::digest;
 
 /// An external procedure, or one of its ENTRY statements.

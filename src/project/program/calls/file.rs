@@ -2,6 +2,11 @@
 
 use std::path::{Path, PathBuf};
 
+use camfort_semantics::names::{ProcedureInterface, Specific, SymbolId};
+use camfort_semantics::procedures::{FileProcedures, ProcedureLocation};
+use camfort_source::limits;
+use camfort_syntax::intrinsics::{LibraryProcedure, library_procedure};
+use camfort_syntax::{Reference, StatementId, UnitId};
 use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 
@@ -11,11 +16,6 @@ use super::external::ExternalProcedures;
 use super::indirect::{ProcedureId, is_procedure, variable};
 use super::linkage::ProgramCalls;
 use super::site::{CallForm, CallResolution, CallSite};
-use crate::intrinsics::{LibraryProcedure, library_procedure};
-use crate::limits;
-use crate::names::{ProcedureInterface, Specific, SymbolId};
-use crate::procedures::{FileProcedures, ProcedureLocation};
-use crate::syntax::{Reference, StatementId, UnitId};
 use crate::workspace::FileView;
 
 /// The maximum number of external procedures with the same name that a call may resolve to. With more, the callee is

@@ -7,19 +7,19 @@
 
 use std::path::PathBuf;
 
+use camfort_semantics::flow::names_in_text;
+use camfort_semantics::names::{ScopeKind, SymbolId, SymbolKind};
+use camfort_semantics::procedures::{FileProcedures, ProcedureLocation};
+use camfort_source::limits;
+use camfort_syntax::{
+    Binding, DummyArgument, Expression, ExpressionKind, Initializer, Name, StatementId, StatementKind, UnitId,
+};
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 
 use super::designated::DesignatedCalls;
 use super::designation::{Designation, designate, designate_specific};
 use super::site::{CallForm, CallResolution, CallSite};
-use crate::flow::names_in_text;
-use crate::limits;
-use crate::names::{ScopeKind, SymbolId, SymbolKind};
-use crate::procedures::{FileProcedures, ProcedureLocation};
-use crate::syntax::{
-    Binding, DummyArgument, Expression, ExpressionKind, Initializer, Name, StatementId, StatementKind, UnitId,
-};
 
 /// The maximum number of targets of one variable. A variable with more has unknown targets.
 const MAX_TARGETS: usize = 8;

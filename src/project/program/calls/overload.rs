@@ -1,10 +1,13 @@
 //! Compares actual arguments with the interface of a specific procedure, by type, kind and rank (15.5.5.2, 15.5.2.5).
 
-use super::site::{SiteArgument, associate};
-use crate::names::{BaseType, InterfaceDummy, PartClass, ProcedureInterface, Resolved, SymbolKind, SymbolType};
-use crate::syntax::{
+use camfort_semantics::names::{
+    BaseType, InterfaceDummy, PartClass, ProcedureInterface, Resolved, SymbolKind, SymbolType,
+};
+use camfort_syntax::{
     BinaryOperator, Expression, ExpressionKind, LiteralKind, Operations, Reference, StatementId, Tree, UnaryOperator,
 };
+
+use super::site::{SiteArgument, associate};
 
 /// How well actual arguments match an interface. A call matches only as well as its worst-matching argument.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
+use camfort_semantics::procedures::FileProcedures;
+use camfort_syntax::{Tree, UnitId};
 use serde::{Deserialize, Serialize};
 
-use crate::procedures::FileProcedures;
-use crate::syntax::{Tree, UnitId};
 use crate::workspace::serialised_digest;
 
 /// A summary for each procedure of a file that other files can call.

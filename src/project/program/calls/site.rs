@@ -2,11 +2,11 @@
 
 use std::borrow::Cow;
 
-use crate::intrinsics::LibraryProcedure;
-use crate::names::{ProcedureInterface, SymbolId};
-use crate::procedures::ProcedureLocation;
-use crate::source::Span;
-use crate::syntax::{Expression, ExpressionKind, Reference, StatementId};
+use camfort_semantics::names::{ProcedureInterface, SymbolId};
+use camfort_semantics::procedures::ProcedureLocation;
+use camfort_source::Span;
+use camfort_syntax::intrinsics::LibraryProcedure;
+use camfort_syntax::{Expression, ExpressionKind, Reference, StatementId};
 
 /// The way in which a call names its procedure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -1,5 +1,10 @@
 //! The extents of arrays where they are passed to assumed-shape dummy arguments or assigned to allocatable arrays.
 
+use camfort_semantics::names::{InterfaceDummy, SymbolId};
+use camfort_syntax::intrinsics::ResultShape;
+use camfort_syntax::{
+    ArgumentValue, ArraySpec, DimensionSpec, Expression, ExpressionKind, Reference, StatementId, UnitKind,
+};
 use rustc_hash::FxHashMap;
 
 use super::declarations::line_of;
@@ -7,12 +12,7 @@ use super::naming::DataClass;
 use super::record::{ActualSizes, KnownExtents};
 use super::size::{SizeOperand, SizeSum, bounds_distance};
 use super::sums::{SumEvaluator, allocation_bounds};
-use crate::intrinsics::ResultShape;
-use crate::names::{InterfaceDummy, SymbolId};
 use crate::program::scan::WriteKind;
-use crate::syntax::{
-    ArgumentValue, ArraySpec, DimensionSpec, Expression, ExpressionKind, Reference, StatementId, UnitKind,
-};
 
 /// Evaluates the values and extents of the actual arguments of the calls in one file.
 pub(super) struct ActualEvaluator<'e, 't> {

@@ -1,6 +1,8 @@
 //! The *collect* phase: lists the calls of one file, and its statements that may change an integer scalar or the bounds
 //! of an array.
 
+use camfort_semantics::names::TypeId;
+use camfort_syntax::{StatementId, UnitId, UnitKind};
 use rustc_hash::FxHashSet;
 
 use super::actuals::ActualEvaluator;
@@ -9,9 +11,7 @@ use super::naming::DataClass;
 use super::position::ControlPosition;
 use super::record::{DataCall, DataChange, DataDefinition, DataSubject, FileData, ProcedureData};
 use super::sums::{SumEvaluator, allocation_bounds};
-use crate::names::TypeId;
 use crate::program::scan::{CalleeForm, FileScan, UnresolvedChange, UnresolvedWrite, VariableWrite, WriteKind};
-use crate::syntax::{StatementId, UnitId, UnitKind};
 
 /// Lists the declarations, definitions and calls of a file. `is_primary` indicates whether the scan is of the file's
 /// primary preprocessor configuration.

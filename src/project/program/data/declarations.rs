@@ -1,13 +1,14 @@
 //! The declarations of sizes (integer scalars) and deferred arrays (ALLOCATABLE or POINTER arrays).
 
-use super::naming::{DataClass, component_name, data_class};
-use super::record::{DataDeclaration, DataLine, InitialData};
-use crate::names::{Resolved, ScopeKind};
-use crate::program::scan::{FileScan, data_values, is_null};
-use crate::syntax::{
+use camfort_semantics::names::{Resolved, ScopeKind};
+use camfort_syntax::{
     Attribute, ConstructId, Entity, Initializer, IntrinsicType, Name, StatementId, StatementKind, Tree,
     TypeDeclaration, TypeSpecKind,
 };
+
+use super::naming::{DataClass, component_name, data_class};
+use super::record::{DataDeclaration, DataLine, InitialData};
+use crate::program::scan::{FileScan, data_values, is_null};
 
 /// Returns the line of a statement.
 pub(super) fn line_of(tree: &Tree, id: StatementId) -> DataLine {

@@ -1,8 +1,9 @@
 //! Data names: the names by which all files know a module variable or a component.
 
-use crate::names::{Resolved, Shape, SymbolId, SymbolKind, SymbolType};
+use camfort_semantics::names::{Resolved, Shape, SymbolId, SymbolKind, SymbolType};
+use camfort_syntax::{Name, Tree};
+
 use crate::program::scan::variable_name;
-use crate::syntax::{Name, Tree};
 
 /// The kind of data that a designator refers to, ignoring its subscripts.
 #[derive(Clone, PartialEq, Eq, Debug)]

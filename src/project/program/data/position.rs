@@ -2,10 +2,9 @@
 
 use std::ops::Range;
 
+use camfort_syntax::{ConstructKind, StatementId, StatementKind, Tree, UnitId};
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
-
-use crate::syntax::{ConstructKind, StatementId, StatementKind, Tree, UnitId};
 
 /// The position of a statement in the control structure of its procedure. All numbers are statement indices.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]

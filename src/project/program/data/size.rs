@@ -1,9 +1,8 @@
 //! Linear sums of integer variables and array extents, such as `nx + 2`, as plain data.
 
+use camfort_math::symbolic::Affine;
+use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, UnaryOperator};
 use serde::{Deserialize, Serialize};
-
-use crate::symbolic::Affine;
-use crate::syntax::{BinaryOperator, Expression, ExpressionKind, UnaryOperator};
 
 /// An integer that a [`SizeSum`] refers to.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]

@@ -1,9 +1,10 @@
 //! Facts that the user states in the configuration.
 
+use camfort_math::symbolic::Relation;
+use camfort_source::{FormChoice, PrescanOptions, prescan};
+use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, LiteralKind, StatementKind, Tree, nesting};
+
 use super::size::{SizeOperand, SizeSum, linear_sum};
-use crate::source::{FormChoice, PrescanOptions, prescan};
-use crate::symbolic::Relation;
-use crate::syntax::{BinaryOperator, Expression, ExpressionKind, LiteralKind, StatementKind, Tree, nesting};
 
 /// A comparison of two linear integer expressions, such as `g%ied == g%iec + halo`.
 #[derive(Clone, Debug)]

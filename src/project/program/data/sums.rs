@@ -3,6 +3,10 @@
 //! A local variable that is assigned once stands for its expression. Any other local variable becomes an operand of the
 //! sum, provided that it cannot change after the current statement.
 
+use camfort_semantics::names::{Resolved, ScopeKind, SymbolId, SymbolKind};
+use camfort_semantics::values::ExpressionContext;
+use camfort_syntax::visit::walk_subexpressions;
+use camfort_syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Name, Reference, StatementId, Tree, UnitId};
 use rustc_hash::FxHashMap;
 
 use super::declarations::line_of;
@@ -10,11 +14,7 @@ use super::naming::{DataClass, data_class};
 use super::position::{ControlPosition, ControlPositions};
 use super::record::DataFormula;
 use super::size::{SizeOperand, SizeSum, linear_sum, replace_operands, solve_for};
-use crate::names::{Resolved, ScopeKind, SymbolId, SymbolKind};
 use crate::program::scan::{FileScan, VariableWrite, WriteKind};
-use crate::syntax::visit::walk_subexpressions;
-use crate::syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Name, Reference, StatementId, Tree, UnitId};
-use crate::values::ExpressionContext;
 
 /// The maximum number of copies between local variables, as in `m = n; k = m`, that are traced back to evaluate a
 /// variable.

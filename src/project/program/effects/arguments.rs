@@ -1,7 +1,8 @@
 //! Decides whether a procedure may change an actual argument.
 
+use camfort_syntax::intrinsics::{self, LibraryProcedure, library_procedure};
+
 use super::record::{DummyEffect, OwnEffects};
-use crate::intrinsics::{self, LibraryProcedure, library_procedure};
 use crate::program::graph::{CallGraph, CallTargets};
 use crate::program::scan::{CalleeForm, PassedArgument};
 

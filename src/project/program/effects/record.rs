@@ -1,13 +1,13 @@
 //! The *collect* phase: lists the variables that each procedure of a file changes directly or passes as arguments.
 
+use camfort_semantics::names::{BaseType, ScopeKind, Symbol, SymbolId, SymbolKind};
+use camfort_syntax::{Attribute, DummyArgument, Intent, StatementKind, UnitId};
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 
-use crate::names::{BaseType, ScopeKind, Symbol, SymbolId, SymbolKind};
 use crate::program::scan::{
     FileScan, PassedArgument, UnresolvedChange, UnresolvedWrite, VariableWrite, WriteKind, variable_name,
 };
-use crate::syntax::{Attribute, DummyArgument, Intent, StatementKind, UnitId};
 
 /// The contribution of one file to the side effects of the program.
 #[derive(Debug, Default, Serialize, Deserialize)]

@@ -1,11 +1,11 @@
 //! The *solve* phase: the module variables that each procedure may change.
 
+use camfort_semantics::procedures::FileProcedures;
 use fixedbitset::FixedBitSet;
 use rustc_hash::FxHashMap;
 
 use super::arguments::{DummyEffects, LinkedArgument};
 use super::record::{FileEffects, OwnEffects, VariableExposure};
-use crate::procedures::FileProcedures;
 use crate::program::calls::{CallForm, CallResolution, CallSite, qualified_name};
 use crate::program::graph::{CallGraph, CallTargets};
 use crate::program::scan::{CalleeForm, CalleeName};

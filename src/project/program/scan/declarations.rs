@@ -1,7 +1,7 @@
 //! The parts of declarations that matter to the whole program: global names, initial values and aliases.
 
-use crate::names::{Resolved, ScopeKind, SymbolId};
-use crate::syntax::{
+use camfort_semantics::names::{Resolved, ScopeKind, SymbolId};
+use camfort_syntax::{
     Construct, DataSet, Expression, ExpressionKind, GenericSpec, Identifier, Name, StatementId, StatementKind, Tree,
     UnitKind,
 };

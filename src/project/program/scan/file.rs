@@ -1,16 +1,16 @@
 //! The writes and the calls of a file, by procedure and by variable.
 
+use camfort_semantics::names::{self, ModuleSummary, Resolved, SymbolId, SymbolKind};
+use camfort_syntax::{
+    Attribute, ExpressionKind, Intent, Name, Reference, StatementId, StatementKind, Tree, UnitId, UnitKind,
+};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::callee::{CalleeForm, CalleeId, CalleeName, CalleeTable};
 use super::declarations::DeclaredAliases;
 use super::hidden::{HiddenAccesses, UnresolvedChange, UnresolvedWrite, inactive_tree};
 use super::writes::{FileWrites, ProcedureMention, VariableWrite};
-use crate::names::{self, ModuleSummary, Resolved, SymbolId, SymbolKind};
 use crate::program::calls::DesignatedCalls;
-use crate::syntax::{
-    Attribute, ExpressionKind, Intent, Name, Reference, StatementId, StatementKind, Tree, UnitId, UnitKind,
-};
 
 /// The writes and the references to procedures in a file, including its inactive text, in statement order.
 pub(crate) struct ScannedText<'t> {

@@ -1,11 +1,11 @@
 //! The writes and the calls in text whose names cannot be resolved.
 
+use camfort_source::{FormChoice, PrescanOptions, SourceForm, Span, prescan};
+use camfort_syntax::{ExpressionKind, Reference, StatementKind, Tree, nesting};
 use rustc_hash::FxHashSet;
 
 use super::callee::{CalleeId, CalleeName, CalleeTable, PassedArgument};
 use super::writes::{FileWrites, WriteKind};
-use crate::source::{self, FormChoice, PrescanOptions, SourceForm, Span, prescan};
-use crate::syntax::{ExpressionKind, Reference, StatementKind, Tree, nesting};
 
 /// A write to a designator whose declaration is unknown, so that only its names identify it.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -94,7 +94,7 @@ impl HiddenAccesses {
                 continue;
             }
             let text = tree.source.texts.bytes(statement.span).to_ascii_lowercase();
-            for word in source::words(&text) {
+            for word in camfort_source::words(&text) {
                 let word = String::from_utf8_lossy(word).into_owned();
                 let names = [format!("%{word}"), word.clone()];
                 self.writes.extend(names.map(|name| UnresolvedWrite { name, change: UnresolvedChange::Any }));

@@ -2,16 +2,16 @@
 
 use std::borrow::Cow;
 
+use camfort_semantics::names::{BaseType, PartClass, ProcedureInterface, Resolved, Symbol, SymbolKind};
+use camfort_syntax::visit::{Access, walk_expressions, walk_references};
+use camfort_syntax::{
+    Expression, ExpressionKind, Identifier, InputOutput, Intent, Name, NamedGroup, Reference, StatementId,
+    StatementKind, Tree, UnitKind, construct_part, declarative, intrinsics, jump,
+};
+
 use super::callee::{CalleeForm, CalleeId, CalleeName, CalleeTable, PassedArgument};
 use super::declarations::{data_values, is_null};
-use crate::intrinsics;
-use crate::names::{BaseType, PartClass, ProcedureInterface, Resolved, Symbol, SymbolKind};
 use crate::program::calls::DesignatedCalls;
-use crate::syntax::visit::{Access, walk_expressions, walk_references};
-use crate::syntax::{
-    Expression, ExpressionKind, Identifier, InputOutput, Intent, Name, NamedGroup, Reference, StatementId,
-    StatementKind, Tree, UnitKind, construct_part, declarative, jump,
-};
 
 /// A designator that a statement may change.
 pub(crate) struct VariableWrite<'t> {

@@ -2,8 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::diagnostics::paths;
-use crate::source::FormChoice;
+use camfort_diagnostics::paths;
+use camfort_source::FormChoice;
+
 use crate::workspace::forms::FixedLineLength;
 
 /// The options with which a file is compiled. All paths are absolute.

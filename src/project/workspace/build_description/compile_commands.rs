@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::anyhow;
+use camfort_diagnostics::paths;
 use serde::Deserialize;
 
 use super::command_line::{CompilerOptions, split_command};
-use crate::diagnostics::paths;
 
 /// The file name of a compilation database.
 const FILE_NAME: &str = "compile_commands.json";

@@ -4,13 +4,13 @@ use std::hash::{Hash, Hasher};
 use std::path::{Path, PathBuf};
 
 use anyhow::anyhow;
+use camfort_diagnostics::counts::grouped;
+use camfort_diagnostics::paths;
+use camfort_semantics::names::{BuildTarget, BuildTargets};
 use rustc_hash::FxHashMap;
 
 use super::command_line::CompilerOptions;
 use super::{compile_commands, fpm};
-use crate::diagnostics::counts::grouped;
-use crate::diagnostics::paths;
-use crate::names::{BuildTarget, BuildTargets};
 use crate::workspace::digest::digest;
 use crate::workspace::{discovery, files};
 

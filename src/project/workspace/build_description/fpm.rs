@@ -2,10 +2,10 @@
 
 use std::path::Path;
 
+use camfort_source::FormChoice;
 use toml::{Table, Value};
 
 use super::command_line::CompilerOptions;
-use crate::source::FormChoice;
 
 /// Returns the options for all files of the package in `directory`, or `None` if the manifest is not valid TOML.
 pub(super) fn parse(directory: &Path, manifest: &str) -> Option<CompilerOptions> {

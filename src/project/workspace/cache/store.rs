@@ -42,9 +42,7 @@ impl Cache {
     /// Returns the directory of the store, or `None` if the user has no cache directory.
     pub fn directory() -> Option<PathBuf> {
         let named = std::env::var_os(DIRECTORY_VARIABLE).filter(|directory| !directory.is_empty());
-        named
-            .map(PathBuf::from)
-            .or_else(|| Some(etcetera::choose_base_strategy().ok()?.cache_dir().join(env!("CARGO_PKG_NAME"))))
+        named.map(PathBuf::from).or_else(|| Some(etcetera::choose_base_strategy().ok()?.cache_dir().join("camfort-rs")))
     }
 
     /// Opens the store in a directory, which is created when the first entry is written. `settings` must determine

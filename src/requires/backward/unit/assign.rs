@@ -1,13 +1,14 @@
 //! The precondition of an assignment to a variable or a part of one.
 
+use camfort_syntax::StatementId;
+
 use super::conversion::{converted, is_kept};
 use super::unknowns::UnknownValues;
 use super::variables::UnitVariables;
-use crate::engines::backward::build;
-use crate::engines::backward::designator::{Overlap, base, change_variable, overlap, part_of, path};
-use crate::engines::backward::formula::{Formula, Type};
-use crate::engines::backward::inquiries::with_subscripts;
-use crate::syntax::StatementId;
+use crate::backward::build;
+use crate::backward::designator::{Overlap, base, change_variable, overlap, part_of, path};
+use crate::backward::formula::{Formula, Type};
+use crate::backward::inquiries::with_subscripts;
 
 /// An assignment whose target and value are formulas.
 pub(super) struct LoweredAssignment<'a> {

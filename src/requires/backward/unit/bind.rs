@@ -2,19 +2,19 @@
 
 use std::cell::RefCell;
 
+use camfort_syntax::{Expression, ExpressionKind, StatementId};
 use rustc_hash::FxHashMap;
 
 use super::callee::Callee;
 use super::conversion::converted;
 use super::unknowns::UnknownValues;
 use super::variables::UnitVariables;
-use crate::engines::backward::build;
-use crate::engines::backward::characters::with_characters;
-use crate::engines::backward::designator::base;
-use crate::engines::backward::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, Type, VariableRoot};
-use crate::engines::backward::procedure::{CalleeDummy, ProcedureContract};
-use crate::engines::backward::substitute::substitute;
-use crate::syntax::{Expression, ExpressionKind, StatementId};
+use crate::backward::build;
+use crate::backward::characters::with_characters;
+use crate::backward::designator::base;
+use crate::backward::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, Type, VariableRoot};
+use crate::backward::procedure::{CalleeDummy, ProcedureContract};
+use crate::backward::substitute::substitute;
 
 /// The actual arguments of one call.
 pub(crate) struct ArgumentAssociation<'c> {

@@ -9,11 +9,11 @@ use super::callee::Callee;
 use super::changes::UnitChanges;
 use super::unknowns::UnknownValues;
 use super::variables::UnitVariables;
-use crate::engines::backward::build;
-use crate::engines::backward::designator::{Overlap, overlap, variable_of};
-use crate::engines::backward::formula::{Formula, FormulaVariable, Kind, VariableRoot};
-use crate::engines::backward::inquiries::substitute_values;
-use crate::engines::backward::procedure::ProcedureContract;
+use crate::backward::build;
+use crate::backward::designator::{Overlap, overlap, variable_of};
+use crate::backward::formula::{Formula, FormulaVariable, Kind, VariableRoot};
+use crate::backward::inquiries::substitute_values;
+use crate::backward::procedure::ProcedureContract;
 
 /// The effect of one call on the variables of its caller.
 pub(super) struct CallTransformer<'c> {

@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
-use crate::engines::backward::formula::VariableRoot;
-use crate::engines::backward::procedure::ProcedureContract;
-use crate::program::CallChanges;
-use crate::program::calls::CallSite;
-use crate::syntax::{Reference, StatementId};
+use camfort_project::program::CallChanges;
+use camfort_project::program::calls::CallSite;
+use camfort_syntax::{Reference, StatementId};
+
+use crate::backward::formula::VariableRoot;
+use crate::backward::procedure::ProcedureContract;
 
 /// A lookup of the calls in a file.
 pub(crate) trait CalleeLookup {

@@ -2,16 +2,16 @@
 
 use std::collections::BTreeSet;
 
+use camfort_semantics::flow::{FlowPosition, UnitFlow, canonical};
+use camfort_semantics::names::SymbolId;
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::{DoControl, ExpressionKind, IoOperation, Reference, StatementId, StatementKind};
 use fixedbitset::FixedBitSet;
 use rustc_hash::FxHashMap;
 
 use super::callee::{Callee, CalleeLookup};
 use super::variables::UnitVariables;
-use crate::engines::backward::formula::VariableRoot;
-use crate::flow::{FlowPosition, UnitFlow, canonical};
-use crate::names::SymbolId;
-use crate::syntax::visit::{Access, walk_references};
-use crate::syntax::{DoControl, ExpressionKind, IoOperation, Reference, StatementId, StatementKind};
+use crate::backward::formula::VariableRoot;
 
 /// The side effects of a unit's statements.
 pub(crate) struct UnitChanges<'u> {

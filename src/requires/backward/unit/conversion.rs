@@ -1,7 +1,7 @@
 //! The conversion of a value that is assigned to a variable of another type or kind.
 
-use crate::engines::backward::build;
-use crate::engines::backward::formula::{Formula, Kind, Type};
+use crate::backward::build;
+use crate::backward::formula::{Formula, Kind, Type};
 
 /// Converts a constant as an assignment to a variable of type `type_` would. A non-constant value is returned only if
 /// the conversion cannot change it.

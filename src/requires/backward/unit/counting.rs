@@ -1,13 +1,14 @@
 //! Counted DO loops, and the amount that each iteration adds to a scalar.
 
+use camfort_semantics::flow::{BlockId, LoopForest};
+use camfort_syntax::{DoControl, StatementId, StatementKind};
+
 use super::lower::ExpressionLowering;
 use super::variables::UnitVariables;
-use crate::engines::backward::build;
-use crate::engines::backward::designator::base;
-use crate::engines::backward::formula::{Formula, FormulaOperator, Kind, Type, VariableRoot};
-use crate::engines::backward::linear::Linear;
-use crate::flow::{BlockId, LoopForest};
-use crate::syntax::{DoControl, StatementId, StatementKind};
+use crate::backward::build;
+use crate::backward::designator::base;
+use crate::backward::formula::{Formula, FormulaOperator, Kind, Type, VariableRoot};
+use crate::backward::linear::Linear;
 
 /// A counted DO loop: `do i = first, last, step`.
 #[derive(Clone, Debug)]

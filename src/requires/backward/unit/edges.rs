@@ -2,13 +2,14 @@
 
 use std::cmp::Ordering;
 
+use camfort_semantics::flow::{BlockId, BranchChoice, FlowPosition};
+use camfort_syntax::{CaseRange, Expression};
+
 use super::lower::ExpressionLowering;
-use crate::engines::backward::build;
-use crate::engines::backward::connect::{all, any, equivalent, not};
-use crate::engines::backward::formula::{Formula, Type};
-use crate::engines::backward::relation::RelationalOperator;
-use crate::flow::{BlockId, BranchChoice, FlowPosition};
-use crate::syntax::{CaseRange, Expression};
+use crate::backward::build;
+use crate::backward::connect::{all, any, equivalent, not};
+use crate::backward::formula::{Formula, Type};
+use crate::backward::relation::RelationalOperator;
 
 /// Returns the condition of each edge that leaves the last statement of a block. One of these conditions always holds.
 /// Counted loops are handled elsewhere.

@@ -1,14 +1,15 @@
 //! The values of a unit's own variables on entry to it.
 
+use camfort_semantics::names::{SymbolId, SymbolKind, TypeId};
+use camfort_syntax::{Intent, UnitKind};
+
 use super::conversion::converted;
 use super::lower::ExpressionLowering;
 use super::variables::UnitVariables;
-use crate::engines::backward::build;
-use crate::engines::backward::designator::{base, variable_of};
-use crate::engines::backward::formula::{Formula, Kind, VariableRoot};
-use crate::engines::backward::inquiries::substitute_values;
-use crate::names::{SymbolId, SymbolKind, TypeId};
-use crate::syntax::{Intent, UnitKind};
+use crate::backward::build;
+use crate::backward::designator::{base, variable_of};
+use crate::backward::formula::{Formula, Kind, VariableRoot};
+use crate::backward::inquiries::substitute_values;
 
 /// Replaces each local variable in a precondition of the whole unit with its initial value, or else with an unknown
 /// value.

@@ -1,9 +1,10 @@
 //! The values of literal constants.
 
+use camfort_syntax::{Literal, LiteralKind, StatementId, string_contents};
+
 use super::variables::UnitVariables;
-use crate::engines::backward::build;
-use crate::engines::backward::formula::Formula;
-use crate::syntax::{Literal, LiteralKind, StatementId, string_contents};
+use crate::backward::build;
+use crate::backward::formula::Formula;
 
 /// Returns the value of a literal, or `None` if its form is not supported.
 pub(super) fn literal_value(

@@ -3,6 +3,15 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
+use camfort_project::program::InitialValues;
+use camfort_semantics::flow::{canonical, selector_of};
+use camfort_semantics::names::{PartClass, Resolved, SymbolId, SymbolKind};
+use camfort_source::limits;
+use camfort_syntax::intrinsics::{self, Intrinsic, IntrinsicClass};
+use camfort_syntax::{
+    Argument, ArgumentList, ArgumentValue, BinaryOperator, Expression, ExpressionKind, Operations, Part, Reference,
+    StatementId, Tree, UnaryOperator,
+};
 use rustc_hash::FxHashMap;
 
 use super::bind::ArgumentAssociation;
@@ -13,21 +22,11 @@ use super::conversion::converted;
 use super::literal::literal_value;
 use super::unknowns::UnknownValues;
 use super::variables::{UnitVariables, type_of};
-use crate::engines::backward::build;
-use crate::engines::backward::connect::{all, any, equivalent, not};
-use crate::engines::backward::designator;
-use crate::engines::backward::formula::{ComponentReference, Formula, FormulaOperator, FormulaSubscript, Kind, Type};
-use crate::engines::backward::inquiries::with_subscripts;
-use crate::engines::backward::relation::RelationalOperator;
-use crate::flow::{canonical, selector_of};
-use crate::intrinsics::{self, Intrinsic, IntrinsicClass};
-use crate::limits;
-use crate::names::{PartClass, Resolved, SymbolId, SymbolKind};
-use crate::program::InitialValues;
-use crate::syntax::{
-    Argument, ArgumentList, ArgumentValue, BinaryOperator, Expression, ExpressionKind, Operations, Part, Reference,
-    StatementId, Tree, UnaryOperator,
-};
+use crate::backward::connect::{all, any, equivalent, not};
+use crate::backward::formula::{ComponentReference, Formula, FormulaOperator, FormulaSubscript, Kind, Type};
+use crate::backward::inquiries::with_subscripts;
+use crate::backward::relation::RelationalOperator;
+use crate::backward::{build, designator};
 
 /// The maximum depth to which associate names and named constants are replaced by their definitions.
 const MAX_ASSOCIATIONS: u8 = 16;

@@ -32,9 +32,9 @@ pub(super) use unknowns::UnknownValues;
 pub(super) use variables::UnitVariables;
 pub use variables::type_of;
 
-use crate::flow::UnitFlow;
-use crate::names::Resolved;
-use crate::syntax::Tree;
+use camfort_semantics::flow::UnitFlow;
+use camfort_semantics::names::Resolved;
+use camfort_syntax::Tree;
 
 /// A program unit, with the data that the backward engine needs to analyse it.
 #[derive(Clone, Copy)]

@@ -5,6 +5,10 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use camfort_semantics::flow::{FlowPosition, is_statement_function};
+use camfort_semantics::names::SymbolId;
+use camfort_semantics::procedures::namelist_read;
+use camfort_syntax::{Expression, Name, Reference, StatementId, StatementKind, construct_part, declarative, jump};
 use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
 
@@ -14,13 +18,9 @@ use super::changes::UnitChanges;
 use super::lower::ExpressionLowering;
 use super::unknowns::UnknownValues;
 use super::variables::UnitVariables;
-use crate::engines::backward::designator::base;
-use crate::engines::backward::formula::{Formula, Kind, NamelistInput, VariableRoot, root_bit};
-use crate::engines::backward::inquiries::before_allocation;
-use crate::flow::{FlowPosition, is_statement_function};
-use crate::names::SymbolId;
-use crate::procedures::namelist_read;
-use crate::syntax::{Expression, Name, Reference, StatementId, StatementKind, construct_part, declarative, jump};
+use crate::backward::designator::base;
+use crate::backward::formula::{Formula, Kind, NamelistInput, VariableRoot, root_bit};
+use crate::backward::inquiries::before_allocation;
 
 /// Computes the precondition of each statement of a unit from its postcondition.
 pub(crate) struct StatementTransformer<'u> {

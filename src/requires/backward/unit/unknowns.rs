@@ -3,15 +3,15 @@
 use std::cell::{Cell, RefCell};
 use std::sync::Arc;
 
+use camfort_source::Span;
+use camfort_syntax::{StatementId, Tree};
 use rustc_hash::FxHashMap;
 
-use crate::engines::backward::designator::{base, change_variable, variable_of};
-use crate::engines::backward::formula::{Formula, Kind, SourceLocation, Type, Unknown, VariableRoot};
-use crate::engines::backward::inquiries::substitute_values;
-use crate::engines::backward::substitute::substitute;
-use crate::engines::backward::text::text;
-use crate::source::Span;
-use crate::syntax::{StatementId, Tree};
+use crate::backward::designator::{base, change_variable, variable_of};
+use crate::backward::formula::{Formula, Kind, SourceLocation, Type, Unknown, VariableRoot};
+use crate::backward::inquiries::substitute_values;
+use crate::backward::substitute::substitute;
+use crate::backward::text::text;
 
 /// A factory for distinct unknown values, each tagged with a source location.
 pub(crate) struct UnknownValues<'t> {

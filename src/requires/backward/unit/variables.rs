@@ -3,15 +3,15 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
+use camfort_project::program::DeclaredArrays;
+use camfort_semantics::flow::{UnitFlow, canonical};
+use camfort_semantics::names::{BaseType, Resolved, ScopeKind, SymbolId, SymbolKind, SymbolType};
+use camfort_semantics::procedures::namelist_symbols;
+use camfort_syntax::{DummyArgument, Intent, Name, Reference, StatementId, Tree};
 use rustc_hash::FxHashMap;
 
-use crate::engines::backward::build;
-use crate::engines::backward::formula::{Formula, FormulaVariable, Kind, Type, VariableRoot};
-use crate::flow::{UnitFlow, canonical};
-use crate::names::{BaseType, Resolved, ScopeKind, SymbolId, SymbolKind, SymbolType};
-use crate::procedures::namelist_symbols;
-use crate::program::DeclaredArrays;
-use crate::syntax::{DummyArgument, Intent, Name, Reference, StatementId, Tree};
+use crate::backward::build;
+use crate::backward::formula::{Formula, FormulaVariable, Kind, Type, VariableRoot};
 
 /// The variables that a unit can name.
 pub(crate) struct UnitVariables<'u> {

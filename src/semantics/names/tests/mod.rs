@@ -4,12 +4,13 @@ mod modules;
 mod scopes;
 mod unseen;
 
-use crate::names::*;
-use crate::source::{PrescanOptions, prescan};
-use crate::syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
-use crate::syntax::{
+use camfort_source::{PrescanOptions, prescan};
+use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
+use camfort_syntax::{
     Expression, Identifier, Name, NameTable, Reference, Statement, StatementId, StatementKind, nesting,
 };
+
+use crate::names::*;
 
 /// Parses free-form source.
 fn tree_of(text: &str) -> Tree {
@@ -62,7 +63,7 @@ impl Case {
     fn classes(&self, pattern: &str) -> Vec<PartClass> {
         let (id, value) = self.assignment(pattern);
         match &value.kind {
-            crate::syntax::ExpressionKind::Reference(reference) => {
+            camfort_syntax::ExpressionKind::Reference(reference) => {
                 self.resolved.classify(&self.tree, id, reference).to_vec()
             }
             other => panic!("{other:?} is no reference"),

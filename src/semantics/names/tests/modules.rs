@@ -117,7 +117,7 @@ fn submodules_see_private_names_of_their_ancestors() {
     let case = among(&[leaf, child, parent], child);
     assert_eq!((case.class("x = a("), case.class("x = data")), (ARRAY_1, ARRAY_1));
     let k = case.symbol("x = a(", "k");
-    assert!(k.is_dummy && k.intent == Some(crate::syntax::Intent::In));
+    assert!(k.is_dummy && k.intent == Some(camfort_syntax::Intent::In));
     assert_eq!(among(&[leaf, child, parent], leaf).value("j = "), Some(7));
     let alone = among(&[], leaf);
     assert_eq!(alone.notes(), [&NameNote::ModuleNotFound("tree:branch".into())]);
@@ -142,7 +142,7 @@ fn generic_names_and_constructors_may_share_a_name() {
     let SymbolKind::Function { interface: Some(interface) } = &case.symbol("x = area(b)", "area_box").kind else {
         panic!()
     };
-    assert_eq!(interface.dummies[0].properties.intent, Some(crate::syntax::Intent::In));
+    assert_eq!(interface.dummies[0].properties.intent, Some(camfort_syntax::Intent::In));
 }
 
 #[test]

@@ -2,15 +2,15 @@
 
 use std::ops::RangeInclusive;
 
+use camfort_math::symbolic::{Condition, Term};
+use camfort_source::limits;
+use camfort_syntax::{ArgumentValue, ExpressionKind, LiteralKind, StatementId, StatementKind, Tree};
 use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
 
 use super::model::{AccessLoop, AccessLoopId, LoopCounter, ValueOrigin};
 use super::values::{ChangeMark, ChangedStorage, KnownValue, ScalarState};
-use crate::limits;
 use crate::names::SymbolId;
-use crate::symbolic::{Condition, Term};
-use crate::syntax::{ArgumentValue, ExpressionKind, LiteralKind, StatementId, StatementKind, Tree};
 
 /// The maximum number of comparisons in a guard (a path condition). A larger guard is replaced by an unknown condition.
 const MAX_GUARD_SIZE: usize = 48;

@@ -4,6 +4,11 @@
 use std::cell::OnceCell;
 use std::rc::Rc;
 
+use camfort_math::symbolic::Term;
+use camfort_source::limits;
+use camfort_syntax::{
+    DimensionSpec, DummyArgument, Expression, Identifier, Intent, StatementId, Tree, UnitId, UnitKind,
+};
 use oxc_index::{IndexVec, index_vec};
 use rustc_hash::FxHashSet;
 
@@ -11,13 +16,8 @@ use super::model::UnitAccesses;
 use super::summary::{AccessSummary, DummySections, SummarisedDummy, entry_values};
 use super::values::OuterConstants;
 use super::{uses, walk};
-use crate::limits;
 use crate::names::{BaseType, Resolved, SymbolId};
 use crate::procedures::{Dependencies, FileProcedures, HiddenText, ProcedureLocation, Summaries};
-use crate::symbolic::Term;
-use crate::syntax::{
-    DimensionSpec, DummyArgument, Expression, Identifier, Intent, StatementId, Tree, UnitId, UnitKind,
-};
 
 /// The maximum nesting depth of constructs in a unit that is analysed. The work grows with the square of the depth.
 const MAX_DEPTH: usize = 100;

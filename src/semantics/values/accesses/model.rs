@@ -2,15 +2,15 @@
 
 use std::ops::RangeInclusive;
 
+use camfort_math::symbolic::{
+    Atom, Condition, Operation, SymbolicVariable, Term, constant, difference, place_term, remainder,
+};
+use camfort_source::Span;
+use camfort_syntax::StatementId;
 use oxc_index::{IndexVec, define_index_type};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::names::SymbolId;
-use crate::source::Span;
-use crate::symbolic::{
-    Atom, Condition, Operation, SymbolicVariable, Term, constant, difference, place_term, remainder,
-};
-use crate::syntax::StatementId;
 use crate::values::ArrayKey;
 
 define_index_type! {

@@ -1,7 +1,8 @@
 //! Sections: the elements that an access touches over all iterations of some of its loops.
 
+use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term, any_place, place_term};
+
 use super::model::{AccessKind, AccessLoopId, AccessSubscript, DataAccess, SymbolicRange, UnitAccesses, ValueOrigin};
-use crate::symbolic::{Atom, Condition, SymbolicVariable, Term, any_place, place_term};
 
 /// A rectangular array section that contains all elements of an access.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -1,5 +1,8 @@
 //! Turns the uses of variables into accesses, by evaluating their subscripts and applying the summaries of callees.
 
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term, constant};
+use camfort_source::Span;
+use camfort_syntax::{Argument, ArgumentValue, ArraySpec, DimensionSpec, ExpressionKind, Reference, Tree};
 use rustc_hash::FxHashMap;
 
 use super::model::{AccessKind, AccessSubscript, DataAccess, SymbolicRange};
@@ -7,9 +10,6 @@ use super::section::AccessSection;
 use super::uses::{SummarisedCall, VariableUse};
 use super::values::ScalarState;
 use crate::names::{Resolved, SymbolId};
-use crate::source::Span;
-use crate::symbolic::{Condition, SymbolicVariable, Term, constant};
-use crate::syntax::{Argument, ArgumentValue, ArraySpec, DimensionSpec, ExpressionKind, Reference, Tree};
 use crate::values::ArrayKey;
 
 /// The accesses and the array bounds that a forward pass has found so far.

@@ -1,12 +1,12 @@
 //! The summary of a procedure: the sections of its dummy arguments that it reads and writes.
 
+use camfort_math::symbolic::{SymbolicVariable, Term, any_place, difference, substitute, sum};
+use camfort_source::{Span, limits};
+use camfort_syntax::Name;
+
 use super::model::{AccessKind, AccessSubscript, DataAccess, SymbolicRange, UnitAccesses, ValueOrigin};
 use super::section::AccessSection;
-use crate::limits;
 use crate::names::SymbolId;
-use crate::source::Span;
-use crate::symbolic::{SymbolicVariable, Term, any_place, difference, substitute, sum};
-use crate::syntax::Name;
 use crate::values::ArrayKey;
 
 /// The maximum number of sections that a summary lists for the reads, or the writes, of one dummy argument.

@@ -1,10 +1,11 @@
 //! Finds the local variables on which no result depends, such as a counter that nothing prints any more.
 
+use camfort_source::limits;
+use camfort_syntax::{Expression, StatementKind, Tree, UnitId};
+
 use super::file::FileAccesses;
 use super::model::{AccessKind, DataAccess, UnitAccesses};
-use crate::limits;
 use crate::names::{SymbolId, SymbolKind};
-use crate::syntax::{Expression, StatementKind, Tree, UnitId};
 
 /// The maximum number of variables through which one value is traced.
 const MAX_TRACED: usize = 16;

@@ -2,23 +2,23 @@
 
 use std::rc::Rc;
 
+use camfort_source::Span;
+use camfort_syntax::forms::terms;
+use camfort_syntax::intrinsics::{self, Intrinsic, IntrinsicClass};
+use camfort_syntax::visit::{
+    Access, StatementVisitor, Visitor, walk_argument, walk_expression, walk_list, walk_reference, walk_statement,
+};
+use camfort_syntax::{
+    Argument, ArgumentList, BinaryOperator, ConstructKind, Expression, ExpressionKind, Identifier, ImpliedDo, Intent,
+    IoOperation, Name, NameTable, Part, Reference, Statement, StatementId, StatementKind, UnitId, declarative,
+};
 use rustc_hash::FxHashSet;
 
 use super::model::AccessKind;
 use super::summary::{AccessSummary, DummySections};
 use crate::flow::{canonical, is_statement_function, names_in_text};
-use crate::intrinsics::{self, Intrinsic, IntrinsicClass};
 use crate::names::{InterfaceDummy, PartClass, SymbolId, SymbolKind};
 use crate::procedures::{FileProcedures, namelist_read, namelist_symbols};
-use crate::source::Span;
-use crate::syntax::forms::terms;
-use crate::syntax::visit::{
-    Access, StatementVisitor, Visitor, walk_argument, walk_expression, walk_list, walk_reference, walk_statement,
-};
-use crate::syntax::{
-    Argument, ArgumentList, BinaryOperator, ConstructKind, Expression, ExpressionKind, Identifier, ImpliedDo, Intent,
-    IoOperation, Name, NameTable, Part, Reference, Statement, StatementId, StatementKind, UnitId, declarative,
-};
 
 /// A reference that accesses a variable.
 #[derive(Clone)]

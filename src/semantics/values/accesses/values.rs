@@ -3,22 +3,22 @@
 //! Each change of a variable creates a *version*. A trail records the versions that were replaced, so that a branch or
 //! a loop body can be undone in time proportional to its own changes.
 
+use camfort_math::symbolic::{
+    Atom, Condition, SymbolicVariable, Term, absolute, constant, difference, maximum, minimum, modulo, place_term,
+    product, quotient, remainder, sum,
+};
+use camfort_syntax::print::{Style, expression_text};
+use camfort_syntax::visit::walk_subexpressions;
+use camfort_syntax::{
+    BinaryOperator, Expression, ExpressionKind, LiteralKind, Operations, Reference, StatementId, UnaryOperator, UnitId,
+    intrinsics,
+};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::model::{AccessLoopId, ValueInfo, ValueOrigin};
 use crate::flow::canonical;
-use crate::intrinsics;
 use crate::names::{BaseType, PartClass, Symbol, SymbolId, SymbolKind};
 use crate::procedures::FileProcedures;
-use crate::symbolic::{
-    Atom, Condition, SymbolicVariable, Term, absolute, constant, difference, maximum, minimum, modulo, place_term,
-    product, quotient, remainder, sum,
-};
-use crate::syntax::print::{Style, expression_text};
-use crate::syntax::visit::walk_subexpressions;
-use crate::syntax::{
-    BinaryOperator, Expression, ExpressionKind, LiteralKind, Operations, Reference, StatementId, UnaryOperator, UnitId,
-};
 use crate::values::ArrayKey;
 
 /// A variable, or `None` for all variables that a call or a write through a pointer may change.
@@ -470,7 +470,7 @@ impl KnownValue {
             KnownValue::Logical(condition) => condition.size(),
             KnownValue::Unknown | KnownValue::Counter(_) => 0,
         };
-        if crate::limits::exceeds!(size, MAX_VALUE_SIZE) { KnownValue::Unknown } else { self }
+        if camfort_source::limits::exceeds!(size, MAX_VALUE_SIZE) { KnownValue::Unknown } else { self }
     }
 }
 

@@ -2,6 +2,11 @@
 
 use std::ops::RangeInclusive;
 
+use camfort_math::symbolic::{Condition, Term};
+use camfort_syntax::{
+    CaseRange, ConcurrentHeader, Construct, ConstructKind, DoControl, Expression, Identifier, Reference, StatementId,
+    StatementKind, Tree, UnitId, declarative,
+};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::control::{ControlState, CounterStart, UnitLabels};
@@ -12,11 +17,6 @@ use super::values::{ChangedStorage, KnownValue, OuterConstants, ScalarState};
 use crate::flow::canonical;
 use crate::names::{Resolved, SymbolId};
 use crate::procedures::FileProcedures;
-use crate::symbolic::{Condition, Term};
-use crate::syntax::{
-    CaseRange, ConcurrentHeader, Construct, ConstructKind, DoControl, Expression, Identifier, Reference, StatementId,
-    StatementKind, Tree, UnitId, declarative,
-};
 
 /// Returns the accesses of a unit. `changed_inside` holds the variables that its internal procedures may change.
 ///

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use crate::engines::forward::entry::EntryValues;
-use crate::engines::forward::exits::UnitExits;
-use crate::engines::forward::store::{Facts, ValueStore, truths};
-use crate::engines::forward::unit::SymbolicUnit;
-use crate::solve::conditions::{ConditionSolver, Model, Satisfiable};
-use crate::symbolic::{Condition, Term, constant, place_term, value_of};
+use camfort_math::symbolic::{Condition, Term, constant, place_term, value_of};
+use camfort_solve::conditions::{ConditionSolver, Model, Satisfiable};
 
 use super::verdict::CheckedStatement;
+use crate::forward::entry::EntryValues;
+use crate::forward::exits::UnitExits;
+use crate::forward::store::{Facts, ValueStore, truths};
+use crate::forward::unit::SymbolicUnit;
 
 /// Decides the obligations of a unit. It borrows the parts of the unit that this needs.
 pub struct ObligationChecker<'u> {

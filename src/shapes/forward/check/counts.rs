@@ -1,8 +1,7 @@
 //! Counts of obligations, by verdict.
 
+use camfort_diagnostics::counts::Additive;
 use serde::{Deserialize, Serialize};
-
-use crate::diagnostics::counts::Additive;
 
 use super::verdict::{CheckedStatement, Verdict};
 
@@ -61,7 +60,7 @@ impl VerdictCounts {
         ];
         let parts: Vec<String> =
             named.iter().filter(|(count, _)| *count > 0).map(|(count, word)| format!("{count} {word}")).collect();
-        let all = crate::diagnostics::counts::counted(self.demands, "check");
+        let all = camfort_diagnostics::counts::counted(self.demands, "check");
         if parts.is_empty() { all } else { format!("{all}: {}", parts.join(", ")) }
     }
 }

@@ -1,15 +1,15 @@
 //! Decides the verdict on the obligations of a statement.
 
-use crate::engines::forward::obligation::{Anomaly, StatementObligations, Subject};
-use crate::engines::forward::point::Point;
-use crate::engines::forward::region::LoopRegionId;
-use crate::engines::forward::store::{CalleeStops, Implication, Instance};
-use crate::limits;
-use crate::symbolic::{Condition, Term, constant};
+use camfort_math::symbolic::{Condition, Term, constant};
+use camfort_source::limits;
 
 use super::checker::ObligationChecker;
 use super::equality::CandidateArrays;
 use super::verdict::{CheckedStatement, Equality, Gap, Verdict};
+use crate::forward::obligation::{Anomaly, StatementObligations, Subject};
+use crate::forward::point::Point;
+use crate::forward::region::LoopRegionId;
+use crate::forward::store::{CalleeStops, Implication, Instance};
 
 /// An obligation with its instances: copies of its condition for the first and last iterations of the enclosing loops.
 struct InstantiatedDemand {

@@ -2,8 +2,8 @@
 
 use std::fmt::Write;
 
-use crate::engines::forward::obligation::Obligation;
-use crate::engines::forward::unit::SymbolicUnit;
+use crate::forward::obligation::Obligation;
+use crate::forward::unit::SymbolicUnit;
 
 use super::verdict::{CheckedStatement, Verdict};
 

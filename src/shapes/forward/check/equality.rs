@@ -3,15 +3,16 @@
 
 use std::collections::BTreeSet;
 
+use camfort_math::symbolic::{
+    Atom, Condition, Relation, SymbolicVariable, Term, any_place, constant, place_term, places_of,
+};
+use camfort_solve::conditions::Satisfiable;
 use rustc_hash::FxHashSet;
-
-use crate::engines::forward::obligation::NamedArray;
-use crate::engines::forward::store::{Aspect, EntryValue, PlaceOrigin};
-use crate::solve::conditions::Satisfiable;
-use crate::symbolic::{Atom, Condition, Relation, SymbolicVariable, Term, any_place, constant, place_term, places_of};
 
 use super::checker::ObligationChecker;
 use super::verdict::{Equality, within};
+use crate::forward::obligation::NamedArray;
+use crate::forward::store::{Aspect, EntryValue, PlaceOrigin};
 
 /// The largest difference between extents that count as nearly equal. The border that a stencil skips is assumed to be
 /// no wider.

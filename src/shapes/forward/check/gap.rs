@@ -3,12 +3,12 @@
 
 use std::collections::BTreeSet;
 
-use crate::engines::forward::store::{Aspect, PlaceOrigin, truths};
-use crate::solve::conditions::Satisfiable;
-use crate::symbolic::{Condition, SymbolicVariable};
+use camfort_math::symbolic::{Condition, SymbolicVariable};
+use camfort_solve::conditions::Satisfiable;
 
 use super::checker::ObligationChecker;
 use super::verdict::Gap;
+use crate::forward::store::{Aspect, PlaceOrigin, truths};
 
 impl ObligationChecker<'_> {
     /// Returns a reason to leave the verdict undecided if an unmodelled part of the path condition depends on the same

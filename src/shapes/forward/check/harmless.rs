@@ -1,11 +1,11 @@
 //! Recognises failures that are probably harmless.
 
-use crate::engines::forward::obligation::{Obligation, Subject, Tolerance};
-use crate::engines::forward::store::{CalleeStops, PlaceOrigin, truths};
-use crate::symbolic::{Condition, constant, place_term};
+use camfort_math::symbolic::{Condition, constant, place_term};
 
 use super::checker::ObligationChecker;
 use super::verdict::{CheckedStatement, Verdict};
+use crate::forward::obligation::{Obligation, Subject, Tolerance};
+use crate::forward::store::{CalleeStops, PlaceOrigin, truths};
 
 impl ObligationChecker<'_> {
     /// Returns whether a callee certainly accesses elements of a dummy array that lie beyond the end of the actual

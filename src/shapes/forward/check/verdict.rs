@@ -1,12 +1,13 @@
 //! The verdicts on the obligations of a statement.
 
-use crate::diagnostics::Rule;
-use crate::engines::forward::obligation::{Anomaly, NamedArray, Obligation, Subject};
-use crate::engines::forward::region::LoopRegionId;
-use crate::engines::forward::store::{Instance, Places};
-use crate::solve::conditions::Model;
-use crate::symbolic::{Condition, SymbolicVariable, Term, constant, sum};
-use crate::syntax::StatementId;
+use camfort_diagnostics::Rule;
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term, constant, sum};
+use camfort_solve::conditions::Model;
+use camfort_syntax::StatementId;
+
+use crate::forward::obligation::{Anomaly, NamedArray, Obligation, Subject};
+use crate::forward::region::LoopRegionId;
+use crate::forward::store::{Instance, Places};
 
 /// The result of checking a statement.
 #[derive(Clone, Debug)]

@@ -1,11 +1,11 @@
 //! The arrays that a statement may reshape, and the other names under which they are known.
 
-use crate::engines::forward::state::SymbolicState;
-use crate::names::{Properties, SymbolId};
-use crate::syntax::{Expression, Reference, StatementId, StatementKind, declarative};
-use crate::values::ArrayKey;
+use camfort_semantics::names::{Properties, SymbolId};
+use camfort_semantics::values::ArrayKey;
+use camfort_syntax::{Expression, Reference, StatementId, StatementKind, declarative};
 
 use super::unit::UnitCode;
+use crate::forward::state::SymbolicState;
 
 impl<'t> UnitCode<'t> {
     /// Returns whether a reference denotes an allocatable variable or component.

@@ -2,16 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use crate::engines::forward::summary::{ProcedureSummary, SharedChanges};
-use crate::flow::canonical;
-use crate::intrinsics::{LibraryProcedure, library_procedure};
-use crate::names::{SymbolId, SymbolKind};
-use crate::program::calls::{CallForm, CallResolution, CallSite};
-use crate::syntax::{DoControl, Intent, StatementId, StatementKind, declarative};
-use crate::values::ArrayKey;
+use camfort_project::program::calls::{CallForm, CallResolution, CallSite};
+use camfort_semantics::flow::canonical;
+use camfort_semantics::names::{SymbolId, SymbolKind};
+use camfort_semantics::values::ArrayKey;
+use camfort_syntax::intrinsics::{LibraryProcedure, library_procedure};
+use camfort_syntax::{DoControl, Intent, StatementId, StatementKind, declarative};
 
 use super::called::{ProcedureCall, StatementCalls};
 use super::unit::UnitCode;
+use crate::forward::summary::{ProcedureSummary, SharedChanges};
 
 impl<'t> UnitCode<'t> {
     /// Collects the calls of a statement.
@@ -150,7 +150,7 @@ impl<'t> UnitCode<'t> {
             }
         }
         if matches!(self.tree.statements[id].kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_)) {
-            for name in crate::flow::names_in_text(self.tree, &self.tree.statements[id]) {
+            for name in camfort_semantics::flow::names_in_text(self.tree, &self.tree.statements[id]) {
                 found.extend(self.resolved.symbol_at(id, name).map(|symbol| canonical(self.resolved, symbol)));
             }
         }

@@ -3,12 +3,13 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::engines::forward::summary::{ProcedureSummary, SharedChanges};
-use crate::names::SymbolId;
-use crate::program::CallChanges;
-use crate::program::calls::CallSite;
-use crate::syntax::{Argument, Expression, Reference};
-use crate::values::ArrayKey;
+use camfort_project::program::CallChanges;
+use camfort_project::program::calls::CallSite;
+use camfort_semantics::names::SymbolId;
+use camfort_semantics::values::ArrayKey;
+use camfort_syntax::{Argument, Expression, Reference};
+
+use crate::forward::summary::{ProcedureSummary, SharedChanges};
 
 /// A call site with the summaries of its procedures.
 pub struct ProcedureCall<'t> {

@@ -1,11 +1,11 @@
 //! The integers to which every iteration of a loop adds a constant.
 
-use crate::engines::forward::region::LoopRegion;
-use crate::flow::FlowPosition;
-use crate::syntax::{BinaryOperator, ExpressionKind, StatementId, StatementKind, declarative};
-use crate::values::{ArrayKey, ExpressionContext};
+use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::values::{ArrayKey, ExpressionContext};
+use camfort_syntax::{BinaryOperator, ExpressionKind, StatementId, StatementKind, declarative};
 
 use super::unit::UnitCode;
+use crate::forward::region::LoopRegion;
 
 impl UnitCode<'_> {
     /// Returns the local integers to which every iteration of a loop adds the same constant, with that constant.

@@ -2,13 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use camfort_semantics::flow::{FlowPosition, UnitFlow, canonical};
+use camfort_semantics::names::{Resolved, SymbolId};
+use camfort_semantics::values::ArrayKey;
+use camfort_syntax::visit::walk_references;
+use camfort_syntax::{Reference, StatementId, Tree};
 use rustc_hash::FxHashMap;
-
-use crate::flow::{FlowPosition, UnitFlow, canonical};
-use crate::names::{Resolved, SymbolId};
-use crate::syntax::visit::walk_references;
-use crate::syntax::{Reference, StatementId, Tree};
-use crate::values::ArrayKey;
 
 /// The variables that a unit mentions.
 #[derive(Debug, Default)]

@@ -1,15 +1,14 @@
 //! The variables that a unit never changes, and their initial values.
 
+use camfort_math::symbolic::{Term, constant};
+use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::names::{BaseType, SymbolId};
+use camfort_semantics::values::ArrayKey;
+use camfort_syntax::{ExpressionKind, LiteralKind, StatementId};
 use rustc_hash::FxHashSet;
 
-use crate::engines::forward::state::SymbolicState;
-use crate::flow::FlowPosition;
-use crate::names::{BaseType, SymbolId};
-use crate::symbolic::{Term, constant};
-use crate::syntax::{ExpressionKind, LiteralKind, StatementId};
-use crate::values::ArrayKey;
-
 use super::unit::UnitCode;
+use crate::forward::state::SymbolicState;
 
 impl UnitCode<'_> {
     /// Returns whether the unit, or a procedure that it calls, may change a dummy argument or a local variable.

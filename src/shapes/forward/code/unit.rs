@@ -4,19 +4,18 @@ use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
+use camfort_project::program::{DeclaredArrays, InitialValues};
+use camfort_semantics::flow::{FlowPosition, UnitFlow, canonical, selector_of};
+use camfort_semantics::names::{BaseType, Resolved, ScopeKind, SymbolId};
+use camfort_semantics::values::ArrayKey;
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::{Argument, ExpressionKind, Reference, StatementId, StatementKind, Tree};
 use rustc_hash::{FxHashMap, FxHashSet};
-
-use crate::engines::forward::store::EntryVariable;
-use crate::engines::forward::summary::Callees;
-use crate::flow::{FlowPosition, UnitFlow, canonical, selector_of};
-use crate::names::{BaseType, Resolved, ScopeKind, SymbolId};
-use crate::syntax::visit::{Access, walk_references};
-use crate::syntax::{Argument, ExpressionKind, Reference, StatementId, StatementKind, Tree};
-use crate::values::ArrayKey;
 
 use super::called::StatementCalls;
 use super::mentioned::Mentioned;
-use crate::program::{DeclaredArrays, InitialValues};
+use crate::forward::store::EntryVariable;
+use crate::forward::summary::Callees;
 
 /// The inputs for the analysis of a unit.
 pub struct UnitParts<'t> {
@@ -171,7 +170,7 @@ impl<'t> UnitCode<'t> {
 
     /// Returns the loop variable of a DO statement.
     pub fn counted_by(&self, header: StatementId) -> Option<SymbolId> {
-        let StatementKind::Do { control: crate::syntax::DoControl::Counted { variable, .. }, .. } =
+        let StatementKind::Do { control: camfort_syntax::DoControl::Counted { variable, .. }, .. } =
             &self.tree.statements[header].kind
         else {
             return None;

@@ -1,13 +1,13 @@
 //! Records which whole-program facts the analysis of a unit has used.
 
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term};
+use camfort_project::program::ProgramEffects;
+use camfort_project::program::data::{DataClass, DataFacts, StatedFact, data_class};
+use camfort_semantics::names::SymbolId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::engines::forward::code::UnitCode;
-use crate::engines::forward::store::{Places, ValueStore};
-use crate::names::SymbolId;
-use crate::program::ProgramEffects;
-use crate::program::data::{DataClass, DataFacts, StatedFact, data_class};
-use crate::symbolic::{Condition, SymbolicVariable, Term};
+use crate::forward::code::UnitCode;
+use crate::forward::store::{Places, ValueStore};
 
 /// The facts about a program: those derived from its code, and those stated in the configuration.
 #[derive(Clone, Copy)]

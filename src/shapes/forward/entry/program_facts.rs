@@ -4,17 +4,17 @@
 //! source. The known bounds of a deferred-shape array replace its unknown bounds. Each use records the origin of the
 //! fact, so that a finding can show it.
 
-use crate::engines::forward::region::LoopRegionId;
-use crate::engines::forward::state::{
-    ArrayElement, DimensionBounds, Dimensions, SymbolicState, explicit_dimension, from_extent,
-};
-use crate::engines::forward::store::{Aspect, EntryValue, EntryVariable, PlaceInfo, PlaceOrigin, Places};
-use crate::names::{SymbolId, SymbolKind};
-use crate::program::data::{DataClass, DataFact, DataFactKind, SizeOperand, SizeSum, data_class};
-use crate::symbolic::{Condition, SymbolicVariable, Term, constant, maximum, place_term};
-use crate::values::ArrayKey;
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term, constant, maximum, place_term};
+use camfort_project::program::data::{DataClass, DataFact, DataFactKind, SizeOperand, SizeSum, data_class};
+use camfort_semantics::names::{SymbolId, SymbolKind};
+use camfort_semantics::values::ArrayKey;
 
 use super::values::EntryValues;
+use crate::forward::region::LoopRegionId;
+use crate::forward::state::{
+    ArrayElement, DimensionBounds, Dimensions, SymbolicState, explicit_dimension, from_extent,
+};
+use crate::forward::store::{Aspect, EntryValue, EntryVariable, PlaceInfo, PlaceOrigin, Places};
 
 impl EntryValues<'_> {
     /// Returns the entry value of a variable if it is a module-level size variable.

@@ -1,17 +1,16 @@
 //! The symbolic variables that stand for values on entry to a unit.
 
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term, constant, place_term};
+use camfort_semantics::names::{BaseType, SymbolId, SymbolKind};
+use camfort_semantics::values::ArrayKey;
+use camfort_syntax::{Reference, StatementId};
 use rustc_hash::FxHashMap;
 
-use crate::engines::forward::code::UnitCode;
-use crate::engines::forward::region::LoopRegionId;
-use crate::engines::forward::state::{ArrayElement, SymbolicState};
-use crate::engines::forward::store::{Aspect, EntryValue, PlaceInfo, PlaceOrigin, Places};
-use crate::names::{BaseType, SymbolId, SymbolKind};
-use crate::symbolic::{Condition, SymbolicVariable, Term, constant, place_term};
-use crate::syntax::{Reference, StatementId};
-use crate::values::ArrayKey;
-
 use super::applied::{AppliedFacts, ProgramFacts};
+use crate::forward::code::UnitCode;
+use crate::forward::region::LoopRegionId;
+use crate::forward::state::{ArrayElement, SymbolicState};
+use crate::forward::store::{Aspect, EntryValue, PlaceInfo, PlaceOrigin, Places};
 
 /// The entry values that a unit has used so far. Each is created on first use, with the facts that apply to it.
 pub(crate) struct EntryValues<'t> {

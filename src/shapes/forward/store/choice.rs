@@ -2,13 +2,13 @@
 
 use std::rc::Rc;
 
-use crate::engines::forward::region::LoopRegionId;
-use crate::limits;
-use crate::symbolic::{Condition, Term, place_term, places_of};
+use camfort_math::symbolic::{Condition, Term, place_term, places_of};
+use camfort_source::limits;
 
 use super::definition::{Deferred, size_of_choice};
 use super::place::{PlaceInfo, PlaceOrigin};
 use super::table::ValueStore;
+use crate::forward::region::LoopRegionId;
 
 /// The maximum number of comparisons in the definition of a value that is merged from several paths. A value with a
 /// larger definition becomes unknown.

@@ -1,10 +1,10 @@
 //! The counters of loops: their ranges, and their values in the first and the last iteration.
 
-use crate::engines::forward::region::{Counter, LoopRegionId};
-use crate::symbolic::{Condition, Term, constant, difference, place_term, places_of, product, sum};
+use camfort_math::symbolic::{Condition, Term, constant, difference, place_term, places_of, product, sum};
 
 use super::place::{PlaceInfo, PlaceOrigin};
 use super::table::ValueStore;
+use crate::forward::region::{Counter, LoopRegionId};
 
 impl ValueStore {
     /// Adds a counter to a loop. Returns the condition that the counter lies within its bounds, and the value of the

@@ -3,8 +3,9 @@
 
 use std::rc::Rc;
 
-use crate::engines::forward::region::ReplacementId;
-use crate::symbolic::{Condition, SymbolicVariable, Term};
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term};
+
+use crate::forward::region::ReplacementId;
 
 /// The inputs from which a symbolic variable's definition is built on demand.
 pub(super) enum Deferred {

@@ -1,11 +1,11 @@
 //! Approximates terms and conditions using only values on entry, so that a caller can evaluate them. An example is the
 //! largest value of a subscript in a loop.
 
-use crate::engines::forward::region::LoopRegionId;
-use crate::symbolic::{Atom, Condition, SymbolicVariable, Term, any_place, substitute};
+use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term, any_place, substitute};
 
 use super::place::PlaceOrigin;
 use super::table::ValueStore;
+use crate::forward::region::LoopRegionId;
 
 /// The maximum number of comparisons in one conjunct of the condition that guards an array access.
 const MAX_GUARD_PART: usize = 4;

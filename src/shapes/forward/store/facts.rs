@@ -1,9 +1,8 @@
 //! The facts known in a unit: the obligations of earlier statements, and their consequences.
 
+use camfort_math::symbolic::{Condition, SymbolicVariable};
+use camfort_source::limits;
 use rustc_hash::FxHashSet;
-
-use crate::limits;
-use crate::symbolic::{Condition, SymbolicVariable};
 
 /// The maximum number of comparisons in a fact that is added to solver queries.
 const MAX_FACT: usize = 16;

@@ -5,17 +5,16 @@
 
 use std::rc::Rc;
 
+use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term, place_term, places_of, substitute};
+use camfort_source::limits;
 use smallvec::SmallVec;
-
-use crate::engines::forward::region::{
-    Iteration, Iterations, LoopRegionId, ReachedThere, Replacement, ReplacementId, is_within,
-};
-use crate::limits;
-use crate::symbolic::{Atom, Condition, SymbolicVariable, Term, place_term, places_of, substitute};
 
 use super::definition::{Deferred, chosen};
 use super::place::PlaceInfo;
 use super::table::ValueStore;
+use crate::forward::region::{
+    Iteration, Iterations, LoopRegionId, ReachedThere, Replacement, ReplacementId, is_within,
+};
 
 /// The maximum number of instances of one obligation.
 const MAX_INSTANCES: usize = 24;
@@ -279,7 +278,7 @@ impl ValueStore {
 
     fn replaced_term(&mut self, replacement: ReplacementId, term: &Term) -> Option<Term> {
         let mut places = Vec::new();
-        crate::symbolic::places_of(term, &mut places);
+        camfort_math::symbolic::places_of(term, &mut places);
         places.into_iter().for_each(|place| self.make_copy(replacement, place));
         let terms = &self.replacements.all[replacement].terms;
         substitute(term, &|place| terms.get(&place).cloned())

@@ -2,10 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use camfort_math::symbolic::{Condition, SymbolicVariable};
+use camfort_source::limits;
 use rustc_hash::{FxBuildHasher, FxHashSet};
-
-use crate::limits;
-use crate::symbolic::{Condition, SymbolicVariable};
 
 use super::facts::Facts;
 use super::place::PlaceOrigin;

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
+use camfort_math::symbolic::{Atom, Condition, Operation, SymbolicVariable, Term, place_term};
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
-use crate::engines::forward::region::LoopRegionId;
-use crate::symbolic::{Atom, Condition, Operation, SymbolicVariable, Term, place_term};
+use crate::forward::region::LoopRegionId;
 
 /// The description of a symbolic variable. It must be cheap to clone, because each examined iteration gets a copy.
 #[derive(Clone, Debug, Serialize, Deserialize)]

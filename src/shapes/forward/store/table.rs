@@ -1,14 +1,13 @@
 //! The symbolic variables of a unit, with the loops in which they vary.
 
+use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term};
+use camfort_semantics::flow::FlowPosition;
+use camfort_source::limits;
 use rustc_hash::FxHashMap;
-
-use crate::engines::forward::region::{LoopRegion, LoopRegionId, LoopRegions, Replacements};
-use crate::flow::FlowPosition;
-use crate::limits;
-use crate::symbolic::{Atom, Condition, SymbolicVariable, Term};
 
 use super::definition::Deferred;
 use super::place::{PlaceInfo, PlaceOrigin, Places};
+use crate::forward::region::{LoopRegion, LoopRegionId, LoopRegions, Replacements};
 
 /// The symbolic variables of a unit and their definitions. The store does not refer to the unit's syntax.
 pub struct ValueStore {

@@ -1,10 +1,10 @@
 //! Tests that compare the store's results with exhaustive enumeration of small values.
 
-use crate::engines::forward::region::{LoopRegion, LoopRegionId, LoopRegions};
-use crate::flow::FlowPosition;
-use crate::symbolic::{Condition, SymbolicVariable, Term, constant, difference, place_term, value_of};
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term, constant, difference, place_term, value_of};
+use camfort_semantics::flow::FlowPosition;
 
 use super::{BranchConditions, CalleeStops, Facts, PlaceInfo, PlaceOrigin, ValueStore};
+use crate::forward::region::{LoopRegion, LoopRegionId, LoopRegions};
 
 /// Returns a store for a unit in which statements 1 to 5 form a loop, and the id of that loop.
 fn store_with_loop(stopping_calls: &[usize]) -> (ValueStore, LoopRegionId) {

@@ -1,6 +1,6 @@
 //! The Boolean structure of the condition in a preprocessor `#if`.
 
-use crate::source::preprocess::identifier::{is_word_byte, split_word};
+use crate::preprocess::identifier::{is_word_byte, split_word};
 
 /// The maximum depth to which a condition is split into Boolean operations. A deeper part is evaluated as one integer
 /// expression.

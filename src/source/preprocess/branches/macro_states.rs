@@ -10,10 +10,10 @@ use super::circuit::{Circuit, Gate};
 use super::condition::{BranchCondition, words};
 use super::outline::{MacroDirective, OutlineItem};
 use super::unit::UnitOutline;
+use crate::configuration::{MacroOverride, MacroSetting};
 use crate::limits;
-use crate::source::configuration::{MacroOverride, MacroSetting};
-use crate::source::preprocess::expression::{evaluate, integer};
-use crate::source::preprocess::macros::{Macro, MacroTable};
+use crate::preprocess::expression::{evaluate, integer};
+use crate::preprocess::macros::{Macro, MacroTable};
 
 /// Maximum number of values that are tried for one macro, and of definitions that are tracked for it.
 const MAX_VALUES: usize = 24;

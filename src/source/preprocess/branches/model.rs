@@ -10,9 +10,9 @@ use super::condition::{BranchCondition, words};
 use super::macro_states::MacroStates;
 use super::outline::OutlineItem;
 use super::unit::{UnitOutline, UnitStep};
-use crate::source::configuration::MacroOverride;
-use crate::source::prescan::PrescanOptions;
-use crate::source::prescanned::SourceForm;
+use crate::configuration::MacroOverride;
+use crate::prescan::PrescanOptions;
+use crate::prescanned::SourceForm;
 
 /// The preprocessor branches that a set of configurations should activate. Each variant includes the previous variant.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

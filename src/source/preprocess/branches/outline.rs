@@ -6,11 +6,11 @@ use memchr::memmem;
 use rustc_hash::FxHashMap;
 
 use super::condition::BranchCondition;
-use crate::source::preprocess::conditionals::is_character_constant;
-use crate::source::preprocess::identifier::split_word;
-use crate::source::preprocess::{is_directive_line, without_c_comments};
-use crate::source::prescanned::SourceForm;
-use crate::source::span::line_end;
+use crate::preprocess::conditionals::is_character_constant;
+use crate::preprocess::identifier::split_word;
+use crate::preprocess::{is_directive_line, without_c_comments};
+use crate::prescanned::SourceForm;
+use crate::span::line_end;
 
 /// The keywords that, at the start of a line, show that an included file holds more than declarations.
 const PROCEDURE_WORDS: [&[u8]; 6] = [b"call", b"do", b"function", b"module", b"program", b"subroutine"];

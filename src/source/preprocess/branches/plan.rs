@@ -7,8 +7,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::circuit::{CircuitSearch, Gate};
 use super::model::{BranchModel, BranchScope, GuardedLines};
+use crate::configuration::{Configuration, MacroOverride};
 use crate::limits;
-use crate::source::configuration::{Configuration, MacroOverride};
 
 /// Maximum number of gates that are evaluated for one search in a file's circuit.
 const MAX_SEARCH_STEPS: usize = 100_000_000;

@@ -7,10 +7,10 @@ use rustc_hash::FxHashMap;
 
 use super::outline::{OutlineItem, TextOutline};
 use crate::limits;
-use crate::source::preprocess::expand::unquoted_name;
-use crate::source::preprocess::includes::{KnownTexts, find_included};
-use crate::source::prescan::PrescanOptions;
-use crate::source::prescanned::SourceForm;
+use crate::preprocess::expand::unquoted_name;
+use crate::preprocess::includes::{KnownTexts, find_included};
+use crate::prescan::PrescanOptions;
+use crate::prescanned::SourceForm;
 
 /// The maximum number of steps in the outline of a translation unit. Once it is reached, no further file is included.
 const MAX_STEPS: usize = 200_000;

@@ -1,18 +1,17 @@
 //! Generates the candidate repairs, each of which undoes a common mistake.
 
+use camfort_math::region::DecodedIndex;
+use camfort_semantics::flow::assignment_of;
+use camfort_semantics::values::ArrayKey;
+use camfort_source::Span;
+use camfort_syntax::ExpressionKind;
+use camfort_syntax::visit::walk_subexpressions;
+
 use super::bounds::SectionText;
 use super::world::{ArrayId, ChangedComputation, JudgedStatement};
-use crate::analysis::stencil::check::input::CheckInput;
-use crate::analysis::stencil::check::notation;
-use crate::analysis::stencil::computations::{
-    AbsoluteIndex, Axis, ClassifiedRead, Coordinate, LeftSide, WrittenForm, WrittenSubscript,
-};
-use crate::flow::assignment_of;
-use crate::region::DecodedIndex;
-use crate::source::Span;
-use crate::syntax::ExpressionKind;
-use crate::syntax::visit::walk_subexpressions;
-use crate::values::ArrayKey;
+use crate::check::input::CheckInput;
+use crate::check::notation;
+use crate::computations::{AbsoluteIndex, Axis, ClassifiedRead, Coordinate, LeftSide, WrittenForm, WrittenSubscript};
 
 /// The largest amount by which a repair changes the constant in a subscript.
 const FARTHEST: i64 = 4;

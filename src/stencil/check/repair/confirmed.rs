@@ -4,12 +4,13 @@
 
 use std::collections::BTreeSet;
 
+use camfort_source::Span;
+use camfort_syntax::UnitId;
+
 use super::definition::scalars;
 use super::world::JudgedStatement;
-use crate::analysis::stencil::check::input::CheckInput;
-use crate::analysis::stencil::spec::Approximation;
-use crate::source::Span;
-use crate::syntax::UnitId;
+use crate::check::input::CheckInput;
+use crate::spec::Approximation;
 
 /// The reads that agree with an exact specification, in statements without findings.
 #[derive(Default)]

@@ -6,11 +6,12 @@
 
 use std::collections::{BTreeSet, HashMap};
 
+use camfort_semantics::values::ArrayKey;
+use camfort_source::Span;
+
 use super::change::{Change, ChangeSite};
 use super::world::JudgedStatement;
-use crate::analysis::stencil::check::input::CheckInput;
-use crate::source::{self, Span};
-use crate::values::ArrayKey;
+use crate::check::input::CheckInput;
 
 /// The references in a file's computations, keyed by array, dimension, and the first name in that subscript.
 pub(crate) struct Conventions<'s>(HashMap<(&'s ArrayKey, usize, Vec<u8>), BTreeSet<Span>>);
@@ -63,6 +64,6 @@ impl<'s> Conventions<'s> {
 
 /// Returns the first name in a subscript, in lower case, or empty if it has none.
 fn first_name(subscript: &[u8]) -> Vec<u8> {
-    let mut words = source::words(subscript);
+    let mut words = camfort_source::words(subscript);
     words.find(|word| word.first().is_some_and(u8::is_ascii_alphabetic)).unwrap_or_default().to_ascii_lowercase()
 }

@@ -2,14 +2,15 @@
 
 use std::collections::BTreeSet;
 
+use camfort_semantics::flow::assignment_of;
+use camfort_source::Span;
+
 use super::bounds::{moved_bound, split_number};
 use super::change::{Change, ChangeSite, Slip, distances, slip_of};
 use super::world::{ArrayId, ChangedComputation, JudgedStatement};
-use crate::analysis::stencil::check::input::CheckInput;
-use crate::analysis::stencil::check::notation;
-use crate::analysis::stencil::computations::{ClassifiedRead, Coordinate};
-use crate::flow::assignment_of;
-use crate::source::Span;
+use crate::check::input::CheckInput;
+use crate::check::notation;
+use crate::computations::{ClassifiedRead, Coordinate};
 
 /// Generates changes to the assignments of scalars that are used as whole subscripts, such as `ip` in `a(ip)`. A scalar
 /// is skipped if a statement that satisfies its specification also uses it.
@@ -36,7 +37,7 @@ pub(super) fn scalars(input: CheckInput<'_>, read: &ClassifiedRead) -> impl Iter
 fn scalar(input: CheckInput<'_>, read: &ClassifiedRead, dimension: usize) -> Option<String> {
     let is_relative = matches!(read.coordinates[dimension], Coordinate::Relative(..));
     let text = notation::compact(input.scopes.tree, read.subscripts[dimension].span).filter(|_| is_relative)?;
-    let is_name = text.bytes().all(crate::source::is_name_byte) && !text.as_bytes().first()?.is_ascii_digit();
+    let is_name = text.bytes().all(camfort_source::is_name_byte) && !text.as_bytes().first()?.is_ascii_digit();
     is_name.then(|| text.to_ascii_lowercase())
 }
 

@@ -19,13 +19,12 @@ mod world;
 
 use std::collections::{BTreeSet, HashMap};
 
+use camfort_diagnostics::{Finding, Location, Note, Suggestion};
+use camfort_source::{Span, limits};
+
 use super::input::CheckInput;
 use super::notation;
-use crate::analysis::stencil::computations::ClassifiedRead;
-use crate::diagnostics::{Finding, Location, Note, Suggestion};
-use crate::limits;
-use crate::source::Span;
-
+use crate::computations::ClassifiedRead;
 use change::{Change, ChangeSite, Slip};
 use order::Disorder;
 use world::{ArrayId, conforms};

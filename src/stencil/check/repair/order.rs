@@ -1,9 +1,10 @@
 //! Ranks equally likely repairs by the order in which programmers usually write reads.
 
+use camfort_source::Span;
+
 use super::change::{Change, ChangeSite, Slip};
 use super::world::{ArrayId, JudgedStatement};
-use crate::analysis::stencil::computations::{Axis, ClassifiedRead, Coordinate};
-use crate::source::Span;
+use crate::computations::{Axis, ClassifiedRead, Coordinate};
 
 /// A measure of how unusual the order of an array's reads is in the source. The number counts the pairs of reads that
 /// are written against the array's prevailing order (ascending or descending offsets), or the subscripts with an

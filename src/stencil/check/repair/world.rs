@@ -2,20 +2,18 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::analysis::stencil::attach::Attached;
-use crate::analysis::stencil::check::claim;
-use crate::analysis::stencil::check::conformance::{ArrayReads, violation};
-use crate::analysis::stencil::check::input::CheckInput;
-use crate::analysis::stencil::check::sets::{self, ComparedSets};
-use crate::analysis::stencil::computations::{
-    AbsoluteIndex, Axis, ClassifiedRead, Computation, Coordinate, LeftSide, relate,
-};
-use crate::analysis::stencil::spec::Approximation;
-use crate::limits;
-use crate::solve::Native;
-use crate::source::Span;
-use crate::syntax::StatementId;
-use crate::values::ArrayKey;
+use camfort_semantics::values::ArrayKey;
+use camfort_solve::Native;
+use camfort_source::{Span, limits};
+use camfort_syntax::StatementId;
+
+use crate::attach::Attached;
+use crate::check::claim;
+use crate::check::conformance::{ArrayReads, violation};
+use crate::check::input::CheckInput;
+use crate::check::sets::{self, ComparedSets};
+use crate::computations::{AbsoluteIndex, Axis, ClassifiedRead, Computation, Coordinate, LeftSide, relate};
+use crate::spec::Approximation;
 
 /// The maximum number of reads for which a repair is tried at every read, when the reads disagree on their loop
 /// variables. Above this number, only the reads that the specification disallows are tried.

@@ -2,11 +2,11 @@
 
 use std::rc::Rc;
 
+use camfort_semantics::flow::LoopId;
+use camfort_semantics::values::Distance;
 use rustc_hash::FxHashMap;
 
-use crate::analysis::stencil::computations::contribution::SharedDistance;
-use crate::flow::LoopId;
-use crate::values::Distance;
+use crate::computations::contribution::SharedDistance;
 
 /// The index of an iteration distance in [`Distances`]. Index 0 means the same iteration.
 pub(super) type DistanceId = u32;

@@ -3,14 +3,14 @@
 
 use std::rc::Rc;
 
+use camfort_semantics::flow::DefinitionKind;
+use camfort_source::limits;
 use fixedbitset::FixedBitSet;
 
 use super::node::FlowNodeId;
 use super::reaching::reaching_unvisited;
 use super::{FlowSearch, HOPS, REMEMBERED, VISITS, belongs};
-use crate::analysis::stencil::computations::contribution::{Contribution, Root};
-use crate::flow::DefinitionKind;
-use crate::limits;
+use crate::computations::contribution::{Contribution, Root};
 
 /// The maximum number of arrays that are reported as possibly read when the search for a root is abandoned.
 const MISSED: usize = 64;

@@ -32,26 +32,24 @@ mod tests;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
+use camfort_semantics::flow::{FlowPosition, LoopId, VariableId, scalar_of};
+use camfort_semantics::values::ArrayKey;
+use camfort_source::{Span, limits};
 use oxc_index::{IndexVec, index_vec};
 use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 use rustc_hash::FxHashMap;
-
-use distances::{DistanceId, Distances};
-use levels::{LeftOut, insert};
-use node::{FlowNode, FlowNodeId, Nodes};
-use reaching::{Hop, Inflow, reaching};
-use state::{DISTANCES, PathStep, SearchState};
 
 use super::called::{SubroutineCall, handed_reads};
 use super::contribution::{Contribution, Root, SharedDistance};
 use super::reads::references;
 use super::subscript::ArrayReference;
 use super::unit::UnitContext;
-use crate::flow::{FlowPosition, LoopId, VariableId, scalar_of};
-use crate::limits;
-use crate::source::Span;
-use crate::values::ArrayKey;
+use distances::{DistanceId, Distances};
+use levels::{LeftOut, insert};
+use node::{FlowNode, FlowNodeId, Nodes};
+use reaching::{Hop, Inflow, reaching};
+use state::{DISTANCES, PathStep, SearchState};
 
 /// The maximum number of statements that the search visits in one program unit. Once it is reached, the search for a
 /// root is abandoned.

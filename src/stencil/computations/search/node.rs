@@ -2,11 +2,11 @@
 
 use std::cell::LazyCell;
 
+use camfort_semantics::flow::{Definition, DefinitionKind, FlowPosition, VariableId};
 use oxc_index::define_index_type;
 
-use crate::analysis::stencil::computations::called::defined_by_functions;
-use crate::analysis::stencil::computations::unit::UnitContext;
-use crate::flow::{Definition, DefinitionKind, FlowPosition, VariableId};
+use crate::computations::called::defined_by_functions;
+use crate::computations::unit::UnitContext;
 
 define_index_type! {
     /// The index of a data-flow node. For an assignment, the index equals the statement's flow position.

@@ -3,13 +3,13 @@
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
+use camfort_semantics::flow::{Definition, DefinitionKind, FlowPosition, LoopId, Use, VariableId};
 use fixedbitset::FixedBitSet;
 
 use super::distances::{DistanceId, Distances};
 use super::node::{FlowNode, FlowNodeId, Nodes};
-use crate::analysis::stencil::computations::called::SubroutineCall;
-use crate::analysis::stencil::computations::unit::UnitContext;
-use crate::flow::{Definition, DefinitionKind, FlowPosition, LoopId, Use, VariableId};
+use crate::computations::called::SubroutineCall;
+use crate::computations::unit::UnitContext;
 
 /// The definitions that reach the inputs of one node. The inputs are the right side of an assignment, or the arguments
 /// of a call.

@@ -2,6 +2,8 @@
 
 use std::rc::Rc;
 
+use camfort_semantics::flow::VariableId;
+use camfort_source::limits;
 use oxc_index::{IndexVec, index_vec};
 use smallvec::SmallVec;
 
@@ -9,8 +11,6 @@ use super::distances::DistanceId;
 use super::levels::{LeftOut, insert, remove};
 use super::node::FlowNodeId;
 use super::reaching::{Hop, Inflow};
-use crate::flow::VariableId;
-use crate::limits;
 
 /// The maximum number of different iteration distances at which one statement may flow to a root. Beyond this number,
 /// the search for the root is abandoned.

@@ -8,18 +8,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 use std::path::Path;
 
+use camfort_project::workspace::{SourceOptions, parse};
+use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::names::{self, ModuleIndex};
+use camfort_semantics::values::Distance;
 use proptest::prelude::*;
 use proptest::sample::select;
 use proptest::test_runner::TestRunner;
 
-use crate::analysis::stencil::computations::called::{CallReads, SubroutineCall};
-use crate::analysis::stencil::computations::search::distances::add;
-use crate::analysis::stencil::computations::search::*;
-use crate::analysis::stencil::computations::{NoLibrary, each_unit};
-use crate::flow::FlowPosition;
-use crate::names::{self, ModuleIndex};
-use crate::values::Distance;
-use crate::workspace::{SourceOptions, parse};
+use crate::computations::called::{CallReads, SubroutineCall};
+use crate::computations::search::distances::add;
+use crate::computations::search::*;
+use crate::computations::{NoLibrary, each_unit};
 
 /// The maximum number of statements that the oracle visits for one root.
 const STEPS: usize = 3_000;

@@ -1,6 +1,6 @@
 //! Tests that a syntax error has the exact column and names the expected tokens.
 
-use crate::analysis::stencil::spec::{CommentText, SpecificationText, parse, specification_texts};
+use crate::spec::{CommentText, SpecificationText, parse, specification_texts};
 
 /// Returns the specification in a source that consists only of comment lines.
 fn text_of(source: &str) -> SpecificationText {

@@ -1,11 +1,11 @@
 //! Tests that the parser accepts every sentence derived from the grammar file.
 
-use crate::analysis::stencil::spec::parse;
+use crate::spec::parse;
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed, TestRng, TestRunner};
 use std::collections::BTreeMap;
 
-const GRAMMAR: &str = include_str!("../../../../../grammar/specification.ebnf");
+const GRAMMAR: &str = include_str!("../../../../grammar/specification.ebnf");
 
 enum Expression {
     Terminal(String),

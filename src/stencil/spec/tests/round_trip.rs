@@ -1,11 +1,12 @@
 //! Tests that printed specifications parse back to the same tree, and that old keywords keep their meaning.
 
-use crate::analysis::stencil::spec::{
+use camfort_math::region::{DecodedIndex, Direction, HIGHEST_DIMENSION, Interval};
+use proptest::prelude::*;
+
+use crate::spec::{
     Approximation, ComputationKind, Region, RegionConstant, RegionDeclaration, Specification, SpecificationLine,
     SpelledName, parse,
 };
-use crate::region::{DecodedIndex, Direction, HIGHEST_DIMENSION, Interval};
-use proptest::prelude::*;
 
 /// Returns a specification's syntax tree with the text offsets removed, so that trees can be compared.
 fn without_places(line: SpecificationLine) -> SpecificationLine {

@@ -2,7 +2,7 @@
 
 use super::full::percent;
 use super::outline::parts;
-use crate::analysis::survey::Study;
+use crate::survey::Study;
 
 /// Renders survey results as CSV, with a heading line.
 pub fn render(study: &Study) -> String {

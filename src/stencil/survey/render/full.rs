@@ -2,10 +2,11 @@
 
 use std::fmt::Write;
 
+use camfort_diagnostics::counts::grouped;
+
 use super::outline::{LevelOfDetail, TOTAL, parts};
 use super::tables::{SHAPES, StudyTables, Table, percentage};
-use crate::analysis::survey::Study;
-use crate::diagnostics::counts::grouped;
+use crate::survey::Study;
 
 /// The number of most frequent stencils that a summary lists.
 const SHAPES_IN_SUMMARY: usize = 5;

@@ -7,6 +7,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use camfort_diagnostics::counts::grouped;
+use camfort_diagnostics::picture::Picture;
 use minijinja::value::Serde;
 use minijinja::{Environment, Value, context};
 use serde_json::json;
@@ -15,10 +17,8 @@ use super::full::percent;
 use super::outline::{Heading, TOTAL, parts};
 use super::picture::picture;
 use super::tables::{Hypothesis, REST_OF_SHAPES, SHAPES, StudyTables, Table, TableRow};
-use crate::analysis::survey::Study;
-use crate::analysis::survey::places::FirstOccurrences;
-use crate::diagnostics::counts::grouped;
-use crate::diagnostics::picture::Picture;
+use crate::survey::Study;
+use crate::survey::places::FirstOccurrences;
 
 /// The HTML template of the report.
 const PAGE: &str = include_str!("page.html");

@@ -5,7 +5,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::tables::StudyTables;
-use crate::analysis::survey::Study;
+use crate::survey::Study;
 
 /// The format version, which an incompatible change raises.
 const VERSION: u32 = 1;
@@ -45,7 +45,7 @@ pub fn render(study: &Study) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::diagnostics::documented::{assert_made_from, schema_of};
+    use camfort_diagnostics::documented::{assert_made_from, schema_of};
 
     #[test]
     fn the_schema_is_that_of_the_records() {

@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::tables::StudyTables;
-use crate::analysis::survey::Study;
+use crate::survey::Study;
 
 /// The label for the sum of all packages.
 pub const TOTAL: &str = "all packages";

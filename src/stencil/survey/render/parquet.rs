@@ -12,8 +12,8 @@ use parquet::file::writer::{SerializedColumnWriter, SerializedFileWriter, Serial
 use parquet::schema::types::Type;
 
 use super::rows::{COLUMNS, ColumnValue, ComputationRow, Rows, computations};
-use crate::analysis::survey::FileSurvey;
-use crate::analysis::survey::partial::FileName;
+use crate::survey::FileSurvey;
+use crate::survey::partial::FileName;
 
 /// The number of rows that are buffered and written as one row group.
 const GROUP: usize = 1 << 16;

@@ -1,7 +1,8 @@
 //! Pictures of the stencil shapes that the survey counts.
 
-use crate::analysis::survey::points;
-use crate::diagnostics::picture::{Picture, StencilGrid};
+use camfort_diagnostics::picture::{Picture, StencilGrid};
+
+use crate::survey::points;
 
 /// Draws a stencil from its list of offsets, such as `(-1,0) (0,0) (1,0)`. Returns `None` if the stencil has too many
 /// dimensions or points.

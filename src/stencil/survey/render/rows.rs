@@ -5,10 +5,8 @@ use std::borrow::Cow;
 use std::io::{self, Write};
 
 use super::csv::line;
-use crate::analysis::survey::partial::FileName;
-use crate::analysis::survey::{
-    ArrayRow, Assignment, Contiguity, FileSurvey, Position, Relation, Reuse, SpecificationClass,
-};
+use crate::survey::partial::FileName;
+use crate::survey::{ArrayRow, Assignment, Contiguity, FileSurvey, Position, Relation, Reuse, SpecificationClass};
 
 /// An array computation with its location.
 #[derive(Clone, Copy, Debug)]

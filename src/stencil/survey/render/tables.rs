@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use crate::analysis::survey::{
+use crate::survey::{
     Action, Bound, Category, Contiguity, Counts, Histogram, LeftClass, Position, Relation, RightClass, Sizes,
     SpecificationOutcome,
 };

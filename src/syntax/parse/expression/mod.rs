@@ -11,9 +11,7 @@ use super::bracketed::{array_constructor, bracketed};
 use super::lexical::{Input, ParseContext, Parsed, fail, identifier, parenthesised};
 use super::literal::{character, logical, named_constant_prefix, number};
 use super::reference::{argument_list, reference};
-use crate::syntax::ast::expression::{
-    BinaryOperator, Expression, ExpressionKind, LiteralKind, Operations, UnaryOperator,
-};
+use crate::ast::expression::{BinaryOperator, Expression, ExpressionKind, LiteralKind, Operations, UnaryOperator};
 
 /// The precedence levels of operators, lowest first (table 10.1 of the standard). Level 5 belongs to `.not.`, which is
 /// not a binary operator.

@@ -1,10 +1,11 @@
 //! Tests of expressions: literals, operators, precedence and references.
 
-use crate::source::{SourceForm, Span};
-use crate::syntax::parse::expression::*;
-use crate::syntax::parse::lexical::ParserError;
-use crate::syntax::print::{Style, expression_text};
-use crate::syntax::testing::with_cooked;
+use camfort_source::{SourceForm, Span};
+
+use crate::parse::expression::*;
+use crate::parse::lexical::ParserError;
+use crate::print::{Style, expression_text};
+use crate::testing::with_cooked;
 
 /// Parses an expression and returns text that shows its structure, or the error message.
 fn understood(text: &str) -> String {

@@ -4,6 +4,8 @@
 //! leading keyword to exactly one parser. If that parser fails, the result is [`StatementKind::Unparsed`], with the
 //! position and the expected text.
 
+use camfort_source::{HIDDEN_STATEMENT, LogicalStatement};
+
 use super::assignment::{assignment, elsewhere, forall, where_statement};
 use super::classify::is_assignment;
 use super::declaration::{declaration_by_macro, specification_statement};
@@ -14,9 +16,8 @@ use super::lexical::{
 use super::lookahead::{Lookahead, any, bracket, end, end_or_bracket, not_double, number, output_list};
 use super::reference::reference;
 use super::{allocation, control, do_loop, format, image, io, select};
-use crate::source::{HIDDEN_STATEMENT, LogicalStatement};
-use crate::syntax::ast::names::Identifier;
-use crate::syntax::ast::statement::{EndOf, Statement, StatementKind};
+use crate::ast::names::Identifier;
+use crate::ast::statement::{EndOf, Statement, StatementKind};
 
 /// A parser of the text after a keyword.
 type StatementParser = for<'a, 'c, 'i> fn(&'a ParseContext<'c>, Input<'i>) -> Parsed<'i, StatementKind>;

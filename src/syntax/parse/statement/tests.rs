@@ -1,11 +1,12 @@
 //! Tests the classification of whole statements, and the handling of invalid ones.
 
-use crate::source::{Prescanned, SourceForm, SourceTexts, Span, is_preprocessed};
-use crate::syntax::parse::lexical::ParsedStatements;
-use crate::syntax::parse::statement::*;
-use crate::syntax::print::{Style, expression_text, form_name};
-use crate::syntax::testing::{cooked, top_level_expressions};
-use crate::syntax::visit::walk_subexpressions;
+use camfort_source::{Prescanned, SourceForm, SourceTexts, Span, is_preprocessed};
+
+use crate::parse::lexical::ParsedStatements;
+use crate::parse::statement::*;
+use crate::print::{Style, expression_text, form_name};
+use crate::testing::{cooked, top_level_expressions};
+use crate::visit::walk_subexpressions;
 
 /// Returns a statement's variant and top-level expressions, or the reason why it could not be parsed.
 fn outline_of(source: &Prescanned) -> String {
