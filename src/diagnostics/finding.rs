@@ -1,5 +1,6 @@
 //! A finding: a rule, a location, a message and possible fixes. It stays structured until a renderer prints it.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use camfort_source::{LineColumn, SourceTexts, Span};
@@ -8,6 +9,7 @@ use serde_json::value::RawValue;
 
 use super::comparison::StatementComparison;
 use super::edit::LineChange;
+use super::reason::{Reason, reason_name};
 use super::rule::{Rule, Severity};
 
 /// A range in a file, in lines and columns as an editor counts them.
@@ -42,9 +44,14 @@ impl Location {
 pub struct Finding {
     /// The rule.
     pub rule: &'static Rule,
-    /// The severity: the rule's default, unless the configuration changes it. An analysis may lower the severity if the
-    /// evidence is weak.
+    /// The severity: the rule's default, unless the configuration changes it. An analysis changes it only through
+    /// [`Finding::lower`].
     pub severity: Severity,
+    /// The names of the [reasons](Reason) that lowered the severity. Their sentences are among the notes.
+    pub reasons: Vec<String>,
+    /// The variables and procedures that the fault concerns, in lower case and without subscripts: `g%dx`. Many findings
+    /// of one rule about the same names are merged.
+    pub subjects: BTreeSet<String>,
     /// The main location.
     pub location: Location,
     /// The message, as one sentence with a capital first letter and no final period. Fortran keywords are in upper
@@ -93,6 +100,8 @@ impl Finding {
             rule,
             // A rule that is off by default produces findings only if an option requests them.
             severity: rule.level.severity().unwrap_or(Severity::Error),
+            reasons: Vec::new(),
+            subjects: BTreeSet::new(),
             location,
             message: message.into(),
             marks: Vec::new(),
@@ -106,6 +115,18 @@ impl Finding {
             records: Vec::new(),
             cause: None,
         }
+    }
+
+    /// Lowers the severity to that of the reason, and adds the reason's sentence as a remark.
+    pub fn lower(&mut self, reason: impl Reason) {
+        self.severity = self.severity.min(reason.severity());
+        self.reasons.push(reason_name(reason.identifier()));
+        self.remark(reason.sentence());
+    }
+
+    /// Records that the fault concerns the variable, component or procedure with the given name.
+    pub fn concerns(&mut self, name: &str) {
+        self.subjects.insert(name.to_ascii_lowercase());
     }
 
     /// Marks the text that is wrong.

@@ -11,9 +11,6 @@ use serde_json::Value;
 
 use crate::common::{Folder, root};
 
-/// The rules whose marks a note satisfies, because their severity depends on the strength of the evidence.
-const MAY_BE_NOTES: [&str; 7] = ["A022", "X003", "T003", "L002", "L005", "L006", "L007"];
-
 /// Returns a test for each case, named `marked/TOPIC/CASE`, and the tests of this runner.
 pub fn trials() -> Vec<Trial> {
     let fixtures = root().join("tests/fixtures");
@@ -51,15 +48,22 @@ struct Expectation {
     lines: RangeInclusive<u64>,
     /// Any of these rules satisfies it.
     codes: Vec<String>,
+    /// The exact severity, or `None` for an error or a warning.
+    severity: Option<String>,
+    /// A reason that must have lowered the finding.
+    reason: Option<String>,
     is_required: bool,
 }
 
 impl Expectation {
-    fn new(file: &str, lines: RangeInclusive<u64>, codes: &str, is_required: bool) -> Self {
-        Expectation { file: file.to_owned(), lines, codes: codes.split('|').map(str::to_owned).collect(), is_required }
+    /// Parses a mark of the form `CODE|CODE SEVERITY REASON`. The last two words are optional.
+    fn new(file: &str, lines: RangeInclusive<u64>, mark: &str, is_required: bool) -> Self {
+        let mut words = mark.split_whitespace().map(str::to_owned);
+        let codes = words.next().expect("a mark has a code").split('|').map(str::to_owned).collect();
+        Expectation { file: file.to_owned(), lines, codes, severity: words.next(), reason: words.next(), is_required }
     }
 
-    /// Whether the finding has one of the codes, and it or a token that it blames touches the lines.
+    /// Whether the finding is of the expected kind, and it or a token that it blames touches the lines.
     fn matches(&self, finding: &Value) -> bool {
         let blamed = finding["related"].as_array().unwrap().iter().filter(|related| related["toBlame"] == true);
         let touches = |span: &Value| {
@@ -69,7 +73,13 @@ impl Expectation {
                 && line("start") <= *self.lines.end()
                 && *self.lines.start() <= line("end")
         };
+        let mut reasons = finding["reasons"].as_array().into_iter().flatten();
         self.codes.iter().any(|code| finding["code"] == code.as_str())
+            && self
+                .severity
+                .as_ref()
+                .map_or(finding["severity"] != "note", |severity| finding["severity"] == **severity)
+            && self.reason.as_ref().is_none_or(|expected| reasons.any(|reason| reason == expected))
             && blamed.chain([finding]).any(|record| touches(&record["span"]))
     }
 }
@@ -123,19 +133,19 @@ impl Case {
     fn differences(&self, findings: &[Value]) -> Vec<String> {
         let code = |finding: &Value| finding["code"].as_str().unwrap().to_owned();
         let findings = || findings.iter().filter(|finding| !code(finding).starts_with('F'));
-        let is_note = |finding: &Value| finding["severity"] == "note";
-        let counts = |finding: &&Value| !is_note(finding) || MAY_BE_NOTES.contains(&code(finding).as_str());
         let mut differences = Vec::new();
         for expected in self.expectations.iter().filter(|expected| expected.is_required) {
-            if !findings().filter(counts).any(|finding| expected.matches(finding)) {
+            if !findings().any(|finding| expected.matches(finding)) {
                 let Expectation { file, lines, codes, .. } = expected;
                 differences.push(format!("missing: {file}:{} {}", lines.start(), codes.join("|")));
             }
         }
-        for finding in findings().filter(|finding| !is_note(finding)) {
+        for finding in findings() {
             if !self.expectations.iter().any(|expected| expected.matches(finding)) {
                 let (path, line) = (finding["path"].as_str().unwrap(), &finding["span"]["start"]["line"]);
-                differences.push(format!("unexpected: {path}:{line} {} {}", code(finding), finding["message"]));
+                let mark = [&finding["code"], &finding["severity"], &finding["reasons"][0]].map(Value::as_str);
+                let mark = mark.into_iter().flatten().collect::<Vec<_>>().join(" ");
+                differences.push(format!("unexpected: {path}:{line} {mark}: {}", finding["message"]));
             }
         }
         differences
@@ -183,6 +193,9 @@ fn wrong_expectations_fail() {
         (4, "!~ A001|A004\n!case status: 1\n!case says: 1 ERROR", "passes"),
         (3, "!~? A004", "passes"),
         (4, "!case expect: s.f90:4 A004", "passes"),
+        (4, "!~ A004 error", "passes"),
+        (4, "!~ A004 note", "missing: s.f90:4 A004"),
+        (4, "!~ A004 error walk", "missing: s.f90:4 A004"),
         (3, "!~ A004", "missing: s.f90:4 A004"),
         (4, "!~ A004,A001", "missing: s.f90:4 A001"),
         (4, "a(1) = 0\n!~ A004", "missing: s.f90:6 A004"),

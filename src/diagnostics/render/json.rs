@@ -270,6 +270,9 @@ pub struct FindingRecord<'f, W> {
     name: &'static str,
     #[cfg_attr(feature = "schema", schemars(extend("enum" = ["note", "warning", "error"])))]
     severity: &'static str,
+    /// The names of the reasons for which the severity is lower than the default of the rule. The notes explain them.
+    #[serde(skip_serializing_if = "<[String]>::is_empty")]
+    reasons: &'f [String],
     path: String,
     span: SpanRecord,
     /// What is wrong, in one sentence.
@@ -305,6 +308,7 @@ impl<'f> FindingRecord<'f, &'f RawValue> {
             code: rule.code,
             name: rule.name,
             severity: severity.name(),
+            reasons: &finding.reasons,
             path: path_text(file),
             span: SpanRecord::within(file, location),
             message,
