@@ -124,9 +124,12 @@ impl Finding {
         self.remark(reason.sentence());
     }
 
-    /// Records that the fault concerns the variable, component or procedure with the given name.
-    pub fn concerns(&mut self, name: &str) {
-        self.subjects.insert(name.to_ascii_lowercase());
+    /// Records that the fault concerns the variable, component or procedure with which a piece of Fortran code starts:
+    /// `g%dx` for `G%dx(i,j-1)`. Does nothing if the code does not start with a name.
+    pub fn concerns(&mut self, code: &str) {
+        let is_in_name = |character: char| character.is_ascii_alphanumeric() || matches!(character, '_' | '%' | '$');
+        let name = code.split(|character| !is_in_name(character)).next();
+        self.subjects.extend(name.filter(|name| name.starts_with(char::is_alphabetic)).map(str::to_ascii_lowercase));
     }
 
     /// Marks the text that is wrong.

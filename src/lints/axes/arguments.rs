@@ -12,6 +12,7 @@ use super::evidence::DummyEvidence;
 use super::file::AxisFile;
 use super::merge::dummy_for;
 use super::model::Contrast;
+use super::reasons::AxisReason;
 use super::rules::WRONG_AXIS_ARGUMENT;
 use super::sites::{ArgumentSite, CallWithAxes, IndexOrigin, PassedValue, spelling};
 
@@ -160,6 +161,19 @@ fn conflicts<'b, 'c>(file: &AxisFile<'_>, bindings: &'b [AxisBinding<'c>]) -> Ve
     bindings.iter().filter_map(conflict).collect()
 }
 
+/// Returns the reason why a conflict may be intended, if it is not one half of an exchange of two axes.
+fn lone_conflict_doubt(conflict: &BindingConflict<'_, '_>) -> Option<AxisReason> {
+    let AxisBinding { dummy, formal_variables, .. } = *conflict.binding;
+    if conflict.agreeing < MIN_MAJORITY {
+        Some(AxisReason::FewAgree)
+    } else if dummy.is_array && dummy.variables.len() == 1 {
+        Some(AxisReason::WorkVector)
+    } else {
+        let is_square = dummy.variables.iter().filter(|&bounds| bounds == formal_variables).count() > 1;
+        is_square.then_some(AxisReason::SquareDummy)
+    }
+}
+
 fn finding(
     file: &AxisFile<'_>,
     call: &CallWithAxes,
@@ -171,24 +185,25 @@ fn finding(
         model.axis_of(other.expected) == Some(binding.actual)
             && model.axis_of(first.expected) == Some(other.binding.actual)
     });
-    // A vector is often a work array that only needs to be long enough.
-    let is_vector = binding.dummy.is_array && binding.dummy.variables.len() == 1;
     let is_clear = first.contrast == Contrast::Clear
         && model.contrast(binding.formal_variables, binding.actual_variables) == Some(Contrast::Clear);
     if mirror.is_none() && !is_clear {
         return None;
     }
-    let is_outvoted = is_clear && first.agreeing >= MIN_MAJORITY;
-    let is_square = binding.dummy.variables.iter().filter(|&bounds| bounds == binding.formal_variables).count() > 1;
-    let is_strong = first.contrast >= Contrast::Thin && mirror.is_some() || is_outvoted && !is_vector && !is_square;
+    let doubt = match mirror {
+        Some(_) => (first.contrast == Contrast::Doubtful).then_some(AxisReason::UncertainAxes),
+        None => lone_conflict_doubt(first),
+    };
     let text = |binding: &AxisBinding<'_>| file.text(call.statement, binding.argument.span);
     let (actual, dummy, callee) = (text(binding), &binding.dummy.name, spelling(&call.callee));
-    let message = match (binding.dimension, mirror.map(|mirror| mirror.binding)) {
-        (Some(_), Some(other)) if other.argument.position == binding.argument.position => {
+    let partner = mirror.map(|mirror| mirror.binding);
+    let swapped = partner.filter(|other| binding.dimension.is_none() && other.dimension.is_none()).map(text);
+    let message = match (binding.dimension, &swapped) {
+        (Some(_), _) if partner.is_some_and(|other| other.argument.position == binding.argument.position) => {
             format!("The dimensions of '{actual}' are in a different order from those of '{dummy}' in '{callee}'")
         }
-        (None, Some(other)) if other.dimension.is_none() => {
-            format!("Arguments '{actual}' and '{}' of '{callee}' seem swapped, judging by their axes", text(other))
+        (None, Some(other)) => {
+            format!("Arguments '{actual}' and '{other}' of '{callee}' seem swapped, judging by their axes")
         }
         (Some(dimension), _) => {
             format!(
@@ -196,9 +211,12 @@ fn finding(
                 dimension + 1
             )
         }
-        (None, _) => format!("Argument '{actual}' is on a different axis from '{dummy}' in '{callee}'"),
+        (None, None) => format!("Argument '{actual}' is on a different axis from '{dummy}' in '{callee}'"),
     };
-    let mut finding = file.finding(&WRONG_AXIS_ARGUMENT, call.statement, is_strong, message);
+    let mut finding = file.finding(&WRONG_AXIS_ARGUMENT, call.statement, doubt, message);
+    for subject in [&actual, swapped.as_deref().unwrap_or(dummy), callee] {
+        finding.concerns(subject);
+    }
     for of_argument in
         conflicts.chunk_by(|left, right| left.binding.argument.position == right.binding.argument.position)
     {

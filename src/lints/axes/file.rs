@@ -1,7 +1,7 @@
 //! The ranges, subscripts and calls of one file, together with their inferred axes.
 
 use camfort_diagnostics::counts::counted;
-use camfort_diagnostics::{Finding, Location, Rule, Severity};
+use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_project::workspace::FileView;
 use camfort_source::Span;
 use camfort_syntax::{StatementId, Tree, UnitId};
@@ -11,6 +11,7 @@ use super::dimension::{DimensionAxis, dimension_axes};
 use super::evidence::dimension_evidence;
 use super::model::{ProgramAxes, written};
 use super::read::read_sites;
+use super::reasons::AxisReason;
 use super::sites::{FileSites, IndexSite, TupleRole, TupleSite};
 
 /// A file under analysis.
@@ -125,10 +126,18 @@ impl<'a> AxisFile<'a> {
         Location::from_span(&self.tree.source.texts, span)
     }
 
-    /// Returns a warning on a statement if the evidence is strong, and otherwise a note.
-    pub(super) fn finding(&self, rule: &'static Rule, id: StatementId, is_strong: bool, message: String) -> Finding {
+    /// Returns a finding on a statement. A `doubt` lowers it to a note.
+    pub(super) fn finding(
+        &self,
+        rule: &'static Rule,
+        id: StatementId,
+        doubt: Option<AxisReason>,
+        message: String,
+    ) -> Finding {
         let mut finding = Finding::new(rule, self.location(self.tree.statements[id].span), message);
-        finding.severity = if is_strong { Severity::Warning } else { Severity::Note };
+        if let Some(doubt) = doubt {
+            finding.lower(doubt);
+        }
         finding
     }
 

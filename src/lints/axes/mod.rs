@@ -26,6 +26,7 @@ mod merge;
 mod model;
 mod ranges;
 mod read;
+mod reasons;
 mod repeats;
 mod rules;
 mod sites;
@@ -45,6 +46,9 @@ use rustc_hash::FxHashSet;
 use file::AxisFile;
 use ranges::RangeChecker;
 use uses::IndexUses;
+
+/// The identifiers of the reasons that can lower a finding of this family.
+pub const REASONS: &[&str] = reasons::AxisReason::IDENTIFIERS;
 
 /// Returns the findings of rules X001 to X003 in a file. The configured severity levels and `allow` comments are
 /// applied later.

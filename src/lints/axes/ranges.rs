@@ -12,10 +12,11 @@ use rustc_hash::FxHashMap;
 use super::dimension::{AxisBasis, common_axis};
 use super::file::AxisFile;
 use super::model::Contrast;
+use super::reasons::AxisReason;
 use super::rules::MIXED_AXIS_RANGE;
 use super::sites::{BoundTerm, IndexOrigin, NO_VARIABLES, RangeSite, TupleRole};
 use super::subscripts::{cite_dimension, exchanged_with, is_permuted, unused_counter};
-use super::uses::{IndexUse, IndexUses};
+use super::uses::{IndexUse, IndexUses, Suspect};
 
 /// A range with one variable left blank, used to find similar ranges. It lists the variables in order, each with the
 /// end of the range at which it occurs. `None` is the blank.
@@ -83,14 +84,19 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
         let replacement = if let [only] = wrong[..] { self.replacement(range, only, expected) } else { None };
         let support = usize::from(replacement.is_some()) + usize::from(!uses.is_empty());
         let is_evident = self.end_axes(range).iter().all(Option::is_some) || kept.len() > 2 * found.len();
-        let is_strong = (contrast == Contrast::Clear && (support > 0 || is_evident)
-            || contrast == Contrast::Thin && support > 1)
-            && !wrong.iter().all(|&term| self.is_plain_start(range, term));
-        if !is_strong && support == 0 {
+        let doubt = match contrast {
+            _ if wrong.iter().all(|&term| self.is_plain_start(range, term)) => Some(AxisReason::PlainStart),
+            Contrast::Clear => None,
+            Contrast::Thin => (support < 2).then_some(AxisReason::ThinEvidence),
+            Contrast::Doubtful => Some(AxisReason::UncertainAxes),
+        };
+        if support == 0 && (doubt.is_some() || !is_evident) {
             return None;
         }
-        let message = format!("The range '{}' mixes two axes", file.text(range.statement, range.span));
-        let mut finding = file.finding(&MIXED_AXIS_RANGE, range.statement, is_strong, message);
+        let text = file.text(range.statement, range.span);
+        let message = format!("The range '{text}' mixes two axes");
+        let mut finding = file.finding(&MIXED_AXIS_RANGE, range.statement, doubt, message);
+        finding.concerns(&text);
         for term in &wrong {
             finding.blame(file.location(term.span), format!("not on {}", file.axis_phrase(&kept)));
         }
@@ -117,7 +123,7 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
     fn misplaced(&self, range: &RangeSite, axis: usize, uses: &[IndexUse<'f>]) -> Option<Finding> {
         let file = self.file;
         let expected = common_axis(uses.iter().map(|one| one.expected.axis)).filter(|&expected| expected != axis)?;
-        let (is_strong, first) = self.uses.strongest(&mut uses.iter())?;
+        let Suspect { index: ref first, doubt } = self.uses.strongest(&mut uses.iter())?;
         let has_several_arrays = uses.iter().any(|one| one.tuple.array != first.tuple.array);
         let is_declaration = first.tuple.role == TupleRole::Declaration;
         if is_declaration && first.expected.basis != AxisBasis::SubscriptsAgainstBounds {
@@ -131,27 +137,25 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
         if range.counter.is_some() && (is_alone || is_exchanged) {
             return None;
         }
-        let (text, array) = (file.text(range.statement, range.span), file.array_name(first.tuple));
+        let text = file.text(range.statement, range.counter.map_or(range.span, |(_, name)| name));
+        let array = file.array_name(first.tuple);
         let (found, wanted) = (&file.sets[range.set], &first.expected.witnesses);
         let (number, phrase) = (first.dimension + 1, file.axis_phrase(wanted));
-        let message = match range.counter {
-            Some((_, name)) => {
-                format!("The loop over '{}' has the bounds of another axis", file.text(range.statement, name))
+        let (message, subjects) = match range.counter {
+            Some(_) => (format!("The loop over '{text}' has the bounds of another axis"), vec![&text]),
+            None if is_declaration => {
+                (format!("Dimension {number} of '{array}' has the bounds of another axis"), vec![&array])
             }
-            None if is_declaration => format!("Dimension {number} of '{array}' has the bounds of another axis"),
-            None => format!("The section '{text}' is on a different axis from dimension {number} of '{array}'"),
+            None => (
+                format!("The section '{text}' is on a different axis from dimension {number} of '{array}'"),
+                vec![&text, &array],
+            ),
         };
         let mut strangers = self.strangers(range, expected);
         let only = strangers.next().filter(|_| strangers.next().is_none());
-        let is_doubtful = if is_declaration {
-            // An array is often declared with a maximum size in a unit that does not know the exact size.
-            only.is_none_or(|term| !self.fillers().contains_key(&self.pattern(range, term.span, expected)))
-        } else {
-            // `a(1:n)` often selects the used part of a list whose capacity is unrelated to `n`.
-            let is_prefix = range.counter.is_none() && range.ends[0].is_empty();
-            is_prefix && (first.tuple.indices.len() == 1 || first.expected.basis != AxisBasis::Bounds)
-        };
-        let mut finding = file.finding(&MIXED_AXIS_RANGE, range.statement, is_strong && !is_doubtful, message);
+        let doubt = doubt.or_else(|| self.size_doubt(range, first, only));
+        let mut finding = file.finding(&MIXED_AXIS_RANGE, range.statement, doubt, message);
+        subjects.into_iter().for_each(|subject| finding.concerns(subject));
         finding.blame(file.location(only.map_or(range.span, |term| term.span)), format!("not on {phrase}"));
         if range.counter.is_some() {
             cite_use(file, &mut finding, first);
@@ -167,6 +171,20 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
             file.suggest(&mut finding, range.statement, term.span, text);
         }
         Some(finding)
+    }
+
+    /// Returns the reason why a range may have a size that is unrelated to the axis of the dimension in `used`. `only`
+    /// is the variable that is on another axis, if the range has exactly one.
+    fn size_doubt(&self, range: &RangeSite, used: &IndexUse<'_>, only: Option<BoundTerm>) -> Option<AxisReason> {
+        if used.tuple.role == TupleRole::Declaration {
+            // An array is often declared with a maximum size in a unit that does not know the exact size.
+            let knows_size =
+                |term: BoundTerm| self.fillers().contains_key(&self.pattern(range, term.span, used.expected.axis));
+            return (!only.is_some_and(knows_size)).then_some(AxisReason::Capacity);
+        }
+        let is_prefix = range.counter.is_none() && range.ends[0].is_empty();
+        let is_list = used.tuple.indices.len() == 1 || used.expected.basis != AxisBasis::Bounds;
+        (is_prefix && is_list).then_some(AxisReason::ListPrefix)
     }
 
     /// Returns the variables of a range that are on a different axis from the given one.

@@ -10,6 +10,7 @@ use rustc_hash::FxHashMap;
 use super::dimension::AxisBasis;
 use super::file::AxisFile;
 use super::model::Contrast;
+use super::reasons::AxisReason;
 use super::rules::{MIXED_AXIS_RANGE, WRONG_AXIS_SUBSCRIPT};
 use super::sites::{IndexOrigin, IndexSite, TupleRole, TupleSite};
 
@@ -75,8 +76,9 @@ pub(super) fn repeated_bounds(file: &AxisFile<'_>) -> Vec<Finding> {
         }
         let (array, phrase) = (file.array_name(tuple), file.axis_phrase(&file.sets[set]));
         let message = format!("Dimensions {} and {} of '{array}' are both on {phrase}", first + 1, second + 1);
-        // A transform along one axis needs a square matrix, even among many fields on the grid.
-        let mut finding = file.finding(&MIXED_AXIS_RANGE, tuple.statement, tuple.indices.len() > 2, message);
+        let doubt = (tuple.indices.len() == 2).then_some(AxisReason::SquareMatrix);
+        let mut finding = file.finding(&MIXED_AXIS_RANGE, tuple.statement, doubt, message);
+        finding.concerns(&array);
         finding.blame(file.location(tuple.indices[suspect].span), "no subscript confirms these bounds");
         finding.cite(file.location(tuple.indices[other].span), "the same axis");
         finding.remark("Few or no other arrays in the program have two dimensions on this axis");
@@ -121,7 +123,8 @@ pub(super) fn repeated_subscripts(file: &AxisFile<'_>) -> Vec<Finding> {
         let Some(omitted) = omitted.filter(|_| counts[&(tuple.array, first, second)] == (1, true)) else { continue };
         let array = file.array_name(tuple);
         let message = format!("Subscripts {} and {} of '{array}' use the same loop variable", first + 1, second + 1);
-        let mut finding = file.finding(&WRONG_AXIS_SUBSCRIPT, tuple.statement, true, message);
+        let mut finding = file.finding(&WRONG_AXIS_SUBSCRIPT, tuple.statement, None, message);
+        finding.concerns(&array);
         let (start, end) = (tuple.indices[first].span.start, tuple.indices[second].span.end);
         finding.blame(file.location(Span::new(start, end.max(start))), "on the diagonal");
         finding.cite(file.location(omitted.span), "this loop variable is missing from the reference");

@@ -8,7 +8,7 @@ use super::dimension::AxisBasis;
 use super::file::AxisFile;
 use super::rules::WRONG_AXIS_SUBSCRIPT;
 use super::sites::{IndexOrigin, RangeSite, TupleRole};
-use super::uses::{IndexSource, IndexUse, IndexUses};
+use super::uses::{IndexSource, IndexUse, IndexUses, Suspect};
 
 /// Returns the X002 findings of a file, one for each distinct reference of a statement. The ranges in `blamed` already
 /// have a finding.
@@ -21,29 +21,32 @@ pub(super) fn findings<'f>(file: &AxisFile<'_>, uses: &IndexUses<'f>, blamed: &F
                 && !uses.is_habit(one.source())
                 && !matches!(one.source(), IndexSource::Range(range) if blamed.contains(&range))
         };
-        if let Some((is_strong, first)) = uses.strongest(&mut of_tuple.iter().filter(is_open)) {
-            findings.push(finding(file, first, is_strong));
-        }
+        findings.extend(uses.strongest(&mut of_tuple.iter().filter(is_open)).map(|suspect| finding(file, suspect)));
     }
     findings.dedup_by(|next, first| (&next.location, &next.message) == (&first.location, &first.message));
     findings
 }
 
-fn finding(file: &AxisFile<'_>, wrong: &IndexUse<'_>, is_strong: bool) -> Finding {
+fn finding(file: &AxisFile<'_>, suspect: Suspect<'_>) -> Finding {
+    let wrong = &suspect.index;
     let (tuple, index) = (wrong.tuple, wrong.index());
     let (array, number) = (file.array_name(tuple), wrong.dimension + 1);
     let partner = exchanged_with(file, wrong);
+    let text = file.text(tuple.statement, index.span);
     let message = match partner {
         Some(other) => {
             let (first, second) = (number.min(other + 1), number.max(other + 1));
             format!("Subscripts {first} and {second} of '{array}' seem to be exchanged")
         }
         None => {
-            let text = file.text(tuple.statement, index.span);
             format!("Subscript '{text}' is on a different axis from dimension {number} of '{array}'")
         }
     };
-    let mut finding = file.finding(&WRONG_AXIS_SUBSCRIPT, tuple.statement, is_strong, message);
+    let mut finding = file.finding(&WRONG_AXIS_SUBSCRIPT, tuple.statement, suspect.doubt, message);
+    finding.concerns(&array);
+    if partner.is_none() {
+        finding.concerns(&text);
+    }
     for index in std::iter::once(index).chain(partner.map(|other| tuple.indices[other])) {
         finding.blame(file.location(index.span), format!("on {}", file.axis_phrase(&file.sets[index.set])));
     }

@@ -6,6 +6,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::dimension::{AxisBasis, DimensionAxis};
 use super::file::AxisFile;
 use super::model::Contrast;
+use super::reasons::AxisReason;
 use super::sites::{IndexOrigin, IndexSite, NO_VARIABLES, TupleRole, TupleSite};
 
 /// If this many procedures index a dimension with variables of another axis, the deviation counts as a convention.
@@ -45,6 +46,13 @@ impl IndexUse<'_> {
             _ => IndexSource::Variables(self.tuple.unit, self.index().set),
         }
     }
+}
+
+/// An index that seems to be on the wrong axis.
+pub(super) struct Suspect<'f> {
+    pub index: IndexUse<'f>,
+    /// The weakness of the evidence against the index, if there is one.
+    pub doubt: Option<AxisReason>,
 }
 
 /// The origin of the values of an index: a loop, a section, or a set of variables in a unit.
@@ -129,17 +137,13 @@ impl<'f> IndexUses<'f> {
         self.by_source[&source].deviating >= MIN_HABIT
     }
 
-    /// Returns the most suspect of the given indices, and whether the evidence against it is strong. The first index
-    /// wins a tie.
-    pub(super) fn strongest<'u>(
-        &self,
-        uses: &mut dyn Iterator<Item = &'u IndexUse<'f>>,
-    ) -> Option<(bool, &'u IndexUse<'f>)> {
-        uses.filter_map(|one| Some((self.suspicion(one)?, one))).min_by_key(|(is_strong, _)| !is_strong)
+    /// Returns the most suspect of the given indices. The first index wins a tie.
+    pub(super) fn strongest(&self, uses: &mut dyn Iterator<Item = &IndexUse<'f>>) -> Option<Suspect<'f>> {
+        uses.filter_map(|one| self.suspect(one)).min_by_key(|suspect| suspect.doubt.is_some())
     }
 
-    /// Returns `None` if an index is not suspect. Otherwise returns whether the evidence against the index is strong.
-    fn suspicion(&self, one: &IndexUse<'_>) -> Option<bool> {
+    /// Returns `None` if an index is not suspect.
+    fn suspect(&self, one: &IndexUse<'f>) -> Option<Suspect<'f>> {
         let (model, expected, index) = (self.file.model, one.expected, one.index());
         let found = &self.file.sets[index.set];
         let contrast = model.contrast(found, &expected.witnesses)?;
@@ -157,24 +161,41 @@ impl<'f> IndexUses<'f> {
         if is_convention || is_variable && (is_reused || !is_confirmed) {
             return None;
         }
-        let is_settled = match expected.basis {
-            AxisBasis::Bounds => expected.deviating <= expected.agreeing.max(1),
-            AxisBasis::Subscripts => one.tuple.indices.len() > 1 && expected.deviating <= 1 + expected.agreeing / 10,
+        let unsettled = self.dimension_doubt(one);
+        let has_extents =
+            model.has_extent(&expected.witnesses) && if is_variable { is_confirmed } else { model.has_extent(found) };
+        let is_isolated = unsettled.is_none() && has_extents && expected.deviating <= 1;
+        let support = expected.agreeing + u32::from(confirming >= AMPLE_CONFIRMATION * deviating);
+        let doubt = match contrast {
+            Contrast::Clear => unsettled,
+            Contrast::Thin if is_isolated && support > 0 => {
+                (support < MIN_AGREEING).then_some(AxisReason::ThinEvidence)
+            }
+            Contrast::Doubtful if is_isolated && is_confirmed && support >= MIN_AGREEING => {
+                Some(AxisReason::UncertainAxes)
+            }
+            Contrast::Thin | Contrast::Doubtful => return None,
+        };
+        Some(Suspect { index: *one, doubt })
+    }
+
+    /// Returns the reason why the dimension of an index may not be tied to its axis.
+    fn dimension_doubt(&self, one: &IndexUse<'_>) -> Option<AxisReason> {
+        let (model, expected, found) = (self.file.model, one.expected, &self.file.sets[one.index().set]);
+        let is_vector = one.tuple.indices.len() == 1;
+        match expected.basis {
+            AxisBasis::Bounds => (expected.deviating > expected.agreeing.max(1)).then_some(AxisReason::OthersDeviate),
+            AxisBasis::Subscripts if is_vector => Some(AxisReason::VectorWithoutBounds),
+            AxisBasis::Subscripts => {
+                (expected.deviating > 1 + expected.agreeing / 10).then_some(AxisReason::OthersDeviate)
+            }
             // One named constant is often the capacity of unrelated lists whose lengths are only known at run time.
             // A list of selected items likewise has room for all items, and no array has both as its dimensions.
             AxisBasis::SubscriptsAgainstBounds => {
-                (!model.are_constant(found) || model.are_constant(&expected.witnesses))
-                    && (one.tuple.indices.len() > 1 || model.crosses(found, expected.axis))
+                let is_shared_capacity = model.are_constant(found) && !model.are_constant(&expected.witnesses);
+                let is_selection = is_vector && !model.crosses(found, expected.axis);
+                (is_shared_capacity || is_selection).then_some(AxisReason::Capacity)
             }
-        };
-        let has_extents =
-            model.has_extent(&expected.witnesses) && if is_variable { is_confirmed } else { model.has_extent(found) };
-        let is_isolated = is_settled && has_extents && expected.deviating <= 1;
-        let support = expected.agreeing + u32::from(confirming >= AMPLE_CONFIRMATION * deviating);
-        match contrast {
-            Contrast::Clear => Some(is_settled),
-            Contrast::Thin => (is_isolated && support > 0).then_some(support >= MIN_AGREEING),
-            Contrast::Doubtful => (is_isolated && is_confirmed && support >= MIN_AGREEING).then_some(false),
         }
     }
 }

@@ -11,8 +11,9 @@ use camfort_syntax::{
 };
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::file::{LoopFile, SlipSite, tier};
+use super::file::{LoopFile, SlipSite};
 use super::forms::{Shifted, as_reference, designator_form, form, last_subscripts, terms, unparenthesised};
+use super::reasons::LoopReason;
 use super::rules::DUPLICATE_OPERAND;
 use super::unit::LoopUnit;
 
@@ -30,7 +31,14 @@ pub(super) struct Duplicate<'t> {
     first: &'t Expression,
     second: &'t Expression,
     kind: DuplicateKind,
-    is_strong: bool,
+    doubt: Option<LoopReason>,
+}
+
+impl Duplicate<'_> {
+    /// Records a doubt that the surrounding code raises, unless the operation itself has already raised one.
+    fn add_doubt(&mut self, doubt: LoopReason) {
+        self.doubt.get_or_insert(doubt);
+    }
 }
 
 /// The operation that has two equal operands.
@@ -50,7 +58,7 @@ pub(super) fn findings(file: &LoopFile<'_>, mut duplicates: Vec<Duplicate<'_>>) 
     for kind in [DuplicateKind::Sum, DuplicateKind::Quotient, DuplicateKind::Extremum] {
         let alike: Vec<_> = duplicates.iter_mut().filter(|one| one.kind == kind).collect();
         if alike.len() >= MIN_CONVENTION {
-            alike.into_iter().for_each(|one| one.is_strong = false);
+            alike.into_iter().for_each(|one| one.add_doubt(LoopReason::FileConvention));
         }
     }
     duplicates.iter().map(|duplicate| finding(file, duplicate)).collect()
@@ -72,8 +80,8 @@ pub(super) fn duplicates<'t>(unit: &LoopUnit<'_, 't>) -> Vec<Duplicate<'t>> {
         duplicates.iter_mut().filter(|one| one.kind == DuplicateKind::Sum).collect();
     for index in 1..sums.len() {
         if sums[index].statement <= sums[index - 1].statement + PATTERN_DISTANCE {
-            sums[index].is_strong = false;
-            sums[index - 1].is_strong = false;
+            sums[index].add_doubt(LoopReason::NearbySums);
+            sums[index - 1].add_doubt(LoopReason::NearbySums);
         }
     }
     // A general formula that is written out for a special case, such as equal spacing, has many trivial operations.
@@ -82,7 +90,7 @@ pub(super) fn duplicates<'t>(unit: &LoopUnit<'_, 't>) -> Vec<Duplicate<'t>> {
             |one: &&mut Duplicate<'_>| matches!(one.kind, DuplicateKind::Difference | DuplicateKind::Quotient);
         let trivial: Vec<_> = of_statement.iter_mut().filter(is_trivial).collect();
         if trivial.len() > 2 {
-            trivial.into_iter().for_each(|one| one.is_strong = false);
+            trivial.into_iter().for_each(|one| one.add_doubt(LoopReason::ManyTrivialOperations));
         }
     }
     duplicates
@@ -100,7 +108,8 @@ fn finding(file: &LoopFile<'_>, duplicate: &Duplicate<'_>) -> Finding {
         DuplicateKind::Branch => format!("'{operand}' is tested by an earlier branch, so this branch never runs"),
     };
     let slip = SlipSite { statement: duplicate.statement, span: duplicate.second.span, label: "repeated here" };
-    let mut finding = file.finding(&DUPLICATE_OPERAND, tier(duplicate.is_strong), slip, message);
+    let mut finding = file.finding(&DUPLICATE_OPERAND, duplicate.doubt.clone(), slip, message);
+    finding.concerns(&operand);
     file.add_evidence(&mut finding, duplicate.first.span, "first used here");
     finding
 }
@@ -123,8 +132,8 @@ impl<'t> DuplicateSearch<'_, 't> {
         }
     }
 
-    fn duplicate(&self, pair: [&'t Expression; 2], kind: DuplicateKind, is_strong: bool) -> Duplicate<'t> {
-        Duplicate { statement: self.statement, first: pair[0], second: pair[1], kind, is_strong }
+    fn duplicate(&self, pair: [&'t Expression; 2], kind: DuplicateKind, doubt: Option<LoopReason>) -> Duplicate<'t> {
+        Duplicate { statement: self.statement, first: pair[0], second: pair[1], kind, doubt }
     }
 
     fn in_operation(&self, expression: &'t Expression) -> Option<Duplicate<'t>> {
@@ -140,21 +149,25 @@ impl<'t> DuplicateSearch<'_, 't> {
             BinaryOperator::And | BinaryOperator::Or => self.in_logical(operations),
             BinaryOperator::Divide if is_pair => {
                 let pair = pair()?;
-                // `a/a` is a short way to write an array of ones.
-                let is_array = self.file.resolved.rank(self.file.tree, self.statement, second).is_some_and(|it| it > 0);
-                let is_deliberate =
-                    is_array || self.is_constant_on_purpose(expression, second) || self.is_common_divisor(second);
-                Some(self.duplicate(pair, DuplicateKind::Quotient, !is_deliberate))
+                let doubt = if self.file.resolved.rank(self.file.tree, self.statement, second).is_some_and(|it| it > 0)
+                {
+                    Some(LoopReason::ArrayOfOnes)
+                } else if self.is_constant_on_purpose(expression, second) {
+                    Some(LoopReason::DeliberateConstant)
+                } else {
+                    self.is_common_divisor(second).then_some(LoopReason::CommonDivisor)
+                };
+                Some(self.duplicate(pair, DuplicateKind::Quotient, doubt))
             }
             BinaryOperator::Less | BinaryOperator::Greater if is_pair => {
-                Some(self.duplicate(pair()?, DuplicateKind::Comparison, true))
+                Some(self.duplicate(pair()?, DuplicateKind::Comparison, None))
             }
             // For real values, these comparisons test for NaN. So does `/=`, which generic code applies to all types.
             BinaryOperator::Equal | BinaryOperator::LessEqual | BinaryOperator::GreaterEqual if is_pair => {
                 let pair = pair()?;
                 let type_ = self.file.resolved.type_of(self.file.tree, self.statement, as_reference(second)?)?;
                 matches!(type_.base, BaseType::Integer | BaseType::Character)
-                    .then(|| self.duplicate(pair, DuplicateKind::Comparison, true))
+                    .then(|| self.duplicate(pair, DuplicateKind::Comparison, None))
             }
             _ => None,
         }
@@ -206,15 +219,14 @@ impl<'t> DuplicateSearch<'_, 't> {
         let (function, list) = self.context().intrinsic(reference)?;
         [intrinsics::function("min"), intrinsics::function("max")].contains(&Some(function)).then_some(())?;
         let [(_, first), (_, second)] = self.repeated(list.items.iter().filter_map(|item| item.expression()))?;
-        Some(self.duplicate([first, second], DuplicateKind::Extremum, true))
+        Some(self.duplicate([first, second], DuplicateKind::Extremum, None))
     }
 
-    /// Finds repeated operands in a logical operation. In a long list of alternatives, a repeated entry is more often
-    /// redundant than wrong.
+    /// Finds repeated operands in a logical operation.
     fn in_logical(&self, operations: &'t Operations) -> Option<Duplicate<'t>> {
         let [(before, first), (after, second)] = self.repeated(operations.operands())?;
-        let is_strong = after == before + 1 || operations.rest.len() < 4;
-        Some(self.duplicate([first, second], DuplicateKind::Logical, is_strong))
+        let doubt = (after > before + 1 && operations.rest.len() >= 4).then_some(LoopReason::LongCondition);
+        Some(self.duplicate([first, second], DuplicateKind::Logical, doubt))
     }
 
     fn in_sum(&self, sum: &'t Expression) -> Option<Duplicate<'t>> {
@@ -225,12 +237,15 @@ impl<'t> DuplicateSearch<'_, 't> {
             if terms.len() == 2 && (self.is_test_for_nan(sum, second) || self.is_centre_of_table(second)) {
                 return None;
             }
-            // With more terms, cancellation often comes from a general formula that is written out for a special case.
-            let is_strong = terms.len() == 2 && !self.is_constant_on_purpose(sum, second);
-            return Some(self.duplicate(pair, DuplicateKind::Difference, is_strong));
+            let doubt = if terms.len() > 2 {
+                Some(LoopReason::LongSum)
+            } else {
+                self.is_constant_on_purpose(sum, second).then_some(LoopReason::DeliberateConstant)
+            };
+            return Some(self.duplicate(pair, DuplicateKind::Difference, doubt));
         }
         if is_square(second) {
-            return Some(self.duplicate(pair, DuplicateKind::Sum, terms.len() <= 3));
+            return Some(self.duplicate(pair, DuplicateKind::Sum, (terms.len() > 3).then_some(LoopReason::LongSum)));
         }
         if !terms.iter().all(|&(_, term)| self.is_element(term)) || is_diagonal(second) {
             return None;
@@ -238,7 +253,9 @@ impl<'t> DuplicateSearch<'_, 't> {
         // `x + x` alone is an old way to write `2*x`.
         let is_slip =
             if terms.len() == 2 { self.is_halved(sum) || self.has_neighbour_sum() } else { is_broken_stencil(&terms) };
-        is_slip.then(|| self.duplicate(pair, DuplicateKind::Sum, !self.is_at_boundary(second)))
+        is_slip.then(|| {
+            self.duplicate(pair, DuplicateKind::Sum, self.is_at_boundary(second).then_some(LoopReason::AtBoundary))
+        })
     }
 
     /// Tests whether the two statements before this one and the two after it also subtract the element `centre`. A
@@ -369,16 +386,12 @@ impl<'t> DuplicateSearch<'_, 't> {
                 tree.source.statements.iter().take(end.index()).skip(construct.headers[branch].index() + 1);
             statements.map(|statement| tree.source.text(statement))
         };
-        // A branch that is repeated together with its body is merely redundant.
-        let is_redundant = body(earlier).eq(body(index));
-        // Branches in different preprocessor conditionals may be alternatives that no build combines.
-        Some(Duplicate {
-            statement: construct.headers[index],
-            first,
-            second,
-            kind: DuplicateKind::Branch,
-            is_strong: !is_redundant && !self.file.leaves_conditional(first.span, second.span),
-        })
+        let doubt = if body(earlier).eq(body(index)) {
+            Some(LoopReason::RedundantBranch)
+        } else {
+            self.file.leaves_conditional(first.span, second.span).then_some(LoopReason::SeparateConditionals)
+        };
+        Some(Duplicate { statement: construct.headers[index], first, second, kind: DuplicateKind::Branch, doubt })
     }
 }
 

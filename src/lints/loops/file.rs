@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use camfort_diagnostics::{Finding, Location, Rule, Severity};
+use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_semantics::flow::canonical;
 use camfort_semantics::names::{Resolved, SymbolId};
 use camfort_semantics::procedures::{FileProcedures, HiddenText};
@@ -13,6 +13,7 @@ use camfort_syntax::{Argument, ArgumentValue, ConstructKind, DimensionSpec, Name
 use rustc_hash::FxHashMap;
 
 use super::forms::Shifted;
+use super::reasons::LoopReason;
 
 /// The maximum number of characters that a message quotes from the source.
 const MAX_QUOTED: usize = 60;
@@ -87,16 +88,16 @@ impl<'t> LoopFile<'t> {
         Location::from_span(&self.tree.source.texts, span)
     }
 
-    /// Returns a finding on a statement, with a label on the suspect token.
+    /// Returns a finding on a statement, with a label on the suspect token. Each of the `doubts` lowers the finding.
     pub(super) fn finding(
         &self,
         rule: &'static Rule,
-        severity: Severity,
+        doubts: impl IntoIterator<Item = LoopReason>,
         slip: SlipSite<'_>,
         message: String,
     ) -> Finding {
         let mut finding = Finding::new(rule, self.location(self.tree.statements[slip.statement].span), message);
-        finding.severity = severity;
+        doubts.into_iter().for_each(|doubt| finding.lower(doubt));
         finding.blame(self.location(slip.span), slip.label);
         finding
     }
@@ -119,11 +120,6 @@ pub(super) struct SlipSite<'l> {
     pub statement: StatementId,
     pub span: Span,
     pub label: &'l str,
-}
-
-/// Returns the severity of a finding with strong or weak evidence.
-pub(super) fn tier(is_strong: bool) -> Severity {
-    if is_strong { Severity::Warning } else { Severity::Note }
 }
 
 fn written_bounds(tree: &Tree, resolved: &Resolved) -> FxHashMap<ArrayKey, Vec<Option<WrittenRange>>> {

@@ -12,9 +12,10 @@ use camfort_syntax::intrinsics::{self, IntrinsicClass};
 use camfort_syntax::visit::Access;
 use camfort_syntax::{Argument, ArgumentValue, ConstructKind, Expression, Reference, StatementId, StatementKind};
 
-use super::file::{SlipSite, tier};
+use super::file::SlipSite;
 use super::forms::{Shifted, as_name, last_subscripts};
 use super::mentions::{Mention, MentionContext};
+use super::reasons::LoopReason;
 use super::rules::{LOOP_REPEATS_ASSIGNMENT, WHOLE_ARRAY_IN_LOOP};
 use super::unit::{CountedLoop, LoopUnit, span_of};
 
@@ -195,9 +196,14 @@ impl<'u, 't> LoopStore<'u, 't> {
         }
     }
 
-    /// Returns `None` if assigning the whole array in each iteration may be intended. Otherwise returns whether the
-    /// evidence for L003 is strong.
-    fn whole_array_evidence(&self, counted: &CountedLoop<'_>, dimension: usize, has_same_rank: bool) -> Option<bool> {
+    /// Returns `None` if assigning the whole array in each iteration may be intended. Otherwise returns the reasons
+    /// that lower the L003 finding.
+    fn whole_array_doubts(
+        &self,
+        counted: &CountedLoop<'_>,
+        dimension: usize,
+        has_same_rank: bool,
+    ) -> Option<Vec<LoopReason>> {
         let others = self.other_references(counted)?;
         let is_element = |one: &&Mention<'_>| self.is_at_counter(one, counted, dimension);
         let is_same_slip =
@@ -216,11 +222,12 @@ impl<'u, 't> LoopStore<'u, 't> {
             return None;
         }
         if self.varies(counted) || others.iter().any(|one| guards.contains(&one.position)) {
-            return Some(true);
+            return Some(Vec::new());
         }
         // A constant erases the elements of earlier iterations. If the loop reads the array, it is only work space.
         let is_only_written = others.iter().all(|one| one.access == Access::Assigned);
-        (guards.is_empty() && is_only_written && others.iter().any(is_element)).then_some(false)
+        (guards.is_empty() && is_only_written && others.iter().any(is_element))
+            .then(|| vec![LoopReason::InvariantValue])
     }
 
     /// Returns an L003 finding if a scalar is assigned to a whole array or section inside the loops over its
@@ -245,15 +252,14 @@ impl<'u, 't> LoopStore<'u, 't> {
             .filter_map(|&dimension| Some((dimension, over(dimension)?)))
             .max_by_key(|(_, counted)| counted.id);
         let (dimension, counted) = matched.or_else(|| Some((open[0], *loops.first()?)).filter(|_| has_same_rank))?;
-        let is_strong = self.whole_array_evidence(counted, dimension, has_same_rank)?;
+        let doubts = self.whole_array_doubts(counted, dimension, has_same_rank)?;
         let span = span_of(self.target);
-        let message = format!(
-            "All of '{}' is assigned in every iteration of the loop over '{}'",
-            file.quote(self.id, span),
-            file.quote(counted.header, counted.variable.span)
-        );
+        let (target, counter) = (file.quote(self.id, span), file.quote(counted.header, counted.variable.span));
+        let message = format!("All of '{target}' is assigned in every iteration of the loop over '{counter}'");
         let slip = SlipSite { statement: self.id, span, label: "overwrites the elements of the other iterations" };
-        let mut finding = file.finding(&WHOLE_ARRAY_IN_LOOP, tier(is_strong), slip, message);
+        let mut finding = file.finding(&WHOLE_ARRAY_IN_LOOP, doubts, slip, message);
+        finding.concerns(&target);
+        finding.concerns(&counter);
         file.add_evidence(&mut finding, file.tree.statements[counted.header].span, "this loop runs over the array");
         if let Some(element) = self.element(&loops) {
             file.suggest(&mut finding, self.id, span, element);
@@ -287,23 +293,25 @@ impl<'u, 't> LoopStore<'u, 't> {
     /// Returns an L002 finding if every iteration of a loop assigns the same element.
     fn repeated_element(&self) -> Option<Finding> {
         let (unit, file) = (self.unit, self.unit.file);
-        let (counted, subscript, is_strong) = self.overwriting_loops().find_map(|counted| {
+        let (counted, subscript, doubts) = self.overwriting_loops().find_map(|counted| {
             let (dimension, subscript) = self.displaced_dimension(counted)?;
-            Some((counted, subscript, self.repetition_evidence(counted, dimension)?))
+            Some((counted, subscript, self.repetition_doubts(counted, dimension)?))
         })?;
         let counter = file.text(counted.header, counted.variable.span);
         let target = file.quote(self.id, span_of(self.target));
         let message = format!("Every iteration of the loop over '{counter}' assigns the same element '{target}'");
         let slip =
             SlipSite { statement: self.id, span: subscript.span, label: &format!("does not depend on '{counter}'") };
-        let mut finding = file.finding(&LOOP_REPEATS_ASSIGNMENT, tier(is_strong), slip, message);
+        let mut finding = file.finding(&LOOP_REPEATS_ASSIGNMENT, doubts, slip, message);
+        finding.concerns(&target);
+        finding.concerns(&counter);
         let label = if unit.uses_counter(counted) {
             "this loop runs over that dimension"
         } else {
             "this loop never uses its variable"
         };
         file.add_evidence(&mut finding, file.tree.statements[counted.header].span, label);
-        if is_strong {
+        if finding.reasons.is_empty() {
             file.suggest(&mut finding, self.id, subscript.span, counter);
         }
         Some(finding)
@@ -329,9 +337,9 @@ impl<'u, 't> LoopStore<'u, 't> {
         fitting.next().filter(|_| fitting.next().is_none())
     }
 
-    /// Returns `None` if assigning the same element in each iteration may be intended. Otherwise returns whether the
-    /// evidence for L002 is strong.
-    fn repetition_evidence(&self, counted: &CountedLoop<'_>, dimension: usize) -> Option<bool> {
+    /// Returns `None` if assigning the same element in each iteration may be intended. Otherwise returns the reasons
+    /// that lower the L002 finding.
+    fn repetition_doubts(&self, counted: &CountedLoop<'_>, dimension: usize) -> Option<Vec<LoopReason>> {
         let unit = self.unit;
         let others = self.other_references(counted)?;
         if self.may_be_read_by_callee(counted) {
@@ -345,10 +353,12 @@ impl<'u, 't> LoopStore<'u, 't> {
             let is_alike =
                 |one: &&Mention<'_>| one.access == Access::Assigned && slot(one.reference) == slot(self.target);
             let is_idle = !self.varies(counted) && !unit.has_calls(unit.body(counted.id));
-            return (is_idle && others.iter().all(is_alike)).then_some(true);
+            return (is_idle && others.iter().all(is_alike)).then(Vec::new);
         }
         // The value belongs to this iteration, and the next iteration overwrites it before anything reads it.
         let is_lost = self.varies(counted) && others.iter().all(|one| self.is_at_counter(one, counted, dimension));
-        (is_lost && self.guards(counted).is_empty()).then(|| self.is_subscript_in_value(counted) || others.is_empty())
+        let may_keep_last = !others.is_empty() && !self.is_subscript_in_value(counted);
+        let doubt = may_keep_last.then_some(LoopReason::KeepsLastValue);
+        (is_lost && self.guards(counted).is_empty()).then(|| Vec::from_iter(doubt))
     }
 }

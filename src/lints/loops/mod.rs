@@ -4,8 +4,9 @@
 //! - *mention*: one reference in an executable statement, with its role there;
 //! - *form*: a hash by which expressions are compared regardless of their position.
 //!
-//! Entry point: [`findings`]. A finding with strong evidence is a warning, any other is a note. A rule stays silent
-//! where a missing declaration, a missing include file or an inactive preprocessor branch could explain the code.
+//! Entry point: [`findings`]. A finding is a warning, unless one of the `reasons` lowers it to a note. A rule stays
+//! silent where a missing declaration, a missing include file or an inactive preprocessor branch could explain the
+//! code.
 //!
 //! `file` and `unit` collect the facts; each of the other files with a `findings` function holds one or two rules.
 
@@ -15,6 +16,7 @@ mod mentions;
 mod missing_subscript;
 mod overwritten;
 mod range;
+mod reasons;
 mod rules;
 mod stale;
 mod swapped;
@@ -29,6 +31,9 @@ use camfort_syntax::forms;
 use file::LoopFile;
 use range::RangeCounts;
 use unit::LoopUnit;
+
+/// The identifiers of the reasons that can lower a finding of this family.
+pub const REASONS: &[&str] = reasons::LoopReason::IDENTIFIERS;
 
 /// Returns the findings of rules L001 to L007 in a file, in source order.
 pub fn findings(view: &FileView<'_>) -> Vec<Finding> {

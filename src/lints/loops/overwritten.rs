@@ -7,9 +7,10 @@ use camfort_semantics::values::ArrayKey;
 use camfort_syntax::visit::Access;
 use camfort_syntax::{Expression, ExpressionKind, StatementKind};
 
-use super::file::{SlipSite, tier};
+use super::file::SlipSite;
 use super::forms::{Shifted, designator_form, form, last_subscripts, terms, unparenthesised};
 use super::mentions::Mention;
+use super::reasons::LoopReason;
 use super::rules::OVERWRITTEN_VALUE;
 use super::unit::{LoopUnit, span_of};
 
@@ -93,14 +94,19 @@ fn finding(unit: &LoopUnit<'_, '_>, first: &Mention<'_>, second: &Mention<'_>, i
     }
     // Authors often keep an alternative formula above the one in use. A list with a wrong slot, or one formula for two
     // directions, has two values of the same structure.
-    let is_strong = differences(old, new).is_some_and(|found| {
-        let is_mirrored = found.leaves == 0 && found.subscripts > 1;
-        is_mirrored || found.leaves + found.subscripts > 0 && has_fixed_slot(unit, first) && !is_fill
-    });
+    let doubt = match differences(old, new) {
+        None => Some(LoopReason::DifferentFormula),
+        Some(OperandDifferences { leaves: 0, subscripts: 0 }) => Some(LoopReason::SameOperands),
+        Some(OperandDifferences { leaves: 0, subscripts: 2.. }) => None,
+        Some(_) if !has_fixed_slot(unit, first) => Some(LoopReason::NoConstantSubscript),
+        Some(_) => is_fill.then_some(LoopReason::DefaultValue),
+    };
     let span = span_of(second.reference);
-    let message = format!("'{}' is assigned again before its value is used", file.quote(statement, span));
+    let target = file.quote(statement, span);
+    let message = format!("'{target}' is assigned again before its value is used");
     let slip = SlipSite { statement, span, label: "overwritten here" };
-    let mut finding = file.finding(&OVERWRITTEN_VALUE, tier(is_strong), slip, message);
+    let mut finding = file.finding(&OVERWRITTEN_VALUE, doubt, slip, message);
+    finding.concerns(&target);
     file.add_evidence(&mut finding, unit.statement(first.position).span, "this value is never used");
     Some(finding)
 }

@@ -8,9 +8,10 @@ use camfort_syntax::visit::Access;
 use camfort_syntax::{DoControl, StatementKind};
 use rustc_hash::FxHashMap;
 
-use super::file::{LoopFile, SlipSite, WrittenRange, tier};
+use super::file::{LoopFile, SlipSite, WrittenRange};
 use super::forms::{ExpressionForm, Shifted, as_name};
 use super::mentions::{MentionContext, SubscriptSite};
+use super::reasons::LoopReason;
 use super::rules::SUSPICIOUS_LOOP_RANGE;
 use super::unit::{CountedLoop, LoopUnit};
 
@@ -76,7 +77,7 @@ fn misplaced_step(unit: &LoopUnit<'_, '_>, counted: &CountedLoop<'_>) -> Option<
     }
     let slip = SlipSite { statement: id, span: range_span(counted), label: "counts up to -1" };
     let message = "The step and the last value of the loop seem to be exchanged".to_owned();
-    let mut finding = file.finding(&SUSPICIOUS_LOOP_RANGE, tier(true), slip, message);
+    let mut finding = file.finding(&SUSPICIOUS_LOOP_RANGE, None, slip, message);
     file.suggest(&mut finding, id, range_span(counted), format!("{}, 1, -1", file.text(id, counted.start.span)));
     Some(finding)
 }
@@ -92,13 +93,13 @@ fn reversed(unit: &LoopUnit<'_, '_>, counted: &CountedLoop<'_>, counts: &RangeCo
         return None;
     }
     let (opposite, alike) = (counts.count(high, low), counts.count(low, high));
-    let is_strong = match (low.base, high.base) {
-        // An empty literal range, as in `do i = 1, 0`, is also a way to disable a loop.
-        _ if low.base == high.base && low.offset > high.offset => low.base.is_none() && high.offset > 0,
+    let doubt = match (low.base, high.base) {
+        (None, None) if low.offset > high.offset && high.offset > 0 => None,
+        _ if low.base == high.base && low.offset > high.offset => Some(LoopReason::DisabledLoop),
         _ if low.base == high.base || low.offset > 0 || high.offset < 0 => return None,
-        (Some(_), None) if high.offset <= MAX_LOW_END && opposite >= alike => true,
-        (Some(_), None) if high.offset == 1 && low.name.is_some() && opposite == 0 => false,
-        (Some(_), Some(_)) if opposite >= 3 * alike => true,
+        (Some(_), None) if high.offset <= MAX_LOW_END && opposite >= alike => None,
+        (Some(_), None) if high.offset == 1 && low.name.is_some() && opposite == 0 => Some(LoopReason::NoOppositeRange),
+        (Some(_), Some(_)) if opposite >= 3 * alike => None,
         _ => return None,
     };
     let (start, limit) = (file.text(id, counted.start.span), file.text(id, counted.limit.span));
@@ -106,7 +107,9 @@ fn reversed(unit: &LoopUnit<'_, '_>, counted: &CountedLoop<'_>, counts: &RangeCo
         if step.offset < 0 { ("down", "the step is negative") } else { ("up", "the step is positive") };
     let message = format!("The loop counts {direction} from '{start}' to '{limit}', so its body is probably skipped");
     let slip = SlipSite { statement: id, span: range_span(counted), label };
-    let mut finding = file.finding(&SUSPICIOUS_LOOP_RANGE, tier(is_strong), slip, message);
+    let mut finding = file.finding(&SUSPICIOUS_LOOP_RANGE, doubt, slip, message);
+    finding.concerns(&start);
+    finding.concerns(&limit);
     if low.base != high.base && opposite > 0 {
         finding.remark(format!(
             "These bounds have the opposite order in {} of this file",
@@ -140,15 +143,18 @@ fn single_point(unit: &LoopUnit<'_, '_>, counted: &CountedLoop<'_>) -> Option<Fi
                 .all(|one| body.contains(&one.position) == (one.access == Access::Assigned))
             && all.next().is_none()
     };
-    let is_strong = unit
+    let leaves_rest_unset = unit
         .mentions
         .within(&counter, body.clone())
         .take(MAX_REFERENCES)
         .any(|mention| matches!(&mention.context, MentionContext::Subscript(site) if fills_one_row(site)));
-    let message = format!("The loop starts and ends at '{}'", file.quote(id, counted.start.span));
+    let doubt = (!leaves_rest_unset).then_some(LoopReason::BoundaryRow);
+    let start = file.quote(id, counted.start.span);
+    let message = format!("The loop starts and ends at '{start}'");
     let slip = SlipSite { statement: id, span: range_span(counted), label: "only one iteration" };
-    let mut finding = file.finding(&SUSPICIOUS_LOOP_RANGE, tier(is_strong), slip, message);
-    if is_strong {
+    let mut finding = file.finding(&SUSPICIOUS_LOOP_RANGE, doubt, slip, message);
+    finding.concerns(&start);
+    if leaves_rest_unset {
         finding.remark("The loop fills only part of an array, and nothing else in this program unit assigns the rest");
     }
     Some(finding)

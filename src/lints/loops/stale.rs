@@ -15,9 +15,10 @@ use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{Name, StatementKind};
 use rustc_hash::FxHashSet;
 
-use super::file::{SlipSite, tier};
+use super::file::SlipSite;
 use super::forms::{Shifted, as_name};
 use super::mentions::{Mention, MentionContext, SubscriptSite};
+use super::reasons::LoopReason;
 use super::rules::STALE_LOOP_VARIABLE;
 use super::unit::{CountedLoop, LoopUnit, is_read, span_of};
 
@@ -159,10 +160,11 @@ fn unset_finding(unit: &LoopUnit<'_, '_>, reads: &[Mention<'_>]) -> Option<Findi
     let suspects: Vec<&Mention<'_>> = reads.iter().filter(|read| subscript_site(read).is_some()).collect();
     let first = suspects.first()?;
     let (statement, span) = (unit.flow.statements[first.position], span_of(first.reference));
-    let message = format!("'{}' is used as a subscript before it is set", unit.file.quote(statement, span));
+    let name = unit.file.quote(statement, span);
+    let message = format!("'{name}' is used as a subscript before it is set");
     let slip = SlipSite { statement, span, label: "no loop or assignment gives it a value" };
-    let is_strong = suspects.iter().any(|read| !is_output(unit, read));
-    let mut finding = unit.file.finding(&STALE_LOOP_VARIABLE, tier(is_strong), slip, message);
+    let mut finding = unit.file.finding(&STALE_LOOP_VARIABLE, only_printed(unit, &suspects), slip, message);
+    finding.concerns(&name);
     complete(unit, &mut finding, &suspects);
     Some(finding)
 }
@@ -180,9 +182,10 @@ fn stale_finding(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[M
     let suspects: Vec<&Mention<'_>> = reads.iter().filter(is_suspect).collect();
     let outside = suspects.iter().find(|read| excess(unit, finished, read).is_some_and(|excess| excess > 0));
     let first = *suspects.first()?;
-    let is_strong = outside.is_some()
-        || suspects.iter().any(|read| is_misplaced(read) || replaces_counter(unit, finished, read))
-        || !is_epilogue(unit, finished, reads) && suspects.iter().any(|read| !is_output(unit, read));
+    let is_evident =
+        outside.is_some() || suspects.iter().any(|read| is_misplaced(read) || replaces_counter(unit, finished, read));
+    let doubt =
+        if is_evident { None } else { epilogue(unit, finished, reads).or_else(|| only_printed(unit, &suspects)) };
 
     let (file, statement, span) = (unit.file, unit.flow.statements[first.position], span_of(first.reference));
     let name = file.quote(statement, span);
@@ -190,7 +193,8 @@ fn stale_finding(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[M
     let label = format!("'{name}' is one {side} '{}' here", file.quote(finished.header, finished.limit.span));
     let message = format!("Loop variable '{name}' is used after its loop has ended");
     let slip = SlipSite { statement, span, label: &label };
-    let mut finding = file.finding(&STALE_LOOP_VARIABLE, tier(is_strong), slip, message);
+    let mut finding = file.finding(&STALE_LOOP_VARIABLE, doubt, slip, message);
+    finding.concerns(&name);
     file.add_evidence(
         &mut finding,
         file.tree.statements[finished.header].span,
@@ -251,13 +255,13 @@ fn excess(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, read: &Mention<'_
     in_last_iteration?.checked_add(1)
 }
 
-/// Tests whether the statements after a loop may use the final value of its variable on purpose:
+/// Returns a sign that the statements after a loop use the final value of its variable on purpose:
 ///
 /// - the loop stops before the end of the array;
 /// - a statement assigns the next or the last element, or passes the last element to a procedure;
 /// - a pointer assignment names the next element of an array that the loop has filled;
 /// - or the program uses the final value as a count or a size.
-fn is_epilogue(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[Mention<'_>]) -> bool {
+fn epilogue(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[Mention<'_>]) -> Option<LoopReason> {
     let (limit, end) = (Shifted::new(finished.limit), unit.flow.loops.loops[finished.id].end);
     let stops_short = match finished.increment {
         Some(1) => limit.base.is_some() && limit.offset < 0,
@@ -275,20 +279,13 @@ fn is_epilogue(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[Men
             return subscript_site(read).is_some_and(|site| is_written_in_loop(&site));
         }
         let StatementKind::Assignment { target, .. } = kind else {
-            let passes_last = matches!(kind, StatementKind::Call { .. }) && excess(unit, finished, read) == Some(0);
-            return passes_last || matches!(kind, StatementKind::Allocate { .. });
+            return matches!(kind, StatementKind::Call { .. }) && excess(unit, finished, read) == Some(0);
         };
         let is_filled = |site: SubscriptSite<'_>| {
             std::ptr::eq(target, site.array) && (excess(unit, finished, read) == Some(0) || is_written_in_loop(&site))
         };
         let mut subscripts = target.arguments().filter_map(|item| item.expression());
         subscript_site(read).is_some_and(is_filled) || subscripts.any(|subscript| Shifted::new(subscript) == next)
-    };
-    let is_copied = |read: &Mention<'_>| {
-        matches!(read.context, MentionContext::Value)
-            && !is_output(unit, read)
-            && !is_own_limit(unit, read)
-            && !replaces_counter(unit, finished, read)
     };
     // A statement that assigns an element near the first one works at the other end of the range.
     let is_at_start = |read: &Mention<'_>| {
@@ -298,7 +295,28 @@ fn is_epilogue(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[Men
         start.base.is_some() && subscripts.any(|subscript| Shifted::new(subscript).base == start.base)
     };
     let mut nearby = reads.iter().take_while(|read| read.position <= end + MAX_EPILOGUE);
-    nearby.any(|read| stops_short && !is_at_start(read) || continues(read) || is_copied(read))
+    nearby.find_map(|read| {
+        if stops_short && !is_at_start(read) {
+            Some(LoopReason::StopsShort)
+        } else if continues(read) {
+            Some(LoopReason::ContinuesLoop)
+        } else {
+            is_count(unit, finished, read).then_some(LoopReason::UsedAsCount)
+        }
+    })
+}
+
+/// Tests whether a read uses the variable of a finished loop as a count or a size.
+fn is_count(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, read: &Mention<'_>) -> bool {
+    matches!(unit.statement(read.position).kind, StatementKind::Allocate { .. })
+        || matches!(read.context, MentionContext::Value)
+            && !is_output(unit, read)
+            && !is_own_limit(unit, read)
+            && !replaces_counter(unit, finished, read)
+}
+
+fn only_printed(unit: &LoopUnit<'_, '_>, suspects: &[&Mention<'_>]) -> Option<LoopReason> {
+    suspects.iter().all(|read| is_output(unit, read)).then_some(LoopReason::OnlyPrinted)
 }
 
 /// Tests whether a read is in an input/output statement. A stale value there seldom changes a result.

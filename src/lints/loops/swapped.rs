@@ -10,9 +10,10 @@ use camfort_syntax::{
 };
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::file::{LoopFile, SlipSite, tier};
+use super::file::{LoopFile, SlipSite};
 use super::forms::{as_name, as_reference};
 use super::mentions::Mention;
+use super::reasons::LoopReason;
 use super::rules::SWAPPED_ARGUMENTS;
 use super::unit::LoopUnit;
 
@@ -189,19 +190,21 @@ fn commutative_operands<'e>(file: &LoopFile<'_>, expression: &'e Expression) -> 
 fn finding(file: &LoopFile<'_>, call: &NamedCall<'_>, pairs: &[(usize, usize)]) -> Finding {
     let (id, (left, right)) = (call.statement, pairs[0]);
     let (first, second) = (call.arguments[left].span, call.arguments[right].span);
-    // Several exchanged pairs are a transposition or a reversal.
-    let is_strong = pairs.len() == 1
-        && !are_exchangeable(call.dummies[left], call.dummies[right])
-        // A caller chooses freely which of its variables is the source and which receives the result.
-        && is_result(file, call, left) == is_result(file, call, right);
+    let doubt = if pairs.len() > 1 {
+        Some(LoopReason::SeveralPairs)
+    } else if are_exchangeable(call.dummies[left], call.dummies[right]) {
+        Some(LoopReason::ExchangeableNames)
+    } else {
+        (is_result(file, call, left) != is_result(file, call, right)).then_some(LoopReason::InputAndResult)
+    };
     let callee = file.tree.names.text(file.resolved.symbol(call.callee).name);
-    let message = format!(
-        "Arguments '{}' and '{}' of '{callee}' seem to be swapped",
-        file.quote(id, first),
-        file.quote(id, second)
-    );
+    let (one, other) = (file.quote(id, first), file.quote(id, second));
+    let message = format!("Arguments '{one}' and '{other}' of '{callee}' seem to be swapped");
     let slip = SlipSite { statement: id, span: first, label: &format!("passed as '{}'", call.dummies[left]) };
-    let mut finding = file.finding(&SWAPPED_ARGUMENTS, tier(is_strong), slip, message);
+    let mut finding = file.finding(&SWAPPED_ARGUMENTS, doubt, slip, message);
+    for subject in [&one, &other, callee] {
+        finding.concerns(subject);
+    }
     file.add_evidence(&mut finding, second, format!("passed as '{}'", call.dummies[right]));
     let both = Span::new(first.start, second.end);
     let location = file.location(both);

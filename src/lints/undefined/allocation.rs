@@ -1,6 +1,6 @@
 //! U004: an allocatable variable is used while it is certainly not allocated, or allocated while it certainly is.
 
-use camfort_diagnostics::{Finding, Severity};
+use camfort_diagnostics::Finding;
 use camfort_semantics::values::ArrayKey;
 use camfort_semantics::values::accesses::{AccessKind, DataAccess};
 use camfort_solve::conditions::ConditionSolver;
@@ -8,7 +8,7 @@ use camfort_source::limits;
 use camfort_syntax::StatementKind;
 
 use super::rules::NOT_ALLOCATED;
-use super::variable::{TrackedVariable, UndefinedUse};
+use super::variable::TrackedVariable;
 
 /// A variable is not checked if more than this many statements may change its allocation status.
 const MAX_CHANGES: usize = 100;
@@ -125,8 +125,7 @@ fn report(variable: &TrackedVariable<'_>, access: &DataAccess, cause: Option<&Da
         Some(_) => (format!("'{name}' is used after DEALLOCATE"), "not allocated", "deallocated here"),
         None => (format!("'{name}' is used before anything allocates it"), "not allocated", "declared here"),
     };
-    let mut finding =
-        variable.finding(&NOT_ALLOCATED, access, UndefinedUse { severity: Severity::Error, message, label });
+    let mut finding = variable.finding(&NOT_ALLOCATED, access, message, label);
     match cause {
         Some(cause) => finding.cite(variable.location(cause.span), evidence),
         None => variable.cite_declaration(&mut finding, evidence),

@@ -3,7 +3,7 @@
 //! The rule does not report all reads that some path reaches without a definition. Most of those paths cannot occur: a
 //! chain of tests covers every valid option, a flag records that the value was set, or a search always succeeds.
 
-use camfort_diagnostics::{Finding, Severity};
+use camfort_diagnostics::Finding;
 use camfort_math::symbolic::{Condition, SymbolicVariable};
 use camfort_semantics::values::ArrayKey;
 use camfort_semantics::values::accesses::{AccessKind, AccessSubscript, DataAccess, UnitAccesses, ValueOrigin};
@@ -11,7 +11,7 @@ use camfort_source::limits;
 use camfort_syntax::StatementId;
 
 use super::rules::CONDITIONALLY_DEFINED;
-use super::variable::{TrackedVariable, UndefinedUse};
+use super::variable::TrackedVariable;
 
 /// The maximum number of writes that a variable may have and still be checked.
 const MAX_WRITES: usize = 32;
@@ -102,15 +102,15 @@ fn is_independent(unit: &UnitAccesses, test: &Condition, write: &DataAccess, rea
 
 fn report(variable: &TrackedVariable<'_>, test: &Condition, write: &DataAccess, read: &DataAccess) -> Finding {
     let (unit, name) = (variable.unit, variable.name(read));
-    let quoted = |key: &ArrayKey| {
+    let full_name = |key: &ArrayKey| {
         let names = [variable.resolved.symbol(key.symbol).name].into_iter().chain(key.components.iter().copied());
-        format!("'{}'", names.map(|name| variable.tree.names.text(name)).collect::<Vec<_>>().join("%"))
+        names.map(|name| variable.tree.names.text(name)).collect::<Vec<_>>().join("%")
     };
-    let tested: Vec<String> = operands_of(unit, test).into_iter().take(2).map(quoted).collect();
+    let tested: Vec<String> = operands_of(unit, test).into_iter().take(2).map(full_name).collect();
     let message =
-        format!("'{name}' is defined only under a test of {}, but is read without that test", tested.join(" and "));
-    let verdict = UndefinedUse { severity: Severity::Note, message, label: "may have no value here" };
-    let mut finding = variable.finding(&CONDITIONALLY_DEFINED, read, verdict);
+        format!("'{name}' is defined only under a test of '{}', but is read without that test", tested.join("' and '"));
+    let mut finding = variable.finding(&CONDITIONALLY_DEFINED, read, message, "may have no value here");
+    tested.iter().for_each(|name| finding.concerns(name));
     finding.cite(variable.location(write.span), "defined here");
     finding.help(format!("give '{name}' a value before the test, or read it under the same test"));
     finding

@@ -6,7 +6,7 @@
 //! earlier write can define one of the elements that are read there (a *face*). Pinning the counters leaves only
 //! existential variables, so no quantifier is needed.
 
-use camfort_diagnostics::{Finding, Severity};
+use camfort_diagnostics::Finding;
 use camfort_math::symbolic::{Condition, Term, place_term, substitute};
 use camfort_semantics::values::accesses::{
     AccessKind, AccessLoopId, AccessSubscript, DataAccess, SymbolicRange, ValueOrigin,
@@ -14,8 +14,9 @@ use camfort_semantics::values::accesses::{
 use camfort_solve::conditions::ConditionSolver;
 use camfort_source::limits;
 
+use super::reasons::UndefinedReason;
 use super::rules::ELEMENTS_NOT_DEFINED;
-use super::variable::{TrackedVariable, UndefinedUse};
+use super::variable::TrackedVariable;
 
 /// The maximum number of writes that an array may have and still be checked.
 const MAX_WRITES: usize = 64;
@@ -63,8 +64,8 @@ pub(super) fn finding(variable: &TrackedVariable<'_>, solver: &mut ConditionSolv
         let subscripts = read.subscripts.iter().zip(declared).map(|(own, bounds)| with_bounds(own, bounds)).collect();
         let writes = variable.preceding_writes(position).collect();
         match (ArrayRead { variable, position, read, subscripts, declared, writes }).check(solver) {
-            Some(_) if variable.is_idle_copy(read) => {}
-            Some(finding) if finding.severity == Severity::Warning => return Some(finding),
+            Some(_) if variable.idle_copy(read).is_some() => {}
+            Some(finding) if finding.reasons.is_empty() => return Some(finding),
             weaker => note = note.or(weaker),
         }
     }
@@ -105,8 +106,10 @@ impl<'a> ArrayRead<'_, 'a> {
             let mut writes = self.writes.iter();
             let is_undefined = writes.all(|&(at, write)| self.cannot_define(&face, &premise, at, write, solver))
                 && self.may_run(choice[0].write, &premise, solver);
-            let severity = is_undefined.then(|| self.severity(&face, &premise, solver))??;
-            Some(self.report(&face, choice[0], severity))
+            let doubts = is_undefined.then(|| self.doubts(&face, &premise, solver))??;
+            let mut finding = self.report(&face, choice[0]);
+            doubts.into_iter().for_each(|doubt| finding.lower(doubt));
+            Some(finding)
         })
     }
 
@@ -246,9 +249,14 @@ impl<'a> ArrayRead<'_, 'a> {
             })
     }
 
-    /// Returns the severity, which reflects how certain it is that the boundary elements in `face` are read. Returns
-    /// `None` if a test may exclude those elements.
-    fn severity(&self, face: &ReadFace, premise: &Condition, solver: &mut ConditionSolver) -> Option<Severity> {
+    /// Returns the reasons why reading the boundary elements in `face` may be harmless. Returns `None` if a test may
+    /// exclude those elements.
+    fn doubts(
+        &self,
+        face: &ReadFace,
+        premise: &Condition,
+        solver: &mut ConditionSolver,
+    ) -> Option<Vec<UndefinedReason>> {
         let unit = self.variable.unit;
         let not_empty = self.ranges(self.read).into_iter().map(|(lower, upper)| ordered(Some(lower), Some(upper), 0));
         let tests: Vec<Condition> = self.read.guard.conjuncts().iter().cloned().chain(not_empty).collect();
@@ -294,10 +302,15 @@ impl<'a> ArrayRead<'_, 'a> {
                 && (target.shape.is_some() || is_recurrence)
                 && !(target.is_dummy || target.use_associated || target.in_common)
         });
-        Some(if is_masked || is_whole || is_copy { Severity::Note } else { Severity::Warning })
+        let doubts = [
+            is_masked.then_some(UndefinedReason::MaskedElements),
+            is_whole.then_some(UndefinedReason::WholeDimension),
+            is_copy.then_some(UndefinedReason::OnlyCopied),
+        ];
+        Some(doubts.into_iter().flatten().collect())
     }
 
-    fn report(&self, face: &ReadFace, shortfall: Shortfall<'_>, severity: Severity) -> Finding {
+    fn report(&self, face: &ReadFace, shortfall: Shortfall<'_>) -> Finding {
         let (variable, unit, write) = (self.variable, self.variable.unit, shortfall.write);
         let name = variable.name(self.read);
         let fixed_value = |symbolic| {
@@ -318,8 +331,7 @@ impl<'a> ArrayRead<'_, 'a> {
         let reader = if self.read.is_by_callee { " by the callee" } else { "" };
         let message = format!("'{missing}' is read{reader} before anything defines it");
         let label = format!("reads '{}'", text(&self.subscripts, &|term| Some(term.clone())));
-        let mut finding =
-            variable.finding(&ELEMENTS_NOT_DEFINED, self.read, UndefinedUse { severity, message, label: &label });
+        let mut finding = variable.finding(&ELEMENTS_NOT_DEFINED, self.read, message, &label);
         let defined = text(&write.subscripts, &|term| Some(term.clone()));
         finding.cite(variable.location(write.span), format!("defines only '{defined}'"));
         let index = ends(&write.subscripts[shortfall.dimension]).0;

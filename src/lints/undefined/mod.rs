@@ -17,6 +17,7 @@ mod conditional;
 mod elements;
 mod module_data;
 mod never;
+mod reasons;
 mod rules;
 mod variable;
 
@@ -33,8 +34,12 @@ use camfort_solve::DecisionProcedure;
 use camfort_solve::conditions::{ConditionSolver, SharedAnswers};
 
 use never::ReadSelection;
+use reasons::UndefinedReason;
 use rules::NOT_ALLOCATED;
 use variable::TrackedVariable;
+
+/// The identifiers of the reasons that can lower a finding of this family.
+pub const REASONS: &[&str] = UndefinedReason::IDENTIFIERS;
 
 /// Returns the findings of rules U001 to U004 in a file, in source order.
 pub fn findings(view: &FileView<'_>) -> Vec<Finding> {
@@ -54,14 +59,11 @@ pub fn findings(view: &FileView<'_>) -> Vec<Finding> {
                 general.and_then(|general| check(general, &mut solver)).as_ref().is_some_and(is_certain)
             };
             if is_certain(&finding) && finding.rule != &NOT_ALLOCATED && file.is_unused(unit, variable.id) {
-                finding.severity = Severity::Note;
-                finding.remark("No result of the procedure depends on this value");
+                finding.lower(UndefinedReason::NoEffect);
             } else if is_certain(&finding) && variable.has_dead_definition() {
-                finding.severity = Severity::Note;
-                finding.remark("Code that never runs sets this variable, so this statement may never run either");
+                finding.lower(UndefinedReason::DeadDefinition);
             } else if is_certain(&finding) && !is_confirmed() {
-                finding.severity = Severity::Note;
-                finding.remark("This depends on the value of a named constant, which may differ in other builds");
+                finding.lower(UndefinedReason::DependsOnConstant);
             }
             findings.push(finding);
         }

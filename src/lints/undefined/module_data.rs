@@ -1,14 +1,15 @@
 //! U001 for private module variables that a procedure reads and that nothing in the module defines.
 
-use camfort_diagnostics::{Finding, Severity};
+use camfort_diagnostics::Finding;
 use camfort_math::symbolic::Condition;
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses};
 use camfort_syntax::{Attribute, ConstructKind, Name, Prefix, StatementKind, UnitId, UnitKind};
 use rustc_hash::FxHashSet;
 
+use super::reasons::UndefinedReason;
 use super::rules::NEVER_DEFINED;
-use super::variable::{TrackedVariable, UndefinedUse, is_plain_data};
+use super::variable::{TrackedVariable, is_plain_data};
 
 /// Returns a finding on the first read of each private variable that its module never defines.
 pub(super) fn findings(file: &FileAccesses<'_>) -> Vec<Finding> {
@@ -49,8 +50,8 @@ fn module_findings(file: &FileAccesses<'_>, module: UnitId) -> Vec<Finding> {
             }
             let variable = TrackedVariable::new(file, unit, id);
             let message = format!("'{}' is read, but nothing in its module defines it", variable.name(read));
-            let verdict = UndefinedUse { severity: Severity::Warning, message, label: "has no value here" };
-            let mut finding = variable.finding(&NEVER_DEFINED, read, verdict);
+            let mut finding = variable.finding(&NEVER_DEFINED, read, message, "has no value here");
+            finding.lower(UndefinedReason::ModuleVariable);
             variable.cite_declaration(&mut finding, "private, so no other program unit can define it");
             findings.push(finding);
         }

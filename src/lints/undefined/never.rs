@@ -1,11 +1,12 @@
 //! U001: a variable is read, and no path from the entry defines any part of it first.
 
-use camfort_diagnostics::{Finding, Severity};
+use camfort_diagnostics::Finding;
 use camfort_math::symbolic::Condition;
 use camfort_semantics::values::accesses::{AccessKind, AccessSubscript, DataAccess};
 
+use super::reasons::UndefinedReason;
 use super::rules::NEVER_DEFINED;
-use super::variable::{TrackedVariable, UndefinedUse};
+use super::variable::TrackedVariable;
 
 /// The reads that are considered.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -85,27 +86,40 @@ fn is_appended_to(variable: &TrackedVariable<'_>, read: &DataAccess) -> bool {
         && variable.writes.iter().any(|&write| variable.accesses[write].statement == read.statement)
 }
 
-fn report(variable: &TrackedVariable<'_>, read: &DataAccess) -> Finding {
-    let name = variable.name(read);
-    let (severity, message) = match (read.kind, read.is_by_callee) {
-        (AccessKind::Read, false) => {
-            let severity = if read.is_masked { Severity::Warning } else { Severity::Error };
-            (severity, format!("'{name}' is read before anything defines it"))
-        }
-        (AccessKind::Read, true) => {
-            (Severity::Warning, format!("'{name}' is read by the callee before anything defines it"))
-        }
-        _ => (Severity::Note, format!("'{name}' is passed as an input before anything defines it")),
-    };
-    // An undeclared name that nothing assigns may be a macro, or belong to the host of an included procedure.
+/// Returns the strongest reason to lower the finding on a read.
+fn doubt(variable: &TrackedVariable<'_>, read: &DataAccess) -> Option<UndefinedReason> {
     let may_be_foreign = variable.symbol.declared.is_none()
         && variable.writes.is_empty()
-        && !(variable.has_host && name.contains(char::is_lowercase));
-    let is_doubtful =
-        may_be_foreign || variable.is_idle_copy(read) || variable.is_dead_store(read) || is_appended_to(variable, read);
-    let severity = if is_doubtful { Severity::Note } else { severity };
-    let verdict = UndefinedUse { severity, message, label: "has no value here" };
-    let mut finding = variable.finding(&NEVER_DEFINED, read, verdict);
+        && !(variable.has_host && variable.name(read).contains(char::is_lowercase));
+    if may_be_foreign {
+        Some(UndefinedReason::MayBeForeign)
+    } else if read.kind != AccessKind::Read {
+        Some(UndefinedReason::OnlyPassed)
+    } else if let Some(reason) = variable.idle_copy(read) {
+        Some(reason)
+    } else if variable.is_dead_store(read) {
+        Some(UndefinedReason::DeadStore)
+    } else if is_appended_to(variable, read) {
+        Some(UndefinedReason::AppendedString)
+    } else if read.is_by_callee {
+        Some(UndefinedReason::ReadByCallee)
+    } else {
+        read.is_masked.then_some(UndefinedReason::MaskedValue)
+    }
+}
+
+fn report(variable: &TrackedVariable<'_>, read: &DataAccess) -> Finding {
+    let name = variable.name(read);
+    let usage = match (read.kind, read.is_by_callee) {
+        (AccessKind::Read, false) => "read",
+        (AccessKind::Read, true) => "read by the callee",
+        _ => "passed as an input",
+    };
+    let message = format!("'{name}' is {usage} before anything defines it");
+    let mut finding = variable.finding(&NEVER_DEFINED, read, message, "has no value here");
+    if let Some(doubt) = doubt(variable, read) {
+        finding.lower(doubt);
+    }
     let first_write = variable.writes.first().map(|&write| variable.accesses[write]);
     if variable.symbol.is_dummy {
         variable.cite_declaration(&mut finding, "INTENT(OUT) makes it undefined on entry");

@@ -1,12 +1,14 @@
 //! The variables whose accesses are all visible in one unit, and the order of those accesses.
 
-use camfort_diagnostics::{Finding, Location, Rule, Severity};
+use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_math::symbolic::Condition;
 use camfort_semantics::names::{BaseType, Resolved, Symbol, SymbolId, SymbolKind};
 use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses, UnitAccesses};
 use camfort_source::Span;
 use camfort_syntax::{Identifier, Intent, Statement, StatementKind, Tree, UnitId};
 use rustc_hash::FxHashMap;
+
+use super::reasons::UndefinedReason;
 
 /// A variable with its accesses in one unit.
 pub(super) struct TrackedVariable<'a> {
@@ -142,27 +144,26 @@ impl<'a> TrackedVariable<'a> {
             })
     }
 
-    /// Tests whether a read only copies the undefined variable, as in `old = x`, and the copy may never be used. This
-    /// is so if a procedure may overwrite the copy, or if the copy holds the previous iteration's value, which the
-    /// first iteration may ignore. A copy to the variable itself, as in `a = a(1:n)`, changes no value.
-    pub(super) fn is_idle_copy(&self, read: &DataAccess) -> bool {
+    /// Returns the reason why a copy of the undefined variable, as in `old = x`, may never be used. Returns `None` if
+    /// there is no such reason, or if the read is not a plain copy.
+    pub(super) fn idle_copy(&self, read: &DataAccess) -> Option<UndefinedReason> {
         let unit = self.unit;
-        let Some((copy, _)) = unit.assignment_of(self.tree, read).filter(|(_, value)| value.span == read.span) else {
-            return false;
-        };
+        let (copy, _) = unit.assignment_of(self.tree, read).filter(|(_, value)| value.span == read.span)?;
         if copy.variable == read.variable {
-            return true;
+            return Some(UndefinedReason::SelfCopy);
         }
         let mut writes = self.writes.iter().map(|&write| self.accesses[write]);
-        let Some(write) = writes.find(|write| write.statement > read.statement) else { return false };
+        let write = writes.find(|write| write.statement > read.statement)?;
         let later =
             || unit.accesses.iter().filter(|one| one.statement > read.statement && one.variable == copy.variable);
-        let next = later().find(|one| one.kind != AccessKind::MayRead);
+        let next = later().find(|one| one.kind != AccessKind::MayRead)?;
+        if next.is_by_callee && next.kind.may_write() {
+            return Some(UndefinedReason::CopyOverwritten);
+        }
         let is_skipped = |one: &DataAccess| one.is_masked || !read.guard.evidently_implies(&one.guard);
-        next.is_some_and(|one| one.is_by_callee && one.kind.may_write())
-            || unit.common_loop(read.innermost, write.innermost).is_some()
-                && next.is_some()
-                && later().filter(|one| one.kind.may_read()).all(is_skipped)
+        let is_in_loop = unit.common_loop(read.innermost, write.innermost).is_some();
+        (is_in_loop && later().filter(|one| one.kind.may_read()).all(is_skipped))
+            .then_some(UndefinedReason::PreviousIteration)
     }
 
     /// Returns the name of the variable as an access spells it.
@@ -178,11 +179,11 @@ impl<'a> TrackedVariable<'a> {
     }
 
     /// Returns a finding on the statement of an access, with a label on the reference.
-    pub(super) fn finding(&self, rule: &'static Rule, access: &DataAccess, verdict: UndefinedUse<'_>) -> Finding {
+    pub(super) fn finding(&self, rule: &'static Rule, access: &DataAccess, message: String, label: &str) -> Finding {
         let statement = self.location(self.tree.statements[access.statement].span);
-        let mut finding = Finding::new(rule, statement, verdict.message);
-        finding.severity = verdict.severity;
-        finding.blame(self.location(access.span), verdict.label);
+        let mut finding = Finding::new(rule, statement, message);
+        finding.concerns(self.tree.names.text(self.symbol.name));
+        finding.blame(self.location(access.span), label);
         if let Some(span) = access.callee_read {
             finding.cite(self.location(span), "the callee reads it here");
         }
@@ -195,11 +196,4 @@ impl<'a> TrackedVariable<'a> {
             finding.cite(self.location(declared), label);
         }
     }
-}
-
-/// The severity and the message of a finding.
-pub(super) struct UndefinedUse<'l> {
-    pub severity: Severity,
-    pub message: String,
-    pub label: &'l str,
 }

@@ -1,0 +1,30 @@
+//! The reasons for which a finding of a U rule is less severe than its rule.
+
+camfort_diagnostics::reasons! {
+    /// A sign that an undefined value may be harmless, or may not be undefined at all.
+    pub(super) enum UndefinedReason {
+        // U001
+        MaskedValue => Warning: "A mask may make the value irrelevant",
+        ReadByCallee => Warning: "The called procedure reads the value, but its results may not depend on it",
+        ModuleVariable => Warning: "Most compilers set module variables to zero, and the code may rely on that",
+        OnlyPassed => Note: "The called procedure is not known to read the value",
+        MayBeForeign => Note: "The name is neither declared nor assigned, so it may be a macro or a variable of a \
+            host procedure in another file",
+        DeadStore => Note: "The result of this statement is overwritten before anything reads it",
+        SelfCopy => Note: "The variable is only copied to itself, which changes no value",
+        CopyOverwritten => Note: "The value is only copied, and a called procedure may overwrite the copy",
+        PreviousIteration => Note: "The value is only saved as that of the previous iteration, which the first \
+            iteration may ignore",
+        AppendedString => Note: "The statement appends to a substring, which is probably empty at first",
+
+        // U002
+        MaskedElements => Note: "A mask or a test of the data may exclude the undefined elements",
+        WholeDimension => Note: "The statement reads a whole dimension, which may include a halo that nothing uses",
+        OnlyCopied => Note: "The undefined elements are only copied to a local variable, whose users may skip them",
+
+        // Several rules
+        NoEffect => Note: "No result of the procedure depends on this value",
+        DeadDefinition => Note: "Code that never runs sets this variable, so this statement may never run either",
+        DependsOnConstant => Note: "This depends on the value of a named constant, which may differ in other builds",
+    }
+}
