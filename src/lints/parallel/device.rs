@@ -1,6 +1,6 @@
 //! P006: array sections in data clauses that are smaller than the accesses on the device, or larger than the array.
 
-use camfort_diagnostics::{Finding, Severity};
+use camfort_diagnostics::Finding;
 use camfort_math::symbolic::{Condition, Term};
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::accesses::{
@@ -12,6 +12,7 @@ use camfort_syntax::directives::{Clause, DirectiveApi};
 use camfort_syntax::{ArgumentValue, Expression, StatementId};
 
 use super::nest::ConstructNest;
+use super::reasons::ParallelReason;
 use super::rules::DATA_CLAUSE_TOO_SMALL;
 
 /// An explicit lower or upper bound of an array section in a data clause.
@@ -93,10 +94,10 @@ impl SectionBound<'_> {
         index.distance_from(bound).is_some_and(|distance| if self.is_upper { distance > 0 } else { distance < 0 })
     }
 
-    fn finding(&self, nest: &ConstructNest<'_, '_>, severity: Severity, message: String) -> Finding {
+    fn finding(&self, nest: &ConstructNest<'_, '_>, message: String) -> Finding {
         let location = nest.file.location(nest.constructs[self.construct].span);
         let mut finding = Finding::new(&DATA_CLAUSE_TOO_SMALL, location, message);
-        finding.severity = severity;
+        finding.concerns(nest.file.tree.names.text(nest.file.resolved.symbol(self.symbol).name));
         finding
     }
 
@@ -104,7 +105,7 @@ impl SectionBound<'_> {
         let declared = unit.bounds.get(&self.symbol)?.get(self.dimension)?;
         self.side(declared).filter(|declared| self.is_beyond(value, declared))?;
         let message = format!("The section '{}' exceeds the bounds of its array", nest.file.text(self.item));
-        let mut finding = self.finding(nest, Severity::Error, message);
+        let mut finding = self.finding(nest, message);
         let label = format!("dimension {} is declared as {}", self.dimension + 1, unit.range_text(declared));
         finding.blame(nest.file.location(self.expression.span), label);
         Some(finding)
@@ -134,7 +135,8 @@ impl SectionBound<'_> {
             let (section, clause) = (file.text(self.item), self.clause.name.to_uppercase());
             let message =
                 format!("The section '{section}' in the {clause} clause lacks elements that the device accesses");
-            let mut finding = self.finding(nest, Severity::Warning, message);
+            let mut finding = self.finding(nest, message);
+            finding.lower(ParallelReason::MayBePresent);
             finding.blame(file.location(self.expression.span), format!("dimension {} ends here", self.dimension + 1));
             finding.cite(file.location(access.span), format!("accesses index {}", unit.term_text(extreme)));
             finding.help(format!("extend the section to '{}'", unit.term_text(extreme)));

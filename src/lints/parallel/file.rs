@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use camfort_diagnostics::{Finding, Location, Rule, Severity};
+use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_project::workspace::FileView;
 use camfort_semantics::flow::canonical;
 use camfort_semantics::names::{Resolved, SymbolId};
@@ -14,6 +14,7 @@ use camfort_source::Span;
 use camfort_syntax::directives::{Clause, Directives};
 use camfort_syntax::{ConcurrentHeader, DoControl, Identifier, StatementId, StatementKind, Tree};
 
+use super::reasons::ParallelReason;
 use super::threadprivate::{Threadprivate, common_members};
 
 /// A file under analysis.
@@ -105,16 +106,19 @@ impl<'t> ParallelFile<'t> {
         Location::from_span(&self.tree.source.texts, span)
     }
 
-    /// Returns a finding on a statement.
+    /// Returns a finding about the variable `name` on a statement, lowered by `reason` if there is one.
     pub(super) fn finding(
         &self,
         rule: &'static Rule,
-        severity: Severity,
-        statement: StatementId,
+        reason: Option<ParallelReason>,
+        (statement, name): (StatementId, &str),
         message: String,
     ) -> Finding {
         let mut finding = Finding::new(rule, self.location(self.tree.statements[statement].span), message);
-        finding.severity = severity;
+        finding.concerns(name);
+        if let Some(reason) = reason {
+            finding.lower(reason);
+        }
         finding
     }
 }

@@ -13,6 +13,7 @@ use super::conflict::{Concurrency, ConflictFinder, ElementConflict, ParallelAcce
 use super::effects::{CertainAccess, NestEffects};
 use super::invariance::Invariance;
 use super::nest::{ConstructNest, ParallelConstruct};
+use super::reasons::{ParallelReason, first_reason, severity_limit};
 use super::rules::LOOP_CARRIED_DEPENDENCE;
 use super::shared_write::SharedWrite;
 use super::team::{has_one_thread, has_several_teams};
@@ -33,8 +34,7 @@ impl DeviceTemporaries {
         let is_convention = self.0.len() > MAX_FORGETFUL_LOOPS;
         let mut findings: Vec<Finding> = self.0.into_iter().flatten().collect();
         for finding in findings.iter_mut().filter(|_| is_convention) {
-            finding.severity = Severity::Note;
-            finding.remark("Many offloaded loops in this file rely on the compiler to make scalars private");
+            finding.lower(ParallelReason::DeviceConvention);
         }
         findings
     }
@@ -231,9 +231,8 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
         }
         let (effects, invariance) = (self.effects, &self.finder.invariance);
         let shared = SharedWrite { effects, invariance, construct: self.index, accesses, write, conflict };
-        // Some compilers detect a reduction or a work array in these loops by themselves.
         let is_tolerated = is_implicitly_private || self.kind.sharing == ImplicitSharing::PrivateScalars;
-        Some(shared.finding(shared.severity().min(if is_tolerated { Severity::Warning } else { Severity::Error })))
+        Some(shared.finding(shared.reason().or(is_tolerated.then_some(ParallelReason::CompilerMayPrivatise))))
     }
 
     /// Returns the most certain conflict of one write with another access.
@@ -244,7 +243,7 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
         is_implicitly_private: bool,
     ) -> Option<Finding> {
         let write = accesses[position];
-        let mut worst: Option<(Severity, &CertainAccess<'f>, ElementConflict)> = None;
+        let mut worst: Option<(Option<ParallelReason>, &CertainAccess<'f>, ElementConflict)> = None;
         for (other_position, &other) in accesses.iter().enumerate().filter(|&(other, _)| other != position) {
             let is_own_value = || {
                 let mut before = accesses[..other_position].iter();
@@ -261,27 +260,26 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
             if is_swapped {
                 conflict.iterations.reverse();
             }
-            let severity = if conflict.is_data_dependent
-                || conflict.is_selective
-                || write.data.is_masked
-                || self.is_protected(write)
+            let reason = first_reason([
+                (conflict.is_selective, ParallelReason::EqualityTest),
+                (conflict.is_data_dependent, ParallelReason::DataCondition),
+                (write.data.is_masked, ParallelReason::MaskedWrite),
+                (self.is_protected(write), ParallelReason::ProtectedWrite),
+                (write.data.is_by_callee || other.data.is_by_callee, ParallelReason::AccessInCallee),
+                (other.is_write(), ParallelReason::TwoWrites),
+                (other.data.is_masked, ParallelReason::MaskedRead),
+            ]);
+            if worst.as_ref().is_none_or(|(known, ..)| severity_limit(known.as_ref()) < severity_limit(reason.as_ref()))
             {
-                Severity::Note
-            } else if other.is_write() || write.data.is_by_callee || other.data.is_by_callee || other.data.is_masked {
-                Severity::Warning
-            } else {
-                Severity::Error
-            };
-            if worst.as_ref().is_none_or(|(known, ..)| *known < severity) {
-                worst = Some((severity, other, conflict));
+                worst = Some((reason, other, conflict));
             }
         }
-        worst.map(|(severity, other, conflict)| self.dependence_finding(severity, write, other, &conflict))
+        worst.map(|(reason, other, conflict)| self.dependence_finding(reason, write, other, &conflict))
     }
 
     fn dependence_finding(
         &self,
-        severity: Severity,
+        reason: Option<ParallelReason>,
         write: &CertainAccess<'_>,
         other: &CertainAccess<'_>,
         conflict: &ElementConflict,
@@ -290,7 +288,7 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
         let (name, verb) = (file.name(&write.data), if other.is_write() { "writes" } else { "reads" });
         let part = if write.data.subscripts.is_empty() { "" } else { "an element of " };
         let message = format!("One parallel iteration writes {part}'{name}' that another iteration {verb}");
-        let mut finding = file.finding(&LOOP_CARRIED_DEPENDENCE, severity, write.data.statement, message);
+        let mut finding = file.finding(&LOOP_CARRIED_DEPENDENCE, reason, (write.data.statement, &name), message);
         let [writer, accessor] =
             conflict.iterations.each_ref().map(|text| format!("iteration {text}").trim_end().to_owned());
         finding.blame(file.location(other.data.span), format!("{accessor} {verb} it"));

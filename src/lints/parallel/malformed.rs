@@ -1,10 +1,11 @@
 //! P007: directives that do not parse, and clauses that name undeclared variables.
 
-use camfort_diagnostics::{Finding, Severity};
+use camfort_diagnostics::Finding;
 use camfort_source::Span;
 use camfort_syntax::directives::{DirectiveFault, ParsedDirective, clause_names, directive_names};
 
 use super::file::ParallelFile;
+use super::reasons::ParallelReason;
 use super::rules::MALFORMED_DIRECTIVE;
 
 /// Returns the findings on the directives of a file.
@@ -32,12 +33,11 @@ fn fault_finding(file: &ParallelFile<'_>, directive: &ParsedDirective, fault: &D
         DirectiveFault::UnknownClause(word, _) => ("clause", word, clause_names(directive.api)),
         DirectiveFault::Syntax(reason) => {
             let mut finding = Finding::new(&MALFORMED_DIRECTIVE, file.location(directive.span), reason);
-            // The combination of preprocessor branches may be one that no build selects.
             let next = file.tree.statements.get(directive.next).map_or(u32::MAX, |next| next.span.start);
             let previous = directive.next.index().checked_sub(1).and_then(|index| file.tree.statements.raw.get(index));
             let gap = previous.map_or(0, |previous| previous.span.end)..next;
             if file.tree.source.inactive.iter().any(|branch| gap.contains(&branch.start)) {
-                finding.severity = Severity::Note;
+                finding.lower(ParallelReason::InactiveBranch);
             }
             return finding;
         }
@@ -47,10 +47,12 @@ fn fault_finding(file: &ParallelFile<'_>, directive: &ParsedDirective, fault: &D
     if let DirectiveFault::UnknownClause(_, span) = fault {
         finding.blame(file.location(*span), "not a clause of the standard");
     }
-    finding.severity = Severity::Note;
+    finding.concerns(word);
     if let Some(similar) = known.into_iter().find(|known| known.len() > 4 && strsim::osa_distance(known, word) == 1) {
-        finding.severity = Severity::Warning;
+        finding.lower(ParallelReason::Misspelling);
         finding.help(format!("write '{similar}'"));
+    } else {
+        finding.lower(ParallelReason::Extension);
     }
     finding
 }
@@ -71,6 +73,7 @@ fn undeclared(file: &ParallelFile<'_>, directive: &ParsedDirective) -> Vec<Findi
             {
                 let message = format!("'{text}' in the {} clause is not declared", clause.name.to_uppercase());
                 let mut finding = Finding::new(&MALFORMED_DIRECTIVE, file.location(directive.span), message);
+                finding.concerns(text);
                 finding.blame(file.location(name.span), "no declaration is visible here");
                 finding.help(format!("remove '{text}' from the clause"));
                 findings.push(finding);

@@ -22,6 +22,7 @@ mod iterations;
 mod malformed;
 mod nest;
 mod private;
+mod reasons;
 mod rules;
 mod shared_write;
 mod tasks;
@@ -39,6 +40,9 @@ use effects::NestEffects;
 use file::ParallelFile;
 use iterations::DeviceTemporaries;
 use nest::ConstructNest;
+
+/// The identifiers of the reasons that lower the findings of this family.
+pub const REASONS: &[&str] = reasons::ParallelReason::IDENTIFIERS;
 
 /// Returns the findings of rules P001 to P007 in a file, in source order. Conditional compilation lines (`!$ ...`) are
 /// analysed only if the view comes from [`FileView::with_openmp`].

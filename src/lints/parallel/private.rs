@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use camfort_diagnostics::{Finding, Severity};
+use camfort_diagnostics::Finding;
 use camfort_math::symbolic::Condition;
 use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_semantics::values::accesses::{AccessKind, DataAccess};
@@ -15,6 +15,7 @@ use super::clauses::suggest_clause;
 use super::effects::NestEffects;
 use super::invariance::Invariance;
 use super::nest::{ConstructNest, Sharing, SharingClause};
+use super::reasons::{ParallelReason, first_reason};
 use super::rules::{PRIVATE_NOT_INITIALISED, PRIVATE_VALUE_LOST};
 
 /// Returns the findings on the private variables of a unit's constructs.
@@ -50,7 +51,7 @@ pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
             let finding = variable.uninitialised().or_else(|| variable.lost());
             if let Some(mut finding) = finding.filter(|_| !file.threadprivate.may_apply(variable.symbol)) {
                 if file.accesses.is_unused(nest.id, variable.symbol) {
-                    finding.severity = Severity::Note;
+                    finding.lower(ParallelReason::UnusedVariable);
                 }
                 findings.push(finding);
             }
@@ -186,13 +187,11 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
                 .filter(|write| write.kind.may_write() && may_precede(self.nest, write, read, self.statements()));
             let writes: Vec<&DataAccess> = earlier.chain(carried).copied().collect();
             if writes.is_empty() && read.kind == AccessKind::Read {
-                let is_certain = !read.is_masked && read.statement != self.statements().start;
-                return Some(self.uninitialised_finding(
-                    if is_certain { Severity::Error } else { Severity::Warning },
-                    read,
-                    definition,
-                    None,
-                ));
+                let reason = first_reason([
+                    (read.is_masked, ParallelReason::MaskedRead),
+                    (read.statement == self.statements().start, ParallelReason::ReadAtStart),
+                ]);
+                return Some(self.uninitialised_finding(reason, read, definition, None));
             }
             let Some(definition) = definition.filter(|_| !read.is_masked) else { continue };
             let invariance = invariance.get_or_insert_with(|| Invariance::new(self.effects, self.index));
@@ -204,7 +203,7 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
             }
             if self.nest.file.solver().is_possible(&conditions) {
                 return Some(self.uninitialised_finding(
-                    Severity::Warning,
+                    Some(ParallelReason::SetUnderCondition),
                     read,
                     Some(definition),
                     writes.first().copied(),
@@ -216,7 +215,7 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
 
     fn uninitialised_finding(
         &self,
-        severity: Severity,
+        reason: Option<ParallelReason>,
         read: &DataAccess,
         definition: Option<&DataAccess>,
         write: Option<&DataAccess>,
@@ -228,7 +227,7 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
             Some(_) => format!("'{name}' is private, so it does not keep its value from before the region"),
             None => format!("'{name}' is private, and is read before the region sets it"),
         };
-        let mut finding = file.finding(&PRIVATE_NOT_INITIALISED, severity, read.statement, message);
+        let mut finding = file.finding(&PRIVATE_NOT_INITIALISED, reason, (read.statement, name), message);
         finding
             .blame(file.location(read.span), if write.is_some() { "may be undefined here" } else { "undefined here" });
         finding.cite(file.location(self.clause.span), "each private copy starts undefined");
@@ -268,7 +267,7 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
         }
         let name = file.name(read);
         let message = format!("'{name}' is read after a region that sets only private copies of it");
-        let mut finding = file.finding(&PRIVATE_VALUE_LOST, Severity::Warning, read.statement, message);
+        let mut finding = file.finding(&PRIVATE_VALUE_LOST, None, (read.statement, &name), message);
         finding.blame(file.location(read.span), "has the value from before the region");
         finding.cite(file.location(self.clause.span), "the private copies are discarded when the region ends");
         finding.cite(file.location(write.span), "this sets a copy");

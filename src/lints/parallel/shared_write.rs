@@ -1,6 +1,7 @@
 //! P001: assesses and reports a write that several threads or iterations perform on the same storage.
 
-use camfort_diagnostics::{Finding, Severity};
+use camfort_diagnostics::Finding;
+use camfort_semantics::names::Symbol;
 use camfort_semantics::values::accesses::{AccessKind, AccessSubscript, DataAccess};
 use camfort_syntax::directives::DirectiveApi;
 use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, StatementId, StatementKind};
@@ -10,6 +11,7 @@ use super::conflict::ElementConflict;
 use super::effects::{CertainAccess, NestEffects};
 use super::invariance::Invariance;
 use super::private::read_after;
+use super::reasons::{ParallelReason, first_reason};
 use super::rules::SHARED_WRITE;
 use super::uniform::UniformValues;
 
@@ -26,48 +28,83 @@ pub(super) struct SharedWrite<'a, 'n, 'f, 't> {
 }
 
 impl<'t> SharedWrite<'_, '_, '_, 't> {
-    /// Returns the severity, which reflects how certain it is that the race changes a result.
-    pub(super) fn severity(&self) -> Severity {
-        let (nest, write) = (self.effects.nest, &self.write.data);
-        let variable = nest.file.resolved.symbol(write.variable.symbol);
-        let is_local = nest.file.accesses.procedures.is_local(nest.id, variable) && !variable.is_dummy;
-        let is_text = variable.type_.is_some_and(|type_| type_.is_character());
-        let is_number = variable.type_.is_some_and(|type_| type_.base.is_data()) && !is_text;
-        let is_message = is_text && matches!(self.statement(write.statement), StatementKind::InputOutput(_));
-        let is_status = !is_number && (write.subscripts.is_empty() || is_message) && !self.is_used_as_value();
-        if self.conflict.is_selective
-            || is_text && is_status
-            || nest.file.accesses.is_unused(nest.id, write.variable.symbol)
-        {
-            return Severity::Note;
-        }
+    /// Returns the reason to doubt that the race changes a result, if there is one.
+    pub(super) fn reason(&self) -> Option<ParallelReason> {
+        let (nest, symbol) = (self.effects.nest, self.write.data.variable.symbol);
+        let is_text = self.variable().type_.is_some_and(|type_| type_.is_character());
+        let harmless = first_reason([
+            (self.conflict.is_selective, ParallelReason::EqualityTest),
+            (is_text && self.is_status(), ParallelReason::MessageText),
+            (nest.file.accesses.is_unused(nest.id, symbol), ParallelReason::UnusedVariable),
+        ]);
+        harmless.or_else(|| self.reason_from_values()).or_else(|| self.reason_from_reads())
+    }
+
+    /// Returns a reason if all threads store the same values.
+    fn reason_from_values(&self) -> Option<ParallelReason> {
+        let write = &self.write.data;
         let mut values = UniformValues::new(self.effects, self.invariance, self.construct);
         if values.is_uniform(&write.variable) {
-            // A work array that is cleared and then passed to a procedure is probably filled there.
             let is_passed = |access: &DataAccess| access.kind == AccessKind::MayWrite && access.is_by_callee;
-            let is_array = !write.subscripts.is_empty() && !variable.is_pointer;
-            return tier(is_local && is_number && is_array && self.all_accesses().any(is_passed));
+            let is_array = !write.subscripts.is_empty() && !self.variable().is_pointer;
+            let is_work_array = self.is_local() && self.is_number() && is_array && self.all_accesses().any(is_passed);
+            return Some(if is_work_array { ParallelReason::ClearedWorkArray } else { ParallelReason::SameValue });
         }
         // All threads set a boundary element, clear one column, or run a loop that lacks its DO directive.
         let is_part = write.subscripts.iter().any(|subscript| matches!(subscript, AccessSubscript::Index(_)));
-        if is_part && values.is_uniform_store(self.write, self.is_replicated()) {
-            return Severity::Note;
-        }
-        let is_read_elsewhere = || self.reads().any(|read| read.statement != write.statement);
+        (is_part && values.is_uniform_store(self.write, self.is_replicated()))
+            .then_some(ParallelReason::SameElementValue)
+    }
+
+    /// Returns a reason unless the construct both assigns and reads the variable.
+    fn reason_from_reads(&self) -> Option<ParallelReason> {
+        let write = &self.write.data;
+        let is_indirect =
+            write.is_by_callee || matches!(self.statement(write.statement), StatementKind::InputOutput(_));
         match self.write.callee {
-            Some(callee) if self.write.is_hidden => tier(callee.is_unconditional && callee.is_read),
-            Some(callee) if callee.is_unconditional && callee.is_update => Severity::Warning,
-            _ if write.is_by_callee || matches!(self.statement(write.statement), StatementKind::InputOutput(_)) => {
-                tier(!is_status && is_read_elsewhere())
-            }
-            _ if self.reads().next().is_some() => Severity::Error,
-            // A flag, or the result of a search.
-            _ if self.conflict.is_data_dependent => Severity::Note,
-            _ => {
-                let mut later = nest.unit.accesses.iter().skip_while(|other| other.statement <= write.statement);
-                tier(!is_local || later.any(|other| other.variable == write.variable && other.kind.may_read()))
-            }
+            Some(callee) if self.write.is_hidden => first_reason([
+                (!callee.is_unconditional, ParallelReason::ConditionalInCallee),
+                (!callee.is_read, ParallelReason::NeverRead),
+                (true, ParallelReason::IndirectWrite),
+            ]),
+            Some(callee) if callee.is_unconditional && callee.is_update => Some(ParallelReason::IndirectWrite),
+            _ if is_indirect => first_reason([
+                (self.is_status(), ParallelReason::StatusCode),
+                (self.reads().all(|read| read.statement == write.statement), ParallelReason::NeverRead),
+                (true, ParallelReason::IndirectWrite),
+            ]),
+            _ if self.reads().next().is_some() => None,
+            _ if self.conflict.is_data_dependent => Some(ParallelReason::FlagOrSearch),
+            _ if self.may_be_read_later() => Some(ParallelReason::NotReadInRegion),
+            _ => Some(ParallelReason::NeverRead),
         }
+    }
+
+    fn variable(&self) -> &'t Symbol {
+        self.effects.nest.file.resolved.symbol(self.write.data.variable.symbol)
+    }
+
+    fn is_local(&self) -> bool {
+        let nest = self.effects.nest;
+        nest.file.accesses.procedures.is_local(nest.id, self.variable()) && !self.variable().is_dummy
+    }
+
+    /// Tests whether the variable is real or complex.
+    fn is_number(&self) -> bool {
+        self.variable().type_.is_some_and(|type_| type_.base.is_data() && !type_.is_character())
+    }
+
+    /// Tests whether the variable seems to hold a status code or a message.
+    fn is_status(&self) -> bool {
+        let is_message = self.variable().type_.is_some_and(|type_| type_.is_character())
+            && matches!(self.statement(self.write.data.statement), StatementKind::InputOutput(_));
+        !self.is_number() && (self.write.data.subscripts.is_empty() || is_message) && !self.is_used_as_value()
+    }
+
+    fn may_be_read_later(&self) -> bool {
+        let write = &self.write.data;
+        let mut later = self.effects.nest.unit.accesses.iter().skip_while(|other| other.statement <= write.statement);
+        !self.is_local() || later.any(|other| other.variable == write.variable && other.kind.may_read())
     }
 
     /// Tests whether all threads or iterations do the same work, because nothing reads a counter of the construct.
@@ -113,7 +150,8 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         read_after(self.effects, self.construct, self.write.data.variable.symbol).is_some()
     }
 
-    pub(super) fn finding(&self, severity: Severity) -> Finding {
+    /// Returns the finding, lowered by `reason` if there is one.
+    pub(super) fn finding(&self, reason: Option<ParallelReason>) -> Finding {
         let (nest, file) = (self.effects.nest, self.effects.nest.file);
         let construct = &nest.constructs[self.construct];
         let inner = self.write.callee.filter(|_| self.write.is_hidden).map(|callee| callee.access);
@@ -122,8 +160,8 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         let writers = if construct.loops.is_empty() { "all threads" } else { "several parallel iterations" };
         let mut finding = file.finding(
             &SHARED_WRITE,
-            severity,
-            site.statement,
+            reason,
+            (site.statement, &name),
             format!("'{name}' is shared, but {writers} write it"),
         );
         let label = match &self.conflict.iterations {
@@ -208,9 +246,4 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
             _ => None,
         }
     }
-}
-
-/// Returns the severity of a finding with strong or weak evidence.
-pub(super) fn tier(is_strong: bool) -> Severity {
-    if is_strong { Severity::Warning } else { Severity::Note }
 }

@@ -17,7 +17,7 @@ use super::conflict::{Concurrency, ConflictFinder, ParallelAccess};
 use super::effects::{CertainAccess, NestEffects};
 use super::invariance::Invariance;
 use super::nest::ConstructNest;
-use super::shared_write::tier;
+use super::reasons::ParallelReason;
 use super::team::{has_one_thread, unordered_finding};
 
 /// The maximum number of tasks in a unit that are examined.
@@ -109,7 +109,7 @@ impl<'a, 'n, 'f, 't> DeferredTask<'a, 'n, 'f, 't> {
                 let Some(conflict) = finder.find(pair, start, Concurrency::Any) else { continue };
                 let mut finding = unordered_finding(
                     nest,
-                    tier(!conflict.is_data_dependent),
+                    conflict.is_data_dependent.then_some(ParallelReason::DataCondition),
                     [first, second],
                     "a task",
                     &conflict.iterations,

@@ -20,8 +20,9 @@ use super::conflict::{Concurrency, ConflictFinder, ElementConflict, ParallelAcce
 use super::effects::{CertainAccess, NestEffects};
 use super::invariance::Invariance;
 use super::nest::{ConstructNest, ParallelConstruct};
+use super::reasons::{ParallelReason, first_reason, severity_limit};
 use super::rules::MISSING_BARRIER;
-use super::shared_write::{SharedWrite, tier};
+use super::shared_write::SharedWrite;
 
 /// Returns the conflicts between the threads of each team in a unit, at most one for each variable in a team.
 pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
@@ -159,9 +160,9 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
             let (effects, invariance) = (self.effects, &self.finder.invariance);
             let shared =
                 SharedWrite { effects, invariance, construct: self.index, accesses, write, conflict: &conflict };
-            let severity = shared.severity();
-            if worst.as_ref().is_none_or(|known| known.severity < severity) {
-                worst = Some(shared.finding(severity));
+            let reason = shared.reason();
+            if worst.as_ref().is_none_or(|known| known.severity < severity_limit(reason.as_ref())) {
+                worst = Some(shared.finding(reason));
             }
         }
         worst
@@ -175,11 +176,13 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
             for &first in before.take_while(|first| barrier.is_none_or(|barrier| first.data.statement >= barrier)) {
                 let Some(conflict) = self.conflict(first, second) else { continue };
                 let is_protected_write = |access: &CertainAccess<'_>| !access.is_write() || self.is_protected(access);
-                let is_weak = conflict.is_data_dependent
-                    || conflict.is_selective
-                    || is_protected_write(first) && is_protected_write(second);
-                let finding = self.finding(tier(!is_weak), first, second, &conflict);
-                if !is_weak {
+                let reason = first_reason([
+                    (conflict.is_selective, ParallelReason::EqualityTest),
+                    (conflict.is_data_dependent, ParallelReason::DataCondition),
+                    (is_protected_write(first) && is_protected_write(second), ParallelReason::ProtectedWrite),
+                ]);
+                let finding = self.finding(reason, first, second, &conflict);
+                if finding.severity > Severity::Note {
                     return Some(finding);
                 }
                 weak.get_or_insert(finding);
@@ -252,14 +255,13 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
 
     fn finding(
         &self,
-        severity: Severity,
+        reason: Option<ParallelReason>,
         first: &CertainAccess<'_>,
         second: &CertainAccess<'_>,
         conflict: &ElementConflict,
     ) -> Finding {
         let file = self.nest.file;
-        let mut finding =
-            unordered_finding(self.nest, severity, [first, second], "another thread", &conflict.iterations);
+        let mut finding = unordered_finding(self.nest, reason, [first, second], "another thread", &conflict.iterations);
         let between = first.data.statement + 1..second.data.statement + 1;
         let ending = self.worksharing().filter(|construct| between.contains(&construct.statements.end));
         let in_section =
@@ -289,7 +291,7 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
 /// access.
 pub(super) fn unordered_finding(
     nest: &ConstructNest<'_, '_>,
-    severity: Severity,
+    reason: Option<ParallelReason>,
     [first, second]: [&CertainAccess<'_>; 2],
     actor: &str,
     iterations: &[String; 2],
@@ -302,7 +304,7 @@ pub(super) fn unordered_finding(
         "" => format!("{} here", participle(access)),
         _ => format!("{} for {iteration}", participle(access)),
     };
-    let mut finding = file.finding(&MISSING_BARRIER, severity, second.data.statement, message);
+    let mut finding = file.finding(&MISSING_BARRIER, reason, (second.data.statement, &name), message);
     finding.blame(file.location(second.data.span), label(second, &iterations[1]));
     finding.cite(file.location(first.data.span), label(first, &iterations[0]));
     finding
