@@ -42,7 +42,7 @@ fn check(files: &[String], procedure: DecisionProcedure) -> usize {
     let project = Project::load(&[], SourceOptions::default());
     let stencils = StencilOptions { solver: procedure, ..StencilOptions::default() };
     let session: Session<'_, Check> = Session::new(&project, CheckOptions { stencils, ..CheckOptions::default() });
-    let check = |text: &String| session.analyse(&project.view(Path::new("a.f90"), text.as_bytes())).holding;
+    let check = |text: &String| session.analyse(&project.view(Path::new("a.f90"), text.as_bytes())).verdicts.holding;
     let holding = files.iter().map(check).sum();
     assert_eq!(holding, files.len() * PER_FILE);
     holding

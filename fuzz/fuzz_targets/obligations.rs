@@ -8,7 +8,9 @@ use std::path::Path;
 
 use camfort_diagnostics::Levels;
 use camfort_inputs::{DataPath, InputOptions, Inputs, check, plan_text};
-use camfort_lints::parallel;
+use camfort_lints::Family;
+use camfort_lints::context::FileContext;
+use camfort_lints::parallel::Parallel;
 use camfort_project::analysis::analyse;
 use camfort_project::workspace::{Project, SourceOptions};
 use camfort_requires::{RequireOptions, Requires};
@@ -36,7 +38,7 @@ fuzz_target!(|bytes: &[u8]| {
             levels: levels.clone(),
         };
         analyse::<Shapes>(&view, options);
-        parallel::findings(view.with_openmp().as_ref().unwrap_or(&view));
+        Parallel.check(&FileContext::new(view.with_openmp().as_ref().unwrap_or(&view)));
         let failures = Default::default();
         analyse::<Requires>(
             &view,

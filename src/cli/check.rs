@@ -114,8 +114,8 @@ impl FindingCommand for CheckOptions {
     }
 
     fn analyse(&self, session: &Session<'_, Check>, view: &FileView<'_>) -> (Vec<Finding>, CheckCounts) {
-        let CheckOutcome { findings, specifications: checked, holding, .. } = session.analyse(view);
-        (findings, CheckCounts { checked, holding })
+        let CheckOutcome { findings, verdicts } = session.analyse(view);
+        (findings, verdicts.into())
     }
 
     fn sentence(&self, summary: &Summary<CheckCounts>, _: &OutputSettings) -> String {

@@ -5,7 +5,8 @@ use std::io::{self, Read};
 use std::path::Path;
 
 use anyhow::Context;
-use camfort_lints::axes;
+use camfort_lints::ProgramFamily;
+use camfort_lints::axes::{self, Axes};
 use camfort_project::analysis::Session;
 use camfort_project::program::Collector;
 use camfort_project::workspace::discovery::{self, Exclusions};
@@ -85,8 +86,9 @@ fn dump(phase: Phase, project: &Project, path: &Path, bytes: Vec<u8>, settings: 
             session.ask(|shapes, context| shapes.dump(&view, &context.summaries, settings.stencils.solver))
         }
         Phase::Axes => {
-            let files = Collector::with_view(&view).collect(&axes::collect);
-            axes::dump(&view, &axes::solve(&files.parts(|axes| axes), &settings.axes))
+            let mut family = Axes::new(settings.axes.clone());
+            family.solve(&Collector::with_view(&view).collect(&Axes::collect).parts(|axes| axes));
+            axes::dump(&view, family.model())
         }
     };
     text.into_bytes()

@@ -25,7 +25,7 @@ use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
 use super::settings::Settings;
 use super::summary::Summary;
 use super::terminal::{Terminal, confirmed, is_interactive};
-use crate::lint;
+use crate::lint::Reporter;
 
 /// The examples at the end of `camfort-rs infer --help`.
 pub(super) const INFER_EXAMPLES: &str = "\
@@ -226,8 +226,8 @@ impl Task for InferTask {
         let mut findings = std::mem::take(&mut result.findings);
         let annotated = result.inference.computations.iter().filter(|one| !one.specifications.is_empty());
         let annotated: Vec<_> = annotated.map(|computation| computation.span).collect();
-        let stencils = &self.options.stencils;
-        findings.extend(lint::twin_findings_in(view, &annotated, stencils.rules, &stencils.levels));
+        let reporter = Reporter { rules: self.options.stencils.rules, levels: &self.options.stencils.levels };
+        findings.extend(reporter.twin_findings_in(view, &annotated));
         let computations = result.inference.computations.iter();
         let entries = computations.map(|computation| ListedComputation {
             computation,

@@ -1,10 +1,10 @@
-//! `camfort-rs lint PATH…`: `check` with every rule family, and with repeated findings merged.
+//! `camfort-rs lint PATH…`: runs every rule family, and merges repeated findings.
 
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::{Finding, Format, Rule, Severity, rules};
 use camfort_project::analysis::Session;
 use camfort_project::workspace::FileView;
-use camfort_stencil::{CheckCounts, CheckOutcome};
+use camfort_stencil::CheckCounts;
 use clap::Args;
 
 use super::Exit;
@@ -13,7 +13,7 @@ use super::run::{self, OutputSettings};
 use super::settings::Settings;
 use super::summary::Summary;
 use super::terminal::Terminal;
-use crate::lint::{Lint, LintOptions, compare_twins, flood};
+use crate::lint::{Lint, LintOptions, LintOutcome, compare_twins, flood};
 
 /// The examples at the end of `camfort-rs lint --help`.
 pub(super) const LINT_EXAMPLES: &str = "\
@@ -78,8 +78,8 @@ impl FindingCommand for Linter {
     }
 
     fn analyse(&self, session: &Session<'_, Lint>, view: &FileView<'_>) -> (Vec<Finding>, CheckCounts) {
-        let CheckOutcome { findings, specifications: checked, holding, .. } = session.analyse(view);
-        (findings, CheckCounts { checked, holding })
+        let LintOutcome { findings, verdicts } = session.analyse(view);
+        (findings, verdicts.into())
     }
 
     fn present(&self, view: &FileView<'_>, findings: Vec<Finding>) -> Vec<Finding> {

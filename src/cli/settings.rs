@@ -195,6 +195,8 @@ impl Settings {
     /// Returns the options of `lint`.
     pub(super) fn lint_options(&self) -> LintOptions {
         LintOptions {
+            rules: self.stencils.rules,
+            levels: self.stencils.levels.clone(),
             check: self.check_options(),
             shapes: self.shape_options(),
             requires: self.require_options(),

@@ -93,6 +93,11 @@ fn must_be_absent<S: Serializer>(part: impl IntoIterator, serializer: S) -> Resu
     }
 }
 
+/// Sorts findings by location, and then by rule.
+pub fn sort_findings(findings: &mut [Finding]) {
+    findings.sort_by(|left, right| (&left.location, left.rule).cmp(&(&right.location, right.rule)));
+}
+
 impl Finding {
     /// Creates a finding with only a message.
     pub fn new(rule: &'static Rule, location: Location, message: impl Into<String>) -> Self {

@@ -33,7 +33,7 @@ mod suppression;
 pub use comparison::{AlignedPair, ComparisonSide, StatementComparison};
 pub use counts::FindingCounts;
 pub use entry::{Entry, FileSummary, NoEntry, Report};
-pub use finding::{DataRecord, Finding, Fix, Location, Mark, Note, Suggestion};
+pub use finding::{DataRecord, Finding, Fix, Location, Mark, Note, Suggestion, sort_findings};
 pub use gaps::GapPolicy;
 pub use levels::Levels;
 pub use reason::{Reason, reason_name};

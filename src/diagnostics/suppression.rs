@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use camfort_source::{Comment, Prescanned, SourceTexts, Span};
 
 use super::rules::UNUSED_ALLOW;
-use super::{Finding, Level, Levels, Location, Registry, Rule};
+use super::{Finding, Level, Levels, Location, Registry, Rule, sort_findings};
 
 /// The word that begins an `allow` comment.
 const KEY: &[u8] = b"camfort:";
@@ -88,14 +88,14 @@ impl Allowances {
         registry: Registry,
         levels: &Levels,
         mut findings: Vec<Finding>,
-        is_judged: impl Fn(&Rule) -> bool,
+        was_run: impl Fn(&Rule) -> bool,
     ) -> Vec<Finding> {
         let mut allowances = Allowances::read(source, registry);
         findings.retain(|finding| !allowances.silence(finding, None));
-        findings.extend(allowances.unused(is_judged));
+        findings.extend(allowances.unused(was_run));
         findings.extend(allowances.faults);
         findings.retain(|finding| levels.level(finding.rule, &finding.location.path) != Level::Off);
-        findings.sort_by(|one, other| (&one.location, one.rule).cmp(&(&other.location, other.rule)));
+        sort_findings(&mut findings);
         findings
     }
 
@@ -151,8 +151,8 @@ impl Allowances {
 
     /// Returns a finding of rule F007 for each `allow` comment that suppressed nothing, if this run checks the allowed
     /// rule.
-    pub fn unused(&self, is_judged: impl Fn(&Rule) -> bool) -> impl Iterator<Item = Finding> {
-        let unused = self.allowances.iter().filter(move |(_, one)| !one.is_used && is_judged(one.rule));
+    pub fn unused(&self, was_run: impl Fn(&Rule) -> bool) -> impl Iterator<Item = Finding> {
+        let unused = self.allowances.iter().filter(move |(_, one)| !one.is_used && was_run(one.rule));
         unused.map(|((location, _), Allowance { rule, .. })| {
             Finding::new(
                 &UNUSED_ALLOW,

@@ -1,24 +1,29 @@
 //! The analysis `lint`, file by file.
 
-use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use camfort_diagnostics::{Allowances, Finding, Levels, Registry, Rule};
-use camfort_lints::axes::{self, ProgramAxes, StatedAxes};
+use camfort_diagnostics::{Finding, Levels, Registry, Rule};
+use camfort_lints::axes::{Axes, ProgramAxes, StatedAxes};
+use camfort_lints::context::FileContext;
+use camfort_lints::{FILE_FAMILIES, Family, ProgramFamily};
 use camfort_project::analysis::{Analysis, AnalysisState, Context};
 use camfort_project::program::{Collector, FileModel, ProgramModel};
-use camfort_project::workspace::{FileView, SummaryLookup};
+use camfort_project::workspace::{FileView, SummaryLookup, analyse_branches};
 use camfort_requires::{CALL_ALWAYS_FAILS, RequireOptions, Requires};
 use camfort_shapes::{ShapeOptions, Shapes};
-use camfort_stencil::{Check, CheckOptions, CheckOutcome};
+use camfort_stencil::{Check, CheckOptions, CheckOutcome, SpecificationVerdicts};
 
-use super::{flood, local};
+use super::Reporter;
 
-/// The options of the analyses that `lint` combines.
+/// The options of `lint`.
 #[derive(Clone, Debug)]
 pub struct LintOptions {
-    /// The options for the S rules. Their rule registry and severity levels also apply to the file-local rules.
+    /// The rules that `allow` comments can name.
+    pub rules: Registry,
+    /// The configured levels of the rules.
+    pub levels: Levels,
+    /// The options for the S rules.
     pub check: CheckOptions,
     /// The options for the A rules.
     pub shapes: ShapeOptions,
@@ -28,15 +33,23 @@ pub struct LintOptions {
     pub axes: StatedAxes,
 }
 
+/// The result of `lint` for one file.
+#[derive(Debug)]
+pub struct LintOutcome {
+    /// The findings, as [`Reporter::findings`] describes them.
+    pub findings: Vec<Finding>,
+    /// The verdicts on the file's stencil specifications.
+    pub verdicts: SpecificationVerdicts,
+}
+
 /// Runs all rule families on one syntax tree of each file. A family is skipped if all its rules are turned off.
 pub struct Lint {
-    check: AnalysisState<Check>,
-    shapes: AnalysisState<Shapes>,
-    requires: AnalysisState<Requires>,
-    stated_axes: StatedAxes,
-    axes: Arc<ProgramAxes>,
-    registry: Registry,
+    rules: Registry,
     levels: Levels,
+    check: AnalysisState<Check>,
+    arrays: ArrayRules,
+    calls: FailingCalls,
+    axes: Axes,
 }
 
 impl Analysis for Lint {
@@ -46,59 +59,57 @@ impl Analysis for Lint {
     const HAS_DEPENDENCIES: bool = true;
     const NEEDS_WHOLE_PROGRAM: bool = true;
     type Options = LintOptions;
-    /// Empty, because the combined analyses store their own summaries.
+    /// Empty, because the families store their own summaries.
     type Summary = ();
-    /// The findings are in source order and have their configured severities. At most one rule reports on each token.
-    type Outcome = CheckOutcome;
+    type Outcome = LintOutcome;
 
     fn new(options: LintOptions) -> Self {
-        let LintOptions { check, shapes, requires, axes } = options;
+        let LintOptions { rules, levels, check, shapes, requires, axes } = options;
         Lint {
-            registry: check.stencils.rules,
-            levels: check.stencils.levels.clone(),
+            rules,
+            levels,
             check: AnalysisState::new(check),
-            shapes: AnalysisState::new(shapes),
-            requires: AnalysisState::new(requires),
-            stated_axes: axes,
-            axes: Arc::default(),
+            arrays: ArrayRules(AnalysisState::new(shapes)),
+            calls: FailingCalls(AnalysisState::new(requires)),
+            axes: Axes::new(axes),
         }
     }
 
     /// Collects the whole-program information for all rule families in one pass over the files.
     fn prepare(&mut self, collector: &mut Collector<'_, '_>) {
-        let needs_axes = collector.project().paths().iter().any(|path| self.levels.is_any_on(axes::RULES, path));
+        let needs_axes = collector.project().paths().iter().any(|path| self.levels.is_any_on(self.axes.rules(), path));
         let program = Arc::new(if needs_axes {
-            let files = collector.collect(&|view| (FileModel::collect(view), axes::collect(view)));
-            self.axes = Arc::new(axes::solve(&files.parts(|(_, axes)| axes), &self.stated_axes));
+            let files = collector.collect(&|view| (FileModel::collect(view), Axes::collect(view)));
+            self.axes.solve(&files.parts(|(_, axes)| axes));
             ProgramModel::solve(&files.parts(|(model, _)| model), collector.project())
         } else {
             ProgramModel::new(collector)
         });
-        self.shapes.analysis_mut().set_program(Arc::clone(&program), collector.cache());
-        self.requires.analysis_mut().set_program(program, collector.cache());
+        self.arrays.0.analysis_mut().set_program(Arc::clone(&program), collector.cache());
+        self.calls.0.analysis_mut().set_program(program, collector.cache());
     }
 
     fn dependencies(&self, view: &FileView<'_>) -> Vec<PathBuf> {
-        self.shapes.analysis().dependencies(view)
+        self.arrays.0.analysis().dependencies(view)
     }
 
     /// Computes both interprocedural summaries from one syntax tree. Otherwise each analysis would parse the file of a
     /// callee for itself.
     fn summarise(&self, view: &FileView<'_>, _: &SummaryLookup<'_, ()>) {
-        self.shapes.summarise(view);
-        self.requires.summarise(view);
+        self.arrays.0.summarise(view);
+        self.calls.0.summarise(view);
     }
 
-    fn analyse(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> CheckOutcome {
-        let checked = self.check.analyse(view);
-        let mut findings = checked.findings;
-        findings.extend(self.interprocedural_findings(view, context));
-        let findings = with_local_findings(view, self.registry, &self.levels, findings);
-        CheckOutcome { findings, ..checked }
+    fn analyse(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> LintOutcome {
+        let CheckOutcome { findings, verdicts } = self.check.analyse(view);
+        let families = [&self.program_families(view, context)[..], FILE_FAMILIES].concat();
+        LintOutcome { findings: self.reporter().findings(view, &families, findings), verdicts }
     }
 
-    fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> CheckOutcome) -> CheckOutcome {
-        Check::merge_branches(view, analyse)
+    fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> LintOutcome) -> LintOutcome {
+        let (mut merged, further) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
+        further.into_iter().for_each(|outcome| merged.verdicts.add(view, outcome.verdicts));
+        merged
     }
 }
 
@@ -106,52 +117,51 @@ impl Lint {
     /// Returns the axes of the program's arrays, which the X rules use. The result is empty if the X rules are turned
     /// off.
     pub fn axes(&self) -> &Arc<ProgramAxes> {
-        &self.axes
+        self.axes.model()
     }
 
-    /// Returns the findings of the rule families that need facts from other files. Each family repeats the front end's
-    /// findings, so the result contains duplicates.
-    pub fn interprocedural_findings(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> Vec<Finding> {
-        let needs_shapes = self.levels.is_any_on(Shapes::RULES, view.path());
-        let needs_requires = self.levels.is_any_on(&[&CALL_ALWAYS_FAILS], view.path());
-        if needs_shapes && needs_requires && view.configuration().is_primary() {
+    /// Returns only the findings of the families that need facts from other files.
+    pub fn program_findings(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> Vec<Finding> {
+        self.reporter().findings(view, &self.program_families(view, context), Vec::new())
+    }
+
+    /// Returns the families that need facts from other files, after summarising the callees of `view` for them.
+    fn program_families(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> [&dyn Family; 3] {
+        let is_on = |family: &dyn Family| self.levels.is_any_on(family.rules(), view.path());
+        if is_on(&self.arrays) && is_on(&self.calls) && view.configuration().is_primary() {
             context.summaries.of_view(view);
         }
-        let mut findings = Vec::new();
-        if needs_shapes {
-            findings.extend(self.shapes.analyse(view).findings);
-        }
-        if needs_requires {
-            findings.extend(self.requires.analyse(view).findings);
-        }
-        if self.levels.is_any_on(axes::RULES, view.path()) {
-            let (all, is_judged) = (axes::findings(view, &self.axes), |rule: &Rule| axes::RULES.contains(&rule));
-            findings.extend(Allowances::unsuppressed(&view.tree().source, self.registry, &self.levels, all, is_judged));
-        }
-        findings.retain(|finding| finding.rule.is_reported_by(Self::NAME));
-        findings
+        [&self.arrays, &self.calls, &self.axes]
+    }
+
+    fn reporter(&self) -> Reporter<'_> {
+        Reporter { rules: self.rules, levels: &self.levels }
     }
 }
 
-/// Adds the findings of the file-local rule families to the findings of other analyses. Returns all findings in source
-/// order and with their configured severities. At most one rule reports on each token.
-pub fn with_local_findings(
-    view: &FileView<'_>,
-    registry: Registry,
-    levels: &Levels,
-    mut findings: Vec<Finding>,
-) -> Vec<Finding> {
-    findings.extend(local::findings(view, registry, levels));
-    levels.apply(&mut findings);
-    let mut findings = flood::one_rule_per_token(view.tree(), without_copies(findings));
-    findings.sort_by(|left, right| (&left.location, left.rule).cmp(&(&right.location, right.rule)));
-    findings
+/// The A rules, from the analysis of the command `shapes`.
+struct ArrayRules(AnalysisState<Shapes>);
+
+impl Family for ArrayRules {
+    fn rules(&self) -> &'static [&'static Rule] {
+        Shapes::RULES
+    }
+
+    fn check(&self, file: &FileContext<'_>) -> Vec<Finding> {
+        self.0.ask_about(file.view, |shapes, context| shapes.findings(file.view, context))
+    }
 }
 
-/// Removes duplicate findings, keeping the first. Duplicates arise because every analysis reports the faults in the
-/// source text and in `allow` comments.
-fn without_copies(mut findings: Vec<Finding>) -> Vec<Finding> {
-    let mut seen = BTreeSet::new();
-    findings.retain(|finding| seen.insert((finding.rule, finding.location.clone(), finding.text())));
-    findings
+/// Rule R001, from the analysis of the command `requires`.
+struct FailingCalls(AnalysisState<Requires>);
+
+impl Family for FailingCalls {
+    fn rules(&self) -> &'static [&'static Rule] {
+        static RULES: [&Rule; 1] = [&CALL_ALWAYS_FAILS];
+        &RULES
+    }
+
+    fn check(&self, file: &FileContext<'_>) -> Vec<Finding> {
+        self.0.ask_about(file.view, |requires, context| requires.findings(file.view, context))
+    }
 }

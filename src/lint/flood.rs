@@ -14,12 +14,19 @@ use camfort_syntax::Tree;
 /// finding.
 const MAX_REPEATS: usize = 5;
 
+/// Removes exact copies of findings, which arise where a file is included twice.
+pub(super) fn distinct(mut findings: Vec<Finding>) -> Vec<Finding> {
+    let mut seen = BTreeSet::new();
+    findings.retain(|finding| seen.insert((finding.rule, finding.location.clone(), finding.text())));
+    findings
+}
+
 /// Where several rules report the same token, keeps only the findings of the most certain rule.
 ///
 /// A finding is more certain if it has a higher severity or, at equal severity, if it suggests a replacement. The order
 /// of `findings` decides a tie. A mark that encloses another mark, as `a(i,j)` encloses `j`, refers to the same token
 /// unless it covers a whole statement. A finding that carries the fix of a specification is always kept.
-pub fn one_rule_per_token(tree: &Tree, findings: Vec<Finding>) -> Vec<Finding> {
+pub(super) fn one_rule_per_token(tree: &Tree, findings: Vec<Finding>) -> Vec<Finding> {
     let statements: LazyCell<BTreeSet<Location>, _> = LazyCell::new(|| {
         tree.statements.iter().map(|statement| Location::from_span(&tree.source.texts, statement.span)).collect()
     });

@@ -1,20 +1,21 @@
 //! `lint`: runs every rule family that needs no annotation, and checks any stencil specifications that the source
 //! contains.
 //!
-//! [`Lint`] finds nothing by itself. It passes one view of each file to the other analyses and combines their findings.
+//! [`Lint`] finds nothing by itself. It prepares the [families](camfort_lints::Family), and passes them to the
+//! [`Reporter`], which is the one place that applies levels and `allow` comments, and that merges and sorts findings.
 //!
-//! - The *file-local* families (`local`) need only the file and the declarations that it uses. They are fast enough to
-//!   run at each edit.
-//! - The *interprocedural* families (A, X and R001) need facts from other files.
-//! - *Flood control* (`flood`) keeps one fault from producing many findings.
+//! - The [*file* families](camfort_lints::FILE_FAMILIES) need only the file and the declarations that it uses. They are
+//!   fast enough to run at each edit.
+//! - The *program* families (A, X and R001) need facts from other files.
+//! - *Flood control* ([`flood`]) keeps one fault from producing many findings.
 //! - [`compare_twins`] prepares the picture of a twin finding for the HTML page.
 
 mod analysis;
 mod comparison;
 pub mod flood;
-mod local;
+mod report;
 mod stencil_sketch;
 
-pub use analysis::{Lint, LintOptions, with_local_findings};
+pub use analysis::{Lint, LintOptions, LintOutcome};
 pub use comparison::compare_twins;
-pub use local::twin_findings_in;
+pub use report::Reporter;

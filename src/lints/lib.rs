@@ -1,11 +1,18 @@
-//! The rule families of `lint` that need no symbolic execution: [`loops`] (L), [`twins`] (T), [`parallel`] (P),
-//! [`undefined`] (U) and [`axes`] (X).
+//! The interface for rules, and the rule families of `lint` that need no symbolic execution: [`loops`] (L), [`twins`]
+//! (T), [`parallel`] (P), [`undefined`] (U) and [`axes`] (X).
 //!
-//! This crate uses `camfort-project` and the crates below it, but no other analysis. Start with [`loops`], the
-//! simplest family.
+//! This crate uses `camfort-project` and the crates below it, but no other analysis. Start with [`Family`] and
+//! [`context`], and then read [`loops`], the simplest family.
 
 pub mod axes;
+pub mod context;
+mod family;
 pub mod loops;
 pub mod parallel;
 pub mod twins;
 pub mod undefined;
+
+pub use family::{Family, ProgramFamily};
+
+/// The families that need only one file and the declarations that it uses.
+pub const FILE_FAMILIES: &[&dyn Family] = &[&loops::Loops, &twins::Twins, &undefined::Undefined, &parallel::Parallel];

@@ -93,13 +93,18 @@ impl<A: Analysis> AnalysisState<A> {
 
     /// Analyses a file of the project in one preprocessor configuration, the configuration of `view`.
     pub fn analyse(&self, view: &FileView<'_>) -> A::Outcome {
-        self.ask(view.project(), view.configuration(), |analysis, context| analysis.analyse(view, context))
+        self.ask_about(view, |analysis, context| analysis.analyse(view, context))
+    }
+
+    /// Calls `ask` with the analysis and the context for a view's preprocessor configuration.
+    pub fn ask_about<R>(&self, view: &FileView<'_>, ask: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
+        self.ask(view.project(), view.configuration(), ask)
     }
 
     /// Computes and stores the summary of a file, so that the file need not be parsed when a caller needs it.
     pub fn summarise(&self, view: &FileView<'_>) {
         if view.configuration().is_primary() {
-            self.ask(view.project(), view.configuration(), |_, context| context.summaries.of_view(view));
+            self.ask_about(view, |_, context| context.summaries.of_view(view));
         }
     }
 

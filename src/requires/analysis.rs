@@ -63,6 +63,15 @@ impl Requires {
         self.cache = program.summary_cache(cache, &(self.options.solver, &self.options.failures));
         self.program = program;
     }
+
+    /// Returns the findings of the R rules in one configuration of a file, before levels and `allow` comments apply.
+    pub fn findings(&self, view: &FileView<'_>, context: &Context<'_, PreconditionSummary>) -> Vec<Finding> {
+        let known = context.summaries.of_view(view);
+        let conditions = FileConditions::new(view, &self.program, &context.summaries, &self.conditions, Some(&known));
+        let of_unit =
+            |unit| Some(findings::of_unit(view.tree(), unit, &*conditions.outcome(unit)?, &self.options.failures));
+        conditions.units().into_iter().filter_map(of_unit).flatten().collect()
+    }
 }
 
 impl Analysis for Requires {
@@ -129,8 +138,8 @@ impl Analysis for Requires {
         let RequireOptions { rules, levels, .. } = &self.options;
         let is_asked = |rule: &Rule| rule.options.is_empty() || levels.is_configured(rule, view.path());
         findings.retain(|finding| is_asked(finding.rule));
-        let is_judged = |rule: &Rule| rule.is_reported_by(Self::NAME) && is_asked(rule);
-        let findings = Allowances::unsuppressed(&view.tree().source, *rules, levels, findings, is_judged);
+        let was_run = |rule: &Rule| rule.is_reported_by(Self::NAME) && is_asked(rule);
+        let findings = Allowances::unsuppressed(&view.tree().source, *rules, levels, findings, was_run);
         RequiresOutcome { findings, procedures, inputs: Arc::clone(&self.inputs) }
     }
 }

@@ -14,10 +14,9 @@ use camfort_diagnostics::Finding;
 use camfort_inputs::namelists::Catalogue;
 use camfort_inputs::{InputFile, InputOptions, Inputs, validate};
 use camfort_lints::axes::ProgramAxes;
-use camfort_project::analysis::{Analysis, Session};
+use camfort_project::analysis::Session;
 use camfort_project::program::Collector;
 use camfort_project::workspace::{FileCache, Project, files, findings_in_all_branches};
-use camfort_stencil::Check;
 use crossbeam_channel::Sender;
 use gen_lsp_types::{Diagnostic, PublishDiagnosticsParams};
 use lsp_server::{Message, Notification};
@@ -223,11 +222,8 @@ impl Look<'_> {
             session.ask(|lint, _| Arc::clone(lint.axes()));
         let view = self.project.view(path, document.text.as_bytes());
         let mut findings = findings_in_all_branches(&view, &|view| {
-            session.ask_about(view, |lint, context| lint.interprocedural_findings(view, context))
+            session.ask_about(view, |lint, context| lint.program_findings(view, context))
         });
-        // The worker thread already reports these findings.
-        findings.retain(|finding| !finding.rule.is_reported_by(Check::NAME));
-        self.lint.shapes.levels.apply(&mut findings);
         // The comparison uses git, which sees only saved files.
         let is_saved = || files::read(path).is_ok_and(|bytes| bytes == document.text.as_bytes());
         if let Some(comparison) = self.comparison.as_ref().filter(|_| is_saved()) {

@@ -72,11 +72,11 @@ impl Default for ServerSettings {
             solver,
             possible: false,
             rules,
-            levels,
+            levels: levels.clone(),
             facts: Vec::new(),
             describe_reads: Some(describe_reads),
         };
-        let lint = LintOptions { check: CheckOptions::default(), shapes, requires, axes: Vec::new() };
+        let lint = LintOptions { rules, levels, check: CheckOptions::default(), shapes, requires, axes: Vec::new() };
         let assist = AssistOptions { check: CheckOptions::default(), marker: '=', line_length: None };
         ServerSettings {
             source: SourceOptions::default(),

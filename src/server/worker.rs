@@ -11,6 +11,7 @@ use std::sync::Arc;
 
 use camfort_diagnostics::Finding;
 use camfort_inputs::{InputFile, InputOptions, validate};
+use camfort_lints::FILE_FAMILIES;
 use camfort_project::analysis::{Analysis, Session};
 use camfort_project::workspace::{Driver, ModuleSearch, Project, SourceOptions};
 use camfort_semantics::names::ModuleSummary;
@@ -25,7 +26,7 @@ use super::comparison::ProjectComparison;
 use super::documents::{DocumentAnalysis, Documents, OpenDocument};
 use super::queue::{Job, JobQueue};
 use super::settings::{DataSettings, GuardSettings, LoadSettings, STACK_BYTES, ServerSettings};
-use crate::lint::{LintOptions, with_local_findings};
+use crate::lint::{LintOptions, Reporter};
 
 /// The maximum number of jobs that the worker runs before it starts a new analysis session. The limit bounds the growth
 /// of the solver's cache.
@@ -243,8 +244,8 @@ impl Worker<'_> {
             Assist::merge_branches(&view, &|view| {
                 session.ask_about(view, |assist, context| {
                     let (outcome, options) = (assist.analyse(view, context), assist.options());
-                    let findings = with_local_findings(view, options.rules, &options.levels, outcome.findings);
-                    AssistOutcome { findings, ..outcome }
+                    let reporter = Reporter { rules: options.rules, levels: &options.levels };
+                    AssistOutcome { findings: reporter.findings(view, FILE_FAMILIES, outcome.findings), ..outcome }
                 })
             })
         };

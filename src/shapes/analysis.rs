@@ -63,6 +63,11 @@ impl Shapes {
         self.program = program;
     }
 
+    /// Returns the findings of the A rules in one configuration of a file, before levels and `allow` comments apply.
+    pub fn findings(&self, view: &FileView<'_>, context: &Context<'_, ShapesOfFile>) -> Vec<Finding> {
+        context.summaries.of_view(view).findings(view, self.options.describe_reads)
+    }
+
     /// Formats the proof obligations of a file and their verdicts as text.
     pub fn dump(
         &self,
@@ -130,8 +135,8 @@ impl Analysis for Shapes {
         let mut findings = view.front_end_findings();
         findings.extend(of_file.findings(view, self.options.describe_reads));
         let ShapeOptions { rules, levels, possible, .. } = &self.options;
-        let is_judged = |rule: &Rule| rule.is_reported_by(Self::NAME) && (rule.options.is_empty() || *possible);
-        let findings = Allowances::unsuppressed(&view.tree().source, *rules, levels, findings, is_judged);
+        let was_run = |rule: &Rule| rule.is_reported_by(Self::NAME) && (rule.options.is_empty() || *possible);
+        let findings = Allowances::unsuppressed(&view.tree().source, *rules, levels, findings, was_run);
         ShapesOutcome { findings, counts, procedures }
     }
 

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use camfort_diagnostics::counts::{Additive, counted, table};
 
 use super::infer::{Inference, Reason, Unspecified};
+use crate::SpecificationVerdicts;
 
 /// The numbers of specifications that `check` reports in its summary.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -19,6 +20,12 @@ impl Additive for CheckCounts {
     fn add(&mut self, other: &Self) {
         self.checked += other.checked;
         self.holding += other.holding;
+    }
+}
+
+impl From<SpecificationVerdicts> for CheckCounts {
+    fn from(verdicts: SpecificationVerdicts) -> Self {
+        CheckCounts { checked: verdicts.specifications, holding: verdicts.holding }
     }
 }
 

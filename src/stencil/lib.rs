@@ -24,7 +24,7 @@ pub mod survey;
 mod tests;
 
 pub use assist::{Assist, AssistOptions, AssistOutcome};
-pub use check::{Check, CheckOptions, CheckOutcome};
+pub use check::{Check, CheckOptions, CheckOutcome, SpecificationVerdicts};
 pub use counts::{CheckCounts, InferenceCounts};
 pub use file::{Depth, StencilFile, StencilOptions, Stencils, summarise};
 pub use infer::{Infer, InferOptions, InferOutcome};

@@ -47,7 +47,11 @@ fn holds(path: &Path) -> Result<(), Failed> {
     let options = CheckOptions { require: Require::All, ..CheckOptions::default() };
     let result = analyse::<Check>(&project.view(path, bytes), options);
     let wrong: Vec<_> = result.findings.iter().filter(|finding| finding.rule.code.starts_with('S')).collect();
-    if wrong.is_empty() && result.holding == result.specifications { Ok(()) } else { Err(format!("{wrong:#?}").into()) }
+    if wrong.is_empty() && result.verdicts.holding == result.verdicts.specifications {
+        Ok(())
+    } else {
+        Err(format!("{wrong:#?}").into())
+    }
 }
 
 fn check(path: &Path) -> Result<(), Failed> {
@@ -80,10 +84,12 @@ fn check(path: &Path) -> Result<(), Failed> {
             return Err(format!("{procedure:?}\nexpected {expected:?}\nfound    {found:?}\n{}", all.join("\n")).into());
         }
         let written = text.lines().filter(|line| is_specification(line)).count();
-        if result.specifications < written {
-            return Err(
-                format!("{written} specifications are written, only {} were seen", result.specifications).into()
-            );
+        if result.verdicts.specifications < written {
+            return Err(format!(
+                "{written} specifications are written, only {} were seen",
+                result.verdicts.specifications
+            )
+            .into());
         }
     }
     Ok(())

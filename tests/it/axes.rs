@@ -2,7 +2,8 @@
 
 use std::path::Path;
 
-use camfort_lints::axes;
+use camfort_lints::ProgramFamily;
+use camfort_lints::axes::{self, Axes};
 use camfort_project::workspace::{Project, SourceOptions};
 
 use crate::common::Folder;
@@ -99,8 +100,12 @@ fn equal_evidence_of_several_configurations_counts_once() {
     let text = "subroutine s(nx, ny)\n  common /c/ a(9,9)\n  real :: b(nx,ny)\n  do j = 1, ny\n    do i = 1, nx\n      \
                 a(i,j) = b(i,j)\n    end do\n    a(1:nx,j) = b(1:nx,j)\n  end do\nend subroutine\n";
     let view = project.view(path, text);
-    let evidence = axes::collect(&view);
-    let dump = |copies: usize| axes::dump(&view, &axes::solve(&vec![(path, &evidence); copies], &Vec::new()));
+    let evidence = Axes::collect(&view);
+    let dump = |copies: usize| {
+        let mut family = Axes::new(Vec::new());
+        family.solve(&vec![(path, &evidence); copies]);
+        axes::dump(&view, family.model())
+    };
     assert!(dump(1).contains("members: nx"), "{}", dump(1));
     assert_eq!(dump(3), dump(1));
 }

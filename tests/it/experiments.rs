@@ -51,13 +51,13 @@ fn caught(rank: usize, right: &Reads, variants: &[Reads]) -> Vec<bool> {
     assert_eq!(specifications.len(), 1, "{specifications:?}");
     let (text, lines) = program(rank, &specifications[0].text, variants);
     let result = analyse::<Check>(&project.view(Path::new("variants.f90"), text.as_bytes()), CheckOptions::default());
-    assert_eq!(result.specifications, variants.len());
+    assert_eq!(result.verdicts.specifications, variants.len());
     let mut wrong = BTreeSet::new();
     for finding in &result.findings {
         assert!(CAUGHT.contains(&finding.rule.code), "{finding:?}");
         assert!(wrong.insert(finding.location.start.line), "two findings on one line: {finding:?}");
     }
-    assert_eq!(result.holding, variants.len() - wrong.len());
+    assert_eq!(result.verdicts.holding, variants.len() - wrong.len());
     lines.iter().map(|line| wrong.contains(line)).collect()
 }
 

@@ -8,7 +8,9 @@ use std::collections::HashSet;
 use std::path::Path;
 
 use camfort_diagnostics::Finding;
-use camfort_lints::parallel;
+use camfort_lints::Family;
+use camfort_lints::context::FileContext;
+use camfort_lints::parallel::Parallel;
 use camfort_project::workspace::{Project, SourceOptions};
 use regex::Regex;
 
@@ -141,7 +143,8 @@ impl Kernel {
     }
 
     fn finding(&self, project: &Project) -> Option<Finding> {
-        parallel::findings(&project.view(Path::new("kernel.f90"), self.text())).into_iter().next()
+        let view = project.view(Path::new("kernel.f90"), self.text());
+        Parallel.check(&FileContext::new(&view)).into_iter().min_by(|one, other| one.location.cmp(&other.location))
     }
 
     /// Checks that the two iterations which a finding names conflict.

@@ -7,6 +7,9 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use camfort_diagnostics::edit;
+use camfort_lints::Family;
+use camfort_lints::context::FileContext;
+use camfort_lints::parallel::Parallel;
 use camfort_project::analysis::analyse;
 use camfort_project::workspace::{Project, SourceOptions};
 use camfort_source::FormChoice;
@@ -311,7 +314,7 @@ proptest! {
             let edited = edit::apply(&bytes, &result.insertions);
             let original = edit::without_insertions(&edited, &result.insertions);
             prop_assert_eq!(original.as_deref(), Some(bytes.as_slice()));
-            camfort_lints::parallel::findings(&view);
+            Parallel.check(&FileContext::new(&view));
             analyse::<Check>(&view, CheckOptions::default());
         }
     }

@@ -173,7 +173,7 @@ pub struct FileAxes {
 }
 
 /// Collects the evidence of a file.
-pub fn collect(view: &FileView<'_>) -> FileAxes {
+pub(super) fn collect(view: &FileView<'_>) -> FileAxes {
     let (tree, sites) = (view.tree(), read_sites(view));
     let dimensions = dimension_evidence(&sites);
     let mut ties = direct_ties(tree, &sites, &dimensions);

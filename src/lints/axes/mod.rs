@@ -5,10 +5,9 @@
 //! - *node*: the variables that are assigned to an axis together: all of one spelling, or a single one;
 //! - *contrast*: how certain it is that two indices are on different axes.
 //!
-//! There are three phases. [`collect`] extracts the ties of one file (`read`, `evidence`). [`solve`] groups the
-//! variables of the whole program by the weight of their ties (`merge`, `infer`, `cluster`, `model`). [`findings`]
-//! reports the places in one file that contradict the result (`ranges`, `subscripts`, `repeats`,
-//! `arguments`).
+//! [`Axes`] works in three phases. *Collect* extracts the ties of one file (`read`, `evidence`). *Solve* groups the
+//! variables of the whole program by the weight of their ties (`merge`, `infer`, `cluster`, `model`). *Check* reports
+//! the places in one file that contradict the result (`ranges`, `subscripts`, `repeats`, `arguments`).
 //!
 //! A loop variable takes its axis from the bounds of its loop, never from its name. The method follows Engler and
 //! others, *Bugs as Deviant Behavior* (SOSP 2001): a rare deviation is a bug, and a frequent one is a convention.
@@ -34,15 +33,20 @@ mod subscripts;
 mod uses;
 
 pub use describe::{ArrayAxes, array_axes, dump};
-pub use evidence::{FileAxes, collect};
+pub use evidence::FileAxes;
 pub use infer::{StatedAxes, stated_spelling};
-pub use model::{ProgramAxes, solve};
+pub use model::ProgramAxes;
 pub use rules::{RETIRED, RULES};
 
-use camfort_diagnostics::Finding;
+use std::path::Path;
+use std::sync::Arc;
+
+use camfort_diagnostics::{Finding, Rule};
 use camfort_project::workspace::FileView;
 use rustc_hash::FxHashSet;
 
+use crate::context::FileContext;
+use crate::{Family, ProgramFamily};
 use file::AxisFile;
 use ranges::RangeChecker;
 use uses::IndexUses;
@@ -50,28 +54,62 @@ use uses::IndexUses;
 /// The identifiers of the reasons that can lower a finding of this family.
 pub const REASONS: &[&str] = reasons::AxisReason::IDENTIFIERS;
 
-/// Returns the findings of rules X001 to X003 in a file. The configured severity levels and `allow` comments are
-/// applied later.
-pub fn findings(view: &FileView<'_>, model: &ProgramAxes) -> Vec<Finding> {
-    let file = AxisFile::new(view, model);
-    let uses = IndexUses::new(&file);
-    let checker = RangeChecker::new(&file, &uses);
-    let (mut findings, mut blamed) = (Vec::new(), FxHashSet::default());
-    for range in 0..file.sites.ranges.len() {
-        if let Some(finding) = checker.finding(range) {
-            findings.push(finding);
-            blamed.insert(range);
-        }
+/// The X rules.
+pub struct Axes {
+    stated: StatedAxes,
+    model: Arc<ProgramAxes>,
+}
+
+impl Axes {
+    /// Creates the family, given the axes that the user has stated.
+    pub fn new(stated: StatedAxes) -> Self {
+        Axes { stated, model: Arc::default() }
     }
-    findings.extend(subscripts::findings(&file, &uses, &blamed));
-    findings.extend(repeats::repeated_bounds(&file));
-    findings.extend(repeats::repeated_subscripts(&file));
-    findings.extend(arguments::findings(&file));
-    // The bounds in a DIMENSION attribute are read once for each entity.
-    let mut seen = FxHashSet::default();
-    findings.retain(|finding| {
-        let suspect = finding.suspect();
-        seen.insert((suspect.path.clone(), suspect.start.line, suspect.start.column))
-    });
-    findings
+
+    /// Returns the axes of the program. The result is empty until [`ProgramFamily::solve`] has run.
+    pub fn model(&self) -> &Arc<ProgramAxes> {
+        &self.model
+    }
+}
+
+impl ProgramFamily for Axes {
+    type Facts = FileAxes;
+
+    fn collect(view: &FileView<'_>) -> FileAxes {
+        evidence::collect(view)
+    }
+
+    fn solve(&mut self, files: &[(&Path, &FileAxes)]) {
+        self.model = Arc::new(model::solve(files, &self.stated));
+    }
+}
+
+impl Family for Axes {
+    fn rules(&self) -> &'static [&'static Rule] {
+        RULES
+    }
+
+    fn check(&self, file: &FileContext<'_>) -> Vec<Finding> {
+        let file = AxisFile::new(file.view, &self.model);
+        let uses = IndexUses::new(&file);
+        let checker = RangeChecker::new(&file, &uses);
+        let (mut findings, mut blamed) = (Vec::new(), FxHashSet::default());
+        for range in 0..file.sites.ranges.len() {
+            if let Some(finding) = checker.finding(range) {
+                findings.push(finding);
+                blamed.insert(range);
+            }
+        }
+        findings.extend(subscripts::findings(&file, &uses, &blamed));
+        findings.extend(repeats::repeated_bounds(&file));
+        findings.extend(repeats::repeated_subscripts(&file));
+        findings.extend(arguments::findings(&file));
+        // The bounds in a DIMENSION attribute are read once for each entity.
+        let mut seen = FxHashSet::default();
+        findings.retain(|finding| {
+            let suspect = finding.suspect();
+            seen.insert((suspect.path.clone(), suspect.start.line, suspect.start.column))
+        });
+        findings
+    }
 }

@@ -110,7 +110,7 @@ pub struct ProgramAxes {
 
 /// Infers the axes of a program from the evidence of its files. A file's path may occur once for each preprocessor
 /// configuration.
-pub fn solve(files: &[(&Path, &FileAxes)], stated: &StatedAxes) -> ProgramAxes {
+pub(super) fn solve(files: &[(&Path, &FileAxes)], stated: &StatedAxes) -> ProgramAxes {
     let _phase = tracing::info_span!("axes", files = files.len()).entered();
     let program = ProgramEvidence::new(files);
     let (partition, groups) = infer_axes(&program, stated);

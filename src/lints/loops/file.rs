@@ -8,12 +8,14 @@ use camfort_semantics::flow::canonical;
 use camfort_semantics::names::{Resolved, SymbolId};
 use camfort_semantics::procedures::{FileProcedures, HiddenText};
 use camfort_semantics::values::ArrayKey;
+use camfort_semantics::values::accesses::FileAccesses;
 use camfort_source::Span;
 use camfort_syntax::{Argument, ArgumentValue, ConstructKind, DimensionSpec, Name, StatementId, StatementKind, Tree};
 use rustc_hash::FxHashMap;
 
 use super::forms::Shifted;
 use super::reasons::LoopReason;
+use crate::context::FileContext;
 
 /// The maximum number of characters that a message quotes from the source.
 const MAX_QUOTED: usize = 60;
@@ -25,22 +27,23 @@ pub(super) type WrittenRange = (Shifted, Shifted);
 pub(super) struct LoopFile<'t> {
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
-    pub procedures: FileProcedures<'t>,
+    pub procedures: &'t FileProcedures<'t>,
     /// The variables that an internal procedure may change.
     pub changed_by_internal: BTreeSet<SymbolId>,
     /// The bounds of each dimension of the arrays that the file declares or allocates; `None` for a dimension that is
     /// given different bounds in different places.
     bounds: FxHashMap<ArrayKey, Vec<Option<WrittenRange>>>,
-    pub hidden: HiddenText<'t>,
+    pub hidden: &'t HiddenText<'t>,
 }
 
 impl<'t> LoopFile<'t> {
     /// Collects the facts about a file.
-    pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
-        let procedures = FileProcedures::new(tree, resolved);
+    pub(super) fn new(file: &'t FileContext<'_>) -> Self {
+        let (tree, resolved) = (file.tree(), file.names());
+        let FileAccesses { procedures, hidden, .. } = file.accesses();
         let changed_by_internal = procedures.changed_by_internal(&procedures.internal_effects());
         let bounds = written_bounds(tree, resolved);
-        LoopFile { tree, resolved, procedures, changed_by_internal, bounds, hidden: HiddenText::new(tree) }
+        LoopFile { tree, resolved, procedures, changed_by_internal, bounds, hidden }
     }
 
     /// Returns the declared or allocated bounds of one dimension of an array.

@@ -14,10 +14,10 @@ use camfort_syntax::{Argument, ArgumentValue, ConstructKind, Expression, Referen
 
 use super::file::SlipSite;
 use super::forms::{Shifted, as_name, last_subscripts};
-use super::mentions::{Mention, MentionContext};
 use super::reasons::LoopReason;
 use super::rules::{LOOP_REPEATS_ASSIGNMENT, WHOLE_ARRAY_IN_LOOP};
 use super::unit::{CountedLoop, LoopUnit, span_of};
+use crate::context::{Mention, MentionContext};
 
 /// The maximum number of references to the target that are examined in one loop.
 const MAX_REFERENCES: usize = 64;

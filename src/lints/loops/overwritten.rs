@@ -9,10 +9,10 @@ use camfort_syntax::{Expression, ExpressionKind, StatementKind};
 
 use super::file::SlipSite;
 use super::forms::{Shifted, designator_form, form, last_subscripts, terms, unparenthesised};
-use super::mentions::Mention;
 use super::reasons::LoopReason;
 use super::rules::OVERWRITTEN_VALUE;
 use super::unit::{LoopUnit, span_of};
+use crate::context::Mention;
 
 /// The maximum distance, in statements, between the two assignments.
 const MAX_DISTANCE: usize = 4;

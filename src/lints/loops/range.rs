@@ -10,10 +10,10 @@ use rustc_hash::FxHashMap;
 
 use super::file::{LoopFile, SlipSite, WrittenRange};
 use super::forms::{ExpressionForm, Shifted, as_name};
-use super::mentions::{MentionContext, SubscriptSite};
 use super::reasons::LoopReason;
 use super::rules::SUSPICIOUS_LOOP_RANGE;
 use super::unit::{CountedLoop, LoopUnit};
+use crate::context::{MentionContext, SubscriptSite};
 
 /// The largest literal that is taken to be a lower bound, as `1` is in `do k = n, 1`.
 const MAX_LOW_END: i64 = 2;

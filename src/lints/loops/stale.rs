@@ -17,10 +17,10 @@ use rustc_hash::FxHashSet;
 
 use super::file::SlipSite;
 use super::forms::{Shifted, as_name};
-use super::mentions::{Mention, MentionContext, SubscriptSite};
 use super::reasons::LoopReason;
 use super::rules::STALE_LOOP_VARIABLE;
-use super::unit::{CountedLoop, LoopUnit, is_read, span_of};
+use super::unit::{CountedLoop, LoopUnit, span_of};
+use crate::context::{Mention, MentionContext, SubscriptSite};
 
 /// The maximum number of reaching definitions that are examined for one read.
 const MAX_DEFINITIONS: usize = 64;
@@ -53,7 +53,7 @@ pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
         let is_candidate = counters.contains(&symbol) || unit.flow.values.of_use[index].is_none();
         if is_candidate && let Some(source) = stale_source(unit, index, symbol, initialised.contains(&symbol)) {
             let key = ArrayKey { symbol, components: Vec::new() };
-            let reads = unit.mentions.within(&key, used.position..=used.position).filter(|mention| is_read(mention));
+            let reads = unit.mentions.within(&key, used.position..=used.position).filter(|mention| mention.is_read());
             groups.entry((symbol, source)).or_default().extend(reads);
         }
     }

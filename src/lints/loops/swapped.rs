@@ -12,10 +12,10 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::file::{LoopFile, SlipSite};
 use super::forms::{as_name, as_reference};
-use super::mentions::Mention;
 use super::reasons::LoopReason;
 use super::rules::SWAPPED_ARGUMENTS;
 use super::unit::LoopUnit;
+use crate::context::Mention;
 
 /// Sets of words in argument names, such as words for axes, directions and buffers. A caller may deliberately swap
 /// arguments whose names differ in these words.

@@ -3,23 +3,18 @@
 use std::cell::OnceCell;
 use std::ops::RangeInclusive;
 
-use camfort_semantics::flow::{
-    BlockId, Definition, DefinitionKind, Effects, FlowPosition, LoopId, UnitFlow, Use, canonical, unit_flow,
-};
-use camfort_semantics::names::{PartClass, SymbolId};
+use camfort_semantics::flow::{BlockId, FlowPosition, LoopId, UnitFlow, canonical};
+use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
-use camfort_syntax::visit::Access;
-use camfort_syntax::{
-    DoControl, Expression, Identifier, Intent, Name, Part, Reference, Statement, StatementId, StatementKind, UnitId,
-};
+use camfort_syntax::{DoControl, Expression, Identifier, Name, Part, Reference, Statement, StatementId, StatementKind};
 use fixedbitset::FixedBitSet;
 use oxc_index::IndexVec;
 use rustc_hash::FxHashSet;
 
 use super::file::LoopFile;
 use super::forms::Shifted;
-use super::mentions::{Mention, MentionContext, Mentions};
+use crate::context::{Mention, MentionContext, Mentions, ProcedureContext};
 
 /// A DO loop with a variable and bounds.
 #[derive(Clone, Copy, Debug)]
@@ -42,8 +37,8 @@ pub(super) struct CountedLoop<'t> {
 pub(super) struct LoopUnit<'f, 't> {
     pub file: &'f LoopFile<'t>,
     /// The data flow of the unit. Only reads of integer variables are recorded as uses.
-    pub flow: UnitFlow,
-    pub mentions: Mentions<'t>,
+    pub flow: &'t UnitFlow,
+    pub mentions: &'t Mentions<'t>,
     counted: IndexVec<LoopId, Option<CountedLoop<'t>>>,
     /// The loops that EXIT, CYCLE or GO TO may leave before their last iteration.
     left_early: FixedBitSet,
@@ -56,14 +51,11 @@ pub(super) struct LoopUnit<'f, 't> {
 
 impl<'f, 't> LoopUnit<'f, 't> {
     /// Analyses an executable unit.
-    pub(super) fn new(file: &'f LoopFile<'t>, unit: UnitId) -> Self {
-        let statements = file.procedures.statements(unit);
-        let mentions = Mentions::new(file.tree, file.resolved, statements);
-        let effects = integer_effects(file, unit, &mentions);
-        let flow = unit_flow(file.tree, file.resolved, unit, statements.to_vec(), effects);
-        let counted = flow.loops.loops.indices().map(|id| counted_loop(file, &flow, id)).collect();
-        let (left_early, reachable) = (loops_left_early(&flow), reachable_blocks(&flow));
-        let has_internal = file.tree.units[unit].contains.is_some();
+    pub(super) fn new(file: &'f LoopFile<'t>, procedure: ProcedureContext<'t, '_>) -> Self {
+        let (flow, mentions) = (procedure.flow(), procedure.mentions());
+        let counted = flow.loops.loops.indices().map(|id| counted_loop(file, flow, id)).collect();
+        let (left_early, reachable) = (loops_left_early(flow), reachable_blocks(flow));
+        let has_internal = file.tree.units[procedure.id].contains.is_some();
         LoopUnit { file, flow, mentions, counted, left_early, reachable, has_internal, subscripts: OnceCell::new() }
     }
 
@@ -158,50 +150,6 @@ pub(super) fn span_of(reference: &Reference) -> Span {
     let start = reference.parts.first().map_or(0, |first| first.name.span.start);
     let end = |last: &Part| last.all_lists().last().map_or(last.name.span, |list| list.span).end;
     Span::new(start, reference.parts.last().map_or(start, end).max(start))
-}
-
-/// Tests whether a reference reads the value of a variable.
-pub(super) fn is_read(mention: &Mention<'_>) -> bool {
-    matches!(mention.access, Access::Read | Access::Output | Access::Argument | Access::Selector)
-}
-
-/// Returns the definitions and uses of a unit's variables. Every read of an integer variable counts as a use, in
-/// statements of any kind.
-fn integer_effects(file: &LoopFile<'_>, unit: UnitId, mentions: &Mentions<'_>) -> Effects {
-    let statements = file.procedures.statements(unit);
-    let mut effects = file.procedures.effects(unit);
-    effects.uses.clear();
-    // The references decide which function arguments may be defined; they also cover names without a declaration.
-    effects.definitions.retain(|definition| definition.kind != DefinitionKind::Passed);
-    for mention in mentions.all().iter().filter(|mention| is_read(mention) && mention.reference.as_name().is_some()) {
-        let symbol = file.resolved.symbol(mention.symbol);
-        if !symbol.is_scalar_variable() || !symbol.type_.is_some_and(|type_| type_.is_integer()) {
-            continue;
-        }
-        let (position, variable) = (mention.position, effects.variables.intern(mention.symbol, Vec::new()));
-        effects.uses.push(Use { position, variable, flows: false });
-        if mention.access != Access::Argument && may_define_argument(file, statements[position.index()], mention) {
-            effects.definitions.push(Definition { position, variable, kind: DefinitionKind::Passed, kills: false });
-        }
-    }
-    effects.sort();
-    effects
-}
-
-/// Tests whether a reference is an actual argument that a function may define.
-fn may_define_argument(file: &LoopFile<'_>, id: StatementId, mention: &Mention<'_>) -> bool {
-    let MentionContext::Argument { procedure, index } = mention.context else { return false };
-    let [part] = procedure.parts.as_slice() else { return true };
-    let Some(symbol) = file.resolved.symbol_at(id, part.name.name) else { return true };
-    if file.resolved.class_of(symbol, part) == PartClass::Unknown {
-        return true;
-    }
-    let interface = file.resolved.symbol(symbol).kind.interface();
-    let is_input = interface.zip(procedure.arguments().nth(index)).is_some_and(|(interface, argument)| {
-        let dummy = interface.dummy_for(argument, index, &file.tree.names);
-        interface.is_pure || dummy.is_some_and(|dummy| dummy.properties.intent == Some(Intent::In))
-    });
-    !is_input && !file.procedures.is_pure(symbol)
 }
 
 fn counted_loop<'t>(file: &LoopFile<'t>, flow: &UnitFlow, id: LoopId) -> Option<CountedLoop<'t>> {

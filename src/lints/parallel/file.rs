@@ -3,11 +3,10 @@
 use std::sync::Arc;
 
 use camfort_diagnostics::{Finding, Location, Rule};
-use camfort_project::workspace::FileView;
 use camfort_semantics::flow::canonical;
 use camfort_semantics::names::{Resolved, SymbolId};
 use camfort_semantics::values::ArrayKey;
-use camfort_semantics::values::accesses::{DataAccess, FileAccesses, OuterConstants};
+use camfort_semantics::values::accesses::{DataAccess, FileAccesses};
 use camfort_solve::DecisionProcedure;
 use camfort_solve::conditions::{ConditionSolver, SharedAnswers};
 use camfort_source::Span;
@@ -16,28 +15,29 @@ use camfort_syntax::{ConcurrentHeader, DoControl, Identifier, StatementId, State
 
 use super::reasons::ParallelReason;
 use super::threadprivate::{Threadprivate, common_members};
+use crate::context::FileContext;
 
 /// A file under analysis.
 pub(super) struct ParallelFile<'t> {
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
     pub directives: Directives,
-    pub accesses: FileAccesses<'t>,
+    pub accesses: &'t FileAccesses<'t>,
     pub threadprivate: Threadprivate<'t>,
     answers: Arc<SharedAnswers>,
 }
 
 impl<'t> ParallelFile<'t> {
     /// Collects the facts about a file. Returns `None` if it has neither directives nor DO CONCURRENT.
-    pub(super) fn new(view: &'t FileView<'_>) -> Option<Self> {
-        let tree = view.tree();
+    pub(super) fn new(file: &'t FileContext<'_>) -> Option<Self> {
+        let tree = file.tree();
         let directives = Directives::parse(tree);
         let has_concurrent = || tree.statements.iter().any(|statement| concurrent_header(&statement.kind).is_some());
         if directives.all.is_empty() && !has_concurrent() {
             return None;
         }
-        let (resolved, threadprivate) = (view.names(), Threadprivate::new(view, &directives));
-        let accesses = FileAccesses::new(tree, resolved, OuterConstants::Folded);
+        let (resolved, accesses) = (file.names(), file.accesses());
+        let threadprivate = Threadprivate::new(file.view, &directives);
         Some(ParallelFile { tree, resolved, directives, accesses, threadprivate, answers: Arc::default() })
     }
 

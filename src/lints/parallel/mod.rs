@@ -5,7 +5,7 @@
 //! - *invariant*: a value that is the same for all threads and iterations of a construct;
 //! - *conflict*: two executions that may overlap in time and access one element, at least one of them by a write.
 //!
-//! Entry point: [`findings`]. A conflict is reported only if it occurs for all sufficiently large loop bounds, so an
+//! Entry point: [`Parallel`]. A conflict is reported only if it occurs for all sufficiently large loop bounds, so an
 //! offset of unknown size or a subscript from an index array never causes a finding.
 //!
 //! `nest` applies the data-sharing rules, `effects` lists the certain reads and writes, and `conflict` asks the solver.
@@ -32,10 +32,11 @@ mod uniform;
 
 pub use rules::RULES;
 
-use camfort_diagnostics::Finding;
-use camfort_project::workspace::FileView;
+use camfort_diagnostics::{Finding, Rule};
 use rustc_hash::FxHashSet;
 
+use crate::Family;
+use crate::context::FileContext;
 use effects::NestEffects;
 use file::ParallelFile;
 use iterations::DeviceTemporaries;
@@ -44,30 +45,41 @@ use nest::ConstructNest;
 /// The identifiers of the reasons that lower the findings of this family.
 pub const REASONS: &[&str] = reasons::ParallelReason::IDENTIFIERS;
 
-/// Returns the findings of rules P001 to P007 in a file, in source order. Conditional compilation lines (`!$ ...`) are
-/// analysed only if the view comes from [`FileView::with_openmp`].
-pub fn findings(view: &FileView<'_>) -> Vec<Finding> {
-    let Some(file) = ParallelFile::new(view) else { return Vec::new() };
-    let mut findings = malformed::findings(&file);
-    let mut temporaries = DeviceTemporaries::default();
-    for unit in file.tree.executable_units() {
-        for nest in ConstructNest::all(&file, unit) {
-            let effects = NestEffects::new(&nest);
-            findings.extend(iterations::findings(&effects, &mut temporaries));
-            findings.extend(team::findings(&effects));
-            findings.extend(tasks::findings(&effects));
-            findings.extend(private::findings(&effects));
-            findings.extend(device::findings(&nest));
-        }
+/// The P rules.
+#[derive(Debug)]
+pub struct Parallel;
+
+impl Family for Parallel {
+    fn rules(&self) -> &'static [&'static Rule] {
+        RULES
     }
-    findings.extend(temporaries.into_findings());
-    // A loop may have directives of both standards, and several regions may call one procedure.
-    findings.sort_by_key(|finding| std::cmp::Reverse(finding.severity));
-    let mut seen = FxHashSet::default();
-    findings.retain(|finding| {
-        let token = finding.suspect();
-        seen.insert((finding.rule.code, token.path.clone(), token.start, finding.message.clone()))
-    });
-    findings.sort_by(|left, right| (&left.location, left.rule).cmp(&(&right.location, right.rule)));
-    findings
+
+    fn needs_openmp(&self) -> bool {
+        true
+    }
+
+    fn check(&self, file: &FileContext<'_>) -> Vec<Finding> {
+        let Some(file) = ParallelFile::new(file) else { return Vec::new() };
+        let mut findings = malformed::findings(&file);
+        let mut temporaries = DeviceTemporaries::default();
+        for unit in file.tree.executable_units() {
+            for nest in ConstructNest::all(&file, unit) {
+                let effects = NestEffects::new(&nest);
+                findings.extend(iterations::findings(&effects, &mut temporaries));
+                findings.extend(team::findings(&effects));
+                findings.extend(tasks::findings(&effects));
+                findings.extend(private::findings(&effects));
+                findings.extend(device::findings(&nest));
+            }
+        }
+        findings.extend(temporaries.into_findings());
+        // A loop may have directives of both standards, and several regions may call one procedure.
+        findings.sort_by_key(|finding| std::cmp::Reverse(finding.severity));
+        let mut seen = FxHashSet::default();
+        findings.retain(|finding| {
+            let token = finding.suspect();
+            seen.insert((finding.rule.code, token.path.clone(), token.start, finding.message.clone()))
+        });
+        findings
+    }
 }

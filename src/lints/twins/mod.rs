@@ -12,7 +12,7 @@
 //! 5. `clues` measures the evidence for each suspicion, `weights` turns it into points, and `verdict` decides.
 //! 6. `report` words the findings.
 //!
-//! The entry point is [`findings`]. It needs one file and the declarations that the file uses.
+//! The entry point is [`Twins`]. It needs one file and the declarations that the file uses.
 
 mod align;
 mod clue;
@@ -37,9 +37,10 @@ mod weights;
 
 pub use rules::RULES;
 
-use camfort_diagnostics::Finding;
-use camfort_project::workspace::FileView;
+use camfort_diagnostics::{Finding, Rule};
 
+use crate::Family;
+use crate::context::FileContext;
 use context::TwinContext;
 use fragment::FileFragments;
 use pairs::TwinPairs;
@@ -47,18 +48,25 @@ use precedents::TwinPrecedents;
 use suspicion::FileSuspicions;
 use usage::SiteUsage;
 
-/// Returns the findings of the twin rules in a file, in source order. Findings with weaker evidence are notes.
-pub fn findings(view: &FileView<'_>) -> Vec<Finding> {
-    let (tree, resolved) = (view.tree(), view.names());
-    let _phase = tracing::debug_span!("twins").entered();
-    let file = FileFragments::new(tree, resolved);
-    let pairs = TwinPairs::new(&file, &tree.names);
-    let comparisons = pairs.comparisons();
-    let (precedents, usage) = (TwinPrecedents::new(&file, &comparisons), SiteUsage::new(&file));
-    let context = TwinContext { tree, resolved, file: &file, comparisons, precedents, usage };
-    let found = FileSuspicions::new(&context);
-    let accusations = verdict::accusations(&context, &found);
-    let mut findings: Vec<Finding> = accusations.iter().map(|one| report::finding(&context, &found, one)).collect();
-    findings.sort_by(|left, right| left.location.cmp(&right.location));
-    findings
+/// The T rules.
+#[derive(Debug)]
+pub struct Twins;
+
+impl Family for Twins {
+    fn rules(&self) -> &'static [&'static Rule] {
+        RULES
+    }
+
+    fn check(&self, file: &FileContext<'_>) -> Vec<Finding> {
+        let (tree, resolved) = (file.tree(), file.names());
+        let _phase = tracing::debug_span!("twins").entered();
+        let file = FileFragments::new(tree, resolved);
+        let pairs = TwinPairs::new(&file, &tree.names);
+        let comparisons = pairs.comparisons();
+        let (precedents, usage) = (TwinPrecedents::new(&file, &comparisons), SiteUsage::new(&file));
+        let context = TwinContext { tree, resolved, file: &file, comparisons, precedents, usage };
+        let found = FileSuspicions::new(&context);
+        let accusations = verdict::accusations(&context, &found);
+        accusations.iter().map(|one| report::finding(&context, &found, one)).collect()
+    }
 }

@@ -5,7 +5,7 @@
 //! - a write *may precede* a read if some execution performs it first;
 //! - *face*: the elements that a read touches at one end of one dimension.
 //!
-//! Entry point: [`findings`]. The rules work on [`camfort_semantics::values::accesses`]. Each overestimates the writes and proves
+//! Entry point: [`Undefined`]. The rules work on [`FileContext::accesses`]. Each overestimates the writes and proves
 //! that none of them defines what is read, so a fact that is missing can only remove a finding. A variable gets at most
 //! one finding.
 //!
@@ -26,13 +26,14 @@ pub use rules::RULES;
 use std::cell::LazyCell;
 use std::sync::Arc;
 
-use camfort_diagnostics::{Finding, Severity};
+use camfort_diagnostics::{Finding, Rule, Severity};
 use camfort_project::workspace::FileView;
 use camfort_semantics::names::SymbolType;
-use camfort_semantics::values::accesses::{FileAccesses, OuterConstants};
 use camfort_solve::DecisionProcedure;
 use camfort_solve::conditions::{ConditionSolver, SharedAnswers};
 
+use crate::Family;
+use crate::context::FileContext;
 use never::ReadSelection;
 use reasons::UndefinedReason;
 use rules::NOT_ALLOCATED;
@@ -41,35 +42,42 @@ use variable::TrackedVariable;
 /// The identifiers of the reasons that can lower a finding of this family.
 pub const REASONS: &[&str] = UndefinedReason::IDENTIFIERS;
 
-/// Returns the findings of rules U001 to U004 in a file, in source order.
-pub fn findings(view: &FileView<'_>) -> Vec<Finding> {
-    let file = FileAccesses::new(view.tree(), view.names(), OuterConstants::Folded);
-    let any_build = LazyCell::new(|| FileAccesses::new(view.tree(), view.names(), OuterConstants::Symbolic));
-    let answers: Arc<SharedAnswers> = Arc::default();
-    let mut findings = module_data::findings(&file);
-    for unit in view.tree().executable_units() {
-        let mut solver = ConditionSolver::new(DecisionProcedure::Native, Arc::clone(&answers));
-        let mut variables = variable::own_variables(&file, unit);
-        variables.retain(|variable| !is_switch(view, view.tree().names.text(variable.symbol.name)));
-        let in_any_build = LazyCell::new(|| variable::own_variables(&any_build, unit));
-        for variable in &variables {
-            let Some(mut finding) = check(variable, &mut solver) else { continue };
-            let mut is_confirmed = || {
-                let general = in_any_build.iter().find(|other| other.id == variable.id);
-                general.and_then(|general| check(general, &mut solver)).as_ref().is_some_and(is_certain)
-            };
-            if is_certain(&finding) && finding.rule != &NOT_ALLOCATED && file.is_unused(unit, variable.id) {
-                finding.lower(UndefinedReason::NoEffect);
-            } else if is_certain(&finding) && variable.has_dead_definition() {
-                finding.lower(UndefinedReason::DeadDefinition);
-            } else if is_certain(&finding) && !is_confirmed() {
-                finding.lower(UndefinedReason::DependsOnConstant);
-            }
-            findings.push(finding);
-        }
+/// The U rules.
+#[derive(Debug)]
+pub struct Undefined;
+
+impl Family for Undefined {
+    fn rules(&self) -> &'static [&'static Rule] {
+        RULES
     }
-    findings.sort_by(|left, right| (&left.location, left.rule).cmp(&(&right.location, right.rule)));
-    findings
+
+    fn check(&self, context: &FileContext<'_>) -> Vec<Finding> {
+        let (view, file) = (context.view, context.accesses());
+        let answers: Arc<SharedAnswers> = Arc::default();
+        let mut findings = module_data::findings(file);
+        for unit in view.tree().executable_units() {
+            let mut solver = ConditionSolver::new(DecisionProcedure::Native, Arc::clone(&answers));
+            let mut variables = variable::own_variables(file, unit);
+            variables.retain(|variable| !is_switch(view, view.tree().names.text(variable.symbol.name)));
+            let in_any_build = LazyCell::new(|| variable::own_variables(context.accesses_in_any_build(), unit));
+            for variable in &variables {
+                let Some(mut finding) = check(variable, &mut solver) else { continue };
+                let mut is_confirmed = || {
+                    let general = in_any_build.iter().find(|other| other.id == variable.id);
+                    general.and_then(|general| check(general, &mut solver)).as_ref().is_some_and(is_certain)
+                };
+                if is_certain(&finding) && finding.rule != &NOT_ALLOCATED && file.is_unused(unit, variable.id) {
+                    finding.lower(UndefinedReason::NoEffect);
+                } else if is_certain(&finding) && variable.has_dead_definition() {
+                    finding.lower(UndefinedReason::DeadDefinition);
+                } else if is_certain(&finding) && !is_confirmed() {
+                    finding.lower(UndefinedReason::DependsOnConstant);
+                }
+                findings.push(finding);
+            }
+        }
+        findings
+    }
 }
 
 /// Returns whether a name is a macro that the configuration sets. Such a macro is not expanded, so it looks like an

@@ -6,7 +6,7 @@
 //! configuration does not have must be *confirmed*: the file is analysed again with only the overrides that one branch
 //! needs. The finding is reported with these overrides as its condition.
 
-use camfort_diagnostics::{Finding, Location, Severity, rules};
+use camfort_diagnostics::{Finding, Location, Severity, rules, sort_findings};
 use camfort_source::{Configuration, limits};
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -112,7 +112,7 @@ fn merge(
             reported.insert(key);
         }
     }
-    merged.sort_by(|left, right| (&left.location, left.rule).cmp(&(&right.location, right.rule)));
+    sort_findings(&mut merged);
     merged
 }
 

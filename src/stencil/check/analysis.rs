@@ -25,29 +25,37 @@ pub struct CheckOptions {
 pub struct CheckOutcome {
     /// The findings, sorted by location.
     pub findings: Vec<Finding>,
+    /// The verdicts on the specifications.
+    pub verdicts: SpecificationVerdicts,
+}
+
+/// The specifications of a file, and which of them hold.
+#[derive(Clone, Debug)]
+pub struct SpecificationVerdicts {
     /// Number of stencil and access specifications among the comments.
     pub specifications: usize,
     /// Number of specifications that were verified and hold.
     pub holding: usize,
     /// The location of each attached specification, and whether it holds.
-    pub verdicts: Vec<(Location, bool)>,
+    attached: Vec<(Location, bool)>,
 }
 
-impl CheckOutcome {
-    /// Merges the verdicts of another preprocessor configuration into this outcome. A specification holds if it holds
-    /// in every configuration that contains it.
-    pub fn add_verdicts(&mut self, view: &FileView<'_>, further: Vec<(Location, bool)>) {
+impl SpecificationVerdicts {
+    /// Adds the verdicts of another preprocessor configuration. A specification holds if it holds in every
+    /// configuration that contains it.
+    pub fn add(&mut self, view: &FileView<'_>, further: SpecificationVerdicts) {
+        let further = further.attached;
         let mut holds: FxHashMap<Location, bool> = further.iter().cloned().collect();
-        for (location, verdict) in &mut self.verdicts {
+        for (location, verdict) in &mut self.attached {
             *verdict &= holds.remove(location).unwrap_or(true);
         }
         for (location, verdict) in further.into_iter().filter(|(location, _)| holds.contains_key(location)) {
             // The primary configuration has already counted the specifications in inactive branches of included files.
             self.specifications += usize::from(view.texts().of_path(&location.path).is_none());
-            self.verdicts.push((location, verdict));
+            self.attached.push((location, verdict));
         }
-        self.specifications = self.specifications.max(self.verdicts.len());
-        self.holding = self.verdicts.iter().filter(|(_, holds)| *holds).count();
+        self.specifications = self.specifications.max(self.attached.len());
+        self.holding = self.attached.iter().filter(|(_, holds)| *holds).count();
     }
 }
 
@@ -80,7 +88,7 @@ impl Analysis for Check {
 
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> CheckOutcome) -> CheckOutcome {
         let (mut merged, further) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
-        further.into_iter().for_each(|outcome| merged.add_verdicts(view, outcome.verdicts));
+        further.into_iter().for_each(|outcome| merged.verdicts.add(view, outcome.verdicts));
         merged
     }
 }
@@ -110,7 +118,7 @@ impl Check {
         let front_end = view.front_end_findings();
         let Checked { findings, specifications, holding, verdicts, .. } =
             check(file.check_input(&scopes), &mut self.stencils.solver(), request, front_end);
-        CheckOutcome { findings, specifications, holding, verdicts }
+        CheckOutcome { findings, verdicts: SpecificationVerdicts { specifications, holding, attached: verdicts } }
     }
 
     /// Calls `with` on the specifications and computations of a file and on a solver, so that another analysis can use

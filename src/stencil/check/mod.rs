@@ -30,7 +30,7 @@ mod tests;
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use camfort_diagnostics::{Allowances, Finding, Level, Location, Note, Rule};
+use camfort_diagnostics::{Allowances, Finding, Level, Location, Note, Rule, sort_findings};
 use camfort_math::region::{Component, Interval, Unf};
 use camfort_semantics::values::ArrayKey;
 use camfort_solve::{Answer, Solver};
@@ -42,7 +42,7 @@ use super::infer::{Approximation, Covered, Language, regions_of, specifications_
 use super::rules;
 use super::spec::SpelledName;
 
-pub use analysis::{Check, CheckOptions, CheckOutcome};
+pub use analysis::{Check, CheckOptions, CheckOutcome, SpecificationVerdicts};
 pub use checked_claim::{CheckedClaim, claims};
 pub use finding::WitnessRecord;
 pub use input::{CheckInput, CheckRequest, Checked, ClaimFilter, Require};
@@ -174,8 +174,14 @@ fn reported(input: CheckInput<'_>, mut found: Vec<AttributedFinding>, request: C
         });
     }
     fix::attach_fixes(input, &mut found);
-    let mut findings: Vec<Finding> = found.into_iter().map(|found| found.finding).collect();
-    findings.sort_by(|left, right| (&left.location, left.rule.code).cmp(&(&right.location, right.rule.code)));
+    let with_subject = |AttributedFinding { mut finding, array, .. }| {
+        if let Some((_, name)) = &array {
+            finding.concerns(name);
+        }
+        finding
+    };
+    let mut findings: Vec<Finding> = found.into_iter().map(with_subject).collect();
+    sort_findings(&mut findings);
     findings
 }
 

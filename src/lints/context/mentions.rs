@@ -5,6 +5,7 @@ use std::ops::RangeInclusive;
 use camfort_semantics::flow::{FlowPosition, assignment_of, canonical, is_statement_function};
 use camfort_semantics::names::{PartClass, Resolved, SymbolId};
 use camfort_semantics::values::ArrayKey;
+use camfort_syntax::forms::as_reference;
 use camfort_syntax::intrinsics::{self, IntrinsicClass};
 use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_argument, walk_expression, walk_statement};
 use camfort_syntax::{
@@ -12,28 +13,38 @@ use camfort_syntax::{
 };
 use rustc_hash::FxHashMap;
 
-use super::forms::as_reference;
-
 /// One reference in an executable statement.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Mention<'t> {
+pub struct Mention<'t> {
+    /// The statement, as a position in its procedure.
     pub position: FlowPosition,
+    /// The reference as written.
     pub reference: &'t Reference,
     /// The symbol of the first name in the reference: `a` in `a%b(i)`.
     pub symbol: SymbolId,
+    /// What the statement does with the reference.
     pub access: Access,
+    /// The role of the reference in the expression around it.
     pub context: MentionContext<'t>,
+}
+
+impl Mention<'_> {
+    /// Tests whether the reference reads the value of a variable.
+    pub fn is_read(&self) -> bool {
+        matches!(self.access, Access::Read | Access::Output | Access::Argument | Access::Selector)
+    }
 }
 
 /// The role of a reference in the expression around it.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum MentionContext<'t> {
+pub enum MentionContext<'t> {
     /// An operand, or an expression that is not part of a larger expression.
     Value,
     /// A part of a subscript.
     Subscript(SubscriptSite<'t>),
     /// A whole actual argument of a procedure that is not intrinsic, or of a name whose declaration is missing.
     Argument {
+        /// The whole call.
         procedure: &'t Reference,
         /// The position in the argument list, from 0.
         index: usize,
@@ -42,7 +53,8 @@ pub(super) enum MentionContext<'t> {
 
 /// One subscript of an array reference.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct SubscriptSite<'t> {
+pub struct SubscriptSite<'t> {
+    /// The whole array reference.
     pub array: &'t Reference,
     /// The symbol of the first name of the array reference.
     pub symbol: SymbolId,
@@ -50,19 +62,20 @@ pub(super) struct SubscriptSite<'t> {
     pub part: usize,
     /// The dimension, from 0.
     pub dimension: usize,
+    /// The subscript as written.
     pub subscript: &'t Argument,
 }
 
 impl SubscriptSite<'_> {
     /// Returns the subscripted array.
-    pub(super) fn key(&self) -> ArrayKey {
+    pub fn key(&self) -> ArrayKey {
         ArrayKey::new(self.symbol, &self.array.parts[..=self.part])
     }
 }
 
 /// The references of one unit.
 #[derive(Debug, Default)]
-pub(super) struct Mentions<'t> {
+pub struct Mentions<'t> {
     /// All references in source order. A reference precedes the references in its subscripts.
     all: Vec<Mention<'t>>,
     /// For each variable or component, the references to it or to a part of it, as indices into `all`.
@@ -104,28 +117,24 @@ impl<'t> Mentions<'t> {
     }
 
     /// Returns all references in source order.
-    pub(super) fn all(&self) -> &[Mention<'t>] {
+    pub fn all(&self) -> &[Mention<'t>] {
         &self.all
     }
 
     /// Returns the references of one statement.
-    pub(super) fn at(&self, position: FlowPosition) -> &[Mention<'t>] {
+    pub fn at(&self, position: FlowPosition) -> &[Mention<'t>] {
         let first = self.all.partition_point(|mention| mention.position < position);
         &self.all[first..self.all.partition_point(|mention| mention.position <= position)]
     }
 
     /// Returns the references to a variable or component, or to a part of it, in a range of statements.
-    pub(super) fn within(
-        &self,
-        key: &ArrayKey,
-        range: RangeInclusive<FlowPosition>,
-    ) -> impl Iterator<Item = &Mention<'t>> {
+    pub fn within(&self, key: &ArrayKey, range: RangeInclusive<FlowPosition>) -> impl Iterator<Item = &Mention<'t>> {
         self.select(self.inside.get(key), range)
     }
 
     /// Tests whether a range of statements refers to a whole structure that contains the component `key`: `a` for
     /// `a%b`.
-    pub(super) fn has_parent_within(&self, key: &ArrayKey, range: RangeInclusive<FlowPosition>) -> bool {
+    pub fn has_parent_within(&self, key: &ArrayKey, range: RangeInclusive<FlowPosition>) -> bool {
         (0..key.components.len()).any(|length| {
             let parent = ArrayKey { symbol: key.symbol, components: key.components[..length].to_vec() };
             self.select(self.exact.get(&parent), range.clone()).next().is_some()
