@@ -49,8 +49,8 @@ pub struct Finding {
     pub severity: Severity,
     /// The names of the [reasons](Reason) that lowered the severity. Their sentences are among the notes.
     pub reasons: Vec<String>,
-    /// The variables and procedures that the fault concerns, in lower case and without subscripts: `g%dx`. Many findings
-    /// of one rule about the same names are merged.
+    /// The variables and procedures that the fault concerns, in lower case and without subscripts: `g%dx`. Many
+    /// findings of one rule about the same names are merged.
     pub subjects: BTreeSet<String>,
     /// The main location.
     pub location: Location,

@@ -8,6 +8,17 @@
 //! - *rule*: a kind of finding, with a stable code. The [`Registry`] lists all rules;
 //! - *location*: a path with lines and columns, as an editor counts them;
 //! - *entry*: an item that an analysis lists in addition to its findings.
+//!
+//! # Design
+//!
+//! - *All findings take one path:* analysis → `Finding` → `Report` → `Output::render` (severities and selection) →
+//!   `Document::add` (removes duplicates) → text. A `Finding` has marks, notes, fixes and records, and nothing specific
+//!   to one analysis. Any other output of an analysis is an `Entry`.
+//! - *Each `Rule` is a `static` that is defined next to its analysis.* `explain`, the configuration and its schema,
+//!   SARIF, `allow` comments and `docs/rules.md` all use the registry that is built from the list of analyses.
+//! - *Files are written atomically.* Output goes to a temporary file, which is then renamed. A signal removes
+//!   unfinished files (`edit/temporary.rs`, the only global state). Messages on standard error contain no control
+//!   characters.
 
 pub mod baseline;
 mod comparison;

@@ -9,6 +9,18 @@
 //! 5. [`namelists`] checks namelist groups against their declarations, without a plan. `validate` combines both checks.
 //!
 //! Entry points: [`Inputs`] → [`InputsOutcome`]; [`validate`](validate()) → [`Validation`].
+//!
+//! # Design
+//!
+//! - *Conditions on input data are evaluated, not solved.* `inputs` computes the condition that must hold directly
+//!   after each READ, in the program's own arithmetic. An expression in such a condition may also evaluate to
+//!   *unknown*. A condition is violated only if it is false for every value of the unknowns. An imprecise step can
+//!   therefore hide a finding, but cannot create one.
+//! - *Conditions on namelists are computed by forward execution.* Models test their settings far from the READ, through
+//!   flags and error counters, which makes weakest preconditions too large. `startup` instead executes the program
+//!   symbolically once, into a shared graph of values. The graph is cached, and checking a file only evaluates it. This
+//!   execution uses the call resolution of `program`, but it derives loops and side effects from the lowered code. It
+//!   needs the effects on single components and COMMON variables, which the program's mod summaries do not distinguish.
 
 mod analysis;
 mod check;

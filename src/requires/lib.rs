@@ -2,9 +2,18 @@
 //!
 //! This crate uses `camfort-project` and the crates below it, but no other analysis. Start with [`Requires`].
 //!
-//! The [backward engine](crate::backward) computes the requirements of each procedure. This module turns them
+//! The [backward engine](crate::backward) computes the requirements of each procedure. This crate turns them
 //! into findings (`findings`), listings (`entry`, `requirement_line`, `condition`) and a JSON Schema (`schema`).
 //! By default, `listing` selects only the requirements that a caller can act on (`actionable`).
+//!
+//! # Design
+//!
+//! - *Preconditions are propagated backward.* A condition is a Fortran expression over integers, reals, strings,
+//!   logicals and arrays, so it can be shown in the program's own terms. Propagating it backward substitutes right-hand
+//!   sides for variables, which preserves its form. The solver decides only validity, with all values encoded as
+//!   integers (`backward/decide.rs`). A path that always fails at another check adds nothing to the condition. In a
+//!   sequence of checks, each condition therefore stays as short as it is in the source. A value that is not modelled
+//!   becomes an unknown with its source location, and a condition with an unknown is approximate.
 
 mod actionable;
 mod analysis;

@@ -6,6 +6,13 @@
 //! `statement`, `collect` and `intrinsic` generate the obligations of each statement. The [forward
 //! engine](crate::forward) checks them, and `text` words the findings. `mitigation` turns findings that are
 //! probably harmless into notes.
+//!
+//! # Design
+//!
+//! - *`shapes` uses forward symbolic execution.* Each variable is expressed in terms of the procedure's entry values,
+//!   and each obligation is checked under the path condition. A loop body is checked at the first iteration, the last
+//!   iteration and one symbolic iteration, so no quantifiers are needed. An unmodelled value becomes a fresh
+//!   unconstrained symbol, so a *fails* verdict holds whatever that value is.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 

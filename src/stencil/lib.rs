@@ -7,6 +7,29 @@
 //!
 //! The two analyses, [`Infer`] and [`Check`], use each other. `infer` inserts nothing where an existing specification
 //! is wrong, and `check` replaces a wrong specification with the inferred one.
+//!
+//! # Design
+//!
+//! - *A subscript has a set of values.* Evaluating a subscript gives every value that it may have. Each value has a
+//!   `Derivation`, which records which other values it occurs together with, and whether it applies only at a boundary
+//!   of the grid. Classification works on these values, so it needs no special cases for programming idioms.
+//! - *Array reads are stored after classification.* Classifying a subscript needs the data flow of the unit, but
+//!   computing its offset afterwards is only arithmetic (`computations::relate`). A candidate repair can therefore be
+//!   tested without analysing the program again.
+//! - *Each array gets one verdict.* All specifications for one array above one statement are checked together, and the
+//!   solver's answers are cached for the whole run. The decision procedure in Rust then finds the wrong subscripts and
+//!   computes the suggested corrections.
+//! - *A fix covers a whole comment.* A comment may be wrong for several of its arrays. Each of its findings carries the
+//!   same replacement for the whole comment, so any subset of the fixes can be applied.
+//! - *Insertion only adds comment lines.* All other bytes stay as they are. The edited text is parsed again, and is
+//!   written only if it has the same statements.
+//! - *`guard` compares text first.* A subscript is represented as a sum of terms plus a constant, so the effect of a
+//!   layout change on it can be computed arithmetically. This also works where there are no specifications: outside
+//!   loops, in input and output, and in arguments. Specifications decide only the remaining cases. A lock file
+//!   therefore needs only text, and gives the same results as the sources.
+//! - *A survey consists of exact integer counts*, which add up across files, packages and machines. Percentages, groups
+//!   and rankings are computed only when the tables are printed. Each package is analysed separately, so splitting a
+//!   survey does not change its result.
 
 pub mod assist;
 pub mod attach;
