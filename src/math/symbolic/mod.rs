@@ -4,7 +4,8 @@
 //! [`SymbolicVariable`]s (unknown integers) and non-linear operations. A [`Condition`] is a Boolean combination of
 //! comparisons between terms.
 //!
-//! An operation returns `None` if its result does not fit into 64 bits, so sums never wrap around.
+//! An operation returns `None` if its result does not fit into 64 bits, so sums never wrap around. It also returns
+//! `None` if a non-linear term would be too large, so repeated substitution cannot make a term grow exponentially.
 
 mod affine;
 mod condition;
@@ -16,5 +17,5 @@ pub use condition::{Condition, Relation};
 pub use shared::Shared;
 pub use term::{
     Applied, Atom, Operation, SymbolicVariable, Term, absolute, any_place, constant, difference, maximum, minimum,
-    modulo, place_term, places_of, product, quotient, remainder, substitute, sum, value_of,
+    modulo, place_term, places_of, product, quotient, remainder, substitute, sum, term_size, value_of,
 };

@@ -55,6 +55,10 @@ pub type Term = Affine<Atom>;
 /// Terms with more atoms than this are not multiplied.
 const MAX_ATOMS: usize = 8;
 
+/// The maximum [size](term_size) of the operands of one operation. Operands are shared, so a statement such as
+/// `k = k/2 + mod(k, 2)` doubles the size of a term at no cost, but every traversal visits each occurrence.
+const MAX_OPERANDS_SIZE: usize = 256;
+
 /// Returns an integer constant as a term.
 pub fn constant(value: i64) -> Term {
     Affine::constant(value)
@@ -75,8 +79,19 @@ pub fn difference(left: &Term, right: &Term) -> Option<Term> {
     left.clone().checked_add_multiple(right, -1)
 }
 
-fn applied(operation: Operation, operands: Vec<Term>) -> Term {
-    Affine::atom(Atom::Applied(Arc::new(Applied { operation, operands })))
+/// Returns the number of variables and operations in a term, counting each occurrence.
+pub fn term_size(term: &Term) -> usize {
+    let size = |atom: &Atom| match atom {
+        Atom::SymbolicVariable(_) => 1,
+        Atom::Applied(applied) => 1 + applied.operands.iter().map(term_size).sum::<usize>(),
+    };
+    term.atoms().map(size).sum()
+}
+
+/// Builds a non-linear operation, or returns `None` if its operands are too large. Every operation is built here.
+fn applied(operation: Operation, operands: Vec<Term>) -> Option<Term> {
+    let is_too_large = limits::exceeds!(operands.iter().map(term_size).sum::<usize>(), MAX_OPERANDS_SIZE);
+    (!is_too_large).then(|| Affine::atom(Atom::Applied(Arc::new(Applied { operation, operands }))))
 }
 
 /// Returns the product of two terms, multiplied out. Returns `None` on overflow or if the result would have too many
@@ -96,7 +111,7 @@ pub fn product(left: &Term, right: &Term) -> Option<Term> {
         let single = Affine::atom(atom.clone());
         result = result.checked_add_multiple(&single, coefficient.checked_mul(right.constant_term())?)?;
         for (other, factor) in right.terms() {
-            let monomial = monomial(atom, other);
+            let monomial = monomial(atom, other)?;
             result = result.checked_add_multiple(&monomial, coefficient.checked_mul(factor)?)?;
         }
     }
@@ -108,7 +123,7 @@ pub fn product(left: &Term, right: &Term) -> Option<Term> {
 }
 
 /// Returns the product of two atoms, with its factors sorted.
-fn monomial(left: &Atom, right: &Atom) -> Term {
+fn monomial(left: &Atom, right: &Atom) -> Option<Term> {
     let factors = |atom: &Atom| match atom {
         Atom::Applied(of) if of.operation == Operation::Product => of.operands.clone(),
         Atom::Applied(_) | Atom::SymbolicVariable(_) => vec![Affine::atom(atom.clone())],
@@ -137,7 +152,7 @@ pub fn quotient(left: &Term, right: &Term) -> Option<Term> {
             return Some(result);
         }
     }
-    Some(applied(Operation::Quotient, vec![left.clone(), right.clone()]))
+    applied(Operation::Quotient, vec![left.clone(), right.clone()])
 }
 
 /// Returns the remainder of a truncating division, or `None` if the divisor is 0.
@@ -145,7 +160,7 @@ pub fn remainder(left: &Term, right: &Term) -> Option<Term> {
     match (left.as_constant(), right.as_constant()) {
         (_, Some(0)) => None,
         (Some(value), Some(divisor)) => value.checked_rem(divisor).map(constant),
-        _ => Some(applied(Operation::Remainder, vec![left.clone(), right.clone()])),
+        _ => applied(Operation::Remainder, vec![left.clone(), right.clone()]),
     }
 }
 
@@ -154,7 +169,7 @@ pub fn modulo(left: &Term, right: &Term) -> Option<Term> {
     match (left.as_constant(), right.as_constant()) {
         (_, Some(0)) => None,
         (Some(value), Some(divisor)) => modulo_of(value, divisor).map(constant),
-        _ => Some(applied(Operation::Modulo, vec![left.clone(), right.clone()])),
+        _ => applied(Operation::Modulo, vec![left.clone(), right.clone()]),
     }
 }
 
@@ -185,7 +200,7 @@ fn extreme(operation: Operation, operands: Vec<Term>) -> Option<Term> {
         }
     }
     kept.sort_unstable();
-    if kept.len() > 1 { Some(applied(operation, kept)) } else { kept.pop() }
+    if kept.len() > 1 { applied(operation, kept) } else { kept.pop() }
 }
 
 /// Returns the operands of a term if the term is an application of `operation`, and otherwise the term itself.
@@ -203,7 +218,7 @@ fn operands_within(operation: Operation, term: &Term) -> &[Term] {
 pub fn absolute(operand: Term) -> Option<Term> {
     match operand.as_constant() {
         Some(value) => value.checked_abs().map(constant),
-        None => Some(applied(Operation::Absolute, vec![operand])),
+        None => applied(Operation::Absolute, vec![operand]),
     }
 }
 
@@ -220,7 +235,7 @@ fn apply(operation: Operation, operands: Vec<Term>) -> Option<Term> {
     }
 }
 
-/// Substitutes terms for variables. Returns `None` on overflow or division by 0.
+/// Substitutes terms for variables. Returns `None` on overflow, on division by 0, or if the result is too large.
 pub fn substitute(term: &Term, replace: &dyn Fn(SymbolicVariable) -> Option<Term>) -> Option<Term> {
     let is_changed = |operand: &Term| any_place(operand, &mut |place| replace(place).is_some());
     let mut result = constant(term.constant_term());

@@ -4,11 +4,15 @@
 use camfort_math::symbolic::{SymbolicVariable, Term, places_of};
 use camfort_semantics::names::{PartClass, SymbolKind};
 use camfort_semantics::values::ArrayKey;
+use camfort_source::limits;
 use camfort_syntax::{Expression, Reference};
 
 use super::point::Point;
 use super::state::ArrayElement;
 use super::store::PlaceOrigin;
+
+/// The maximum length of the subscripts in the name of an element. Each `k = next(k, k)` would double that length.
+const MAX_SUBSCRIPTS_TEXT: usize = 200;
 
 impl Point<'_, '_> {
     /// Returns the value of an element of an integer array, unless the array may change under another name.
@@ -35,7 +39,9 @@ impl Point<'_, '_> {
             PlaceOrigin::Opaque(self.unit.store.with_read_behind(reads).into())
         };
         let subscripts: Vec<String> = element.subscripts.iter().map(|term| self.unit.store.places.text(term)).collect();
-        let text = format!("{}({})", self.unit.code.name_of(&element.array), subscripts.join(","));
+        let subscripts = subscripts.join(",");
+        let shown = if limits::exceeds!(subscripts.len(), MAX_SUBSCRIPTS_TEXT) { "..." } else { &subscripts };
+        let text = format!("{}({shown})", self.unit.code.name_of(&element.array));
         let term = self.unit.store.places.term(text, region, origin);
         self.unit.entry.elements.insert(element, term.clone());
         Some(term)

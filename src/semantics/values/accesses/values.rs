@@ -5,7 +5,7 @@
 
 use camfort_math::symbolic::{
     Atom, Condition, SymbolicVariable, Term, absolute, constant, difference, maximum, minimum, modulo, place_term,
-    product, quotient, remainder, sum,
+    product, quotient, remainder, sum, term_size,
 };
 use camfort_syntax::print::{Style, expression_text};
 use camfort_syntax::visit::walk_subexpressions;
@@ -472,12 +472,4 @@ impl KnownValue {
         };
         if camfort_source::limits::exceeds!(size, MAX_VALUE_SIZE) { KnownValue::Unknown } else { self }
     }
-}
-
-fn term_size(term: &Term) -> usize {
-    let size = |atom: &Atom| match atom {
-        Atom::SymbolicVariable(_) => 1,
-        Atom::Applied(applied) => 1 + applied.operands.iter().map(term_size).sum::<usize>(),
-    };
-    term.atoms().map(size).sum()
 }
