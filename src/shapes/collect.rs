@@ -4,7 +4,7 @@ use camfort_diagnostics::Rule;
 use camfort_math::symbolic::{Condition, Term, constant, difference, maximum, product, quotient, sum};
 use camfort_semantics::flow::selector_of;
 use camfort_semantics::names::PartClass;
-use camfort_source::Span;
+use camfort_source::{Span, limits};
 use camfort_syntax::{
     Argument, ArgumentList, ArgumentValue, BinaryOperator, Expression, ExpressionKind, ImpliedDo, Operations, Part,
     Reference, UnaryOperator,
@@ -15,6 +15,10 @@ use crate::forward::{
     Anomaly, LoopRegionId, Obligation, Point, StatementObligations, Subject, Tolerance, extent_between, result_shape,
     step_of,
 };
+
+/// The maximum number of operands of `.and.` or `.or.` that guard a later operand individually. More are combined into
+/// one condition.
+const MAX_OPERAND_GUARDS: usize = 60;
 
 /// The extents of an expression: empty for a scalar, `None` if they are unknown.
 pub(super) type Extents = Option<Vec<Term>>;
@@ -176,6 +180,10 @@ impl DemandCollector {
                 BinaryOperator::And | BinaryOperator::Or => {
                     let condition = point.condition(last);
                     before.push(if *operator == BinaryOperator::And { condition } else { condition.not() });
+                    if limits::exceeds!(before.len(), MAX_OPERAND_GUARDS) {
+                        let region = point.region();
+                        before = vec![point.unit.store.named_if_long(Condition::all(before), region)];
+                    }
                     let guard = Condition::all(before.iter().cloned());
                     let first = self.found.demands.len();
                     let shape = self.under(guard, |collector| collector.shape(point, operand));

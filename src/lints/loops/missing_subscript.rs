@@ -22,6 +22,9 @@ use crate::context::{Mention, MentionContext};
 /// The maximum number of references to the target that are examined in one loop.
 const MAX_REFERENCES: usize = 64;
 
+/// The maximum number of loops around an assignment that is examined. The work grows with the square of this number.
+const MAX_DEPTH: u32 = 32;
+
 /// An assignment to an array inside a loop.
 struct LoopStore<'u, 't> {
     unit: &'u LoopUnit<'u, 't>,
@@ -61,7 +64,9 @@ pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
 impl<'u, 't> LoopStore<'u, 't> {
     fn new(unit: &'u LoopUnit<'u, 't>, mention: &Mention<'t>) -> Option<Self> {
         let (file, position) = (unit.file, mention.position);
-        unit.flow.loops.innermost(position)?;
+        if limits::exceeds!(unit.flow.loops.loops[unit.flow.loops.innermost(position)?].depth, MAX_DEPTH) {
+            return None;
+        }
         // An assignment that is followed by RETURN or STOP is not repeated.
         let last = unit.flow.control.blocks[unit.flow.control.block_of[position]].last;
         if matches!(unit.statement(last).kind, StatementKind::Return(_) | StatementKind::Stop { .. }) {
