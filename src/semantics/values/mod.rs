@@ -31,6 +31,7 @@ mod later_iterations;
 mod memo;
 mod ring;
 mod scalar_values;
+mod translate;
 
 pub use array::ArrayKey;
 pub use bounded::{Bounded, BoundedKey};
@@ -43,3 +44,4 @@ pub use index::{
     Derivation, Index, IndexAtom, IndexSelection, IndexSum, OpaqueDependencies, are_paired, combined, computed,
 };
 pub use memo::ScalarMemo;
+pub use translate::{Translator, integer_term, intrinsic_term, logical_condition};

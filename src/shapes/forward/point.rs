@@ -2,19 +2,14 @@
 
 use std::sync::Arc;
 
-use camfort_math::symbolic::{
-    Condition, SymbolicVariable, Term, absolute, constant, difference, maximum, minimum, modulo, places_of, product,
-    quotient, remainder, sum,
-};
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term, constant, places_of};
 use camfort_semantics::flow::{associated_element, canonical, scalar_of};
 use camfort_semantics::names::{PartClass, SymbolId};
-use camfort_semantics::values::{ArrayKey, ExpressionContext};
+use camfort_semantics::values::{ArrayKey, ExpressionContext, Translator, integer_term, intrinsic_term};
 use camfort_source::Span;
 use camfort_syntax::intrinsics::{Evaluation, Intrinsic};
 use camfort_syntax::visit::walk_subexpressions;
-use camfort_syntax::{
-    ArgumentList, BinaryOperator, Expression, ExpressionKind, Name, Operations, Reference, StatementId, UnaryOperator,
-};
+use camfort_syntax::{ArgumentList, Expression, ExpressionKind, Name, Reference, StatementId};
 
 use super::region::LoopRegionId;
 use super::state::{DimensionBounds, SymbolicState};
@@ -73,7 +68,7 @@ impl<'t> Point<'_, 't> {
 
     /// Evaluates an integer expression.
     pub fn integer(&mut self, expression: &Expression) -> Term {
-        match self.known_integer(expression) {
+        match self.context().constant(expression).map(constant).or_else(|| integer_term(self, expression)) {
             Some(term) => term,
             None => {
                 let reads = self.reads(expression);
@@ -81,79 +76,6 @@ impl<'t> Point<'_, 't> {
                 self.opaque(text, reads)
             }
         }
-    }
-
-    /// Evaluates an integer expression, or returns `None` if it is not modelled.
-    fn known_integer(&mut self, expression: &Expression) -> Option<Term> {
-        if let Some(value) = self.context().constant(expression) {
-            return Some(constant(value));
-        }
-        match &expression.kind {
-            ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(UnaryOperator::Plus, inner) => {
-                Some(self.integer(inner))
-            }
-            ExpressionKind::Unary(UnaryOperator::Minus, inner) => self.integer(inner).checked_mul(-1),
-            ExpressionKind::Binary(operations) => self.operations(operations),
-            ExpressionKind::Reference(reference) => self.reference(reference),
-            ExpressionKind::Literal(_)
-            | ExpressionKind::Complex(_)
-            | ExpressionKind::Substring(..)
-            | ExpressionKind::Unary(UnaryOperator::Not | UnaryOperator::Defined(_), _)
-            | ExpressionKind::ArrayConstructor { .. }
-            | ExpressionKind::ImpliedDo(_)
-            | ExpressionKind::Conditional(..)
-            | ExpressionKind::PercentFunction(..)
-            | ExpressionKind::Nil
-            | ExpressionKind::Star
-            | ExpressionKind::Repeat(..) => None,
-        }
-    }
-
-    fn operations(&mut self, operations: &Operations) -> Option<Term> {
-        let mut result = self.integer(&operations.first);
-        for (operator, operand) in &operations.rest {
-            let right = self.integer(operand);
-            result = match operator {
-                BinaryOperator::Add => sum(&result, &right)?,
-                BinaryOperator::Subtract => difference(&result, &right)?,
-                BinaryOperator::Multiply => product(&result, &right)?,
-                BinaryOperator::Divide => quotient(&result, &right)?,
-                BinaryOperator::Power => match right.as_constant() {
-                    Some(0) => constant(1),
-                    Some(exponent @ 1..=3) => {
-                        let factors = (1..exponent).map(|_| result.clone()).collect::<Vec<_>>();
-                        factors.iter().try_fold(result, |power, factor| product(&power, factor))?
-                    }
-                    _ => return None,
-                },
-                BinaryOperator::Concatenate
-                | BinaryOperator::Equal
-                | BinaryOperator::NotEqual
-                | BinaryOperator::Less
-                | BinaryOperator::LessEqual
-                | BinaryOperator::Greater
-                | BinaryOperator::GreaterEqual
-                | BinaryOperator::And
-                | BinaryOperator::Or
-                | BinaryOperator::Equivalent
-                | BinaryOperator::NotEquivalent
-                | BinaryOperator::Defined(_) => return None,
-            };
-        }
-        Some(result)
-    }
-
-    fn reference(&mut self, reference: &Reference) -> Option<Term> {
-        if let Some(name) = reference.as_name()
-            && let Some((_, term)) = self.bound.iter().rev().find(|(bound, _)| *bound == name.name)
-        {
-            return Some(term.clone());
-        }
-        if let Some((function, list)) = self.context().intrinsic(reference) {
-            return self.intrinsic(function, list);
-        }
-        let named_constant = self.unit.named_constant(self.statement, reference);
-        named_constant.or_else(|| self.scalar(reference)).or_else(|| self.element(reference))
     }
 
     /// Returns the value of a scalar variable, unless it may change under another name.
@@ -174,93 +96,24 @@ impl<'t> Point<'_, 't> {
         (!is_pointer).then_some(ArrayKey { symbol, components })
     }
 
-    fn intrinsic(&mut self, function: &Intrinsic, list: &ArgumentList) -> Option<Term> {
-        let names = &self.unit.code.tree.names;
+    fn intrinsic(&mut self, expression: &Expression, function: &Intrinsic, list: &ArgumentList) -> Option<Term> {
         if matches!(function.name, "size" | "lbound" | "ubound") {
-            return self.inquiry(function, list);
-        }
-        let arguments: Vec<&Expression> = list.items.iter().filter_map(|item| item.expression()).collect();
-        match function.evaluation? {
-            Evaluation::Maximum | Evaluation::Minimum => {
-                if !arguments.iter().all(|argument| self.is_integer(argument)) {
-                    return None;
-                }
-                let operands = arguments.iter().map(|argument| self.integer(argument)).collect();
-                if function.evaluation == Some(Evaluation::Maximum) { maximum(operands) } else { minimum(operands) }
-            }
-            Evaluation::Magnitude => {
-                let operand = arguments.first().filter(|argument| self.is_integer(argument))?;
-                absolute(self.integer(operand))
-            }
-            // A conversion to another kind preserves every value that fits.
-            Evaluation::Integer => {
-                let operand = arguments.first().filter(|argument| self.is_integer(argument))?;
-                Some(self.integer(operand))
-            }
-            Evaluation::Remainder | Evaluation::Modulo => {
-                let value = function.argument("a", list, names)?;
-                let divisor = function.argument("p", list, names)?;
-                if !self.is_integer(value) || !self.is_integer(divisor) {
-                    return None;
-                }
-                let (value, divisor) = (self.integer(value), self.integer(divisor));
-                if function.evaluation == Some(Evaluation::Remainder) {
-                    remainder(&value, &divisor)
-                } else {
-                    modulo(&value, &divisor)
-                }
-            }
-            Evaluation::PositiveDifference => {
-                let [left, right] = arguments.as_slice() else { return None };
-                let distance = difference(&self.integer(left), &self.integer(right))?;
-                maximum(vec![constant(0), distance])
-            }
-            Evaluation::Choice => self.choice(function, list),
-            Evaluation::And => self.masked(&arguments),
-            Evaluation::Sign
-            | Evaluation::Or
-            | Evaluation::ExclusiveOr
-            | Evaluation::Shift
-            | Evaluation::IntegerKind
-            | Evaluation::RealKind
-            | Evaluation::LargestElement
-            | Evaluation::SmallestElement
-            | Evaluation::Sum
-            | Evaluation::Product
-            | Evaluation::Kind
-            | Evaluation::Length
-            | Evaluation::Extent
-            | Evaluation::LowerBound
-            | Evaluation::UpperBound => None,
+            self.inquiry(function, list)
+        } else if function.evaluation == Some(Evaluation::And) {
+            self.masked(list)
+        } else {
+            intrinsic_term(self, expression, function, list)
         }
     }
 
     /// Evaluates `iand(i, m)` for a constant `m >= 0`. The result lies in 0..m.
-    fn masked(&mut self, arguments: &[&Expression]) -> Option<Term> {
+    fn masked(&mut self, list: &ArgumentList) -> Option<Term> {
+        let arguments: Vec<&Expression> = list.items.iter().filter_map(|item| item.expression()).collect();
         let mask = arguments.iter().filter_map(|argument| self.context().constant(argument)).find(|mask| *mask >= 0)?;
         let reads = arguments.iter().flat_map(|argument| self.reads(argument)).collect();
         let term = self.opaque("iand(...)", reads);
         let range = [Condition::at_most(&constant(0), &term)?, Condition::at_most(&term, &constant(mask))?];
         self.define(&term, Condition::all(range));
-        Some(term)
-    }
-
-    /// Evaluates `merge(t, f, mask)` for scalars.
-    fn choice(&mut self, function: &Intrinsic, list: &ArgumentList) -> Option<Term> {
-        let names = &self.unit.code.tree.names;
-        let (yes, no) = (function.argument("tsource", list, names)?, function.argument("fsource", list, names)?);
-        let mask = function.argument("mask", list, names)?;
-        if !self.is_integer(yes) || !self.is_integer(no) {
-            return None;
-        }
-        let (yes, no, mask) = (self.integer(yes), self.integer(no), self.condition(mask));
-        let region = self.region();
-        let term = self.unit.store.places.term("merge(...)", region, PlaceOrigin::Joined);
-        let chosen = Condition::any([
-            Condition::all([mask.clone(), Condition::equal(&term, &yes)?]),
-            Condition::all([mask.not(), Condition::equal(&term, &no)?]),
-        ]);
-        self.define(&term, chosen);
         Some(term)
     }
 
@@ -342,5 +195,56 @@ impl<'t> Point<'_, 't> {
             return None;
         }
         self.unit.dimensions(self.state, self.statement, symbol, reference)
+    }
+}
+
+impl Translator for Point<'_, '_> {
+    fn expression_context(&self) -> ExpressionContext<'_> {
+        self.context()
+    }
+
+    fn accepts_operand(&self, expression: &Expression) -> bool {
+        self.is_integer(expression)
+    }
+
+    fn operand(&mut self, expression: &Expression) -> Option<Term> {
+        Some(self.integer(expression))
+    }
+
+    fn logical_operand(&mut self, expression: &Expression) -> Condition {
+        self.condition(expression)
+    }
+
+    fn integer_reference(&mut self, expression: &Expression, reference: &Reference) -> Option<Term> {
+        if let Some(name) = reference.as_name()
+            && let Some((_, term)) = self.bound.iter().rev().find(|(bound, _)| *bound == name.name)
+        {
+            return Some(term.clone());
+        }
+        if let Some((function, list)) = self.context().intrinsic(reference) {
+            return self.intrinsic(expression, function, list);
+        }
+        let named_constant = self.unit.named_constant(self.statement, reference);
+        named_constant.or_else(|| self.scalar(reference)).or_else(|| self.element(reference))
+    }
+
+    fn logical_reference(&mut self, reference: &Reference) -> Option<Condition> {
+        self.logical_value(reference)
+    }
+
+    fn merged(&mut self, _: &Expression, mask: Condition, if_true: Term, if_false: Term) -> Option<Term> {
+        let region = self.region();
+        let term = self.unit.store.places.term("merge(...)", region, PlaceOrigin::Joined);
+        let chosen = Condition::any([
+            Condition::all([mask.clone(), Condition::equal(&term, &if_true)?]),
+            Condition::all([mask.not(), Condition::equal(&term, &if_false)?]),
+        ]);
+        self.define(&term, chosen);
+        Some(term)
+    }
+
+    /// Returns `None`, so that [`Point::condition`] names the unknown after the comparison as it is written.
+    fn unknown_comparison(&mut self, _: &Expression, _: &Expression, _: bool) -> Option<Condition> {
+        None
     }
 }

@@ -3,23 +3,17 @@
 //! Each change of a variable creates a *version*. A trail records the versions that were replaced, so that a branch or
 //! a loop body can be undone in time proportional to its own changes.
 
-use camfort_math::symbolic::{
-    Atom, Condition, SymbolicVariable, Term, absolute, constant, difference, maximum, minimum, modulo, place_term,
-    product, quotient, remainder, sum, term_size,
-};
+use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term, constant, place_term, term_size};
 use camfort_syntax::print::{Style, expression_text};
 use camfort_syntax::visit::walk_subexpressions;
-use camfort_syntax::{
-    BinaryOperator, Expression, ExpressionKind, LiteralKind, Operations, Reference, StatementId, UnaryOperator, UnitId,
-    intrinsics,
-};
+use camfort_syntax::{Expression, ExpressionKind, Reference, StatementId, UnitId, intrinsics};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::model::{AccessLoopId, ValueInfo, ValueOrigin};
 use crate::flow::canonical;
 use crate::names::{BaseType, PartClass, Symbol, SymbolId, SymbolKind};
 use crate::procedures::FileProcedures;
-use crate::values::ArrayKey;
+use crate::values::{ArrayKey, ExpressionContext, Translator, integer_term, intrinsic_term, logical_condition};
 
 /// A variable, or `None` for all variables that a call or a write through a pointer may change.
 pub(super) type ChangedStorage = Option<SymbolId>;
@@ -285,47 +279,67 @@ impl<'a, 't> ScalarState<'a, 't> {
 
     /// Returns the value of an expression if it is known to be a scalar integer.
     pub(super) fn term(&mut self, expression: &Expression) -> Option<Term> {
-        match &expression.kind {
-            ExpressionKind::Literal(literal) => {
-                if let LiteralKind::Integer(value) = literal.kind {
-                    value.map(constant)
-                } else {
-                    None
-                }
-            }
-            ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(UnaryOperator::Plus, inner) => {
-                self.term(inner)
-            }
-            ExpressionKind::Unary(UnaryOperator::Minus, inner) => self.term(inner)?.checked_mul(-1),
-            ExpressionKind::Binary(operations) => self.arithmetic(operations),
-            ExpressionKind::Reference(reference) => self.integer_reference(expression, reference),
-            ExpressionKind::Unary(UnaryOperator::Not | UnaryOperator::Defined(_), _)
-            | ExpressionKind::Complex(_)
-            | ExpressionKind::Substring(..)
-            | ExpressionKind::ArrayConstructor { .. }
-            | ExpressionKind::ImpliedDo(_)
-            | ExpressionKind::Conditional(..)
-            | ExpressionKind::PercentFunction(..)
-            | ExpressionKind::Nil
-            | ExpressionKind::Star
-            | ExpressionKind::Repeat(..) => None,
-        }
+        integer_term(self, expression)
     }
 
-    fn arithmetic(&mut self, operations: &Operations) -> Option<Term> {
-        type Operator = fn(&Term, &Term) -> Option<Term>;
-        const OPERATORS: [(BinaryOperator, Operator); 4] = [
-            (BinaryOperator::Add, sum),
-            (BinaryOperator::Subtract, difference),
-            (BinaryOperator::Multiply, product),
-            (BinaryOperator::Divide, quotient),
-        ];
-        let mut result = self.term(&operations.first)?;
-        for (operator, operand) in &operations.rest {
-            let (_, apply) = OPERATORS.iter().find(|(known, _)| known == operator)?;
-            result = apply(&result, &self.term(operand)?)?;
+    fn is_symbolic_constant(&self, symbol: &Symbol) -> bool {
+        let texts = &self.procedures.tree.source.texts;
+        let is_included = || symbol.declared.is_some_and(|declared| texts.index_at(declared.start) != 0);
+        self.constants == OuterConstants::Symbolic
+            && matches!(symbol.kind, SymbolKind::Parameter(_))
+            && (!self.procedures.is_local(self.unit, symbol) || is_included())
+    }
+
+    /// Tests whether a reference is a scalar variable or component without any subscript.
+    fn is_plain_scalar(&self, reference: &Reference) -> bool {
+        let is_scalar = |class: &PartClass| matches!(class, PartClass::Scalar | PartClass::Constant);
+        reference.parts.iter().all(|part| part.lists.is_empty())
+            && self.procedures.resolved.classify(self.procedures.tree, self.statement, reference).iter().all(is_scalar)
+    }
+
+    fn intrinsic(&mut self, expression: &Expression, reference: &Reference) -> Option<Term> {
+        let function = intrinsics::function(self.procedures.tree.names.text(reference.parts[0].name.name))?;
+        let list = reference.parts[0].lists.first()?;
+        if function.name == "size" || matches!(function.name, "lbound" | "ubound") && list.items.len() == 2 {
+            return Some(place_term(self.opaque(&[expression], "")));
         }
-        Some(result)
+        intrinsic_term(self, expression, function, list)
+    }
+
+    /// Returns the value of an expression that is used as a scalar logical.
+    pub(super) fn condition(&mut self, expression: &Expression) -> Condition {
+        logical_condition(self, expression).unwrap_or_else(|| Condition::Logical(self.opaque(&[expression], ""), true))
+    }
+
+    /// Returns the value that an assignment gives to a scalar variable.
+    pub(super) fn assigned(&mut self, symbol: SymbolId, value: &Expression) -> KnownValue {
+        let variable = self.procedures.resolved.symbol(symbol);
+        match variable.type_.filter(|_| variable.is_scalar_variable() && !variable.is_volatile) {
+            Some(type_) if type_.is_integer() => self.term(value).map_or(KnownValue::Unknown, KnownValue::Integer),
+            Some(type_) if type_.base == BaseType::Logical => KnownValue::Logical(self.condition(value)),
+            _ => KnownValue::Unknown,
+        }
+        .bounded()
+    }
+}
+
+impl Translator for ScalarState<'_, '_> {
+    fn expression_context(&self) -> ExpressionContext<'_> {
+        let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
+        ExpressionContext { tree, resolved, statement: self.statement, paper: false }
+    }
+
+    /// Accepts every expression, because `operand` itself rejects all but scalar integers.
+    fn accepts_operand(&self, _: &Expression) -> bool {
+        true
+    }
+
+    fn operand(&mut self, expression: &Expression) -> Option<Term> {
+        self.term(expression)
+    }
+
+    fn logical_operand(&mut self, expression: &Expression) -> Condition {
+        self.condition(expression)
     }
 
     fn integer_reference(&mut self, expression: &Expression, reference: &Reference) -> Option<Term> {
@@ -350,112 +364,21 @@ impl<'a, 't> ScalarState<'a, 't> {
         (resolved.rank(tree, id, expression)? == 0).then(|| place_term(self.opaque(&[expression], "")))
     }
 
-    fn is_symbolic_constant(&self, symbol: &Symbol) -> bool {
-        let texts = &self.procedures.tree.source.texts;
-        let is_included = || symbol.declared.is_some_and(|declared| texts.index_at(declared.start) != 0);
-        self.constants == OuterConstants::Symbolic
-            && matches!(symbol.kind, SymbolKind::Parameter(_))
-            && (!self.procedures.is_local(self.unit, symbol) || is_included())
+    fn logical_reference(&mut self, reference: &Reference) -> Option<Condition> {
+        let key = self.key(reference).filter(|_| self.is_plain_scalar(reference))?;
+        if let KnownValue::Logical(known) = &self.versions[self.version(key.symbol)].1 {
+            return Some(known.clone());
+        }
+        Some(Condition::Logical(self.scalar(key), true))
     }
 
-    /// Tests whether a reference is a scalar variable or component without any subscript.
-    fn is_plain_scalar(&self, reference: &Reference) -> bool {
-        let is_scalar = |class: &PartClass| matches!(class, PartClass::Scalar | PartClass::Constant);
-        reference.parts.iter().all(|part| part.lists.is_empty())
-            && self.procedures.resolved.classify(self.procedures.tree, self.statement, reference).iter().all(is_scalar)
+    /// Returns an unknown value, because the symbolic variables of this pass have no definitions.
+    fn merged(&mut self, expression: &Expression, _: Condition, _: Term, _: Term) -> Option<Term> {
+        Some(place_term(self.opaque(&[expression], "")))
     }
 
-    fn intrinsic(&mut self, expression: &Expression, reference: &Reference) -> Option<Term> {
-        let name = intrinsics::function(self.procedures.tree.names.text(reference.parts[0].name.name))?.name;
-        if name == "size" || matches!(name, "lbound" | "ubound") && reference.arguments().count() == 2 {
-            return Some(place_term(self.opaque(&[expression], "")));
-        }
-        if !matches!(name, "min" | "max" | "mod" | "modulo" | "abs") {
-            return None;
-        }
-        let mut operands = Vec::new();
-        for argument in reference.arguments() {
-            operands.push(self.term(argument.expression().filter(|_| argument.keyword.is_none())?)?);
-        }
-        match (name, operands.as_slice()) {
-            ("min", _) => minimum(operands),
-            ("max", _) => maximum(operands),
-            ("mod", [left, right]) => remainder(left, right),
-            ("modulo", [left, right]) => modulo(left, right),
-            ("abs", [operand]) => absolute(operand.clone()),
-            _ => None,
-        }
-    }
-
-    /// Returns the value of an expression that is used as a scalar logical.
-    pub(super) fn condition(&mut self, expression: &Expression) -> Condition {
-        self.modelled_condition(expression).unwrap_or_else(|| Condition::Logical(self.opaque(&[expression], ""), true))
-    }
-
-    fn modelled_condition(&mut self, expression: &Expression) -> Option<Condition> {
-        match &expression.kind {
-            ExpressionKind::Literal(literal) => {
-                let LiteralKind::Logical(value) = literal.kind else { return None };
-                Some(if value { Condition::True } else { Condition::False })
-            }
-            ExpressionKind::Parenthesised(inner) => Some(self.condition(inner)),
-            ExpressionKind::Unary(UnaryOperator::Not, inner) => Some(self.condition(inner).not()),
-            ExpressionKind::Binary(operations) => match operations.rest.as_slice() {
-                [(BinaryOperator::And, _), ..] => {
-                    Some(Condition::all(operations.operands().map(|one| self.condition(one)).collect::<Vec<_>>()))
-                }
-                [(BinaryOperator::Or, _), ..] => {
-                    Some(Condition::any(operations.operands().map(|one| self.condition(one)).collect::<Vec<_>>()))
-                }
-                [(operator, right)] => self.comparison(&operations.first, *operator, right),
-                _ => None,
-            },
-            ExpressionKind::Reference(reference) if self.is_plain_scalar(reference) => {
-                let key = self.key(reference)?;
-                if let KnownValue::Logical(known) = &self.versions[self.version(key.symbol)].1 {
-                    return Some(known.clone());
-                }
-                Some(Condition::Logical(self.scalar(key), true))
-            }
-            ExpressionKind::Reference(_)
-            | ExpressionKind::Unary(..)
-            | ExpressionKind::Complex(_)
-            | ExpressionKind::Substring(..)
-            | ExpressionKind::ArrayConstructor { .. }
-            | ExpressionKind::ImpliedDo(_)
-            | ExpressionKind::Conditional(..)
-            | ExpressionKind::PercentFunction(..)
-            | ExpressionKind::Nil
-            | ExpressionKind::Star
-            | ExpressionKind::Repeat(..) => None,
-        }
-    }
-
-    /// Converts a comparison to a condition. It is expressed with `<` or `==`, so that a comparison of reals and its
-    /// negation share one symbolic variable.
-    fn comparison(&mut self, left: &Expression, operator: BinaryOperator, right: &Expression) -> Option<Condition> {
-        use BinaryOperator::{Equal, Greater, Less, LessEqual, NotEqual};
-        if !operator.is_relational() {
-            return None;
-        }
-        let (left, right) = if matches!(operator, Greater | LessEqual) { (right, left) } else { (left, right) };
-        let is_equality = matches!(operator, Equal | NotEqual);
-        let compare = if is_equality { Condition::equal } else { Condition::less };
-        let exact = self.term(left).and_then(|left| compare(&left, &self.term(right)?));
-        let text = if is_equality { " == " } else { " < " };
-        let condition = exact.unwrap_or_else(|| Condition::Logical(self.opaque(&[left, right], text), true));
-        Some(if matches!(operator, Less | Greater | Equal) { condition } else { condition.not() })
-    }
-
-    /// Returns the value that an assignment gives to a scalar variable.
-    pub(super) fn assigned(&mut self, symbol: SymbolId, value: &Expression) -> KnownValue {
-        let variable = self.procedures.resolved.symbol(symbol);
-        match variable.type_.filter(|_| variable.is_scalar_variable() && !variable.is_volatile) {
-            Some(type_) if type_.is_integer() => self.term(value).map_or(KnownValue::Unknown, KnownValue::Integer),
-            Some(type_) if type_.base == BaseType::Logical => KnownValue::Logical(self.condition(value)),
-            _ => KnownValue::Unknown,
-        }
-        .bounded()
+    fn unknown_comparison(&mut self, left: &Expression, right: &Expression, is_equality: bool) -> Option<Condition> {
+        Some(Condition::Logical(self.opaque(&[left, right], if is_equality { " == " } else { " < " }), true))
     }
 }
 
