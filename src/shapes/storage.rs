@@ -76,7 +76,7 @@ fn last_position(point: &mut Point<'_, '_>, reference: &Reference) -> Option<Ter
 /// Returns the largest value that a term is known to reach in the loops around a point. A search loop, which may be
 /// left early, need not reach its last iteration.
 fn largest_reached(point: &Point<'_, '_>, term: &Term) -> Option<Term> {
-    let runs_to_end = |region: &LoopRegionId| point.unit.store.regions[*region].exits.iter().all(Option::is_none);
+    let runs_to_end = |region: &LoopRegionId| point.unit.store.regions[*region].exits.targets.is_empty();
     let loops: Vec<LoopRegionId> = point.chain.iter().copied().filter(runs_to_end).collect();
     point.unit.store.largest_value(&loops, term)
 }

@@ -3,14 +3,14 @@
 use std::cell::OnceCell;
 use std::ops::RangeInclusive;
 
-use camfort_semantics::flow::{BlockId, FlowPosition, LoopId, UnitFlow, canonical};
+use camfort_semantics::flow::{BlockId, EarlyExits, FlowPosition, LoopId, UnitFlow, canonical, do_loop_exits};
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
 use camfort_syntax::{DoControl, Expression, Identifier, Name, Part, Reference, Statement, StatementId, StatementKind};
 use fixedbitset::FixedBitSet;
 use oxc_index::IndexVec;
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::file::LoopFile;
 use super::forms::Shifted;
@@ -40,8 +40,8 @@ pub(super) struct LoopUnit<'f, 't> {
     pub flow: &'t UnitFlow,
     pub mentions: &'t Mentions<'t>,
     counted: IndexVec<LoopId, Option<CountedLoop<'t>>>,
-    /// The loops that EXIT, CYCLE or GO TO may leave before their last iteration.
-    left_early: FixedBitSet,
+    /// The early exits of each DO loop, keyed by its DO statement.
+    exits: FxHashMap<StatementId, EarlyExits>,
     reachable: FixedBitSet,
     /// Whether the unit contains procedures, which can access its variables.
     pub has_internal: bool,
@@ -54,9 +54,10 @@ impl<'f, 't> LoopUnit<'f, 't> {
     pub(super) fn new(file: &'f LoopFile<'t>, procedure: ProcedureContext<'t, '_>) -> Self {
         let (flow, mentions) = (procedure.flow(), procedure.mentions());
         let counted = flow.loops.loops.indices().map(|id| counted_loop(file, flow, id)).collect();
-        let (left_early, reachable) = (loops_left_early(flow), reachable_blocks(flow));
+        let exits = do_loop_exits(file.tree, &flow.statements, &flow.control, &flow.loops);
+        let reachable = reachable_blocks(flow);
         let has_internal = file.tree.units[procedure.id].contains.is_some();
-        LoopUnit { file, flow, mentions, counted, left_early, reachable, has_internal, subscripts: OnceCell::new() }
+        LoopUnit { file, flow, mentions, counted, exits, reachable, has_internal, subscripts: OnceCell::new() }
     }
 
     /// Returns the statement at a position.
@@ -96,9 +97,9 @@ impl<'f, 't> LoopUnit<'f, 't> {
         variables.any(|(_, variable)| self.file.resolved.symbol(variable.symbol).name == name)
     }
 
-    /// Tests whether a loop may be left before its last iteration, as a search loop is.
+    /// Tests whether the unit may continue after leaving a loop before its last iteration, as after a search.
     pub(super) fn is_left_early(&self, id: LoopId) -> bool {
-        self.left_early.contains(id.index())
+        self.exits.get(&self.flow.loops.loops[id].header).is_some_and(|exits| !exits.targets.is_empty())
     }
 
     /// Tests whether a path leads from the start of the unit to a statement.
@@ -170,19 +171,6 @@ fn counted_loop<'t>(file: &LoopFile<'t>, flow: &UnitFlow, id: LoopId) -> Option<
         step: step.as_deref(),
         increment: induction.step,
     })
-}
-
-fn loops_left_early(flow: &UnitFlow) -> FixedBitSet {
-    let mut left = FixedBitSet::with_capacity(flow.loops.loops.len());
-    for (id, block) in flow.control.blocks.iter_enumerated() {
-        // A DO statement does not count as inside its own loop, so the normal end of a loop is not recorded.
-        let innermost = flow.loops.innermost(block.last);
-        for target in flow.control.successors(id).map(|next| flow.control.blocks[next].first) {
-            let exited = flow.loops.chain(innermost).take_while(|&id| !flow.positions_of(id).contains(&target));
-            left.extend(exited.map(|id| id.index()));
-        }
-    }
-    left
 }
 
 fn reachable_blocks(flow: &UnitFlow) -> FixedBitSet {

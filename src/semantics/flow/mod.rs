@@ -14,6 +14,7 @@ mod branch;
 mod dominators;
 mod dump;
 mod effects;
+mod exits;
 mod forest;
 mod graph;
 mod grouped;
@@ -27,6 +28,7 @@ mod values;
 pub use branch::BranchChoice;
 pub use dump::dump;
 pub use effects::{Definition, DefinitionId, DefinitionKind, Effects, Use, VariableId, Variables};
+pub use exits::{EarlyExits, Repetition, do_loop_exits, early_exits};
 pub use forest::{LoopForest, NaturalLoops};
 pub use graph::{Block, BlockId, ControlFlow};
 pub use grouped::Grouped;
@@ -39,7 +41,7 @@ pub use values::{SsaValue, SsaValues};
 
 use camfort_syntax::{StatementId, Tree, UnitId};
 use fixedbitset::FixedBitSet;
-use oxc_index::{IndexVec, index_vec};
+use oxc_index::{IndexSlice, IndexVec, index_vec};
 
 use crate::names::{Resolved, SymbolId};
 use dominators::Dominators;
@@ -71,11 +73,21 @@ pub fn unit_flow(
     effects: Effects,
 ) -> UnitFlow {
     let statements = IndexVec::from_vec(statements);
-    let loops = loops::loops(tree, resolved, &statements);
-    let control = graph::control_flow(tree, resolved, &statements, &loops);
+    let (loops, control) = loops_and_control(tree, resolved, &statements);
     let preorder = control.preorder();
     let values = values::values(&control, &Dominators::new(&control, &preorder), &effects);
     UnitFlow { unit, statements, control, loops, effects, values }
+}
+
+/// Computes the loops and the control-flow graph of a unit, without its data flow.
+pub(crate) fn loops_and_control(
+    tree: &Tree,
+    resolved: &Resolved,
+    statements: &IndexSlice<FlowPosition, [StatementId]>,
+) -> (LoopNest, ControlFlow) {
+    let loops = loops::loops(tree, resolved, statements);
+    let control = graph::control_flow(tree, resolved, statements, &loops);
+    (loops, control)
 }
 
 /// Returns the statements of every unit, excluding those of its contained units.

@@ -47,7 +47,7 @@ impl SymbolicUnit<'_> {
             DoControl::Forever | DoControl::While(_) => Condition::True,
         };
         let mut completes = reached.clone();
-        if self.store.regions[region].is_left_early {
+        if self.store.regions[region].exits.is_left_early() {
             let (text, origin) = ("the loop ends".into(), PlaceOrigin::Opaque(ThinVec::new()));
             let info = PlaceInfo { text, region: outer.last().copied().unwrap_or_default(), origin, definition: None };
             let place = self.store.places.add(info);
@@ -121,7 +121,7 @@ impl SymbolicUnit<'_> {
 /// loop completes normally.
 fn repeated_positions(flow: &UnitFlow, region: &LoopRegion) -> Vec<FlowPosition> {
     let all = (region.first.raw()..=region.end.raw()).map(FlowPosition::from_raw);
-    if !region.is_left_early {
+    if !region.exits.is_left_early() {
         return all.collect();
     }
     let control = &flow.control;

@@ -8,9 +8,9 @@
 use std::rc::Rc;
 
 use camfort_math::symbolic::{Condition, SymbolicVariable, Term};
-use camfort_semantics::flow::{BlockId, FlowPosition, LoopId, UnitFlow};
+use camfort_semantics::flow::{BlockId, EarlyExits, FlowPosition, LoopId, Repetition, UnitFlow, early_exits};
 use camfort_source::limits;
-use camfort_syntax::{Name, StatementId, StatementKind, Tree};
+use camfort_syntax::{Name, StatementKind, Tree};
 use oxc_index::{IndexVec, define_index_type};
 use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
@@ -32,10 +32,8 @@ pub struct LoopRegion {
     pub end: FlowPosition,
     /// The DO construct, if the region is one.
     pub of_loop: Option<LoopId>,
-    /// Whether control may leave the loop before all iterations are complete.
-    pub is_left_early: bool,
-    /// The targets of early exits. `None` is the end of the unit.
-    pub exits: Vec<Option<BlockId>>,
+    /// The ways in which control may leave the loop before all iterations are complete.
+    pub exits: EarlyExits,
     /// The targets of backward jumps, other than the region's first block.
     pub reentries: Vec<BlockId>,
     /// The loop's counters. They are set when symbolic execution reaches the loop.
@@ -170,17 +168,19 @@ pub fn regions(tree: &Tree, flow: &UnitFlow) -> Result<LoopRegions, NotAnalysed>
     let whole = LoopRegion { end: last, ..LoopRegion::default() };
     let mut regions = LoopRegions::from_vec(vec![whole]);
     let mut open = vec![LoopRegionId::new(0)];
-    for (first, end, of_loop) in ranges {
+    let repetitions: Vec<_> =
+        ranges.iter().map(|&(first, end, of_loop)| Repetition { first, end, is_do: of_loop.is_some() }).collect();
+    let exits = early_exits(tree, &flow.statements, &flow.control, &repetitions);
+    for ((first, end, of_loop), exits) in ranges.into_iter().zip(exits) {
         while open.len() > 1 && open.last().is_some_and(|&around| regions[around].end < first) {
             open.pop();
         }
         if limits::exceeds!(open.len(), MAX_DEPTH) {
             return Err(NotAnalysed::TooManyLoops);
         }
-        let region = LoopRegion { parent: open.last().copied(), first, end, of_loop, ..LoopRegion::default() };
+        let region = LoopRegion { parent: open.last().copied(), first, end, of_loop, exits, ..LoopRegion::default() };
         open.push(regions.push(region));
     }
-    note_exits(tree, flow, &mut regions);
     let blocks = &flow.control.blocks;
     for (source, target) in edges(flow).filter(|(source, target)| target <= source) {
         let (from, to) = (blocks[source].last, blocks[target].first);
@@ -250,38 +250,6 @@ fn ranges(tree: &Tree, flow: &UnitFlow) -> Result<Vec<PositionRange>, NotAnalyse
 /// Returns the edges of the control-flow graph.
 fn edges(flow: &UnitFlow) -> impl Iterator<Item = (BlockId, BlockId)> {
     flow.control.blocks.indices().flat_map(|source| flow.control.successors(source).map(move |target| (source, target)))
-}
-
-/// Records, for each loop, the jumps that leave it early.
-fn note_exits(tree: &Tree, flow: &UnitFlow, regions: &mut LoopRegions) {
-    let blocks = &flow.control.blocks;
-    for region in regions.iter_mut().skip(1) {
-        let (first, end) = (region.first, region.end);
-        for (source, block) in blocks.iter_enumerated() {
-            if block.first < first || block.first > end {
-                continue;
-            }
-            let is_header = region.of_loop.is_some() && block.first == first;
-            let mut has_next = false;
-            for target in flow.control.successors(source) {
-                has_next = true;
-                let to = blocks[target].first;
-                if (to < first || to > end) && !is_header {
-                    region.exits.push(Some(target));
-                }
-            }
-            let is_end = |id: &StatementId| {
-                matches!(tree.statements[*id].kind.executed(), StatementKind::Return(_) | StatementKind::Stop { .. })
-            };
-            let ends = flow.statements[block.first..=block.last.min(end)].iter().any(is_end);
-            if !has_next || ends {
-                region.exits.push(None);
-            }
-        }
-        region.exits.sort_unstable();
-        region.exits.dedup();
-        region.is_left_early = !region.exits.is_empty();
-    }
 }
 
 /// Returns the regions around a position, outermost first, excluding the unit itself.

@@ -211,9 +211,10 @@ impl BlockWalk<'_, '_> {
                     region.first <= first && first <= region.end
                 })
             };
-            let leads_here_only = region.exits.iter().all(|exit| *exit == Some(block));
+            let leads_here_only = !region.exits.leaves_unit && region.exits.targets.iter().all(|&exit| exit == block);
             let is_outside = !(region.first <= blocks[block].first && blocks[block].first <= region.end);
-            let all_ways = region.is_left_early && leads_here_only && is_outside && self.ends_here(region, block);
+            let all_ways =
+                region.exits.is_left_early() && leads_here_only && is_outside && self.ends_here(region, block);
             if all_ways && ways.iter().any(is_inside) {
                 let mut took = false;
                 for (way, condition) in ways.iter().zip(&mut conditions) {
@@ -316,7 +317,7 @@ fn while_edges(point: &mut Point<'_, '_>, test: &Expression) -> Vec<Condition> {
     let first_new = point.unit.store.places.next_variable();
     let continues = point.condition(test);
     let (store, ends) = (&point.unit.store, continues.not());
-    let is_left_early = store.regions[point.region()].is_left_early;
+    let is_left_early = store.regions[point.region()].exits.is_left_early();
     let is_informative = |part: &&Condition| {
         is_left_early || !truths(part).into_iter().any(|truth| truth >= first_new && store.is_opaque(truth))
     };

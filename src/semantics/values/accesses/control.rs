@@ -10,6 +10,7 @@ use rustc_hash::FxHashMap;
 
 use super::model::{AccessLoop, AccessLoopId, LoopCounter, ValueOrigin};
 use super::values::{ChangeMark, ChangedStorage, KnownValue, ScalarState};
+use crate::flow::EarlyExits;
 use crate::names::SymbolId;
 
 /// The maximum number of comparisons in a guard (a path condition). A larger guard is replaced by an unknown condition.
@@ -67,14 +68,23 @@ pub(super) struct ControlState<'a, 't> {
     pub scalars: ScalarState<'a, 't>,
     pub guard: Condition,
     pub loops: IndexVec<AccessLoopId, AccessLoop>,
+    /// The early exits of each DO loop, keyed by its DO statement.
+    exits: FxHashMap<StatementId, EarlyExits>,
     frames: Vec<ControlFrame>,
     jumps: Vec<ForwardJump>,
 }
 
 impl<'a, 't> ControlState<'a, 't> {
     /// Returns the state on entry to a unit.
-    pub(super) fn new(scalars: ScalarState<'a, 't>) -> Self {
-        ControlState { scalars, guard: Condition::True, loops: IndexVec::new(), frames: Vec::new(), jumps: Vec::new() }
+    pub(super) fn new(scalars: ScalarState<'a, 't>, exits: FxHashMap<StatementId, EarlyExits>) -> Self {
+        ControlState {
+            scalars,
+            exits,
+            guard: Condition::True,
+            loops: IndexVec::new(),
+            frames: Vec::new(),
+            jumps: Vec::new(),
+        }
     }
 
     /// Simplifies a guard before it is stored. A contradictory guard becomes false, and an oversized guard becomes
@@ -147,7 +157,8 @@ impl<'a, 't> ControlState<'a, 't> {
             self.scalars.set(Some(symbol), KnownValue::Counter(variable));
             LoopCounter { symbol, variable, first, limit, step }
         });
-        self.loops.push(AccessLoop { header, last, parent, counter, guard: self.guard.clone(), is_left_early: false });
+        let is_left_early = self.exits.get(&header).is_some_and(EarlyExits::is_left_early);
+        self.loops.push(AccessLoop { header, last, parent, counter, guard: self.guard.clone(), is_left_early });
     }
 
     /// Returns the number of open constructs.
@@ -186,11 +197,10 @@ impl<'a, 't> ControlState<'a, 't> {
         let current = self.scalars.scope;
         for frame in self.frames.iter_mut().rev() {
             let ControlFrameKind::Loop { id, completes } = &mut frame.kind else { continue };
-            let left = &mut self.loops[*id];
+            let left = &self.loops[*id];
             if target.is_some_and(|target| left.header < target && target <= left.last) {
                 break;
             }
-            left.is_left_early = true;
             self.scalars.scope = left.parent;
             // The guard of the jump refers to one iteration, and has no meaning outside the loop.
             let completes = completes.get_or_insert_with(|| self.scalars.unknown_condition());
@@ -202,18 +212,16 @@ impl<'a, 't> ControlState<'a, 't> {
         }
     }
 
-    /// Ends the current path with a CYCLE of the loop that starts at `header`, or with an EXIT if `is_exit` is set.
-    pub(super) fn leave_iteration(&mut self, header: StatementId, is_exit: bool) {
+    /// Ends the current path with a CYCLE or EXIT of the loop that starts at `header`.
+    pub(super) fn leave_iteration(&mut self, header: StatementId) {
         self.guard = Condition::False;
         let current = self.scalars.scope;
         for frame in self.frames.iter_mut().rev() {
             let ControlFrameKind::Loop { id, completes } = &mut frame.kind else { continue };
-            let left = &mut self.loops[*id];
+            let left = &self.loops[*id];
             if left.header <= header {
-                left.is_left_early |= is_exit;
                 break;
             }
-            left.is_left_early = true;
             self.scalars.scope = left.parent;
             completes.get_or_insert_with(|| self.scalars.unknown_condition());
         }

@@ -7,6 +7,7 @@ use camfort_syntax::{
     CaseRange, ConcurrentHeader, Construct, ConstructKind, DoControl, Expression, Identifier, Reference, StatementId,
     StatementKind, Tree, UnitId, declarative,
 };
+use oxc_index::IndexSlice;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::control::{ControlState, CounterStart, UnitLabels};
@@ -14,7 +15,7 @@ use super::model::{StatementPoint, UnitAccesses};
 use super::subscripts::AccessRecorder;
 use super::uses::{UnitUses, VariableUse};
 use super::values::{ChangedStorage, KnownValue, OuterConstants, ScalarState};
-use crate::flow::canonical;
+use crate::flow::{canonical, do_loop_exits, loops_and_control};
 use crate::names::{Resolved, SymbolId};
 use crate::procedures::FileProcedures;
 
@@ -35,13 +36,16 @@ pub(super) fn walk<'t>(
     for used in uses.uses.iter().filter(|used| used.kind.may_change()) {
         *change_counts.entry(used.symbol).or_default() += 1;
     }
+    let positions = IndexSlice::new(statements);
+    let (loops, graph) = loops_and_control(tree, resolved, positions);
+    let exits = do_loop_exits(tree, positions, &graph, &loops);
     let mut walker = AccessWalker {
         tree,
         resolved,
         uses,
         change_counts,
         labels: UnitLabels::new(tree, statements),
-        control: ControlState::new(ScalarState::new(procedures, unit, changed_inside, constants)),
+        control: ControlState::new(ScalarState::new(procedures, unit, changed_inside, constants), exits),
         recorder: AccessRecorder::new(tree, resolved),
         cases: FxHashMap::default(),
         possible_stops: Vec::new(),
@@ -185,8 +189,7 @@ impl<'a, 't> AccessWalker<'a, 't> {
             }
             Kind::Do { control, .. } => self.open_do(id, control, uses),
             Kind::ForallConstruct(header) => self.open_concurrent(id, header, uses),
-            Kind::Cycle(name) => self.leave_construct(id, *name, false),
-            Kind::Exit(name) => self.leave_construct(id, *name, true),
+            Kind::Cycle(name) | Kind::Exit(name) => self.leave_construct(id, *name),
             Kind::Return(_) | Kind::Stop { .. } => {
                 self.perform(id, uses);
                 self.control.jump(id, None);
@@ -393,7 +396,7 @@ impl<'a, 't> AccessWalker<'a, 't> {
     }
 
     /// Executes EXIT or CYCLE.
-    fn leave_construct(&mut self, id: StatementId, name: Option<Identifier>, is_exit: bool) {
+    fn leave_construct(&mut self, id: StatementId, name: Option<Identifier>) {
         let tree = self.tree;
         let mut around = std::iter::successors(self.construct(id), |inner| Some(&tree.constructs[inner.parent?]));
         let left = around.find(|construct| match name {
@@ -401,7 +404,7 @@ impl<'a, 't> AccessWalker<'a, 't> {
             None => construct.kind == ConstructKind::Do,
         });
         match left {
-            Some(left) if left.kind == ConstructKind::Do => self.control.leave_iteration(left.headers[0], is_exit),
+            Some(left) if left.kind == ConstructKind::Do => self.control.leave_iteration(left.headers[0]),
             Some(left) => self.control.jump(id, Some(left.last)),
             None => {}
         }

@@ -266,8 +266,9 @@ impl ObligationChecker<'_> {
         premises: &[Condition],
         arrays: &CandidateArrays,
     ) -> Option<Equality> {
-        let may_stop =
-            |&region: &LoopRegionId| self.store.may_stop_in(region) && !self.store.regions[region].is_left_early;
+        let may_stop = |&region: &LoopRegionId| {
+            self.store.may_stop_in(region) && !self.store.regions[region].exits.is_left_early()
+        };
         if arrays.named.is_empty() || !judged.chain.iter().any(may_stop) {
             return None;
         }

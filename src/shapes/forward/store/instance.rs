@@ -149,7 +149,8 @@ impl ValueStore {
             let of = &self.regions[region];
             let count = if with_last.contains(&region) { of.counters.len().min(MAX_COUNTERS) } else { 0 };
             // If a callee may end the program, the last iterations need not be executed.
-            let comes_to_end = !of.is_left_early && (stops == CalleeStops::Ignored || !self.may_stop_in(region));
+            let comes_to_end =
+                !of.exits.is_left_early() && (stops == CalleeStops::Ignored || !self.may_stop_in(region));
             let is_there = |lasts: usize| {
                 (0..count).all(|at| lasts & (1 << at) == 0 || comes_to_end && of.counters[at].last.is_some())
             };
