@@ -9,6 +9,7 @@ use camfort_math::symbolic::{Condition, SymbolicVariable, Term, any_place};
 use camfort_project::program::CallChanges;
 use camfort_project::program::calls::CallSite;
 use camfort_semantics::names::SymbolType;
+use camfort_source::limits;
 use camfort_syntax::StatementId;
 use serde::{Deserialize, Serialize};
 
@@ -167,7 +168,7 @@ impl SharedChanges {
     }
 
     fn limit(&mut self) {
-        self.any |= self.of_modules.len() > MAX_SHARED;
+        self.any |= limits::exceeds!(self.of_modules.len(), MAX_SHARED);
         if self.any {
             self.of_modules.clear();
         }
@@ -245,12 +246,20 @@ impl Assumption {
         let left = texts.len().saturating_sub(MAX_TEXTS);
         texts.truncate(MAX_TEXTS);
         let more = if left > 0 { format!(" and {left} more") } else { String::new() };
-        format!("{}{more}", texts.join(", "))
+        let mut text = texts.join(", ");
+        if limits::exceeds!(text.len(), MAX_QUOTED_LENGTH) {
+            text.replace_range(text.floor_char_boundary(MAX_QUOTED_LENGTH).., "...");
+        }
+        text + &more
     }
 }
 
 /// The maximum number of obligations of one statement that are quoted at a call.
 const MAX_TEXTS: usize = 3;
+
+/// The maximum length in bytes of the obligations that are quoted at a call. They may quote those of further callees,
+/// so the length could otherwise multiply with each level of calls.
+const MAX_QUOTED_LENGTH: usize = 2_000;
 
 /// The calls of a file, and the summaries of the procedures that they invoke.
 pub trait Callees {
