@@ -2,6 +2,7 @@
 #![allow(dead_code, reason = "each test program uses a part")]
 
 pub mod evaluate;
+pub mod limited;
 pub mod random;
 
 use std::fs;

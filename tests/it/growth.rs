@@ -1,6 +1,7 @@
-//! Inputs on which an analysis once took far more than linear time. No test measures time: each input is so large that
-//! the old behaviour would not end, and the answer at its far end is checked.
+//! Inputs on which an analysis once took far more than linear time. Each input is so large that the old behaviour would
+//! exceed the limits of `run_limited`, and the answer at its far end is checked.
 
+use crate::common::limited::run_limited;
 use crate::common::{Folder, Ran};
 
 fn each(count: usize, line: impl Fn(usize) -> String) -> String {
@@ -8,7 +9,8 @@ fn each(count: usize, line: impl Fn(usize) -> String) -> String {
 }
 
 fn run(arguments: &[&str], text: &str) -> Ran {
-    Folder::with(&[("a.f90", text)]).run(&[arguments, &["a.f90"]].concat())
+    let folder = Folder::with(&[("a.f90", text)]);
+    run_limited(folder.command(&[arguments, &["a.f90"]].concat()))
 }
 
 /// Returns a main program that reads and checks `count` namelist variables, and ends with a subscript out of bounds.
@@ -68,4 +70,57 @@ fn requires_compares_a_real_constant_with_a_large_integer() {
                 if (16777217 > 16777216.0) error stop 'c'\nend\n";
     let ran = run(&["requires"], text);
     assert!(ran.output.contains("n >= 1") && ran.output.matches(" exact ").count() == 1, "{}", ran.output);
+}
+
+/// Lints a subroutine that executes `body`, and asserts that the subscript out of bounds after it is reported.
+/// `procedures` precede the subroutine in its module.
+#[track_caller]
+fn lint_passes(procedures: &str, body: &str) {
+    let declarations = "real :: a(m), last(3)\ninteger :: next(m, m)\nlogical :: l";
+    let subroutine = format!("subroutine s(a, next, k, m, l)\n{declarations}\n{body}\nlast(4) = 0\nend subroutine");
+    let ran = run(&["lint", "--no-cache"], &format!("module d\ncontains\n{procedures}{subroutine}\nend module\n"));
+    assert!(ran.output.contains("last(4)"), "{}{}", ran.output, ran.notes);
+}
+
+#[test]
+fn lint_passes_scalars_that_use_their_previous_value_twice() {
+    for value in ["max(k, m)*min(k, m - 1)", "max(k, m) + min(k, i)", "mod(k, 7) + k/3", "next(k, k)"] {
+        lint_passes("", &format!("do i = 1, m\nk = i\n{}a(k) = 0\nend do", each(60, |_| format!("k = {value}"))));
+    }
+}
+
+#[test]
+fn lint_passes_associate_names_that_use_the_previous_one_twice() {
+    let open = each(60, |n| format!("associate (k{} => max(k{n}, m) + min(k{n}, k))", n + 1));
+    lint_passes("", &format!("k0 = k\n{open}a(k60) = 0\n{}", "end associate\n".repeat(60)));
+}
+
+#[test]
+fn lint_passes_preconditions_that_double_with_each_call() {
+    for calls in ["call NEXT(a, 2*m, k)\ncall NEXT(a, 2*m + 1, k)", "call NEXT(a, max(m, k)*min(m, k - 1), k)"] {
+        let procedure = |n, body: &str| format!("subroutine s{n}(a, m, k)\nreal :: a(*)\n{body}\nend subroutine\n");
+        let chain = each(80, |n| procedure(n, &calls.replace("NEXT", &format!("s{}", n + 1))));
+        lint_passes(&(chain + &procedure(80, "a(m) = 1")), "call s0(a, k, m)");
+    }
+}
+
+#[test]
+fn lint_passes_long_logical_chains() {
+    lint_passes("", &format!("l = k == 0 &\n{}.or. k < 0", each(10_000, |n| format!(".or. k == {n} &"))));
+    lint_passes("", &format!("l = k > 0 &\n{}.and. l", each(4_000, |n| format!(".and. a(k + {n}) > 0 &"))));
+}
+
+#[test]
+fn lint_passes_nested_equivalences() {
+    let operands = each(50, |n| format!(".neqv. k{n} > m) &"));
+    lint_passes("", &format!("if ({}l &\n{operands}) a(k) = 0", "(".repeat(50)));
+}
+
+#[test]
+fn lint_passes_a_deep_nest_of_loops() {
+    let open = each(4_000, |n| format!("do i{n} = 1, m\na(i0) = a(i0) + next(i{n}, 1)"));
+    let stale = "do j = 1, m\na(j) = 0\nend do\ndo i = 1, m\na(j) = a(i)\nend do";
+    let text = format!("subroutine s(a, next, m)\nreal a(m)\ninteger next(m, m)\n{open}");
+    let ran = run(&["lint", "--no-cache"], &format!("{text}{}{stale}\nend\n", "end do\n".repeat(4_000)));
+    assert!(ran.output.contains("L001"), "{}{}", ran.output, ran.notes);
 }

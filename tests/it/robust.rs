@@ -1,7 +1,7 @@
 //! For any input, the program must end with status 0 or 1, without a panic, and with output of a reasonable size.
 //!
 //! The inputs are past failures in `tests/fixtures/robust`, large generated sources with unusual shapes, and mutations
-//! of all Fortran fixtures. No test measures time. An algorithm that scales badly makes a test hang instead.
+//! of all Fortran fixtures. An algorithm that scales badly exceeds the generous limits of `run_limited`.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -16,6 +16,8 @@ use camfort_source::FormChoice;
 use camfort_stencil::{Check, CheckOptions, Infer, InferOptions};
 use proptest::prelude::*;
 
+use crate::common::limited::{TIME_LIMIT, run_limited};
+
 fn fixtures() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures")
 }
@@ -27,13 +29,13 @@ fn run(path: &Path) -> String {
 
 /// Runs a command on a file, and returns the output.
 fn run_command(command: &[&str], path: &Path) -> String {
-    let program = env!("CARGO_BIN_EXE_camfort-rs");
-    let output = Command::new(program).args(command).arg(path).output().unwrap();
-    let printed = String::from_utf8([output.stdout, output.stderr].concat()).expect("the output is valid text");
+    let mut program = Command::new(env!("CARGO_BIN_EXE_camfort-rs"));
+    program.args(command).arg(path);
+    let ran = run_limited(program);
+    let (printed, status) = (ran.output + &ran.notes, ran.status);
     let shown: String = printed.chars().take(2_000).collect();
-    let status = output.status.code();
     assert!(!printed.contains("panicked"), "{}: {shown}", path.display());
-    assert!(matches!(status, Some(0 | 1)), "{}: {status:?}, {shown}", path.display());
+    assert!(matches!(status, 0 | 1), "{}: {status}, {shown}", path.display());
     let size = std::fs::metadata(path).unwrap().len() as usize;
     assert!(printed.len() < 20_000 + 12 * size, "{}: prints {} bytes", path.display(), printed.len());
     printed
@@ -298,7 +300,7 @@ fn apply(bytes: &mut Vec<u8>, (at, removed, inserted): &Change) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 300, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: 300, timeout: TIME_LIMIT.as_millis() as u32, ..ProptestConfig::default() })]
 
     /// In both source forms, the analysis must end, every span must be valid, and insertion must be reversible.
     #[test]
