@@ -92,6 +92,8 @@ pub(super) struct BackwardAnalysis<'u> {
     work_left: Cell<u64>,
     /// The cached side effects of each loop, keyed by the loop's header block.
     changed: RefCell<FxHashMap<BlockId, Rc<LoopChanges>>>,
+    /// The cached first early exit of each loop, keyed by the loop's header block.
+    pub(super) early_exits: RefCell<FxHashMap<BlockId, Option<FlowPosition>>>,
     /// A cache that maps a block to all blocks from which it is reachable.
     leading_to: RefCell<FxHashMap<BlockId, Rc<FixedBitSet>>>,
     /// The facts on entry to each block. They are computed on first use.
@@ -134,6 +136,7 @@ impl<'u> BackwardAnalysis<'u> {
             fails: FixedBitSet::new(),
             work_left: Cell::new(MAX_WORK_OF_UNIT),
             changed: RefCell::default(),
+            early_exits: RefCell::default(),
             leading_to: RefCell::default(),
             facts: OnceCell::new(),
             last_active: OnceCell::new(),

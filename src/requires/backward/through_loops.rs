@@ -53,6 +53,10 @@ impl Propagation<'_> {
 
     /// Returns the first statement, other than the header, that may leave a loop without failing.
     fn early_exit(&self, header: BlockId, blocks: &FixedBitSet) -> Option<FlowPosition> {
+        *self.of.early_exits.borrow_mut().entry(header).or_insert_with(|| self.find_early_exit(header, blocks))
+    }
+
+    fn find_early_exit(&self, header: BlockId, blocks: &FixedBitSet) -> Option<FlowPosition> {
         let unit = self.of.unit;
         let control = &unit.flow.control;
         for block in blocks.ones().map(BlockId::new) {
