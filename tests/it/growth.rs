@@ -1,7 +1,6 @@
 //! Inputs on which an analysis once took far more than linear time. Each input is so large that the old behaviour would
 //! exceed the limits of `run_limited`, and the answer at its far end is checked.
 
-use crate::common::limited::run_limited;
 use crate::common::{Folder, Ran};
 
 fn each(count: usize, line: impl Fn(usize) -> String) -> String {
@@ -9,8 +8,7 @@ fn each(count: usize, line: impl Fn(usize) -> String) -> String {
 }
 
 fn run(arguments: &[&str], text: &str) -> Ran {
-    let folder = Folder::with(&[("a.f90", text)]);
-    run_limited(folder.command(&[arguments, &["a.f90"]].concat()))
+    Folder::with(&[("a.f90", text)]).run(&[arguments, &["a.f90"]].concat())
 }
 
 /// Returns a main program that reads and checks `count` namelist variables, and ends with a subscript out of bounds.
@@ -91,8 +89,23 @@ fn lint_passes_scalars_that_use_their_previous_value_twice() {
 
 #[test]
 fn lint_passes_associate_names_that_use_the_previous_one_twice() {
-    let open = each(60, |n| format!("associate (k{} => max(k{n}, m) + min(k{n}, k))", n + 1));
-    lint_passes("", &format!("k0 = k\n{open}a(k60) = 0\n{}", "end associate\n".repeat(60)));
+    let open = each(60, |n| format!("associate (k{} => max(k{n}, m)*k{n} + min(k{n}, k)/k{n})", n + 1));
+    let close = "end associate\n".repeat(60);
+    lint_passes("", &format!("k0 = k\n{open}if (k60 > 3) error stop\na(k60) = 0\n{close}"));
+}
+
+#[test]
+fn requires_passes_named_constants_that_use_the_previous_one_twice() {
+    let constants = each(60, |n| format!("logical, parameter :: p{} = p{n} .neqv. (p{n} .and. erf({n}.) > 0)", n + 1));
+    let checks = "if (p60 .and. m > 0) error stop\nif (n < 1) error stop";
+    let text = format!("subroutine s(m, n)\nlogical, parameter :: p0 = gamma(1.5) > 1\n{constants}{checks}\nend\n");
+    let ran = run(&["requires", "--all"], &text);
+    assert!(ran.output.contains("n >= 1"), "{}{}", ran.output, ran.notes);
+}
+
+#[test]
+fn lint_passes_nested_sizes_of_sections() {
+    lint_passes("", &format!("a( &\n{}k &\n{}) = 0", "size(a(1: &\n".repeat(40), ")) &\n".repeat(40)));
 }
 
 #[test]
@@ -113,7 +126,14 @@ fn lint_passes_long_logical_chains() {
 #[test]
 fn lint_passes_nested_equivalences() {
     let operands = each(50, |n| format!(".neqv. k{n} > m) &"));
-    lint_passes("", &format!("if ({}l &\n{operands}) a(k) = 0", "(".repeat(50)));
+    lint_passes("", &format!("if ({}l &\n{operands}) error stop", "(".repeat(50)));
+}
+
+#[test]
+fn lint_passes_a_deep_nest_of_forall_constructs() {
+    let open = each(4_000, |n| format!("forall (i{n} = 1:m)\na(i0) = a(i{n})"));
+    let close = "end forall\n".repeat(4_000);
+    lint_passes(&format!("subroutine nest(a, m)\nreal a(m)\n{open}{close}end subroutine\n"), "");
 }
 
 #[test]

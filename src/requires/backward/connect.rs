@@ -28,10 +28,11 @@ pub fn not(of: &Formula) -> Formula {
         Kind::Compare(relation, left, right) => {
             Formula::new(Kind::Compare(complement(*relation, left, right), left.clone(), right.clone()))
         }
-        Kind::Equivalent(left, right) => match (is_plain(left), is_plain(right)) {
-            (true, false) => equivalent(left, &not(right)),
-            _ => equivalent(&not(left), right),
-        },
+        // `equivalent` would find nothing to simplify, and its own call of `not` would double the work at each level.
+        Kind::Equivalent(left, right) => Formula::new(match (is_plain(left), is_plain(right)) {
+            (true, false) => Kind::Equivalent(left.clone(), not(right)),
+            _ => Kind::Equivalent(not(left), right.clone()),
+        }),
         Kind::Call(name, arguments) if arguments.len() == 1 && matches!(&**name, "all" | "any") => {
             call(if &**name == "all" { "any" } else { "all" }, vec![not(&arguments[0])])
         }

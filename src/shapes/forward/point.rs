@@ -6,7 +6,7 @@ use camfort_math::symbolic::{Condition, SymbolicVariable, Term, constant, places
 use camfort_semantics::flow::{associated_element, canonical, scalar_of};
 use camfort_semantics::names::{PartClass, SymbolId};
 use camfort_semantics::values::{ArrayKey, ExpressionContext, Translator, integer_term, intrinsic_term};
-use camfort_source::Span;
+use camfort_source::{Span, limits};
 use camfort_syntax::intrinsics::{Evaluation, Intrinsic};
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{ArgumentList, Expression, ExpressionKind, Name, Reference, StatementId};
@@ -15,6 +15,10 @@ use super::region::LoopRegionId;
 use super::state::{DimensionBounds, SymbolicState};
 use super::store::PlaceOrigin;
 use super::unit::SymbolicUnit;
+
+/// The maximum number of shapes that are computed to find the shape of one expression. The bounds of a section are
+/// evaluated more than once, so the work would multiply with each level of `size(a(:size(a(:n))))`.
+const MAX_SHAPE_REQUESTS: u32 = 16;
 
 /// A program point during symbolic execution: a statement, with the state and the path condition before it.
 pub struct Point<'p, 't> {
@@ -128,8 +132,16 @@ impl<'t> Point<'_, 't> {
 
     /// Returns the extents of an expression.
     pub fn shape(&mut self, expression: &Expression) -> Option<Vec<Term>> {
-        let source = self.unit.source;
-        source.shape(self, expression)
+        let (source, is_outermost) = (self.unit.source, self.unit.shape_requests == 0);
+        self.unit.shape_requests += 1;
+        if limits::exceeds!(self.unit.shape_requests, MAX_SHAPE_REQUESTS) {
+            return None;
+        }
+        let shape = source.shape(self, expression);
+        if is_outermost {
+            self.unit.shape_requests = 0;
+        }
+        shape
     }
 
     /// Records a condition that always holds for `term`, if the term is a single symbolic variable.

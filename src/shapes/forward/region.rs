@@ -163,6 +163,10 @@ pub enum NotAnalysed {
 
 /// Finds the regions of a unit: the unit itself and its loops, outer loops first.
 pub fn regions(tree: &Tree, flow: &UnitFlow) -> Result<LoopRegions, NotAnalysed> {
+    // FORALL constructs become regions only during symbolic execution, but their depth costs as much.
+    if flow.loops.loops.iter().any(|found| limits::exceeds!(found.depth as usize, MAX_DEPTH)) {
+        return Err(NotAnalysed::TooManyLoops);
+    }
     let ranges = ranges(tree, flow)?;
     let last = FlowPosition::new(flow.statements.len().saturating_sub(1));
     let whole = LoopRegion { end: last, ..LoopRegion::default() };

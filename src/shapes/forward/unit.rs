@@ -31,6 +31,8 @@ pub struct SymbolicUnit<'t> {
     pub(super) entry_arrays: FxHashMap<ArrayKey, Option<Dimensions>>,
     pub(super) exits: UnitExits,
     pub(super) stated: StatedInUnit<'t>,
+    /// The number of shapes that have been requested since the outermost request began, or 0 outside a request.
+    pub(super) shape_requests: u32,
 }
 
 impl<'t> SymbolicUnit<'t> {
@@ -52,6 +54,7 @@ impl<'t> SymbolicUnit<'t> {
             entry_arrays: FxHashMap::default(),
             exits: UnitExits::default(),
             stated: StatedInUnit::default(),
+            shape_requests: 0,
         }
     }
 

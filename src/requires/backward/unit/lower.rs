@@ -1,6 +1,6 @@
 //! Lowers syntax expressions to formulas over the current values of the variables.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::sync::Arc;
 
 use camfort_project::program::InitialValues;
@@ -31,6 +31,13 @@ use crate::backward::{build, designator};
 /// The maximum depth to which associate names and named constants are replaced by their definitions.
 const MAX_ASSOCIATIONS: u8 = 16;
 
+/// The maximum number of selectors that are lowered for one use of an associate name. A selector may use other
+/// associate names several times each.
+const MAX_SELECTORS: u32 = 64;
+
+/// The maximum size of the formula that replaces a named constant. Each constant may use the previous one twice.
+const MAX_CONSTANT_SIZE: u32 = 10_000;
+
 /// Intrinsic functions whose results depend on the kind of an integer. Integer constants in formulas have no kind.
 const BY_KIND: [&str; 9] =
     ["dshiftl", "dshiftr", "ishftc", "leadz", "popcnt", "poppar", "sizeof", "storage_size", "trailz"];
@@ -47,6 +54,8 @@ pub(crate) struct ExpressionLowering<'u> {
     constants: RefCell<FxHashMap<SymbolId, Formula>>,
     /// The cached formula of each expression, keyed by its statement and its memory address.
     expressions: RefCell<FxHashMap<(StatementId, usize), Formula>>,
+    /// The number of selectors that have been lowered for the current use of an associate name.
+    selectors: Cell<u32>,
 }
 
 impl<'u> ExpressionLowering<'u> {
@@ -58,8 +67,8 @@ impl<'u> ExpressionLowering<'u> {
         initial: &'u InitialValues<'u>,
     ) -> Self {
         let UnitVariables { tree, resolved, .. } = *variables;
-        let (constants, expressions) = Default::default();
-        ExpressionLowering { tree, resolved, variables, unknowns, changes, initial, constants, expressions }
+        let (constants, expressions, selectors) = Default::default();
+        ExpressionLowering { tree, resolved, variables, unknowns, changes, initial, constants, expressions, selectors }
     }
 
     /// Lowers an expression of a statement. Unsupported parts become unknown values, which are distinct each time this
@@ -207,7 +216,10 @@ impl<'u> ExpressionLowering<'u> {
         let of = self.resolved.symbol(symbol);
         if let SymbolKind::AssociateName { .. } = of.kind {
             let (statement, selector) = selector_of(self.tree, self.resolved, symbol)?;
-            return (!limits::reached!(MAX_ASSOCIATIONS, depth >= MAX_ASSOCIATIONS))
+            self.selectors.set(if depth == 0 { 1 } else { self.selectors.get() + 1 });
+            let is_too_large = limits::reached!(MAX_ASSOCIATIONS, depth >= MAX_ASSOCIATIONS)
+                || limits::exceeds!(self.selectors.get(), MAX_SELECTORS);
+            return (!is_too_large)
                 .then(|| self.as_associated(statement, self.lower_within(statement, selector, depth + 1)));
         }
         if matches!(of.kind, SymbolKind::Parameter(_)) {
@@ -249,7 +261,9 @@ impl<'u> ExpressionLowering<'u> {
         self.constants.borrow_mut().insert(symbol, self.variables.value(symbol));
         let value = self.lower_within(statement, value, depth + 1);
         let type_ = self.resolved.symbol(symbol).type_.map_or(Type::Other, type_of);
-        let is_known = !value.has_unknown() && self.variables.is_declared_from_one(symbol);
+        let is_known = !value.has_unknown()
+            && self.variables.is_declared_from_one(symbol)
+            && !limits::exceeds!(value.size(), MAX_CONSTANT_SIZE);
         let value = if is_known { converted(value, type_) } else { self.variables.value(symbol) };
         self.constants.borrow_mut().insert(symbol, value.clone());
         Some(value)
