@@ -1,5 +1,8 @@
 //! Tests both decision procedures against brute force, and tests the assumptions about the linked Z3 library.
 
+#[path = "../../tests/common/timeout.rs"]
+mod timeout;
+
 use ::z3::ast::{Bool, Int};
 use ::z3::{SatResult, Solver as Z3Solver};
 use camfort_math::region::{Component, DecodedIndex, Direction, IntegerSet, Interval, Scheme, SubscriptScheme, Unf};
@@ -52,6 +55,7 @@ fn a_resource_limit_gives_unknown() {
 
 #[test]
 fn a_witness_is_moved_within_a_budget() {
+    let _limit = timeout::time_limit();
     // There are too many ranges to try all their ends, but the result must still be a witness.
     let ranges = (0..60_000).map(|at| (4 * at, 4 * at + 1));
     let left = Unf::new(

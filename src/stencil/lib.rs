@@ -45,6 +45,9 @@ pub mod spec;
 pub mod survey;
 #[cfg(test)]
 mod tests;
+#[cfg(test)]
+#[path = "../../tests/common/timeout.rs"]
+mod timeout;
 
 pub use assist::{Assist, AssistOptions, AssistOutcome};
 pub use check::{Check, CheckOptions, CheckOutcome, SpecificationVerdicts};

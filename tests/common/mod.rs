@@ -4,12 +4,14 @@
 pub mod evaluate;
 pub mod limited;
 pub mod random;
+pub mod timeout;
 
 use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Command;
 
+use limited::run_limited;
 use tempfile::TempDir;
 
 /// A loop without a specification.
@@ -23,7 +25,7 @@ subroutine step(a, b, n)
 end subroutine
 ";
 
-/// A temporary folder in which the program is run.
+/// A temporary folder in which the program is run, within the limits of [`run_limited`].
 pub struct Folder(TempDir);
 
 /// The result of a run.
@@ -71,11 +73,11 @@ impl Folder {
     }
 
     pub fn run_in(&self, directory: &str, arguments: &[&str]) -> Ran {
-        ran(self.command_in(directory, arguments), "")
+        run_limited(self.command_in(directory, arguments), "")
     }
 
     pub fn run_with_input(&self, arguments: &[&str], input: &str) -> Ran {
-        ran(self.command(arguments), input)
+        run_limited(self.command(arguments), input)
     }
 }
 
@@ -86,7 +88,7 @@ pub fn on_terminal(folder: &Folder, arguments: &str, answers: &str) -> (i32, Str
     let program = env!("CARGO_BIN_EXE_camfort-rs");
     script.args(["--quiet", "--return", "--command", &format!("'{program}' {arguments}"), "/dev/null"]);
     script.current_dir(folder.path(".")).env("TERM", "xterm").env_remove("NO_COLOR");
-    let ran = ran(script, answers);
+    let ran = run_limited(script, answers);
     (ran.status, ran.output)
 }
 
@@ -97,21 +99,8 @@ pub fn git(folder: &Folder, directory: &str, arguments: &[&str], input: &str) {
         .args(["-c", "user.name=camfort", "-c", "user.email=camfort@example.org", "-c", "protocol.file.allow=always"])
         .args(arguments)
         .current_dir(folder.path(directory));
-    let result = ran(command, input);
+    let result = run_limited(command, input);
     assert!(result.status == 0, "git {arguments:?}: {}{}", result.output, result.notes);
-}
-
-fn ran(mut command: Command, input: &str) -> Ran {
-    command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
-    let mut child = command.spawn().unwrap();
-    // The program may close its input without reading it, so a write error is not a failure.
-    let _ = child.stdin.take().unwrap().write_all(input.as_bytes());
-    let ended = child.wait_with_output().unwrap();
-    Ran {
-        output: String::from_utf8(ended.stdout).unwrap(),
-        notes: String::from_utf8(ended.stderr).unwrap(),
-        status: ended.status.code().unwrap(),
-    }
 }
 
 /// Returns the root directory of the repository.

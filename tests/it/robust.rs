@@ -16,7 +16,8 @@ use camfort_source::FormChoice;
 use camfort_stencil::{Check, CheckOptions, Infer, InferOptions};
 use proptest::prelude::*;
 
-use crate::common::limited::{TIME_LIMIT, run_limited};
+use crate::common::limited::run_limited;
+use crate::common::timeout::time_limit;
 
 fn fixtures() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures")
@@ -31,7 +32,7 @@ fn run(path: &Path) -> String {
 fn run_command(command: &[&str], path: &Path) -> String {
     let mut program = Command::new(env!("CARGO_BIN_EXE_camfort-rs"));
     program.args(command).arg(path);
-    let ran = run_limited(program);
+    let ran = run_limited(program, "");
     let (printed, status) = (ran.output + &ran.notes, ran.status);
     let shown: String = printed.chars().take(2_000).collect();
     assert!(!printed.contains("panicked"), "{}: {shown}", path.display());
@@ -300,11 +301,12 @@ fn apply(bytes: &mut Vec<u8>, (at, removed, inserted): &Change) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 300, timeout: TIME_LIMIT.as_millis() as u32, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: 300, ..ProptestConfig::default() })]
 
     /// In both source forms, the analysis must end, every span must be valid, and insertion must be reversible.
     #[test]
     fn mutated_fixtures(bytes in mutated(), preprocessed: bool) {
+        let _limit = time_limit();
         for form in [FormChoice::Free, FormChoice::Fixed] {
             let project = Project::load(&[], SourceOptions { form, ..SourceOptions::default() });
             let path = Path::new(if preprocessed { "file.F90" } else { "file.f90" });

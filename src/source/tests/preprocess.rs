@@ -1,5 +1,8 @@
 //! Conditionals, macros and included files.
 
+#[path = "../../../tests/common/timeout.rs"]
+mod timeout;
+
 use super::FormChoice::{Fixed, Free};
 use super::{PrescanOptions, cooked, cooked_with, notes, options, options_with_files, prescan, statements};
 use crate::{FormChoice, IncludeObstacle, SourceNote, Span};
@@ -205,6 +208,7 @@ fn expansion_lies_at_the_place_of_use() {
 
 #[test]
 fn growing_expansions_are_bounded() {
+    let _limit = timeout::time_limit();
     let mut source = "#define A0 x + x\n".to_owned();
     for n in 1..60 {
         source += &format!("#define A{n} A{0} A{0}\n", n - 1);

@@ -282,6 +282,7 @@ end subroutine
 /// Generated code has many similar statements and very long ones, on which a quadratic comparison would not finish.
 #[test]
 fn among_many_that_are_alike_the_one_that_stayed_is_found() {
+    let _limit = crate::timeout::time_limit();
     let count = 20_000;
     let statements = ("  t(1,2) = 0\n".repeat(count), 3);
     let terms = (format!("  x = 0{}\n", " &\n    + t(1,2)".repeat(count)), 4);

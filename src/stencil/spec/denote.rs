@@ -279,6 +279,7 @@ mod tests {
 
     #[test]
     fn expressions_that_explode_are_refused() {
+        let _limit = crate::timeout::time_limit();
         let pair = |dim: usize| format!("(forward(depth=1, dim={dim}) + backward(depth=1, dim={dim}))");
         let many: Vec<String> = (1..=40).map(pair).collect();
         assert_eq!(meaning(&many.join("*"), 40), Err(DenoteError::TooLarge));

@@ -130,6 +130,7 @@ fn scattered(seed: u64) -> impl FnMut(u64) -> i64 {
 
 #[test]
 fn irregular_reads_take_bounded_time() {
+    let _limit = super::timeout::time_limit();
     for (rank, count, reach) in [(1, 3000, 5000), (2, 64, 4), (4, 64, 1), (4, 64, 3), (7, 500, 1), (15, 200, 2)] {
         for free in [0, 4] {
             let mut next = scattered(rank as u64 * 31 + count as u64 + free);

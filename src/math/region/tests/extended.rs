@@ -114,6 +114,7 @@ fn shortest_writes_runs_as_one() {
 
 #[test]
 fn irregular_reads_take_bounded_time() {
+    let _limit = super::timeout::time_limit();
     for (rank, count, reach) in [(1, 3000, 5000), (2, 60, 4), (2, 600, 40), (3, 64, 3), (4, 200, 2), (15, 100, 2)] {
         let mut state = 0x9e37_79b9_7f4a_7c15_u64;
         let mut next = |limit: u64| {

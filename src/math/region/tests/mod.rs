@@ -1,5 +1,8 @@
 //! Tests of the region algebra: examples with known answers, and algebraic laws.
 
+#[path = "../../../../tests/common/timeout.rs"]
+mod timeout;
+
 mod examples;
 mod extended;
 mod laws;

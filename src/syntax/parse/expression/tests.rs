@@ -1,5 +1,8 @@
 //! Tests of expressions: literals, operators, precedence and references.
 
+#[path = "../../../../tests/common/timeout.rs"]
+mod timeout;
+
 use camfort_source::{SourceForm, Span};
 
 use crate::parse::expression::*;
@@ -184,6 +187,7 @@ fn spans_exclude_the_blank_after_a_name() {
 
 #[test]
 fn depth_is_bounded_and_length_is_not() {
+    let _limit = timeout::time_limit();
     let deep = format!("{}a{}", "(".repeat(20_000), ")".repeat(20_000));
     assert_eq!(understood(&deep), "expected at most 200 nested parentheses at 201");
     assert_eq!(understood(&"-".repeat(20_000)), "expected at most 200 nested parentheses at 200");
