@@ -33,6 +33,7 @@ mod inline;
 mod lower;
 pub mod namelists;
 mod plan;
+mod reasons;
 mod rules;
 mod startup;
 mod validate;
@@ -48,3 +49,6 @@ pub use plan::{
     ReadStep, Repeat, Step, is_known, plan_text, reads_nothing,
 };
 pub use validate::{FileValidation, InputFile, Validation, validate};
+
+/// The identifiers of the reasons that can lower a finding of the I rules.
+pub const REASONS: &[&str] = reasons::InputReason::IDENTIFIERS;

@@ -1,10 +1,11 @@
 //! Builds the findings of the R rules for one unit.
 
-use camfort_diagnostics::{Finding, Location, Mark, Note, Severity};
+use camfort_diagnostics::{Finding, Location, Mark, Note};
 use camfort_project::program::FailureOptions;
 use camfort_source::Span;
 use camfort_syntax::{Tree, UnitId};
 
+use super::reasons::FailureReason;
 use super::rules;
 use crate::backward::{self, Kind, Requirement, SourceLocation, UnitRequirements, VariableRoot};
 
@@ -32,11 +33,11 @@ fn certain_failures(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Ve
         let location = Location::from_span(texts, tree.statements[call.statement].span);
         let mut finding =
             Finding::new(&rules::CALL_ALWAYS_FAILS, location.clone(), "The call always stops the program");
+        call.callee.iter().for_each(|callee| finding.concerns(callee));
         finding.marks.push(Mark { location, label: "never returns".to_owned(), is_primary: true });
         finding.notes.extend(call.requirements.iter().map(|requirement| Note::Remark(needed(requirement))));
         if call.is_conditional && call.has_message {
-            finding.severity = Severity::Note;
-            finding.remark("the procedure takes a message, so it may be an error handler");
+            finding.lower(FailureReason::ErrorHandler);
         }
         findings.push(finding);
     }
@@ -50,6 +51,7 @@ fn certain_failures(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Ve
             format!("'{name}' never returns: it stops the program for every input")
         };
         let mut finding = Finding::new(&rules::NEVER_RETURNS, location.clone(), message);
+        finding.concerns(name);
         finding.marks.push(Mark { location, label: "never returns".to_owned(), is_primary: true });
         finding.notes.extend(outcome.procedure.requirements.iter().map(|one| Note::Remark(needed(one))));
         findings.push(finding);
@@ -94,7 +96,7 @@ fn undocumented(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Vec<Fi
         let location = Location::from_span(&tree.source.texts, tree.statements[opening].span);
         let message = format!("No comment documents the requirement on '{}'", dummy.name);
         let mut finding = Finding::new(&rules::REQUIREMENT_UNDOCUMENTED, location, message);
-        finding.severity = Severity::Note;
+        finding.concerns(&dummy.name);
         finding.notes.push(Note::Remark(needed(requirement)));
         findings.push(finding);
     }

@@ -24,6 +24,7 @@ mod data_type;
 mod entry;
 mod findings;
 mod listing;
+mod reasons;
 mod requirement_line;
 mod rules;
 mod schema;
@@ -37,3 +38,6 @@ pub use entry::{ArgumentRecord, ProcedureRequirements, RequirementsEntry};
 pub use listing::RequirementSelection;
 pub use rules::{CALL_ALWAYS_FAILS, REQUIREMENT_UNDOCUMENTED};
 pub use schema::schema;
+
+/// The identifiers of the reasons that can lower a finding of the R rules.
+pub const REASONS: &[&str] = reasons::FailureReason::IDENTIFIERS;

@@ -5,6 +5,7 @@ use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{Expression, ExpressionKind, LiteralKind, Reference, StatementId};
 
 use super::collect::DemandCollector;
+use super::reasons::Mitigation;
 use super::rules;
 use super::storage::has_same_layout;
 use crate::forward::{Amount, CallSubstitution, DimensionBounds, ExplicitArgument, Point, ProcedureCall, Subject};
@@ -50,9 +51,9 @@ impl DemandCollector {
         };
         let own = dimensions.iter().map(|it| range(&it.lower, &it.distance()?)).collect::<Option<Vec<_>>>()?;
         let wanted = lower_bounds.iter().zip(extents).map(|(lower, extent)| range(lower, extent));
+        let array = point.text(actual.span);
         let message = format!(
-            "'{}' has the bounds ({}), but the dummy argument '{dummy}' has ({}), so the elements are shifted",
-            point.text(actual.span),
+            "'{array}' has the bounds ({}), but the dummy argument '{dummy}' has ({}), so the elements are shifted",
             own.join(","),
             wanted.collect::<Option<Vec<_>>>()?.join(",")
         );
@@ -63,10 +64,11 @@ impl DemandCollector {
         let has_columns = later.filter(|(extent, own)| extent.as_constant().is_none() && !is_one(own));
         let has_columns = has_columns.filter_map(|(extent, _)| Condition::at_most(&constant(2), extent));
         self.under(Condition::all(has_elements.chain(has_columns)), |collector| {
-            // General routines for vectors choose their own lower bound, and take the length as an argument.
-            let is_doubtful = extents.len() == 1;
-            let anomaly = collector.oddity(&rules::DUMMY_BOUNDS_DIFFER, actual.span, meant, message);
-            anomaly.into_iter().for_each(|anomaly| anomaly.is_doubtful = is_doubtful);
+            let subjects = vec![array, dummy.to_string()];
+            if let Some(anomaly) = collector.oddity(&rules::DUMMY_BOUNDS_DIFFER, actual.span, meant, message, subjects)
+            {
+                anomaly.mitigation = (extents.len() == 1).then_some(Mitigation::VectorRoutine);
+            }
         });
         Some(())
     }
@@ -89,11 +91,13 @@ impl DemandCollector {
                     there: Amount::new(
                         format!("argument {} of '{}' has the length", at + 1, callee.name),
                         constant(length),
-                    ),
+                    )
+                    .with_owner(callee.name.to_string()),
                     needed: Amount::new(
                         format!("the dummy argument '{}' has the length", dummy.name),
                         constant(needed),
-                    ),
+                    )
+                    .with_owner(dummy.name.to_string()),
                 };
                 self.demand(&rules::SUBSTRING_OUT_OF_BOUNDS, actual.span, Some(Condition::False), subject);
             }

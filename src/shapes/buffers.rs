@@ -91,9 +91,10 @@ impl DemandCollector {
         let extents = point.shape(buffer).unwrap_or_default();
         let guard = extents.iter().chain([&count]).filter_map(|size| Condition::at_most(&constant(1), size));
         let condition = Condition::at_most(&needed, &available);
+        let text = point.text(buffer.span);
         let subject = Subject::Sizes {
-            there: Amount::of_elements(format!("the buffer '{}' has", point.text(buffer.span)), available),
-            needed: Amount::new(format!("'{procedure}' accesses"), needed),
+            there: Amount::of_elements(format!("the buffer '{text}' has"), available).with_owner(text),
+            needed: Amount::new(format!("'{procedure}' accesses"), needed).with_owner(procedure),
         };
         self.under(Condition::all(guard), |collector| {
             collector.demand(&rules::COUNT_EXCEEDS_BUFFER, buffer.span, condition, subject);

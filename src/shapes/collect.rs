@@ -98,8 +98,9 @@ impl DemandCollector {
         span: Span,
         meant: Condition,
         message: String,
+        subjects: Vec<String>,
     ) -> Option<&mut Anomaly> {
-        let anomaly = Anomaly { rule, span, guard: self.guard(), meant, message, is_doubtful: false };
+        let anomaly = Anomaly { rule, span, guard: self.guard(), meant, message, subjects, mitigation: None };
         self.regions.is_empty().then(|| self.found.oddities.push_mut(anomaly))
     }
 

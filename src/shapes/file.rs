@@ -22,7 +22,8 @@ use camfort_syntax::{DummyArgument, Expression, StatementId, Tree, UnitId};
 use super::collect::DemandCollector;
 use super::kept::{OutOfBoundsFinding, ShapesOfFile};
 use super::listed::{ListedProcedure, UndecidedStatement};
-use super::mitigation::{Mitigation, ReportedOverruns, mitigation, within_actual};
+use super::mitigation::{ReportedOverruns, mitigation, within_actual};
+use super::reasons::Mitigation;
 use super::storage::element_count;
 use super::{invocation, provenance, rules, statement, text};
 use crate::forward::{
@@ -77,7 +78,7 @@ impl UnitShapes {
         for (number, provisional) in std::mem::take(&mut self.provisional).into_iter().enumerate() {
             match (provisional, holding.get(number) == Some(&true)) {
                 (Provisional::Equality(finding), false) => self.findings.push(*finding),
-                (Provisional::Overrun(index), true) => Mitigation::LargerActual.apply(&mut self.findings[index]),
+                (Provisional::Overrun(index), true) => self.findings[index].lower(Mitigation::LargerActual),
                 (Provisional::Equality(_), true) | (Provisional::Overrun(_), false) => {}
             }
         }
@@ -363,13 +364,13 @@ impl UnitAnalysis<'_> {
             outcome.counts.note(of);
             let mut finding = text::finding(analysed, of, is_outermost);
             if let (Some(finding), Some(mitigation)) = (&mut finding, mitigation) {
-                mitigation.apply(finding);
+                finding.lower(mitigation);
             }
             if let Some(finding) = &mut finding {
                 if finding.severity > Severity::Note
                     && let Some(consequence) = overruns.consequence(of)
                 {
-                    consequence.apply(finding);
+                    finding.lower(consequence);
                 }
                 provenance::explain(analysed, of, finding);
             }

@@ -3,6 +3,7 @@
 use camfort_math::symbolic::Condition;
 
 use super::collect::DemandCollector;
+use super::reasons::Mitigation;
 use super::rules;
 use crate::forward::{Anomaly, Point, Subject};
 
@@ -27,8 +28,8 @@ impl DemandCollector {
                     span: demand.span,
                     guard: Condition::all([outer.clone(), own.clone(), guard.not()]),
                     meant: demand.condition.clone(),
-                    // A scan of a string usually stops at a character that is known to be there.
-                    is_doubtful: demand.rule == &rules::SUBSTRING_OUT_OF_BOUNDS,
+                    subjects: vec![subscript.array.clone()],
+                    mitigation: (demand.rule == &rules::SUBSTRING_OUT_OF_BOUNDS).then_some(Mitigation::StringScan),
                     message: format!(
                         "'{}' is outside the bounds {}:{upper} when its guard fails, but may still be evaluated",
                         subscript.reference,

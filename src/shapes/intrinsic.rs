@@ -84,15 +84,15 @@ impl DemandCollector {
         (left, left_dimension, left_extent): (usize, usize, Term),
         (right, right_dimension, right_extent): (usize, usize, Term),
     ) {
-        let text = |at: usize, dimension: usize| {
+        let amount = |at: usize, dimension: usize, extent: Term| {
             let text = arguments.text_at(point, at);
-            format!("dimension {dimension} of '{text}' has extent")
+            Amount::new(format!("dimension {dimension} of '{text}' has extent"), extent).with_owner(text)
         };
         let condition = Condition::equal(&left_extent, &right_extent);
         self.found.operands.extend([left_extent.clone(), right_extent.clone()]);
         let subject = Subject::Sizes {
-            there: Amount::new(text(left, left_dimension), left_extent),
-            needed: Amount::new(text(right, right_dimension), right_extent),
+            there: amount(left, left_dimension, left_extent),
+            needed: amount(right, right_dimension, right_extent),
         };
         self.demand(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, condition, subject);
     }
@@ -213,7 +213,7 @@ impl DemandCollector {
             let Some(meant) = Condition::at_most(&constant(0), extent) else { continue };
             let message =
                 format!("The result of RESHAPE has a negative extent ({})", point.unit.store.places.text(extent));
-            self.oddity(&rules::EXTENT_NEGATIVE, span, meant, message);
+            self.oddity(&rules::EXTENT_NEGATIVE, span, meant, message, Vec::new());
         }
         if arguments.expression("pad").is_none()
             && let Some(source) = arguments.first_shape()
@@ -224,7 +224,7 @@ impl DemandCollector {
                 let text = arguments.text_at(point, 0);
                 let condition = Condition::at_most(&needed, &there);
                 let subject = Subject::Sizes {
-                    there: Amount::of_elements(format!("'{text}' has"), there),
+                    there: Amount::of_elements(format!("'{text}' has"), there).with_owner(text),
                     needed: Amount::new("SHAPE needs", needed),
                 };
                 let not_negative = extents.iter().filter_map(|extent| Condition::at_most(&constant(0), extent));

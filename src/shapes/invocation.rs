@@ -61,7 +61,8 @@ impl DemandCollector {
             if let Some(message) = permuted(point, &self.guard(), &dummy, actual, &extents)
                 && !(is_changed && is_work_space(point, actual))
             {
-                self.oddity(&rules::PERMUTED_EXTENTS, actual.span, Condition::False, message);
+                let subjects = vec![point.text(actual.span), dummy.to_string()];
+                self.oddity(&rules::PERMUTED_EXTENTS, actual.span, Condition::False, message, subjects);
             }
             let Some((available, has_elements)) = available(point, actual) else { continue };
             let Some(needed) = extents.iter().try_fold(constant(1), |count, extent| product(&count, extent)) else {
@@ -74,8 +75,8 @@ impl DemandCollector {
             let tolerance = unused_surplus(&extents, &needed, &accessed, &available);
             let text = point.text(actual.span);
             let subject = Subject::Sizes {
-                there: Amount::of_elements(format!("'{text}' has"), available),
-                needed: Amount::new(format!("the dummy argument '{dummy}' needs"), needed),
+                there: Amount::of_elements(format!("'{text}' has"), available).with_owner(text),
+                needed: Amount::new(format!("the dummy argument '{dummy}' needs"), needed).with_owner(dummy),
             };
             self.under(guard, |collector| {
                 collector.tolerant_demand(&rules::ARGUMENT_TOO_SMALL, actual.span, condition, subject, tolerance);

@@ -10,7 +10,7 @@ use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 
 use super::listed::ListedProcedure;
-use super::mitigation::Mitigation;
+use super::reasons::Mitigation;
 use crate::forward::{ProcedureSummary, VerdictCounts};
 
 /// A function that returns, for each statement and array name, the notes that describe the statement's reads of the
@@ -61,7 +61,7 @@ impl ShapesOfFile {
         let confirmed: FxHashSet<&Location> = general.all_findings().map(|finding| &finding.location).collect();
         for finding in self.findings.iter_mut().flat_map(|(findings, _)| findings) {
             if finding.severity > Severity::Note && !confirmed.contains(&finding.location) {
-                Mitigation::DegenerateConstant.apply(finding);
+                finding.lower(Mitigation::DegenerateConstant);
             }
         }
     }

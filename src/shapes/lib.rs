@@ -4,8 +4,8 @@
 //! This crate uses `camfort-project` and the crates below it, but no other analysis. Start with [`Shapes`].
 //!
 //! `statement`, `collect` and `intrinsic` generate the obligations of each statement. The [forward
-//! engine](crate::forward) checks them, and `text` words the findings. `mitigation` turns findings that are
-//! probably harmless into notes.
+//! engine](crate::forward) checks them, and `text` words the findings. `mitigation` recognises the
+//! `reasons` that turn a probably harmless finding into a note.
 //!
 //! # Design
 //!
@@ -29,6 +29,7 @@ mod kept;
 mod listed;
 mod mitigation;
 mod provenance;
+mod reasons;
 mod rules;
 mod statement;
 mod storage;
@@ -42,3 +43,6 @@ mod text;
 pub use analysis::{ShapeOptions, Shapes, ShapesOutcome};
 pub use kept::{DescribeReads, ShapesOfFile};
 pub use listed::{ListedProcedure, Shown};
+
+/// The identifiers of the reasons that can lower a finding of the A rules.
+pub const REASONS: &[&str] = reasons::Mitigation::IDENTIFIERS;

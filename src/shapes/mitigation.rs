@@ -1,98 +1,18 @@
-//! Reasons for downgrading a finding to a note: the code violates its declarations, but probably does no harm.
+//! Recognises the reasons for lowering a finding: the code violates its declarations, but probably does no harm.
 
-use camfort_diagnostics::{Finding, Severity};
 use camfort_math::symbolic::{
     Atom, Condition, Relation, SymbolicVariable, Term, any_place, difference, place_term, places_of, product, sum,
 };
 use camfort_semantics::names::SymbolKind;
 use camfort_semantics::values::ArrayKey;
 
+use super::reasons::Mitigation;
 use super::rules;
 use super::storage::element_count;
 use crate::forward::{
     Aspect, BoundedSubscript, CheckedStatement, DummyAccess, EntryVariable, Equality, Obligation, PlaceOrigin, Subject,
     SymbolicUnit, Tolerance, Verdict, truths,
 };
-
-/// The reason why a finding is only a note.
-#[derive(Clone, Debug)]
-pub(super) enum Mitigation {
-    /// A subscript deliberately runs over several columns of a contiguous array.
-    Walk,
-    /// A dummy array is declared larger than its actual argument, but no access to the extra elements was found.
-    UnusedSurplus,
-    /// A dummy array is accessed beyond its declared size, but every call in the file passes enough elements.
-    LargerActual,
-    /// The statement is reached only if `variable` exceeds the size of `array`, and a named constant sets that size.
-    ConfiguredSize { variable: String, array: String },
-    /// A named constant or another procedure sets the size of the array with this name. Either that size is 1 and
-    /// the subscript is variable, or the sizes that the statement requires contradict each other.
-    Placeholder(String),
-    /// The statement is reached only if named constants of unknown value make this array empty.
-    EmptyArray(String),
-    /// The actual argument has no elements whenever the call is reached.
-    EmptyArgument,
-    /// A named constant sets the size of this array or argument to 0 in this build of the program.
-    ZeroCapacity(String),
-    /// The subscript is this module variable, which is always 0, and the statement is conditional.
-    UnusedIndex(String),
-    /// Whether the statement is reached depends on this named constant, whose value is not known.
-    Switch(String),
-    /// The statement fails only if the value with this name, which the analysis does not track, satisfies a branch
-    /// condition. That may never happen.
-    UntrackedTest(String),
-    /// The statement fails only because a named constant from another file is 0 or 1.
-    DegenerateConstant,
-    /// An earlier finding in the unit already reports an out-of-bounds access to this array.
-    Consequence(String),
-    /// The statement is valid only if an extent is 1, which may be intended.
-    DeliberateOne,
-    /// The statement is valid only if two extents are equal, which the callers or the program's set-up may ensure.
-    DeliberatelyEqual,
-}
-
-impl Mitigation {
-    /// Downgrades a finding to a note, and adds this reason to it.
-    pub(super) fn apply(&self, finding: &mut Finding) {
-        finding.severity = Severity::Note;
-        finding.remark(match self {
-            Mitigation::Walk => {
-                "the subscript treats several columns of the array as one long vector, which looks deliberate".into()
-            }
-            Mitigation::UnusedSurplus => "the called procedure is not known to access the missing elements".into(),
-            Mitigation::LargerActual => {
-                "every call in this file passes enough elements, so only the declaration is too small".into()
-            }
-            Mitigation::ConfiguredSize { variable, array } => format!(
-                "the statement is reached only if '{variable}' exceeds the configured size of '{array}', so it is \
-                 probably dead in this build"
-            ),
-            Mitigation::Placeholder(array) => {
-                format!("the configured size of '{array}' may be a placeholder in a build that does not run this code")
-            }
-            Mitigation::EmptyArray(array) => {
-                format!("the statement is reached only if the configured size of '{array}' is not positive")
-            }
-            Mitigation::EmptyArgument => "the empty argument may be a placeholder for data that is not used".to_owned(),
-            Mitigation::UnusedIndex(name) => {
-                format!("'{name}' may be 0 because it belongs to an option that is never selected")
-            }
-            Mitigation::ZeroCapacity(name) => {
-                format!("'{name}' has a capacity of 0 in this build, so the statement may never run")
-            }
-            Mitigation::Switch(name) => format!("the named constant '{name}' may switch this statement off"),
-            Mitigation::UntrackedTest(name) => {
-                format!("the statement fails only because of a test of '{name}', which may never be true")
-            }
-            Mitigation::DegenerateConstant => {
-                "this depends on a named constant that is 0 or 1, so the statement may be meant for other builds".into()
-            }
-            Mitigation::Consequence(array) => format!("this probably follows from the earlier overrun of '{array}'"),
-            Mitigation::DeliberateOne => "the extent may be 1 by design".to_owned(),
-            Mitigation::DeliberatelyEqual => "the extents may be equal by design".to_owned(),
-        });
-    }
-}
 
 /// The names of the arrays in a unit for which an out-of-bounds access has already been reported.
 #[derive(Default)]
@@ -107,7 +27,7 @@ impl<'j> ReportedOverruns<'j> {
             return None;
         }
         let array = self.0.iter().find(|array| judged.open_subscripts_of(array) > 0)?;
-        Some(Mitigation::Consequence((*array).to_owned()))
+        Some(Mitigation::Consequence { array: (*array).to_owned() })
     }
 }
 
@@ -165,7 +85,7 @@ fn switch(unit: &SymbolicUnit<'_>, reached: &Condition) -> Option<Mitigation> {
     let is_constant = |part: &&Condition| !part.any_place(&mut |place| !unit.is_named_constant(place));
     let mut places = Vec::new();
     reached.conjuncts().iter().filter(is_simple).find(is_constant)?.places(&mut places);
-    Some(Mitigation::Switch(unit.store.places.info(*places.first()?).text.to_string()))
+    Some(Mitigation::Switch { name: unit.store.places.info(*places.first()?).text.to_string() })
 }
 
 /// Recognises a branch that is reached only if the subscripted array is empty. For example, the array is declared as
@@ -180,7 +100,7 @@ fn empty_array(unit: &mut SymbolicUnit<'_>, demand: &Obligation, reached: &Condi
         return None;
     }
     let question = unit.store.with_definitions(Condition::all([reached.clone(), has_elements]));
-    unit.solver.is_impossible(&[question]).then(|| Mitigation::EmptyArray(array.clone()))
+    unit.solver.is_impossible(&[question]).then(|| Mitigation::EmptyArray { array: array.clone() })
 }
 
 /// Recognises a call that passes an array without elements. Its size is then 0, or a negative number that serves as a
@@ -211,7 +131,7 @@ fn configured_size(
         return None;
     }
     if matches!(judged.verdict, Verdict::Contradicts(_)) {
-        return Some(Mitigation::Placeholder(array.clone()));
+        return Some(Mitigation::Placeholder { array: array.clone() });
     }
     let in_subscript = unit.store.closure(&[Condition::at_most(value, upper)?]);
     for place in tested_numbers(unit, reached) {
@@ -234,7 +154,7 @@ fn configured_size(
         largest.is_some_and(|largest| largest > 0)
     };
     let is_certain = is_outside(unit, difference(lower, value)) || is_outside(unit, difference(value, upper));
-    (has_one_element && !is_certain).then(|| Mitigation::Placeholder(array.clone()))
+    (has_one_element && !is_certain).then(|| Mitigation::Placeholder { array: array.clone() })
 }
 
 /// Recognises conditional code for a disabled option: the subscript is a module variable that is always 0.
@@ -250,7 +170,7 @@ fn unused_option(unit: &mut SymbolicUnit<'_>, demand: &Obligation, reached: &Con
     let PlaceOrigin::Entry(entry) = &unit.store.places.info(place).origin else { return None };
     let is_unused =
         matches!(entry.root, EntryVariable::Global(_)) && unit.checker().only_value(&Condition::True, value) == Some(0);
-    is_unused.then(|| Mitigation::UnusedIndex(unit.store.places.text(value)))
+    is_unused.then(|| Mitigation::UnusedIndex { name: unit.store.places.text(value) })
 }
 
 /// Recognises code for a feature that is disabled by a size constant of 0, as in `parameter (maxnests = 0)`. There are
@@ -262,7 +182,7 @@ fn zero_capacity(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, demand:
             let is_empty = Condition::at_most(lower, upper.as_ref()?) == Some(Condition::False);
             let is_unused = judged.arrays.iter().any(|named| named.name == *array && named.has_zero_capacity)
                 || is_empty && !unit.fact_sources(&[], &[array.as_str()]).is_empty();
-            is_unused.then(|| Mitigation::ZeroCapacity(array.clone()))
+            is_unused.then(|| Mitigation::ZeroCapacity { name: array.clone() })
         }
         Subject::Callee { .. } => {
             let (code, calls) = (unit.code, unit.code.calls(judged.statement));
@@ -273,7 +193,7 @@ fn zero_capacity(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, demand:
                 let symbol = code.resolved.symbol(code.resolved.symbol_at(judged.statement, name)?);
                 let is_zero = matches!(symbol.kind, SymbolKind::Parameter(Some(0)));
                 (is_zero && callee.has_size(position?))
-                    .then(|| Mitigation::ZeroCapacity(code.tree.names.text(name).to_owned()))
+                    .then(|| Mitigation::ZeroCapacity { name: code.tree.names.text(name).to_owned() })
             })
         }
         Subject::Shapes { .. } | Subject::Sizes { .. } => None,
@@ -311,7 +231,7 @@ fn untracked_test(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, demand
     let without_tests =
         unit.store.with_definitions(Condition::all(others.into_iter().chain([demand.condition.clone()])));
     let name = unit.store.places.info(untracked).text.to_string();
-    unit.solver.is_possible(&[without_tests]).then_some(Mitigation::UntrackedTest(name))
+    unit.solver.is_possible(&[without_tests]).then_some(Mitigation::UntrackedTest { name })
 }
 
 /// Returns whether code that works only if an extent equals 1 may be written that way on purpose. It is taken to be a

@@ -47,6 +47,8 @@ pub(super) fn contradictions(unit: &mut SymbolicUnit<'_>) -> Vec<Finding> {
         let message = format!("The stated fact '{text}' ({place}) {when} '{name}'");
         let mut finding =
             Finding::new(&rules::CONTRADICTED_FACT, Location::from_span(&tree.source.texts, first), message);
+        finding.concerns(text);
+        finding.concerns(&name);
         sources.into_iter().for_each(|source| finding.remark(source));
         finding.cause = (!is_assigned).then(|| text.clone());
         findings.push(finding);

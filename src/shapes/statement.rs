@@ -268,7 +268,7 @@ impl DemandCollector {
         let places = &point.unit.store.places;
         let bounds = format!("{}:{}", places.text(&lower), places.text(&upper));
         let message = format!("'{name}' is allocated with a negative extent (bounds {bounds})");
-        self.oddity(&rules::EXTENT_NEGATIVE, item.span, meant, message);
+        self.oddity(&rules::EXTENT_NEGATIVE, item.span, meant, message, vec![name.to_owned()]);
     }
 
     fn pointer_assignment(&mut self, point: &mut Point<'_, '_>, target: &Reference, value: &Expression) {
@@ -289,7 +289,7 @@ impl DemandCollector {
         let condition = Condition::at_most(&needed, &there);
         let text = point.text(value.span);
         let subject = Subject::Sizes {
-            there: Amount::of_elements(format!("'{text}' has"), there),
+            there: Amount::of_elements(format!("'{text}' has"), there).with_owner(text),
             needed: Amount::new("the pointer's bounds need", needed),
         };
         self.demand(&rules::ARGUMENT_TOO_SMALL, value.span, condition, subject);

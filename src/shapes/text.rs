@@ -1,12 +1,13 @@
 //! Builds the findings of `shapes` and their messages.
 
 use camfort_diagnostics::counts::capitalised;
-use camfort_diagnostics::{Finding, Location, Mark, Rule, Severity};
+use camfort_diagnostics::{Finding, Location, Mark, Rule};
 use camfort_math::symbolic::{Condition, SymbolicVariable, Term, substitute, value_of};
 use camfort_solve::conditions::Model;
 use camfort_source::Span;
 
 use super::listed::UndecidedStatement;
+use super::reasons::Mitigation;
 use super::rules;
 use crate::forward::{
     BoundedSubscript, CheckedStatement, Equality, Instance, Obligation, PlaceOrigin, Subject, SymbolicUnit, Verdict,
@@ -54,12 +55,13 @@ pub(super) fn oddities(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, h
             continue;
         }
         let mut finding = Finding::new(oddity.rule, location(unit, judged), oddity.message.clone());
-        if oddity.is_doubtful {
-            finding.severity = Severity::Note;
+        if let Some(mitigation) = oddity.mitigation.clone() {
+            finding.lower(mitigation);
         }
+        oddity.subjects.iter().for_each(|subject| finding.concerns(subject));
         finding.marks.push(mark(&unit.code.tree.source.texts, oddity.span, "here"));
-        let array = unit.code.tree.source.texts.bytes(oddity.span).to_ascii_lowercase();
-        for source in unit.fact_sources(std::slice::from_ref(&oddity.meant), &[&String::from_utf8_lossy(&array)]) {
+        let array = oddity.subjects.first().map(String::as_str);
+        for source in unit.fact_sources(std::slice::from_ref(&oddity.meant), array.as_slice()) {
             finding.remark(source);
         }
         findings.push(finding);
@@ -75,6 +77,12 @@ fn mark(texts: &camfort_source::SourceTexts, span: Span, label: &str) -> Mark {
     Mark { location: Location::from_span(texts, span), label: label.to_owned(), is_primary: true }
 }
 
+/// Records the obligation that fails in a finding.
+fn blame(unit: &SymbolicUnit<'_>, demand: &Obligation, finding: &mut Finding) {
+    finding.marks.push(mark(&unit.code.tree.source.texts, demand.span, "fails here"));
+    demand.subject.quoted().into_iter().for_each(|code| finding.concerns(code));
+}
+
 /// Returns the line of a statement.
 pub(super) fn line_of(unit: &SymbolicUnit<'_>, span: Span) -> u32 {
     unit.code.tree.source.texts.locate(span).1.line
@@ -87,10 +95,9 @@ fn failing(
     instance: Option<&Instance>,
 ) -> Finding {
     let demand = &judged.demands[number];
-    let texts = &unit.code.tree.source.texts;
     let message = described(unit, demand, instance);
     let mut finding = Finding::new(demand.rule, location(unit, judged), message);
-    finding.marks.push(mark(texts, demand.span, "fails here"));
+    blame(unit, demand, &mut finding);
     if let Some(instance) = instance {
         iteration_notes(unit, instance, demand, &mut finding);
     }
@@ -269,6 +276,8 @@ fn contradiction(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, with_earlie
         false => "The array sizes that this statement requires contradict each other",
     };
     let mut finding = Finding::new(&rules::CONTRADICTORY_SIZES, location(unit, judged), message);
+    let quoted = judged.open.iter().flat_map(|&number| judged.demands[number].subject.quoted());
+    quoted.for_each(|code| finding.concerns(code));
     list_requirements(unit, judged, &mut finding);
     finding
 }
@@ -319,8 +328,9 @@ fn only_if(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, equality: &Equali
     };
     let rule = if of_callee { &rules::CALL_BREAKS_ASSUMPTION } else { rule };
     let mut finding = Finding::new(rule, location(unit, judged), message);
+    finding.concerns(array);
     if of_callee {
-        finding.severity = Severity::Warning;
+        finding.lower(Mitigation::ValidForSomeExtents);
     }
     list_requirements(unit, judged, &mut finding);
     finding
@@ -360,6 +370,6 @@ fn may_fail(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, number: usize, m
     };
     let with = if values.is_empty() { String::new() } else { format!(" for {}", values.join(", ")) };
     let mut finding = Finding::new(&rules::MAY_FAIL, location(unit, judged), format!("May fail{with}: {what}"));
-    finding.marks.push(mark(&unit.code.tree.source.texts, demand.span, "fails here"));
+    blame(unit, demand, &mut finding);
     finding
 }

@@ -87,6 +87,17 @@ pub enum FactKind {
 }
 
 impl FactKind {
+    /// Returns the variable or namelist group that the fault concerns, if the fault names one.
+    pub(crate) fn subject(&self) -> Option<&str> {
+        match self {
+            FactKind::NotAValue(name, _)
+            | FactKind::UnknownName(name, _)
+            | FactKind::Subscript(name, _)
+            | FactKind::Overflows(name, ..) => Some(name),
+            FactKind::Breaks(_) | FactKind::EndsEarly(_) | FactKind::LeftOver => None,
+        }
+    }
+
     /// Converts an event of the namelist reader to a fault, with the fault's position and text. Returns `None` if the
     /// event does not make the READ fail.
     pub fn of_event(

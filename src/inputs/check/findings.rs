@@ -1,11 +1,12 @@
 //! Turns the faults in data files into findings.
 
-use camfort_diagnostics::{Finding, Location, Rule, Severity};
+use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_source::LineColumn;
 
 use super::facts::{Catches, DataFault, DataPath, FactKind};
 use crate::expression::DataType;
 use crate::plan::{FailurePoint, Plan, PlanSite, place};
+use crate::reasons::InputReason;
 use crate::rules;
 
 /// Converts the faults in data files to findings.
@@ -63,6 +64,7 @@ fn finding(plan: &Plan, data: &DataPath, fact: &DataFault) -> Finding {
     let length = u32::try_from(found.len()).unwrap_or(u32::MAX);
     let end = LineColumn { line: start.line, column: start.column.saturating_add(length) };
     let mut finding = Finding::new(rule, Location { path: data.path.clone(), start, end }, message);
+    fact.kind.subject().into_iter().for_each(|name| finding.concerns(name));
     if let FactKind::UnknownName(_, Some(nearest)) = &fact.kind {
         finding.remark(format!("Did you mean '{nearest}'?"));
     }
@@ -70,18 +72,16 @@ fn finding(plan: &Plan, data: &DataPath, fact: &DataFault) -> Finding {
         finding.remark(fails(plan, failure, fact.read));
     }
     if fact.is_approximate {
-        finding.remark("Whether the program reaches this point depends on an unknown value");
-        finding.severity = Severity::Warning;
+        finding.lower(InputReason::UncertainPath);
     }
-    if fact.catches != Catches::Not {
-        finding.remark(match fact.catches {
-            Catches::Ends => "The program handles this error and ends",
-            Catches::Perhaps => "The program handles this error, and may or may not continue",
-            Catches::GoesOn | Catches::Not => "The program handles this error and continues",
-        });
-        finding.severity = Severity::Note;
-    } else if matches!(fact.kind, FactKind::Overflows(.., false)) {
-        finding.severity = Severity::Warning;
+    match fact.catches {
+        Catches::Ends => finding.lower(InputReason::HandlerEnds),
+        Catches::Perhaps => finding.lower(InputReason::HandlerMayContinue),
+        Catches::GoesOn => finding.lower(InputReason::HandlerContinues),
+        Catches::Not if matches!(fact.kind, FactKind::Overflows(.., false)) => {
+            finding.lower(InputReason::SilentOverflow)
+        }
+        Catches::Not => {}
     }
     if fact.read.line > 0 {
         finding.record("read", &place(plan, fact.read));

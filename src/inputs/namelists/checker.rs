@@ -13,6 +13,7 @@ use super::messages::FileMessages;
 use super::outline::{NamelistOutline, OutlineGroup};
 use super::reading::{GroupMatch, GroupReading};
 use crate::data::{DataPosition, GivenGroup};
+use crate::reasons::InputReason;
 
 /// The result of checking a namelist file.
 #[derive(Debug, Default)]
@@ -137,7 +138,10 @@ fn common_faults(mut readings: Vec<GroupReading>) -> GroupReading {
         best.faults.retain_mut(|(assignment, finding)| {
             let same = other.faults.iter().filter(|(other, _)| other == assignment);
             let severity = same.map(|(_, other)| other.severity).max();
-            severity.inspect(|&severity| finding.severity = finding.severity.min(severity)).is_some()
+            if severity.is_some_and(|severity| severity < finding.severity) {
+                finding.lower(InputReason::OtherReading);
+            }
+            severity.is_some()
         });
     }
     best

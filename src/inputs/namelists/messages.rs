@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use camfort_diagnostics::{Finding, Location, Severity};
+use camfort_diagnostics::{Finding, Location};
 use camfort_source::SourceText;
 
 use super::catalogue::Catalogue;
@@ -11,6 +11,7 @@ use super::outline::{OutlineAssignment, OutlineGroup};
 use crate::check::{FactKind, fault_message, nearest_name};
 use crate::data::{DataPosition, NamelistVariable, quoted};
 use crate::expression::DataType;
+use crate::reasons::InputReason;
 use crate::rules;
 
 /// The maximum number of other groups that a message suggests for a variable that is in the wrong group.
@@ -47,6 +48,7 @@ impl FileMessages<'_> {
     ) -> Finding {
         let (rule, message) = fault_message(kind, &found.map_or_else(|| self.written(range), str::to_owned));
         let mut finding = Finding::new(rule, self.location(range), message);
+        kind.subject().into_iter().for_each(|name| finding.concerns(name));
         if let FactKind::NotAValue(name, _) | FactKind::Subscript(name, _) | FactKind::Overflows(name, ..) = kind
             && let Some(member) = group.member(&name.split('%').collect::<Vec<_>>())
         {
@@ -56,7 +58,7 @@ impl FileMessages<'_> {
         if let FactKind::NotAValue(_, Some(DataType::Character(_))) = kind {
             finding.help("enclose the string in quotes");
         } else if let FactKind::Overflows(.., false) = kind {
-            finding.severity = Severity::Warning;
+            finding.lower(InputReason::SilentOverflow);
         }
         with_read(finding, group)
     }
@@ -70,8 +72,7 @@ impl FileMessages<'_> {
     ) -> Finding {
         let kind = FactKind::NotAValue(variable.name.clone(), Some(variable.data_type));
         let mut finding = self.fault(group, &kind, range, None);
-        finding.remark("gfortran skips this value without an error, so the variable is not set");
-        finding.severity = Severity::Warning;
+        finding.lower(InputReason::SkippedValue);
         finding
     }
 
@@ -88,6 +89,8 @@ impl FileMessages<'_> {
         let range = entry.range.start..unknown.range.end;
         let (rule, message) = fault_message(&FactKind::UnknownName(group.name.clone(), None), &self.written(&range));
         let mut finding = Finding::new(rule, self.location(&range), message);
+        finding.concerns(&path[..=known].join("%"));
+        finding.concerns(&group.name);
         let owners = catalogue.groups().iter().filter(|other| parent.is_none() && other.member(&path[..1]).is_some());
         let mut owners: Vec<String> = owners.map(|other| format!("'{}'", other.name)).collect();
         owners.dedup();
@@ -106,11 +109,12 @@ impl FileMessages<'_> {
     /// Reports a string without a closing quote. `fails` is true if the string makes the READ fail, and the finding is
     /// then an error.
     pub(super) fn unclosed_string(self, entry: &OutlineAssignment, string: &Range<usize>, fails: bool) -> Finding {
-        let message = format!("The string for '{}' has no closing quote", entry.path().join("%"));
+        let name = entry.path().join("%");
+        let message = format!("The string for '{name}' has no closing quote");
         let mut finding = Finding::new(&rules::NOT_A_VALUE_OF_ITS_TYPE, self.location(string), message);
+        finding.concerns(&name);
         if !fails {
-            finding.remark("The string extends to the next quote, so the entries before that quote are not read");
-            finding.severity = Severity::Warning;
+            finding.lower(InputReason::RunawayString);
         }
         finding.help("close the string, and double any quote inside it");
         finding
@@ -118,11 +122,12 @@ impl FileMessages<'_> {
 
     /// Reports a `/` that ends the group although it is meant as part of a value, as in `1/3`.
     pub(super) fn slash_in_value(self, entry: &OutlineAssignment, slash: &Range<usize>) -> Finding {
-        let message = format!("The '/' in the value of '{}' ends the group", entry.path().join("%"));
+        let name = entry.path().join("%");
+        let message = format!("The '/' in the value of '{name}' ends the group");
         let mut finding = Finding::new(&rules::NOT_A_VALUE_OF_ITS_TYPE, self.location(slash), message);
-        finding.remark("The rest of the group is not read");
+        finding.concerns(&name);
+        finding.lower(InputReason::GroupCutShort);
         finding.help("enclose a path in quotes, and write a fraction as a decimal number");
-        finding.severity = Severity::Warning;
         finding
     }
 
@@ -132,6 +137,7 @@ impl FileMessages<'_> {
         let next = if end < self.text.bytes.len() { "the next group" } else { "the end of the file" };
         let message = format!("The namelist group '{}' is not closed before {next}", group.name.text);
         let mut finding = Finding::new(&rules::DATA_ENDS_EARLY, self.location(&(end..end + 1)), message);
+        finding.concerns(&group.name.text);
         finding.cite(self.location(&group.name.range), "the group begins here");
         finding.help("end the group with '/'");
         finding
@@ -142,6 +148,7 @@ impl FileMessages<'_> {
         let location = self.location(&group.name.range);
         let message = format!("No READ statement uses the namelist group '{}'", group.name.text);
         let mut finding = Finding::new(&rules::UNKNOWN_NAMELIST_GROUP, location.clone(), message);
+        finding.concerns(&group.name.text);
         if let Some(name) = nearest_name(&group.name.text, &mut catalogue.groups().iter().map(|one| one.name.as_str()))
         {
             finding.replace(location, name);
@@ -154,6 +161,8 @@ impl FileMessages<'_> {
         let message =
             format!("'{}' has no default, and the group '{}' does not set it", member.spelling, group.name.text);
         let mut finding = Finding::new(&rules::NAMELIST_VARIABLE_UNDEFINED, self.location(&group.name.range), message);
+        finding.concerns(&member.spelling);
+        finding.concerns(&group.name.text);
         finding.remark(format!("The program uses the variable at {used}"));
         finding
     }

@@ -16,6 +16,7 @@ use crate::check::FactKind;
 use crate::data::{
     Cursor, DataPosition, GivenValue, GroupEnd, GroupRead, NamelistEvent, NamelistVariable, Scanned, read_group,
 };
+use crate::reasons::InputReason;
 
 /// The result of reading a group.
 #[derive(Default)]
@@ -75,7 +76,7 @@ impl GroupMatch<'_> {
         for (_, finding) in
             reading.faults.iter_mut().filter(|(index, _)| closed_later.is_some_and(|it| *index > Some(it)))
         {
-            finding.severity = finding.severity.min(Severity::Warning);
+            finding.lower(InputReason::InsideString);
         }
         reading
     }

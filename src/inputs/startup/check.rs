@@ -10,6 +10,7 @@ use super::values::{MAX_ELEMENTS, SymbolicValue, ValueOperation, apply, truth};
 use crate::data::{GivenGroup, GivenValue};
 use crate::evaluate::{Data, each};
 use crate::expression::{DataType, Value};
+use crate::reasons::InputReason;
 
 /// The maximum number of values in the namelist file that are tried as the cause of one violated condition.
 const MAX_SUSPECTS: usize = 100;
@@ -27,8 +28,8 @@ pub(super) struct ViolatedCondition<'a> {
     pub variable: &'a str,
     /// The READ of the group, as `file:line`.
     pub read: &'a str,
-    /// Whether the failure is certain.
-    pub is_exact: bool,
+    /// The reason why the failure is not certain, if there is one.
+    pub doubt: Option<InputReason>,
 }
 
 /// The group in the checked file, if any, from which an executed namelist READ takes its values.
@@ -217,12 +218,12 @@ impl<'a> FileEvaluation<'a> {
         if !self.all(&condition.tests)? || !self.all(&condition.guards)? || self.all(&[condition.ended]) == Some(true) {
             return None;
         }
-        let mut is_exact = self.all(&[condition.doubt]) == Some(false);
+        let mut is_reached = self.all(&[condition.doubt]) == Some(false);
         for &likely in &condition.likely {
             match self.all(&[likely]) {
                 Some(true) => {}
                 // The switch of a package is often in another file, and is usually off.
-                None if !self.depends_on_unseen_group(likely) => is_exact = false,
+                None if !self.depends_on_unseen_group(likely) => is_reached = false,
                 Some(false) | None => return None,
             }
         }
@@ -231,16 +232,20 @@ impl<'a> FileEvaluation<'a> {
         if is_bound && self.all(&condition.likely) != Some(true) {
             return None;
         }
-        is_exact &= condition.consequence != Consequence::NegativeExtent;
         let default = || condition.inputs.iter().copied().find(|&input| self.given(input).is_some());
         let default = default().map(|input| (input, None));
         let (input, value) = self.culprit(condition).map(|(input, value)| (input, Some(value))).or(default)?;
         let (program, (group, _)) = (self.program, self.given(input)?);
-        // Another file may be read after this one, and replace the value.
-        is_exact &= !self.layered.contains(group.name.as_str());
+        let doubt = if condition.consequence == Consequence::NegativeExtent {
+            Some(InputReason::EmptyAllocation)
+        } else if is_reached {
+            self.layered.contains(group.name.as_str()).then_some(InputReason::MayBeReplaced)
+        } else {
+            Some(InputReason::UncertainPath)
+        };
         let variable = &program.inputs[input as usize];
         let read = &program.reads[variable.read as usize].place;
-        Some(ViolatedCondition { condition, group, value, variable: &variable.name, read, is_exact })
+        Some(ViolatedCondition { condition, group, value, variable: &variable.name, read, doubt })
     }
 
     fn depends_on_unseen_group(&self, value: SymbolicValue) -> bool {

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use camfort_diagnostics::{Finding, Location, Severity};
+use camfort_diagnostics::{Finding, Location};
 use camfort_source::LineColumn;
 use rustc_hash::FxHashSet;
 
@@ -53,7 +53,7 @@ impl StartupConditions {
             }
             // A value is reported once, and as an error if any of its violations is certain.
             let (exact, approximate): (Vec<&ViolatedCondition<'_>>, Vec<_>) =
-                verdict.violations.iter().partition(|it| it.is_exact);
+                verdict.violations.iter().partition(|it| it.doubt.is_none());
             for violation in [exact, approximate].concat() {
                 let agrees =
                     |rival: &&ProgramVerdict<'_>| rival.violations.iter().any(|it| culprit(it) == culprit(violation));
@@ -96,7 +96,7 @@ fn culprit<'a>(violation: &ViolatedCondition<'a>) -> (DataPosition, &'a str) {
 }
 
 fn finding(violation: &ViolatedCondition<'_>, path: &Path, text: &[u8]) -> Finding {
-    let ViolatedCondition { condition, group, value, variable, read, is_exact } = *violation;
+    let ViolatedCondition { condition, group, value, variable, read, doubt } = *violation;
     let written = value.and_then(|value| text.get(value.range.clone()));
     let violates = match &condition.text {
         Some(text) => format!("violates the condition '{text}'"),
@@ -114,6 +114,7 @@ fn finding(violation: &ViolatedCondition<'_>, path: &Path, text: &[u8]) -> Findi
     let end = LineColumn { line, column: column.saturating_add(u32::try_from(length).unwrap_or(u32::MAX)) };
     let location = Location { path: path.to_path_buf(), start: LineColumn { line, column }, end };
     let mut finding = Finding::new(&rules::BREAKS_CONDITION, location, message);
+    finding.concerns(variable);
     let (place, message) = (&condition.place, &condition.message);
     let failure = match condition.consequence {
         Consequence::Stop if message.is_empty() => format!("The program stops at {place}"),
@@ -124,11 +125,8 @@ fn finding(violation: &ViolatedCondition<'_>, path: &Path, text: &[u8]) -> Findi
         Consequence::NegativeExtent => format!("'{message}' is allocated with a negative extent at {place}"),
     };
     finding.remark(format!("{failure}; the value is read at {read}"));
-    if !is_exact {
-        finding.severity = Severity::Warning;
-    }
-    if !is_exact && condition.consequence != Consequence::NegativeExtent {
-        finding.remark("Whether the program reaches this point depends on an unknown value");
+    if let Some(doubt) = doubt {
+        finding.lower(doubt);
     }
     finding.record("read", &read);
     finding

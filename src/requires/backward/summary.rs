@@ -41,6 +41,8 @@ pub struct UnitRequirements {
 pub struct FailingCall {
     /// The statement of the call.
     pub statement: StatementId,
+    /// The name of the subroutine, if the statement is a CALL of a known one.
+    pub callee: Option<String>,
     /// Whether the call is reached only under a condition.
     pub is_conditional: bool,
     /// Whether the callee only checks and reports, as an assertion routine does.
@@ -235,6 +237,7 @@ fn failing_calls(
             let callee = unit.changes.subroutine(statement).and_then(|callee| callee.procedure.as_deref());
             found.push(FailingCall {
                 statement,
+                callee: callee.map(|callee| callee.name.to_string()),
                 is_conditional: !reached.is_logical(true),
                 is_report: callee.is_some_and(|callee| callee.only_reports),
                 has_message: callee.is_some_and(takes_message),

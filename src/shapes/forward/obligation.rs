@@ -7,6 +7,7 @@ use camfort_source::Span;
 use super::footprint::DummyAccess;
 use super::point::Point;
 use super::region::LoopRegionId;
+use crate::reasons::Mitigation;
 
 /// A condition that must hold whenever a statement is executed.
 #[derive(Clone, Debug)]
@@ -72,6 +73,18 @@ pub enum Subject {
     },
 }
 
+impl Subject {
+    /// Returns the code that a message about the subject quotes.
+    pub fn quoted(&self) -> Vec<&str> {
+        match self {
+            Subject::Subscript(subscript) => vec![&subscript.array],
+            Subject::Shapes { left, right, .. } => vec![&left.0, &right.0],
+            Subject::Sizes { there, needed } => there.owner.iter().chain(&needed.owner).map(String::as_str).collect(),
+            Subject::Callee { procedure, .. } => vec![procedure],
+        }
+    }
+}
+
 /// A size, with the clause that describes it: `'x' has 5 elements`.
 #[derive(Clone, Debug)]
 pub struct Amount {
@@ -81,17 +94,25 @@ pub struct Amount {
     pub number: Term,
     /// Whether the word "elements" follows the number.
     pub of_elements: bool,
+    /// The code that the clause quotes, if any: `x`.
+    pub owner: Option<String>,
 }
 
 impl Amount {
     /// Creates an amount that is followed by the word "elements".
     pub fn of_elements(clause: impl Into<String>, number: Term) -> Self {
-        Amount { clause: clause.into(), number, of_elements: true }
+        Amount { clause: clause.into(), number, of_elements: true, owner: None }
     }
 
     /// Creates an amount that is printed without the word "elements".
     pub fn new(clause: impl Into<String>, number: Term) -> Self {
-        Amount { clause: clause.into(), number, of_elements: false }
+        Amount { clause: clause.into(), number, of_elements: false, owner: None }
+    }
+
+    /// Records the code that the clause quotes.
+    #[must_use]
+    pub fn with_owner(self, owner: impl Into<String>) -> Self {
+        Amount { owner: Some(owner.into()), ..self }
     }
 
     /// Formats the clause with `number` as the text of the number.
@@ -169,8 +190,10 @@ pub struct Anomaly {
     pub meant: Condition,
     /// The message of the finding.
     pub message: String,
-    /// Whether such code is often intended, so that the finding is only a note.
-    pub is_doubtful: bool,
+    /// The variables that the message quotes. The first is the array that has the anomaly.
+    pub subjects: Vec<String>,
+    /// The reason why such code is often intended, if there is one.
+    pub mitigation: Option<Mitigation>,
 }
 
 /// An analysis that generates the obligations of statements.

@@ -1,0 +1,25 @@
+//! The reasons for which a finding of an I rule is less severe than its rule.
+
+camfort_diagnostics::reasons! {
+    /// A sign that a fault in a data file may not stop the program.
+    #[derive(Copy)]
+    pub(crate) enum InputReason {
+        // The failure is not certain.
+        UncertainPath => Warning: "Whether the program reaches this point depends on an unknown value",
+        MayBeReplaced => Warning: "The program may read this group again from another file, and replace the value",
+        EmptyAllocation => Warning: "A negative extent gives an empty array, so the ALLOCATE statement itself succeeds",
+        InsideString => Warning: "This text may be part of the earlier string that has no closing quote",
+        OtherReading => Warning: "The READ succeeds with another declaration of the group, or another decimal symbol",
+
+        // The READ succeeds, but the values are not those in the file.
+        SilentOverflow => Warning: "The READ succeeds, but the variable does not get the value that is written here",
+        SkippedValue => Warning: "The gfortran runtime skips this value without an error, so the variable is not set",
+        RunawayString => Warning: "The string extends to the next quote, so the entries before that quote are not read",
+        GroupCutShort => Warning: "The READ succeeds, but the rest of the group is not read",
+
+        // The program tests the status of the READ.
+        HandlerEnds => Note: "The program handles this error and ends",
+        HandlerMayContinue => Note: "The program handles this error, and may or may not continue",
+        HandlerContinues => Note: "The program handles this error and continues",
+    }
+}
