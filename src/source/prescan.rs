@@ -439,6 +439,7 @@ impl<'o> Prescanner<'o> {
             comments: cooker.comments,
             directives: cooker.directives,
             inactive: preprocessor.inactive,
+            conditionals: preprocessor.closed_conditionals,
             missing_includes: preprocessor.missing_includes,
             defaulted_macros: preprocessor.defaulted_macros,
             notes: notes.finish(),

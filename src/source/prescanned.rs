@@ -203,6 +203,8 @@ pub struct Prescanned {
     pub directives: Vec<Directive>,
     /// Source lines that lie in inactive branches of conditionals, as spans.
     pub inactive: Vec<Span>,
+    /// The preprocessor conditionals, each from its `#if` to its `#endif`.
+    pub conditionals: Vec<Span>,
     /// Every include line whose file could not be read, with the name of the file. In contrast, `notes` reports each
     /// file only once.
     pub missing_includes: Vec<(Span, String)>,

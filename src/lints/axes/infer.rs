@@ -53,6 +53,7 @@ pub(super) fn infer_axes(program: &ProgramEvidence, stated: &StatedAxes) -> (Axi
     for (axis, (_, names)) in stated.iter().enumerate() {
         stated_spellings.extend(names.iter().filter_map(|name| Some((stated_spelling(name)?, axis))));
     }
+    // A single letter, or the extent of an array, denotes different things in different procedures.
     let is_meaningless = |variable: usize| {
         let name = spelling(&program.variables[variable].key);
         name.len() == 1 || name.ends_with(']')

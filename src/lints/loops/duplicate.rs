@@ -3,8 +3,8 @@
 use camfort_diagnostics::Finding;
 use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::{BaseType, PartClass, SymbolKind};
-use camfort_semantics::values::ExpressionContext;
-use camfort_syntax::intrinsics::{self, IntrinsicClass};
+use camfort_syntax::intrinsics::IntrinsicClass;
+use camfort_syntax::print::{Style, statement_text};
 use camfort_syntax::visit::{walk_expressions, walk_subexpressions};
 use camfort_syntax::{
     BinaryOperator, ConstructKind, Expression, ExpressionKind, Name, Operations, Reference, StatementId, StatementKind,
@@ -123,15 +123,6 @@ struct DuplicateSearch<'f, 't> {
 }
 
 impl<'t> DuplicateSearch<'_, 't> {
-    fn context(&self) -> ExpressionContext<'t> {
-        ExpressionContext {
-            tree: self.file.tree,
-            resolved: self.file.resolved,
-            statement: self.statement,
-            paper: false,
-        }
-    }
-
     fn duplicate(&self, pair: [&'t Expression; 2], kind: DuplicateKind, doubt: Option<LoopReason>) -> Duplicate<'t> {
         Duplicate { statement: self.statement, first: pair[0], second: pair[1], kind, doubt }
     }
@@ -185,7 +176,7 @@ impl<'t> DuplicateSearch<'_, 't> {
     /// Tests whether two identical expressions count as a duplicate: they are not constant, have no side effects, and
     /// are also equal before macros are expanded.
     fn is_written_twice(&self, first: &Expression, second: &Expression) -> bool {
-        let (file, context) = (self.file, self.context());
+        let (file, context) = (self.file, self.file.context(self.statement));
         let (mut has_variable, mut is_pure) = (false, true);
         walk_subexpressions(second, &mut |inner| {
             let ExpressionKind::Reference(reference) = &inner.kind else { return };
@@ -215,10 +206,8 @@ impl<'t> DuplicateSearch<'_, 't> {
     }
 
     fn in_extremum(&self, reference: &'t Reference) -> Option<Duplicate<'t>> {
-        reference.arguments().nth(1)?;
-        let (function, list) = self.context().intrinsic(reference)?;
-        [intrinsics::function("min"), intrinsics::function("max")].contains(&Some(function)).then_some(())?;
-        let [(_, first), (_, second)] = self.repeated(list.items.iter().filter_map(|item| item.expression()))?;
+        let arguments = self.file.extremum_arguments(self.statement, reference);
+        let [(_, first), (_, second)] = self.repeated(arguments.into_iter())?;
         Some(self.duplicate([first, second], DuplicateKind::Extremum, None))
     }
 
@@ -343,13 +332,8 @@ impl<'t> DuplicateSearch<'_, 't> {
     fn is_halved(&self, sum: &Expression) -> bool {
         let (tree, mut is_halved) = (self.file.tree, false);
         let is_half = |operator: BinaryOperator, factor: &Expression| {
-            let text = self.context().text(terms(factor)[0].1.span);
-            let digits = text.split(['_', 'd', 'e']).next().and_then(|digits| digits.parse::<f64>().ok());
-            if operator == BinaryOperator::Divide {
-                digits == Some(2.0) || text == "two"
-            } else {
-                digits == Some(0.5) || text == "half"
-            }
+            let value = self.file.resolved.real_constant(tree, self.statement, factor);
+            value.map(f64::abs) == Some(if operator == BinaryOperator::Divide { 2.0 } else { 0.5 })
         };
         walk_expressions(&tree.names, &tree.statements[self.statement].kind, &mut |expression| {
             if let ExpressionKind::Binary(product) = &expression.kind
@@ -382,9 +366,8 @@ impl<'t> DuplicateSearch<'_, 't> {
         let [(earlier, first), (index, second)] = self.repeated(conditions)?;
         let body = |branch: usize| {
             let end = construct.headers.get(branch + 1).copied().or(construct.end).unwrap_or(construct.headers[branch]);
-            let statements =
-                tree.source.statements.iter().take(end.index()).skip(construct.headers[branch].index() + 1);
-            statements.map(|statement| tree.source.text(statement))
+            let statements = tree.statements.iter().take(end.index()).skip(construct.headers[branch].index() + 1);
+            statements.map(|statement| statement_text(&statement.kind, &tree.names, Style::Fortran))
         };
         let doubt = if body(earlier).eq(body(index)) {
             Some(LoopReason::RedundantBranch)

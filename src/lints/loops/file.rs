@@ -7,10 +7,13 @@ use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_semantics::flow::canonical;
 use camfort_semantics::names::{Resolved, SymbolId};
 use camfort_semantics::procedures::{FileProcedures, HiddenText};
-use camfort_semantics::values::ArrayKey;
 use camfort_semantics::values::accesses::FileAccesses;
+use camfort_semantics::values::{ArrayKey, ExpressionContext};
 use camfort_source::Span;
-use camfort_syntax::{Argument, ArgumentValue, ConstructKind, DimensionSpec, Name, StatementId, StatementKind, Tree};
+use camfort_syntax::{
+    Argument, ArgumentValue, ConstructKind, DimensionSpec, Expression, Name, Reference, StatementId, StatementKind,
+    Tree,
+};
 use rustc_hash::FxHashMap;
 
 use super::forms::Shifted;
@@ -73,17 +76,21 @@ impl<'t> LoopFile<'t> {
         String::from_utf8_lossy(&bytes).split_whitespace().collect::<Vec<_>>().join(" ")
     }
 
-    /// Tests whether the source text between two spans ends a branch of a preprocessor conditional that contains the
-    /// first span.
+    /// Tests whether a preprocessor conditional contains the first span but not the second.
     pub(super) fn leaves_conditional(&self, first: Span, second: Span) -> bool {
-        let between = self.tree.source.texts.bytes(Span::new(first.start, second.start.max(first.start)));
-        let directives =
-            between.split(|&byte| byte == b'\n').filter_map(|line| line.trim_ascii_start().strip_prefix(b"#"));
-        let mut depth = 0;
-        directives.map(<[u8]>::trim_ascii_start).any(|directive| {
-            depth += i32::from(directive.starts_with(b"if")) - i32::from(directive.starts_with(b"endif"));
-            depth < 0 || depth == 0 && directive.starts_with(b"el")
-        })
+        self.tree.source.conditionals.iter().any(|lines| lines.encloses(first) && !lines.encloses(second))
+    }
+
+    /// Returns the context for looking up the names in a statement.
+    pub(super) fn context(&self, statement: StatementId) -> ExpressionContext<'t> {
+        ExpressionContext { tree: self.tree, resolved: self.resolved, statement, paper: false }
+    }
+
+    /// Returns the arguments of a reference to the intrinsic MIN or MAX, and no arguments for any other reference.
+    pub(super) fn extremum_arguments<'r>(&self, id: StatementId, reference: &'r Reference) -> Vec<&'r Expression> {
+        let function = reference.arguments().nth(1).and_then(|_| self.context(id).intrinsic(reference));
+        let is_extremum = function.is_some_and(|(function, _)| matches!(function.name, "min" | "max"));
+        reference.arguments().filter(|_| is_extremum).filter_map(Argument::expression).collect()
     }
 
     /// Returns the location of a span.

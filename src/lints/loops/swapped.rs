@@ -160,7 +160,8 @@ fn is_symmetric(file: &LoopFile<'_>, call: &NamedCall<'_>, left: usize, right: u
     let names = &file.tree.names;
     let pair = [call.dummies[left], call.dummies[right]].map(|dummy| names.get(dummy));
     let (mut uses, mut commuting) = (0, 0);
-    for kind in file.procedures.statements(callee).iter().map(|&id| &file.tree.statements[id].kind) {
+    for &id in file.procedures.statements(callee) {
+        let kind = &file.tree.statements[id].kind;
         if matches!(kind, declarative!()) {
             continue;
         }
@@ -168,7 +169,7 @@ fn is_symmetric(file: &LoopFile<'_>, call: &NamedCall<'_>, left: usize, right: u
             uses += usize::from(pair.contains(&reference.parts.first().map(|part| part.name.name)));
         });
         walk_expressions(names, kind, &mut |expression| {
-            let operands: Vec<_> = commutative_operands(file, expression).into_iter().map(as_name).collect();
+            let operands: Vec<_> = commutative_operands(file, id, expression).into_iter().map(as_name).collect();
             commuting += if pair.iter().all(|name| operands.contains(name)) { 2 } else { 0 };
         });
     }
@@ -176,15 +177,14 @@ fn is_symmetric(file: &LoopFile<'_>, call: &NamedCall<'_>, left: usize, right: u
 }
 
 /// Returns the operands that may be reordered in a sum, a product, MIN or MAX.
-fn commutative_operands<'e>(file: &LoopFile<'_>, expression: &'e Expression) -> Vec<&'e Expression> {
+fn commutative_operands<'e>(file: &LoopFile<'_>, id: StatementId, expression: &'e Expression) -> Vec<&'e Expression> {
     if let ExpressionKind::Binary(operations) = &expression.kind {
         let commutes = |operator: &BinaryOperator| matches!(operator, BinaryOperator::Add | BinaryOperator::Multiply);
         let rest = operations.rest.iter().filter(|(operator, _)| commutes(operator)).map(|(_, operand)| operand);
         return std::iter::once(&operations.first).chain(rest).collect();
     }
     let ExpressionKind::Reference(reference) = &expression.kind else { return Vec::new() };
-    let is_extremum = reference.parts.iter().all(|part| matches!(file.tree.names.text(part.name.name), "min" | "max"));
-    reference.arguments().filter(|_| is_extremum).filter_map(Argument::expression).collect()
+    file.extremum_arguments(id, reference)
 }
 
 fn finding(file: &LoopFile<'_>, call: &NamedCall<'_>, pairs: &[(usize, usize)]) -> Finding {

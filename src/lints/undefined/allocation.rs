@@ -80,7 +80,7 @@ fn is_protected(variable: &TrackedVariable<'_>, access: &DataAccess) -> bool {
             let symbol = variable.resolved.symbol(key.symbol);
             symbol.scope == variable.symbol.scope && !symbol.is_dummy
         };
-        value.text.starts_with("allocated(") && value.operands.iter().any(is_local)
+        value.tests_allocation && value.operands.iter().any(is_local)
     };
     access.is_masked
         || access.guard.any_place(&mut { tests_status })

@@ -3,6 +3,9 @@
 use camfort_diagnostics::Finding;
 use camfort_math::symbolic::Condition;
 use camfort_semantics::values::accesses::{AccessKind, AccessSubscript, DataAccess};
+use camfort_syntax::forms::last_subscripts;
+use camfort_syntax::visit::walk_expressions;
+use camfort_syntax::{Argument, ArgumentValue, ExpressionKind};
 
 use super::reasons::UndefinedReason;
 use super::rules::NEVER_DEFINED;
@@ -76,13 +79,22 @@ fn always_follows(variable: &TrackedVariable<'_>, read: usize, write: usize) -> 
         && has_fixed_extents
 }
 
-/// Tests whether a read is a substring in an assignment to the same string, as in `s = s(1:n)//word`. The substring is
-/// usually empty at first.
+/// Tests whether a read is a substring in an assignment to the same string, as in `s = s(1:n)//word`. A substring with
+/// a variable end is usually empty at first.
 fn is_appended_to(variable: &TrackedVariable<'_>, read: &DataAccess) -> bool {
     let is_string = variable.symbol.is_scalar_variable() && variable.symbol.type_.is_some_and(|it| it.is_character());
-    let has_name = |upper_bound: &[u8]| upper_bound.iter().any(u8::is_ascii_alphabetic);
+    let (tree, mut has_variable_end) = (variable.tree, false);
+    walk_expressions(&tree.names, &tree.statements[read.statement].kind, &mut |expression| {
+        if expression.span == read.span
+            && let ExpressionKind::Reference(substring) = &expression.kind
+            && let Some((_, [Argument { value: ArgumentValue::Section(range), .. }])) = last_subscripts(substring)
+            && let Some(end) = &range.upper
+        {
+            has_variable_end = variable.resolved.constant(tree, read.statement, end).is_none();
+        }
+    });
     is_string
-        && variable.tree.source.texts.bytes(read.span).splitn(2, |&byte| byte == b':').skip(1).any(has_name)
+        && has_variable_end
         && variable.writes.iter().any(|&write| variable.accesses[write].statement == read.statement)
 }
 
@@ -90,7 +102,7 @@ fn is_appended_to(variable: &TrackedVariable<'_>, read: &DataAccess) -> bool {
 fn doubt(variable: &TrackedVariable<'_>, read: &DataAccess) -> Option<UndefinedReason> {
     let may_be_foreign = variable.symbol.declared.is_none()
         && variable.writes.is_empty()
-        && !(variable.has_host && variable.name(read).contains(char::is_lowercase));
+        && (!variable.has_host || variable.tree.source.is_preprocessed);
     if may_be_foreign {
         Some(UndefinedReason::MayBeForeign)
     } else if read.kind != AccessKind::Read {

@@ -323,7 +323,7 @@ impl Resolution<'_> {
         let outer = whole.map(|id| &self.resolved.symbol(id).kind);
         let whole = if let Some(&SymbolKind::AssociateName { whole: Some(id), .. }) = outer { Some(id) } else { whole };
         let kind = SymbolKind::AssociateName { statement, index, whole };
-        let facts = EntityProperties { kind, type_, shape, elements: None };
+        let facts = EntityProperties { kind, type_, shape, ..EntityProperties::unknown() };
         self.enter(opened, name.name, facts, Properties::default(), Some(name.span));
     }
 }

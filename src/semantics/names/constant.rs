@@ -1,8 +1,8 @@
-//! Integer constant expressions (clause 10.1.12): a representation that can outlive its tree, and its evaluation.
+//! Constant expressions (clause 10.1.12): a representation that can outlive its tree, and its evaluation.
 //!
 //! [`Constant`] is generic over names: interned [`Name`]s within a tree, or `String`s in module exports. Anything other
-//! than integer arithmetic is converted to [`Constant::Unknown`], which keeps evaluation simple. Overflow, division by
-//! zero and excessive depth give `None`.
+//! than arithmetic is converted to [`Constant::Unknown`], which keeps evaluation simple. Overflow, division by zero and
+//! excessive depth give `None`. Bounds and kinds need [`evaluate`], which is exact; [`evaluate_real`] is approximate.
 
 use std::hash::Hash;
 use std::sync::Arc;
@@ -39,7 +39,7 @@ pub enum Constant<N> {
     Chain(Box<Constant<N>>, Vec<(IntegerOperation, Constant<N>)>),
     /// An array constructor, `[a, b, …]`.
     Array(Vec<Constant<N>>),
-    /// An expression that is not integer arithmetic and so cannot be evaluated.
+    /// An expression that is not arithmetic and so cannot be evaluated.
     Unknown,
 }
 
@@ -48,6 +48,7 @@ pub enum Constant<N> {
 pub struct TypedLiteral<N> {
     base: BaseType,
     value: Option<i64>,
+    real_value: Option<f64>,
     kind: Option<Constant<N>>,
     length: Option<i64>,
 }
@@ -58,6 +59,8 @@ pub(super) trait Environment<N> {
     fn text<'a>(&'a self, name: &'a N) -> &'a str;
     /// Returns the value of a scalar integer named constant.
     fn parameter(&self, name: &N) -> Option<i64>;
+    /// Returns the value of a scalar real named constant.
+    fn real_parameter(&self, name: &N) -> Option<f64>;
     /// Returns the elements of an integer array constant of rank 1.
     fn elements(&self, name: &N) -> Option<Arc<[i64]>>;
     /// Returns the bounds of each dimension of an array. The list is empty for a scalar.
@@ -76,6 +79,7 @@ impl<N: Clone> Constant<N> {
             Constant::Typed(literal) => Constant::Typed(Box::new(TypedLiteral {
                 base: literal.base,
                 value: literal.value,
+                real_value: literal.real_value,
                 kind: literal.kind.as_ref().map(|kind| kind.map(to)),
                 length: literal.length,
             })),
@@ -182,13 +186,15 @@ fn convert_literal(literal: &Literal, names: &NameTable) -> Constant<Name> {
     };
     if base == BaseType::Character {
         let length = character_length(text);
-        return Constant::Typed(Box::new(TypedLiteral { base, value, kind: None, length }));
+        return Constant::Typed(Box::new(TypedLiteral { base, value, real_value: None, kind: None, length }));
     }
     let kind = text.split_once('_').map(|(_, kind)| match kind.parse() {
         Ok(kind) => Constant::Integer(kind),
         Err(_) => names.get(kind).map_or(Constant::Unknown, Constant::Name),
     });
-    Constant::Typed(Box::new(TypedLiteral { base, value, kind, length: None }))
+    let digits = text.split('_').next().filter(|_| matches!(literal.kind, LiteralKind::Real));
+    let real_value = digits.and_then(|digits| digits.replace(['d', 'q'], "e").parse().ok());
+    Constant::Typed(Box::new(TypedLiteral { base, value, real_value, kind, length: None }))
 }
 
 /// Returns the length of a character literal, counting doubled delimiters once. Returns `None` if it has a kind prefix.
@@ -235,6 +241,47 @@ fn evaluate_chain<N: Clone + Eq + Hash>(
         value = operation.apply(value, evaluate(operand, environment)?)?;
     }
     Some(value)
+}
+
+/// Evaluates a real or integer constant expression in double precision, whatever its kind. Powers of reals, and
+/// functions of reals other than REAL, DBLE and FLOAT, give `None`.
+pub(super) fn evaluate_real<N: Clone + Eq + Hash>(
+    constant: &Constant<N>,
+    environment: &impl Environment<N>,
+) -> Option<f64> {
+    if let Some(integer) = evaluate(constant, environment) {
+        return Some(integer as f64);
+    }
+    match constant {
+        Constant::Typed(literal) => literal.real_value,
+        Constant::Name(name) => environment.real_parameter(name),
+        Constant::Negate(operand) => Some(-evaluate_real(operand, environment)?),
+        Constant::Chain(first, rest) => {
+            // The operations before the first real operand are integer operations: `1/2*x` is 0.
+            let integers = rest.iter().take_while(|(_, operand)| evaluate(operand, environment).is_some()).count();
+            let (mut value, rest) = match evaluate_chain(first, &rest[..integers], environment) {
+                Some(integer) => (integer as f64, &rest[integers..]),
+                None => (evaluate_real(first, environment)?, &rest[..]),
+            };
+            for (operation, operand) in rest {
+                let operand = evaluate_real(operand, environment)?;
+                value = match operation {
+                    IntegerOperation::Add => value + operand,
+                    IntegerOperation::Subtract => value - operand,
+                    IntegerOperation::Multiply => value * operand,
+                    IntegerOperation::Divide => value / operand,
+                    IntegerOperation::Power => return None,
+                };
+            }
+            value.is_finite().then_some(value)
+        }
+        Constant::Call(name, arguments) => {
+            let is_conversion =
+                !environment.is_declared(name) && matches!(environment.text(name), "real" | "dble" | "float");
+            evaluate_real(arguments.first().filter(|_| is_conversion)?, environment)
+        }
+        Constant::Integer(_) | Constant::Array(_) | Constant::Unknown => None,
+    }
 }
 
 /// Evaluates the elements of a constant array expression.

@@ -8,7 +8,7 @@ use camfort_syntax::{
     ArraySpec, DimensionSpec, Expression, IntrinsicType, KindSelector, Length, Name, NameTable, TypeSpec, TypeSpecKind,
 };
 
-use super::constant::{Constant, Environment, evaluate, evaluate_elements};
+use super::constant::{Constant, Environment, evaluate, evaluate_elements, evaluate_real};
 use super::declared::*;
 use super::symbol::{
     BaseType, Bounds, DerivedTypeTable, InterfaceDummy, MemberIndex, ProcedureInterface, Shape, SymbolKind, SymbolType,
@@ -98,12 +98,14 @@ pub struct EntityProperties {
     pub shape: Option<Shape>,
     /// Elements of an integer array constant.
     pub elements: Option<Arc<[i64]>>,
+    /// The value of a real scalar constant.
+    pub real_value: Option<f64>,
 }
 
 impl EntityProperties {
     /// Returns the properties of an unknown symbol.
     pub fn unknown() -> Self {
-        EntityProperties { kind: SymbolKind::Unknown, type_: None, shape: None, elements: None }
+        EntityProperties { kind: SymbolKind::Unknown, type_: None, shape: None, elements: None, real_value: None }
     }
 }
 
@@ -111,7 +113,7 @@ impl EntityProperties {
 pub(super) fn facts<N: Clone + Eq + Hash>(declared: &Declared<N>, resolver: &impl Resolver<N>) -> EntityProperties {
     let mut type_ = declared.type_.as_ref().map(|type_| resolve_type(type_, resolver));
     let mut shape = declared.shape.as_ref().map(|shape| resolve_shape(shape, &declared.properties, resolver));
-    let mut elements = None;
+    let (mut elements, mut real_value) = (None, None);
     let text = |name: &N| resolver.text(name).to_owned();
     let kind = match &declared.kind {
         DeclaredKind::Data => SymbolKind::Variable,
@@ -123,7 +125,14 @@ pub(super) fn facts<N: Clone + Eq + Hash>(declared: &Declared<N>, resolver: &imp
                     imply_upper_bound(shape, elements.as_deref());
                     SymbolKind::Parameter(None)
                 }
-                None => SymbolKind::Parameter(evaluate(value, resolver).filter(|_| may_be_integer)),
+                None => {
+                    // An implicitly typed constant has no type yet, but is real if its value is.
+                    let integer = evaluate(value, resolver).filter(|_| may_be_integer);
+                    let may_be_real =
+                        type_.is_none_or(|it| matches!(it.base, BaseType::Real | BaseType::DoublePrecision));
+                    real_value = (integer.is_none() && may_be_real).then(|| evaluate_real(value, resolver)).flatten();
+                    SymbolKind::Parameter(integer)
+                }
             }
         }
         DeclaredKind::Function(interface) => {
@@ -147,7 +156,7 @@ pub(super) fn facts<N: Clone + Eq + Hash>(declared: &Declared<N>, resolver: &imp
         DeclaredKind::Module => SymbolKind::Module,
         DeclaredKind::ConstructName => SymbolKind::ConstructName,
     };
-    EntityProperties { kind, type_, shape, elements }
+    EntityProperties { kind, type_, shape, elements, real_value }
 }
 
 /// Sets the upper bound of an implied-shape array (R822) from its value: 3 for `x(*) = [1, 2, 3]`.

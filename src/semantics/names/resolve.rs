@@ -248,6 +248,7 @@ impl Resolution<'_> {
             equivalenced: properties.equivalenced,
             same_as: None,
             elements: facts.elements,
+            real_value: facts.real_value,
         });
         self.evidence.push(NameEvidence::default());
         self.resolved.maps[scope].insert(name, id);
@@ -272,6 +273,7 @@ impl Resolution<'_> {
                 symbol.type_ = facts.type_;
                 symbol.shape = facts.shape;
                 symbol.elements = facts.elements;
+                symbol.real_value = facts.real_value;
             }
         }
     }
@@ -295,7 +297,12 @@ impl Resolution<'_> {
                     continue;
                 }
                 let kind = if dummy.is_procedure { SymbolKind::ExternalProcedure } else { SymbolKind::Variable };
-                let facts = EntityProperties { kind, type_: dummy.type_, shape: dummy.shape.clone(), elements: None };
+                let facts = EntityProperties {
+                    kind,
+                    type_: dummy.type_,
+                    shape: dummy.shape.clone(),
+                    ..EntityProperties::unknown()
+                };
                 self.enter(scope, name, facts, dummy.properties, None);
             }
         }
@@ -426,7 +433,7 @@ impl Resolution<'_> {
                 let unit = self.resolved.scopes.unit_scope(scope);
                 let type_ = self.implied_type(scope, name);
                 let kind = if doubtful && type_.is_none() { SymbolKind::Unknown } else { SymbolKind::Variable };
-                let facts = EntityProperties { kind, type_, shape: None, elements: None };
+                let facts = EntityProperties { kind, type_, ..EntityProperties::unknown() };
                 let id = self.enter(unit, name, facts, Properties::default(), None);
                 self.resolved.symbols[id].is_doubtful = doubtful;
                 id

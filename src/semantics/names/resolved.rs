@@ -9,7 +9,7 @@ use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
 
 use super::chains::Chains;
-use super::constant::{Constant, Environment, evaluate};
+use super::constant::{Constant, Environment, evaluate, evaluate_real};
 use super::declared::{DeclaredBinding, PassedObject};
 use super::entity::Resolver;
 use super::index::{LookUp, ModuleIndex, SharedSymbol, UseTarget};
@@ -261,6 +261,13 @@ impl Resolved {
         evaluate(&Constant::from_expression(expression, &tree.names), &view)
     }
 
+    /// Evaluates a real or integer constant expression in double precision. Returns `None` if it is not constant, or
+    /// needs more than the four basic operations on reals.
+    pub fn real_constant(&self, tree: &Tree, statement: StatementId, expression: &Expression) -> Option<f64> {
+        let view = ScopeView { resolved: self, names: &tree.names, scope: self.scope_of(statement) };
+        evaluate_real(&Constant::from_expression(expression, &tree.names), &view)
+    }
+
     /// Returns the origin of a use-associated name.
     pub fn origin<'a>(&'a self, tree: &'a Tree, symbol: SymbolId) -> Option<ImportOrigin<'a>> {
         let of = self.symbol(symbol);
@@ -412,6 +419,14 @@ impl Environment<Name> for ScopeView<'_> {
             Seen::External(value) => return value,
         };
         if let SymbolKind::Parameter(value) = kind { *value } else { None }
+    }
+
+    fn real_parameter(&self, name: &Name) -> Option<f64> {
+        match self.see(*name)? {
+            Seen::Own(symbol) => symbol.real_value,
+            Seen::Shared(shared) => shared.facts.real_value,
+            Seen::External(_) => None,
+        }
     }
 
     fn elements(&self, name: &Name) -> Option<Arc<[i64]>> {

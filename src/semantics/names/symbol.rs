@@ -81,6 +81,8 @@ pub struct Symbol {
     pub same_as: Option<SymbolId>,
     /// The elements of a named constant that is an array of integers of rank 1.
     pub elements: Option<Arc<[i64]>>,
+    /// The value of a named constant that is a real scalar, if it can be evaluated.
+    pub real_value: Option<f64>,
 }
 
 impl Symbol {

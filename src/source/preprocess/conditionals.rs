@@ -58,8 +58,10 @@ impl Prescanner<'_> {
             }
             b"elif" | b"else" => self.next_branch(name, rest, span),
             b"endif" => {
-                if self.has_open_conditional() {
-                    self.preprocessor.conditionals.pop();
+                if self.has_open_conditional()
+                    && let Some(closed) = self.preprocessor.conditionals.pop()
+                {
+                    self.preprocessor.closed_conditionals.push(Span::new(closed.span.start, span.end));
                 } else {
                     self.unbalanced(span, "#endif without #if");
                 }

@@ -54,6 +54,8 @@ pub(super) struct Preprocessor {
     fypp_conditionals: Vec<bool>,
     /// The conditionals that are open, outermost first.
     pub conditionals: Vec<Conditional>,
+    /// The spans of the conditionals that have reached their `#endif`.
+    pub closed_conditionals: Vec<Span>,
     /// The spans of the inactive branches found so far.
     pub inactive: Vec<Span>,
     /// Every include line whose file could not be read, with the name of the file.

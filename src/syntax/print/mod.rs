@@ -92,7 +92,6 @@ pub fn expression_text(expression: &Expression, names: &NameTable, style: Style)
 }
 
 /// Returns the text of one statement without its label.
-#[cfg(test)]
 pub fn statement_text(kind: &StatementKind, names: &NameTable, style: Style) -> String {
     let mut writer = Writer::new(names, style);
     writer.statement(kind);

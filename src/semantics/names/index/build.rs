@@ -321,6 +321,10 @@ impl Environment<String> for ModuleView<'_> {
         self.tables.find(self.module, name, true).constant()
     }
 
+    fn real_parameter(&self, name: &String) -> Option<f64> {
+        self.symbol(name)?.facts.real_value
+    }
+
     fn elements(&self, name: &String) -> Option<Arc<[i64]>> {
         self.symbol(name)?.facts.elements.clone()
     }

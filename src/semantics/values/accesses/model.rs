@@ -190,6 +190,8 @@ pub struct ValueInfo {
     pub text: String,
     /// The Fortran variables that occur in `text`.
     pub operands: Vec<ArrayKey>,
+    /// Whether the value depends on a result of the intrinsic ALLOCATED.
+    pub tests_allocation: bool,
 }
 
 /// The accesses of one program unit, without those of the procedures that it contains.

@@ -171,7 +171,7 @@ impl<'a, 't> ScalarState<'a, 't> {
 
     /// Creates a symbolic variable that may differ in each iteration of the current loop.
     pub(super) fn fresh(&mut self, origin: ValueOrigin, text: String) -> SymbolicVariable {
-        self.push(ValueInfo { origin, scope: self.scope, text, operands: Vec::new() })
+        self.push(ValueInfo { origin, scope: self.scope, text, operands: Vec::new(), tests_allocation: false })
     }
 
     /// Creates an unknown condition that stands for unmodelled control flow.
@@ -222,7 +222,8 @@ impl<'a, 't> ScalarState<'a, 't> {
         let parts: Vec<&str> = [&first].into_iter().chain(&key.components).map(|&name| names.text(name)).collect();
         let origin = if version == 0 { ValueOrigin::Entry(key.clone()) } else { ValueOrigin::Changed };
         let scope = self.versions[version].0;
-        let variable = self.push(ValueInfo { origin, scope, text: parts.join("%"), operands: vec![key.clone()] });
+        let (text, operands) = (parts.join("%"), vec![key.clone()]);
+        let variable = self.push(ValueInfo { origin, scope, text, operands, tests_allocation: false });
         self.scalars.insert(entry, variable);
         variable
     }
@@ -232,6 +233,7 @@ impl<'a, 't> ScalarState<'a, 't> {
         let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
         let (mut operands, mut versions, mut is_repeatable) = (Vec::new(), Vec::new(), true);
         let mut inquired: Option<&Expression> = None;
+        let mut tests_allocation = false;
         for expression in expressions {
             walk_subexpressions(expression, &mut |inner| {
                 let ExpressionKind::Reference(reference) = &inner.kind else { return };
@@ -241,6 +243,7 @@ impl<'a, 't> ScalarState<'a, 't> {
                 if classes[0] == PartClass::Intrinsic {
                     let row = intrinsics::function(tree.names.text(first.name.name));
                     is_repeatable &= row.is_some_and(|row| row.class != intrinsics::IntrinsicClass::Impure);
+                    tests_allocation |= row.is_some_and(|row| row.name == "allocated");
                     let is_inquiry = row.is_some_and(intrinsics::Intrinsic::is_inquiry);
                     inquired = reference.arguments().next().filter(|_| is_inquiry).and_then(|one| one.expression());
                     return;
@@ -260,14 +263,14 @@ impl<'a, 't> ScalarState<'a, 't> {
         let texts: Vec<_> = expressions.iter().map(|one| expression_text(one, &tree.names, Style::Fortran)).collect();
         let (text, origin) = (texts.join(operator), ValueOrigin::Expression);
         if !is_repeatable {
-            return self.push(ValueInfo { origin, scope: self.scope, text, operands });
+            return self.push(ValueInfo { origin, scope: self.scope, text, operands, tests_allocation });
         }
         let scope = versions.iter().filter_map(|&(_, version)| self.versions[version].0).max();
         let entry = (text, versions);
         if let Some(&known) = self.expressions.get(&entry) {
             return known;
         }
-        let variable = self.push(ValueInfo { origin, scope, text: entry.0.clone(), operands });
+        let variable = self.push(ValueInfo { origin, scope, text: entry.0.clone(), operands, tests_allocation });
         self.expressions.insert(entry, variable);
         variable
     }
