@@ -1,7 +1,6 @@
 //! `camfort-rs check PATH…`, and the task that `check` shares with `lint`: analyse a file, remove the findings that are
 //! turned off or already known, and apply fixes.
 
-use anyhow::bail;
 use camfort_diagnostics::counts::{Additive, counted};
 use camfort_diagnostics::{Contents, Finding, Report, Severity, edit};
 use camfort_project::analysis::{Analysis, Session};
@@ -32,6 +31,9 @@ Examples:
   camfort-rs check --format sarif src/          write findings for a code scanning service
 
 Exit status: 0 no error found, 1 an error in the code or its specifications, 2 the run itself failed.";
+
+/// The maximum number of times that a file is fixed and analysed again, because repairs overlapped.
+const MAX_FIX_ROUNDS: usize = 4;
 
 /// Arguments of `check`.
 #[derive(Args, Debug)]
@@ -197,33 +199,43 @@ impl<C: FindingCommand> CheckTask<C> {
         result: &CheckedFile<C::Counts>,
         outcome: &mut FileOutcome<C::Counts>,
     ) -> anyhow::Result<Option<FixedFile<'p, C::Counts>>> {
-        let check = |text: &[u8]| self.checker.analyse(session, &session.project().view(view.path(), text)).0;
-        let changes = FileFixes::new(self.extent, view, &result.findings, &check);
         let (path, bytes) = (view.path(), view.bytes());
-        outcome.summary.other_fixes = changes.others;
-        if changes.lines.is_empty() {
+        let check = |text: &[u8]| self.checker.analyse(session, &session.project().view(path, text)).0;
+        let mut latest: Option<FixedFile<'p, C::Counts>> = None;
+        let mut changed_lines = 0;
+        for _ in 0..MAX_FIX_ROUNDS {
+            let (view, findings) = match &latest {
+                Some((view, checked)) => (view, &checked.findings),
+                None => (view, &result.findings),
+            };
+            let changes = FileFixes::new(self.extent, view, findings, &check);
+            outcome.summary.other_fixes = changes.others;
+            if changes.lines.is_empty() {
+                break;
+            }
+            let fixed_view = session.project().view(path, changes.applied_to(view)?);
+            let after = self.analyse(session, &fixed_view, filter);
+            changes.verify_progress(self.extent, &fixed_view, &after.findings, &check)?;
+            changed_lines += changes.lines.len();
+            latest = Some((fixed_view, after));
+            if !changes.has_deferred {
+                break;
+            }
+        }
+        let Some((fixed_view, after)) = latest else {
             if edit == FixDestination::Filter {
                 outcome.data = bytes.to_vec();
             }
             return Ok(None);
-        }
-        let fixed = edit::change(bytes, &changes.lines);
-        if !changes.may_be(&fixed, view) {
-            bail!("'{}' was not modified: the fix would change the program (please report this)", path.display());
-        }
-        let fixed_view = session.project().view(path, fixed.as_slice());
-        let after = self.analyse(session, &fixed_view, filter);
-        // A fix may uncover new findings, such as a region variable that is now unused.
-        if FileFixes::new(self.extent, &fixed_view, &after.findings, &check).findings >= changes.findings {
-            bail!("'{}' was not modified: the fix would not remove the finding (please report this)", path.display());
-        }
+        };
+        let fixed = fixed_view.bytes().to_vec();
         // Write first, so that a change that fails is not reported.
         if edit == FixDestination::InPlace {
             edit::write_atomically(path, bytes, &fixed)?;
         }
         outcome.summary.changed_files = 1;
         if self.output_settings.verbose {
-            outcome.notes.push(format!("{}: {}", path.display(), counted(changes.lines.len(), "change")));
+            outcome.notes.push(format!("{}: {}", path.display(), counted(changed_lines, "change")));
         }
         match edit {
             FixDestination::Filter => outcome.data = fixed,

@@ -3,10 +3,10 @@
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
+use anyhow::ensure;
 use camfort_diagnostics::edit::{self, LineChange};
-use camfort_diagnostics::{Finding, Severity, Suggestion};
+use camfort_diagnostics::{Finding, Location, Severity, Suggestion};
 use camfort_project::workspace::FileView;
-use camfort_source::{SourceForm, SourceText};
 
 /// The kinds of fixes that are applied.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -27,21 +27,22 @@ pub(super) type Recheck<'c> = dyn Fn(&[u8]) -> Vec<Finding> + 'c;
 pub(super) struct FileFixes {
     /// The changed lines, in order and without overlaps.
     pub lines: Vec<LineChange>,
-    /// The number of findings that the changes should remove.
-    pub findings: usize,
+    /// The number of findings that the changes of comments should remove.
+    comment_fixes: usize,
     /// The number of findings that only changes outside the selected `FixScope` could remove.
     pub others: usize,
     /// Whether the code is changed.
     repairs_code: bool,
+    /// Whether a repair was left out because it overlaps another. It may be possible in the edited text.
+    pub has_deferred: bool,
 }
 
 impl FileFixes {
     /// Collects the changes for a file's findings. `check` returns the findings for an edited text.
     pub(super) fn new(extent: FixScope, view: &FileView<'_>, findings: &[Finding], check: &Recheck<'_>) -> FileFixes {
-        let mut repairs = if extent == FixScope::Code { repairs(view, findings) } else { BTreeMap::new() };
-        let line_change = |(line, parts): (&u32, &BTreeSet<Repair>)| repaired_line(view.texts().root(), *line, parts);
+        let (mut repairs, has_deferred) = repairs(view, if extent == FixScope::Code { findings } else { &[] });
         let proposed: Vec<LineChange> =
-            repairs.iter().map(line_change).filter(|change| keeps_columns(view, change)).collect();
+            repairs.iter().filter_map(|(&line, parts)| edit::repaired_line(&view.tree().source, line, parts)).collect();
         let in_code = without_new_errors(view, &proposed, check);
         repairs.retain(|line, _| in_code.binary_search_by_key(line, |change| change.first_line).is_ok());
         let of_finding = |finding: &Finding| match (&finding.fix, extent) {
@@ -50,26 +51,49 @@ impl FileFixes {
             (None, _) => None,
         };
         let fixed: Vec<Vec<LineChange>> = findings.iter().filter_map(of_finding).collect();
-        let of_code = findings.iter().filter(|finding| is_repaired(finding, &repairs)).count();
         let is_other = |finding: &&Finding| {
             finding.fix.is_some() && of_finding(finding).is_none() && !is_repaired(finding, &repairs)
         };
         FileFixes {
             repairs_code: !in_code.is_empty(),
             lines: edit::in_turn(in_code.iter().chain(fixed.iter().flatten())),
-            findings: fixed.len() + of_code,
+            comment_fixes: fixed.len(),
+            has_deferred,
             others: findings.iter().filter(is_other).count(),
         }
     }
 
-    /// Returns whether an edited text is acceptable. Unless the changes repair code, the edited text must be the same
-    /// program as the original.
-    pub(super) fn may_be(&self, edited: &[u8], view: &FileView<'_>) -> bool {
+    /// Returns the edited text. Unless the changes repair code, it must be the same program as the original.
+    pub(super) fn applied_to(&self, view: &FileView<'_>) -> anyhow::Result<Vec<u8>> {
+        let edited = edit::change(view.bytes(), &self.lines);
         let is_program = match self.repairs_code {
-            true => view.project().view(view.path(), edited).tree().statements.len() == view.tree().statements.len(),
-            false => view.is_same_program(edited),
+            true => view.with_text(edited.clone()).tree().statements.len() == view.tree().statements.len(),
+            false => view.is_same_program(&edited),
         };
-        is_program && edit::is_change_of(edited, view.bytes(), &self.lines)
+        ensure!(
+            is_program && edit::is_change_of(&edited, view.bytes(), &self.lines),
+            "'{}' was not modified: the fix would change the program (please report this)",
+            view.path().display()
+        );
+        Ok(edited)
+    }
+
+    /// Verifies that fewer comments need a fix in the edited file. Repairs of the code are exempt, because a statement
+    /// with several faults may show them one at a time.
+    pub(super) fn verify_progress(
+        &self,
+        extent: FixScope,
+        edited: &FileView<'_>,
+        findings: &[Finding],
+        check: &Recheck<'_>,
+    ) -> anyhow::Result<()> {
+        // A fix may uncover new findings, such as a region variable that is now unused.
+        ensure!(
+            self.repairs_code || FileFixes::new(extent, edited, findings, check).comment_fixes < self.comment_fixes,
+            "'{}' was not modified: the fix would not remove the finding (please report this)",
+            edited.path().display()
+        );
+        Ok(())
     }
 }
 
@@ -93,58 +117,31 @@ fn without_new_errors(view: &FileView<'_>, lines: &[LineChange], check: &Recheck
     kept
 }
 
-/// Returns whether a repaired line moves no text across the last column of fixed form. A compiler silently ignores the
-/// text after that column.
-fn keeps_columns(view: &FileView<'_>, change: &LineChange) -> bool {
-    let source = &view.tree().source;
-    let Some(columns) = source.columns.filter(|_| source.form == SourceForm::Fixed) else { return true };
-    let old = view.texts().root().line(change.first_line);
-    let fits = |line: &[u8]| line.trim_ascii_end().len() <= columns as usize;
-    change.lines.iter().all(|new| new.len() == old.len() || (fits(old) && fits(new)))
-}
-
 /// Returns the code change that a finding suggests, if it is the only change that would remove the finding.
 fn automatic_repair(finding: &Finding) -> Option<&Suggestion> {
     finding.replacement().filter(|_| !finding.has_other_repairs)
 }
 
-/// A range of columns, counted in characters from 1, and its replacement.
-type Repair = (u32, u32, String);
+/// The repairs of each line, in order, by line number.
+type LineRepairs<'f> = BTreeMap<u32, Vec<&'f Suggestion>>;
 
-/// Returns the code repairs for the file in `view`, by line number. A repair is included only if it is the finding's
-/// only suggestion, lies within one line, and does not touch another repair.
-fn repairs(view: &FileView<'_>, findings: &[Finding]) -> BTreeMap<u32, BTreeSet<Repair>> {
-    let mut lines: BTreeMap<u32, BTreeSet<Repair>> = BTreeMap::new();
-    for Suggestion { location, replacement } in findings.iter().filter_map(automatic_repair) {
-        let (start, end) = (location.start, location.end);
-        if location.path == view.path() && start.line == end.line {
-            lines.entry(start.line).or_default().insert((start.column, end.column, replacement.clone()));
+/// Returns the code repairs for the file in `view`, and whether any was left out because it overlaps an earlier one.
+fn repairs<'f>(view: &FileView<'_>, findings: &'f [Finding]) -> (LineRepairs<'f>, bool) {
+    let (mut lines, mut has_deferred) = (LineRepairs::new(), false);
+    for repair in findings.iter().filter_map(automatic_repair).filter(|repair| repair.location.path == view.path()) {
+        let (new, parts) = (&repair.location, lines.entry(repair.location.start.line).or_default());
+        // Two insertions at one position overlap too, because both may add the same name.
+        let overlaps = |old: &Location| old == new || old.start < new.end && new.start < old.end;
+        match parts.iter().find(|part| overlaps(&part.location)) {
+            Some(&earlier) => has_deferred |= earlier != repair,
+            None => parts.push(repair),
         }
     }
-    let is_apart = |parts: &BTreeSet<Repair>| parts.iter().zip(parts.iter().skip(1)).all(|(one, next)| one.1 <= next.0);
-    lines.retain(|_, parts| is_apart(parts));
-    lines
+    lines.values_mut().for_each(|parts| parts.sort_by_key(|part| (part.location.start, part.location.end)));
+    (lines, has_deferred)
 }
 
-fn is_repaired(finding: &Finding, repairs: &BTreeMap<u32, BTreeSet<Repair>>) -> bool {
-    automatic_repair(finding).is_some_and(|Suggestion { location, replacement }| {
-        let repair = (location.start.column, location.end.column, replacement.clone());
-        repairs.get(&location.start.line).is_some_and(|parts| parts.contains(&repair))
-    })
-}
-
-/// Returns a line with its repairs applied.
-fn repaired_line(text: &SourceText, line: u32, parts: &BTreeSet<Repair>) -> LineChange {
-    let start = text.line_start(line);
-    let bytes = text.line(line);
-    // Convert a column to a byte offset. A character may have several bytes.
-    let byte = |column: u32| {
-        let begins = |at: &usize| text.line_column(start + *at as u32).column >= column;
-        (0..bytes.len()).find(begins).unwrap_or(bytes.len())
-    };
-    let mut result = bytes.to_vec();
-    for (first, end, replacement) in parts.iter().rev() {
-        result.splice(byte(*first)..byte(*end), replacement.bytes());
-    }
-    LineChange { first_line: line, line_count: 1, lines: vec![result] }
+fn is_repaired(finding: &Finding, repairs: &LineRepairs<'_>) -> bool {
+    automatic_repair(finding)
+        .is_some_and(|repair| repairs.get(&repair.location.start.line).is_some_and(|parts| parts.contains(&repair)))
 }

@@ -67,6 +67,8 @@ pub struct Finding {
     pub repeats: Vec<Location>,
     /// Alternative changes of the code that would each remove the finding, most likely first. The user must choose.
     pub suggestions: Vec<Suggestion>,
+    /// The location of a replacement that was [withheld](Finding::withhold_replacement).
+    pub withheld: Option<Location>,
     /// Whether a less likely change, which is not suggested, would also remove the finding. If so, `--fix-code` leaves
     /// the code unchanged.
     pub has_other_repairs: bool,
@@ -114,6 +116,7 @@ impl Finding {
             help: None,
             repeats: Vec::new(),
             suggestions: Vec::new(),
+            withheld: None,
             has_other_repairs: false,
             fix: None,
             comparison: None,
@@ -161,6 +164,21 @@ impl Finding {
         self.suggestions = vec![Suggestion { location, replacement }];
     }
 
+    /// Turns the replacement into mere advice, because one of its preconditions is not known to hold. `obstacle`
+    /// completes the sentence "The advice is not offered as a fix, because".
+    pub fn withhold_replacement(&mut self, obstacle: &str) {
+        if let Some(suggestion) = self.replacement() {
+            self.withheld = Some(suggestion.location.clone());
+            self.suggestions.clear();
+            self.remark(format!("The advice is not offered as a fix, because {obstacle}"));
+        }
+    }
+
+    /// Returns the location that the advice would change, whether its replacement is offered or withheld.
+    pub fn change_location(&self) -> Option<&Location> {
+        self.replacement().map(|suggestion| &suggestion.location).or(self.withheld.as_ref())
+    }
+
     /// Records further locations with the same fault, and lists their lines in a remark.
     pub fn add_repeats(&mut self, locations: Vec<Location>) {
         let mut lines: Vec<String> = locations.iter().map(|location| location.start.line.to_string()).collect();
@@ -188,6 +206,7 @@ impl Finding {
     pub fn absorb(&mut self, other: &Finding, label: &str) {
         self.cite(other.suspect().clone(), label);
         self.suggestions.clear();
+        self.withheld = None;
         self.help = None;
     }
 

@@ -63,8 +63,7 @@ pub(super) fn one_rule_per_token(tree: &Tree, findings: Vec<Finding>) -> Vec<Fin
 /// the same names, they are on one statement, or they suggest a change at the same location (as when one directive
 /// lacks many private variables).
 pub fn merge_repeats(findings: Vec<Finding>) -> Vec<Finding> {
-    let by_change =
-        merge_groups(findings, &|finding| Some(FloodCause::Change(finding.replacement()?.location.clone())));
+    let by_change = merge_groups(findings, &|finding| Some(FloodCause::Change(finding.change_location()?.clone())));
     let by_names = merge_groups(by_change, &|finding| {
         let names = quoted_names(&finding.message);
         (!names.is_empty() && finding.repeats.is_empty()).then_some(FloodCause::Names(names))
@@ -94,6 +93,9 @@ fn merge_groups(findings: Vec<Finding>, cause: &dyn Fn(&Finding) -> Option<Flood
     for group in floods {
         let others: Vec<Finding> = group[1..].iter().filter_map(|&index| findings[index].take()).collect();
         if let Some(first) = &mut findings[group[0]] {
+            if others.iter().any(|other| other.suggestions != first.suggestions) {
+                first.withhold_replacement("it would correct only some of the places");
+            }
             first.add_repeats(others.iter().map(|other| other.suspect().clone()).collect());
             let names: BTreeSet<String> = others.iter().flat_map(|other| quoted_names(&other.message)).collect();
             let own = quoted_names(&first.message);

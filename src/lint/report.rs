@@ -2,7 +2,7 @@
 
 use camfort_diagnostics::{Allowances, Finding, Levels, Location, Registry, Rule, sort_findings};
 use camfort_lints::context::FileContext;
-use camfort_lints::{Family, twins};
+use camfort_lints::{Family, replacements, twins};
 use camfort_project::analysis::Analysis;
 use camfort_project::workspace::{FileView, findings_in_all_branches};
 use camfort_source::Span;
@@ -36,6 +36,7 @@ impl Reporter<'_> {
         });
         self.levels.apply(&mut findings);
         let mut findings = flood::one_rule_per_token(view.tree(), flood::distinct(findings));
+        replacements::withhold_unsafe(view, &mut findings);
         sort_findings(&mut findings);
         findings
     }

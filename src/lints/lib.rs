@@ -1,5 +1,5 @@
 //! The interface for rules, and the rule families of `lint` that need no symbolic execution: [`loops`] (L), [`twins`]
-//! (T), [`parallel`] (P), [`undefined`] (U) and [`axes`] (X).
+//! (T), [`parallel`] (P), [`undefined`] (U) and [`axes`] (X). [`replacements`] checks the fixes that they suggest.
 //!
 //! This crate uses `camfort-project` and the crates below it, but no other analysis. Start with [`Family`] and
 //! [`context`], and then read [`loops`], the simplest family.
@@ -9,6 +9,7 @@ pub mod context;
 mod family;
 pub mod loops;
 pub mod parallel;
+pub mod replacements;
 pub mod twins;
 pub mod undefined;
 

@@ -11,7 +11,7 @@ use camfort_solve::DecisionProcedure;
 use camfort_solve::conditions::{ConditionSolver, SharedAnswers};
 use camfort_source::Span;
 use camfort_syntax::directives::{Clause, Directives};
-use camfort_syntax::{ConcurrentHeader, DoControl, Identifier, StatementId, StatementKind, Tree};
+use camfort_syntax::{ConcurrentHeader, DoControl, Identifier, StatementId, StatementKind, Tree, UnitId};
 
 use super::reasons::ParallelReason;
 use super::threadprivate::{Threadprivate, common_members};
@@ -19,6 +19,7 @@ use crate::context::FileContext;
 
 /// A file under analysis.
 pub(super) struct ParallelFile<'t> {
+    pub view: &'t FileView<'t>,
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
     pub directives: Directives,
@@ -37,8 +38,8 @@ impl<'t> ParallelFile<'t> {
             return None;
         }
         let (resolved, accesses) = (file.names(), file.accesses());
-        let threadprivate = Threadprivate::new(file.view, &directives);
-        Some(ParallelFile { tree, resolved, directives, accesses, threadprivate, answers: Arc::default() })
+        let (view, threadprivate) = (file.view, Threadprivate::new(file.view, &directives));
+        Some(ParallelFile { view, tree, resolved, directives, accesses, threadprivate, answers: Arc::default() })
     }
 
     /// Returns a solver with its own work limit.
@@ -60,6 +61,13 @@ impl<'t> ParallelFile<'t> {
             && !(variable.is_allocatable || variable.is_pointer)
             && bounds.any(|bounds| bounds.upper.is_none());
         variable.is_saved && !may_be_automatic || variable.in_common || variable.use_associated
+    }
+
+    /// Tests whether an internal procedure of a unit accesses a variable.
+    pub(super) fn is_used_inside(&self, unit: UnitId, symbol: SymbolId) -> bool {
+        self.accesses.contained(unit).iter().map(|&inner| self.accesses.unit(inner)).any(|inner| {
+            inner.escaped.contains(&symbol) || inner.accesses.iter().any(|access| access.variable.symbol == symbol)
+        })
     }
 
     /// Returns the names that a clause lists, including the members of common blocks but not components.

@@ -9,6 +9,7 @@ use camfort_syntax::directives::DirectiveLeaf::{
 };
 use rustc_hash::FxHashSet;
 
+use super::clauses::{AdvisedFinding, with_replacements};
 use super::conflict::{Concurrency, ConflictFinder, ElementConflict, ParallelAccess};
 use super::effects::{CertainAccess, NestEffects};
 use super::invariance::Invariance;
@@ -71,9 +72,9 @@ pub(super) fn findings(effects: &NestEffects<'_, '_, '_>, temporaries: &mut Devi
                 if is_on_device && is_temporary { &mut on_temporaries } else { &mut findings }.push(finding);
             }
         }
-        temporaries.0.extend((!on_temporaries.is_empty()).then_some(on_temporaries));
+        temporaries.0.extend((!on_temporaries.is_empty()).then(|| with_replacements(effects, on_temporaries)));
     }
-    findings
+    with_replacements(effects, findings)
 }
 
 /// The treatment of a temporary variable that no clause names.
@@ -167,19 +168,19 @@ struct ParallelLoop<'a, 'n, 'f, 't> {
 
 impl<'f> ParallelLoop<'_, '_, 'f, '_> {
     /// Returns the most certain conflict among the accesses to one variable.
-    fn worst_conflict(&mut self, accesses: &[&CertainAccess<'f>]) -> Option<Finding> {
+    fn worst_conflict(&mut self, accesses: &[&CertainAccess<'f>]) -> Option<AdvisedFinding> {
         let is_implicitly_private = self.is_implicitly_private(&accesses[0].data);
-        let mut worst: Option<Finding> = None;
+        let mut worst: Option<AdvisedFinding> = None;
         for (position, &write) in accesses.iter().enumerate().filter(|(_, access)| access.is_write()) {
             let finding = match self.find(&write.data, &write.data, Concurrency::Different) {
                 Some(_) if is_implicitly_private && self.is_set_first(write.data.variable.symbol) => return None,
                 Some(conflict) => self.shared_write(accesses, write, &conflict, is_implicitly_private),
-                None => self.dependence(accesses, position, is_implicitly_private),
+                None => self.dependence(accesses, position, is_implicitly_private).map(AdvisedFinding::from),
             };
-            if finding.as_ref().map(|finding| finding.severity) > worst.as_ref().map(|finding| finding.severity) {
+            if finding.as_ref().map(|new| new.finding.severity) > worst.as_ref().map(|worst| worst.finding.severity) {
                 worst = finding;
             }
-            if worst.as_ref().is_some_and(|finding| finding.severity == Severity::Error) {
+            if worst.as_ref().is_some_and(|worst| worst.finding.severity == Severity::Error) {
                 break;
             }
         }
@@ -225,7 +226,7 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
         write: &CertainAccess<'f>,
         conflict: &ElementConflict,
         is_implicitly_private: bool,
-    ) -> Option<Finding> {
+    ) -> Option<AdvisedFinding> {
         if self.is_protected(write) {
             return None;
         }

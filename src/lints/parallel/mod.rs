@@ -9,11 +9,13 @@
 //! offset of unknown size or a subscript from an index array never causes a finding.
 //!
 //! `nest` applies the data-sharing rules, `effects` lists the certain reads and writes, and `conflict` asks the solver.
-//! Each of the other files with a `findings` function holds one or two rules.
+//! Each of the other files with a `findings` function holds one or two rules. `clauses` builds the replacements,
+//! and offers one only if `preconditions` shows that it is safe.
 
 mod callees;
 mod clauses;
 mod conflict;
+mod coverage;
 mod device;
 mod effects;
 mod file;
@@ -21,8 +23,10 @@ mod invariance;
 mod iterations;
 mod malformed;
 mod nest;
+mod preconditions;
 mod private;
 mod reasons;
+mod reduction;
 mod rules;
 mod shared_write;
 mod tasks;

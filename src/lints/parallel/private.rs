@@ -11,7 +11,7 @@ use camfort_syntax::directives::DirectiveApi;
 use camfort_syntax::directives::DirectiveLeaf::{Parallel, Teams};
 use rustc_hash::FxHashMap;
 
-use super::clauses::suggest_clause;
+use super::clauses::{AdvisedFinding, ClauseAdvice, NewClause, with_replacements};
 use super::effects::NestEffects;
 use super::invariance::Invariance;
 use super::nest::{ConstructNest, Sharing, SharingClause};
@@ -49,15 +49,15 @@ pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
         }
         for variable in variables.iter().filter(|variable| variable.is_visible()) {
             let finding = variable.uninitialised().or_else(|| variable.lost());
-            if let Some(mut finding) = finding.filter(|_| !file.threadprivate.may_apply(variable.symbol)) {
+            if let Some(mut advised) = finding.filter(|_| !file.threadprivate.may_apply(variable.symbol)) {
                 if file.accesses.is_unused(nest.id, variable.symbol) {
-                    finding.lower(ParallelReason::UnusedVariable);
+                    advised.finding.lower(ParallelReason::UnusedVariable);
                 }
-                findings.push(finding);
+                findings.push(advised);
             }
         }
     }
-    findings
+    with_replacements(effects, findings)
 }
 
 /// Tests whether a construct has a private copy of a variable that is not initialised from the variable's value
@@ -166,7 +166,7 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
     }
 
     /// Reports a private variable that is read before it is set (P003).
-    fn uninitialised(&self) -> Option<Finding> {
+    fn uninitialised(&self) -> Option<AdvisedFinding> {
         let definition = self.unused_definition();
         let mut invariance = None;
         for (position, &read) in self.accesses.iter().enumerate().filter(|(_, access)| access.kind.may_read()) {
@@ -219,7 +219,7 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
         read: &DataAccess,
         definition: Option<&DataAccess>,
         write: Option<&DataAccess>,
-    ) -> Finding {
+    ) -> AdvisedFinding {
         let file = self.nest.file;
         let name = file.name(read);
         let name = name.split('%').next().unwrap_or_default();
@@ -239,19 +239,19 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
         }
         let is_input = self.accesses.iter().all(|access| !access.kind.may_change());
         let construct = &self.nest.constructs[self.index];
-        let opening = match self.nest.api {
-            None => "local_init(",
-            Some(DirectiveApi::OpenMp) if is_input && construct.has(&[Parallel, Teams]) => "shared(",
-            Some(_) => "firstprivate(",
-        };
-        suggest_clause(file, &mut finding, construct, (self.symbol, name), opening);
+        let can_share = self.nest.api == Some(DirectiveApi::OpenMp) && construct.has(&[Parallel, Teams]);
+        let clause = if is_input && can_share { NewClause::Shared } else { NewClause::FirstPrivate };
         // The region may be meant to set the variable itself.
         finding.has_other_repairs = definition.is_none() && !is_input;
-        finding
+        AdvisedFinding { finding, advice: Some(self.advice(name, clause)) }
+    }
+
+    fn advice(&self, name: &str, clause: NewClause) -> ClauseAdvice {
+        ClauseAdvice { construct: self.index, symbol: self.symbol, name: name.to_owned(), clause }
     }
 
     /// Reports a private variable that is read after its region (P004).
-    fn lost(&self) -> Option<Finding> {
+    fn lost(&self) -> Option<AdvisedFinding> {
         let (nest, file, construct) = (self.nest, self.nest.file, &self.nest.constructs[self.index]);
         let variable = file.resolved.symbol(self.symbol);
         if self.clause.sharing != Sharing::Private || construct.is_counter(self.symbol) {
@@ -271,12 +271,10 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
         finding.blame(file.location(read.span), "has the value from before the region");
         finding.cite(file.location(self.clause.span), "the private copies are discarded when the region ends");
         finding.cite(file.location(write.span), "this sets a copy");
-        if nest.api == Some(DirectiveApi::OpenMp) && !construct.loops.is_empty() && read.variable.components.is_empty()
-        {
-            suggest_clause(file, &mut finding, construct, (self.symbol, &name), "lastprivate(");
-        } else {
-            finding.help("store the result in a shared variable");
-        }
-        Some(finding)
+        finding.help("store the result in a shared variable");
+        let can_keep_last = nest.api == Some(DirectiveApi::OpenMp)
+            && !construct.loops.is_empty()
+            && read.variable.components.is_empty();
+        Some(AdvisedFinding { finding, advice: can_keep_last.then(|| self.advice(&name, NewClause::LastPrivate)) })
     }
 }

@@ -1,17 +1,17 @@
 //! P001: assesses and reports a write that several threads or iterations perform on the same storage.
 
-use camfort_diagnostics::Finding;
 use camfort_semantics::names::Symbol;
 use camfort_semantics::values::accesses::{AccessKind, AccessSubscript, DataAccess};
 use camfort_syntax::directives::DirectiveApi;
-use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, StatementId, StatementKind};
+use camfort_syntax::{StatementId, StatementKind};
 
-use super::clauses::suggest_clause;
+use super::clauses::{AdvisedFinding, ClauseAdvice, NewClause};
 use super::conflict::ElementConflict;
 use super::effects::{CertainAccess, NestEffects};
 use super::invariance::Invariance;
 use super::private::read_after;
 use super::reasons::{ParallelReason, first_reason};
+use super::reduction::reduction_operator;
 use super::rules::SHARED_WRITE;
 use super::uniform::UniformValues;
 
@@ -151,7 +151,7 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
     }
 
     /// Returns the finding, lowered by `reason` if there is one.
-    pub(super) fn finding(&self, reason: Option<ParallelReason>) -> Finding {
+    pub(super) fn finding(&self, reason: Option<ParallelReason>) -> AdvisedFinding {
         let (nest, file) = (self.effects.nest, self.effects.nest.file);
         let construct = &nest.constructs[self.construct];
         let inner = self.write.callee.filter(|_| self.write.is_hidden).map(|callee| callee.access);
@@ -175,31 +175,34 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
                 finding.remark(format!("'{name}' has the SAVE attribute or an initial value, so all calls share it"));
             }
             finding.help(format!("make '{name}' an ordinary local variable, or THREADPRIVATE"));
-            return finding;
+            return finding.into();
         }
         match nest.chain(Some(self.construct)).find_map(|index| nest.constructs[index].listed(site.variable.symbol)) {
             Some(listed) => finding.cite(file.location(listed.span), "the iterations share this variable"),
             None => finding.cite(file.location(construct.span), format!("no clause names '{name}'")),
         }
-        match self.missing_clause() {
-            Some(opening) => suggest_clause(file, &mut finding, construct, (site.variable.symbol, &name), &opening),
-            None if construct.loops.is_empty() => {
-                finding.help("divide the work with a DO directive, or enclose it in SINGLE")
-            }
-            None => finding.help("give each iteration its own storage, or protect the accesses"),
+        finding.help(if construct.loops.is_empty() {
+            "divide the work with a DO directive, or enclose it in SINGLE"
+        } else {
+            "give each iteration its own storage, or protect the accesses"
+        });
+        let (construct, symbol) = (self.construct, site.variable.symbol);
+        AdvisedFinding {
+            finding,
+            advice: self.missing_clause().map(|clause| ClauseAdvice { construct, symbol, name, clause }),
         }
-        finding
     }
 
-    /// Returns the opening text of the clause that would remove the race, such as `reduction(+:`.
-    fn missing_clause(&self) -> Option<String> {
+    /// Returns the clause that probably removes the race.
+    fn missing_clause(&self) -> Option<NewClause> {
         let (nest, write) = (self.effects.nest, &self.write.data);
         if !write.variable.components.is_empty() {
             return None;
         }
-        let operators: Option<Vec<_>> = self.accesses.iter().map(|access| self.reduction(&access.data)).collect();
+        let operators: Option<Vec<_>> =
+            self.accesses.iter().map(|access| reduction_operator(nest, &access.data)).collect();
         if let Some(operators) = operators.filter(|operators| operators.iter().all(|one| *one == operators[0])) {
-            return Some(format!("{}({}:", if nest.api.is_some() { "reduction" } else { "reduce" }, operators[0]));
+            return Some(NewClause::Reduction(operators[0]));
         }
         let is_temporary = self.accesses[0].is_write() && self.reads().next().is_some();
         let can_keep_last = nest.api == Some(DirectiveApi::OpenMp)
@@ -209,41 +212,8 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         let is_local = !nest.file.resolved.symbol(write.variable.symbol).is_dummy
             && (write.subscripts.is_empty() || !nest.constructs[self.construct].loops.is_empty());
         match self.is_needed_later() {
-            true => (can_keep_last && self.accesses[0].is_write()).then(|| "lastprivate(".to_owned()),
-            false => {
-                (is_temporary && is_local).then(|| if nest.api.is_some() { "private(" } else { "local(" }.to_owned())
-            }
-        }
-    }
-
-    /// Returns the operator if an access is part of an assignment such as `s = s + x` or `s = max(s, x)`.
-    fn reduction(&self, access: &DataAccess) -> Option<&'static str> {
-        let (nest, file) = (self.effects.nest, self.effects.nest.file);
-        let StatementKind::Assignment { value, .. } = self.statement(access.statement) else { return None };
-        let mut own =
-            nest.unit.within(access.statement..=access.statement).iter().filter(|one| one.variable == access.variable);
-        let (read, write) = (own.next()?, own.next()?);
-        if write.kind != AccessKind::Write || read.subscripts != write.subscripts {
-            return None;
-        }
-        let is_variable = |operand: &Expression| operand.span == read.span;
-        if let ExpressionKind::Reference(function) = &value.kind {
-            let name =
-                ["max", "min"].into_iter().find(|&name| name == file.tree.names.text(function.parts[0].name.name));
-            return name.filter(|_| function.arguments().filter_map(|argument| argument.expression()).any(is_variable));
-        }
-        let ExpressionKind::Binary(operations) = &value.kind else { return None };
-        let operator = match operations.rest.iter().find(|(_, operand)| is_variable(operand)) {
-            Some((BinaryOperator::Subtract, _)) => return None,
-            Some((operator, _)) => operator,
-            None => &operations.rest.first().filter(|_| is_variable(&operations.first))?.0,
-        };
-        match operator {
-            BinaryOperator::Add | BinaryOperator::Subtract => Some("+"),
-            BinaryOperator::Multiply => Some("*"),
-            BinaryOperator::And => Some(".and."),
-            BinaryOperator::Or => Some(".or."),
-            _ => None,
+            true => (can_keep_last && self.accesses[0].is_write()).then_some(NewClause::LastPrivate),
+            false => (is_temporary && is_local).then_some(NewClause::Private),
         }
     }
 }

@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use camfort_diagnostics::{Finding, Severity, Suggestion};
+use camfort_diagnostics::{Finding, Severity};
 use camfort_math::symbolic::difference;
 use camfort_semantics::values::accesses::{AccessLoopId, DataAccess};
 use camfort_syntax::StatementId;
@@ -16,6 +16,7 @@ use camfort_syntax::directives::DirectiveLeaf::{
 };
 use camfort_syntax::print::{Style, expression_text};
 
+use super::clauses::{AdvisedFinding, suggest_removal, with_replacements};
 use super::conflict::{Concurrency, ConflictFinder, ElementConflict, ParallelAccess};
 use super::effects::{CertainAccess, NestEffects};
 use super::invariance::Invariance;
@@ -43,7 +44,7 @@ pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
             findings.extend(finding.filter(|_| !nest.file.threadprivate.may_apply(accesses[0].data.variable.symbol)));
         }
     }
-    findings
+    with_replacements(effects, findings)
 }
 
 /// Tests whether a clause limits a PARALLEL construct to one thread, or a TEAMS construct to one team.
@@ -133,19 +134,22 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
     }
 
     /// Returns the most certain conflict among the accesses to one variable.
-    fn worst_conflict(&mut self, accesses: &[&CertainAccess<'f>]) -> Option<Finding> {
-        let Some(replicated) = self.replicated_write(accesses) else { return self.missing_barrier(accesses) };
-        if replicated.severity > Severity::Note {
+    fn worst_conflict(&mut self, accesses: &[&CertainAccess<'f>]) -> Option<AdvisedFinding> {
+        let Some(replicated) = self.replicated_write(accesses) else {
+            return self.missing_barrier(accesses).map(AdvisedFinding::from);
+        };
+        if replicated.finding.severity > Severity::Note {
             return Some(replicated);
         }
         // A late thread that stores the common value does not disturb a reader, but it undoes another write.
         let writes: Vec<_> = accesses.iter().copied().filter(|access| access.is_write()).collect();
-        self.missing_barrier(&writes).filter(|finding| finding.severity > Severity::Note).or(Some(replicated))
+        let conflict = self.missing_barrier(&writes).filter(|finding| finding.severity > Severity::Note);
+        Some(conflict.map_or(replicated, AdvisedFinding::from))
     }
 
     /// Returns the most certain finding on a write that all threads perform.
-    fn replicated_write(&mut self, accesses: &[&CertainAccess<'f>]) -> Option<Finding> {
-        let mut worst: Option<Finding> = None;
+    fn replicated_write(&mut self, accesses: &[&CertainAccess<'f>]) -> Option<AdvisedFinding> {
+        let mut worst: Option<AdvisedFinding> = None;
         for &write in accesses.iter().filter(|access| access.is_write()) {
             if self.executor(write.data.statement) != Executor::All || self.is_protected(write) {
                 continue;
@@ -161,7 +165,7 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
             let shared =
                 SharedWrite { effects, invariance, construct: self.index, accesses, write, conflict: &conflict };
             let reason = shared.reason();
-            if worst.as_ref().is_none_or(|known| known.severity < severity_limit(reason.as_ref())) {
+            if worst.as_ref().is_none_or(|known| known.finding.severity < severity_limit(reason.as_ref())) {
                 worst = Some(shared.finding(reason));
             }
         }
@@ -266,14 +270,12 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
         let ending = self.worksharing().filter(|construct| between.contains(&construct.statements.end));
         let in_section =
             |access: &CertainAccess<'_>| self.nest.enclosing(self.nest.innermost(access.data.statement), &[Sections]);
-        match ending.filter_map(|construct| construct.clause("nowait")).last() {
-            Some(nowait) => {
+        let directives = ending.flat_map(|construct| construct.directive.into_iter().chain(construct.end));
+        match directives.filter_map(|directive| Some((directive, directive.clause("nowait")?))).last() {
+            Some((directive, nowait)) => {
                 finding.cite(file.location(nowait.span), "the threads do not wait here");
                 finding.help("remove NOWAIT");
-                if !file.text(nowait.span).contains('$') {
-                    finding.suggestions =
-                        vec![Suggestion { location: file.location(nowait.span), replacement: String::new() }];
-                }
+                suggest_removal(file, &mut finding, directive, nowait);
             }
             None if in_section(first).is_some() && in_section(first) == in_section(second) => {
                 finding.help("put both statements into one section, or protect them");

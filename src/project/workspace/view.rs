@@ -136,6 +136,11 @@ impl<'p> FileView<'p> {
         view
     }
 
+    /// Returns a view of an edited text of the file, in the same configuration.
+    pub fn with_text(&self, bytes: Vec<u8>) -> FileView<'p> {
+        self.project.view(self.path(), bytes).in_configuration(self.configuration().clone())
+    }
+
     /// Returns a new view of the same text in another configuration.
     pub(super) fn in_configuration(&self, configuration: Configuration) -> FileView<'p> {
         tracing::debug!("configuration: {}", configuration.description());

@@ -9,7 +9,9 @@ use std::collections::HashMap;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::constant::Constant;
-use super::declared::{Declared, DeclaredDerivedType, DeclaredKind, DeclaredShape, DeclaredType, ModuleSummary};
+use super::declared::{
+    Declared, DeclaredDerivedType, DeclaredKind, DeclaredShape, DeclaredType, ModuleSummary, Properties,
+};
 use super::summary::renumber;
 
 /// Returns one summary for each module of a file, given the file's summaries in each of its configurations.
@@ -168,7 +170,8 @@ fn keep_common_part(known: &mut Declared<String>, other: &Declared<String>) -> b
         }
         _ => return false,
     }
-    known.properties == other.properties
+    known.properties.protected |= other.properties.protected;
+    known.properties == Properties { protected: known.properties.protected, ..other.properties }
         && keep_common_type(known.type_.as_mut(), other.type_.as_ref())
         && keep_common_shape(known.shape.as_mut(), other.shape.as_ref())
 }

@@ -90,6 +90,7 @@ impl DeclarationCollector<'_> {
             Attribute::Target => properties.target = true,
             Attribute::Intent(intent) => properties.intent = Some(*intent),
             Attribute::Optional => properties.optional = true,
+            Attribute::Protected => properties.protected = true,
             Attribute::Value => properties.value = true,
             Attribute::Save | Attribute::Static => properties.saved = true,
             // Any C function may change a variable with BIND (Fortran 2023, 18.9.1).
@@ -118,7 +119,6 @@ impl DeclarationCollector<'_> {
             | Attribute::Parameter
             | Attribute::Pass(_)
             | Attribute::Private
-            | Attribute::Protected
             | Attribute::Public
             | Attribute::Sequence
             | Attribute::Macro(..) => {}

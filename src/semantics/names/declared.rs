@@ -76,6 +76,7 @@ pub struct Properties {
     /// Whether the object has the SAVE attribute or an initial value.
     pub saved: bool,
     pub volatile: bool,
+    pub protected: bool,
     pub equivalenced: bool,
 }
 

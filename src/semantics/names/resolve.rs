@@ -245,6 +245,7 @@ impl Resolution<'_> {
             is_value: properties.value,
             is_saved: properties.saved,
             is_volatile: properties.volatile,
+            is_protected: properties.protected,
             equivalenced: properties.equivalenced,
             same_as: None,
             elements: facts.elements,

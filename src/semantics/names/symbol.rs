@@ -75,6 +75,8 @@ pub struct Symbol {
     pub is_saved: bool,
     /// Whether the variable is VOLATILE, ASYNCHRONOUS or BIND, so it may change without appearing in a statement.
     pub is_volatile: bool,
+    /// Whether the variable is PROTECTED, so that only its own module may define it.
+    pub is_protected: bool,
     /// Whether the variable is in an EQUIVALENCE set, or is a Cray pointee.
     pub equivalenced: bool,
     /// Another visible symbol for the same module variable, under another name or from an enclosing scope.

@@ -1,0 +1,87 @@
+//! Recognises the assignments of a reduction, such as `s = s + x` and `s = max(s, x)`.
+
+use camfort_semantics::names::PartClass;
+use camfort_semantics::values::accesses::{AccessKind, DataAccess};
+use camfort_syntax::forms::unparenthesised;
+use camfort_syntax::intrinsics::{self, ResultType};
+use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, LiteralKind, StatementId, StatementKind};
+
+use super::file::ParallelFile;
+use super::nest::ConstructNest;
+
+/// Returns the operator if an access is part of an assignment that has the form of a reduction.
+pub(super) fn reduction_operator(nest: &ConstructNest<'_, '_>, access: &DataAccess) -> Option<&'static str> {
+    let (file, value) = (nest.file, assigned_value(nest.file, access.statement)?);
+    let mut own =
+        nest.unit.within(access.statement..=access.statement).iter().filter(|one| one.variable == access.variable);
+    let (read, write) = (own.next()?, own.next()?);
+    if write.kind != AccessKind::Write || read.subscripts != write.subscripts {
+        return None;
+    }
+    let is_variable = |operand: &Expression| operand.span == read.span;
+    if let ExpressionKind::Reference(function) = &value.kind {
+        let name = ["max", "min"].into_iter().find(|&name| name == file.tree.names.text(function.parts[0].name.name));
+        return name.filter(|_| function.arguments().filter_map(|argument| argument.expression()).any(is_variable));
+    }
+    let ExpressionKind::Binary(operations) = &value.kind else { return None };
+    match operations.rest.iter().find(|(_, operand)| is_variable(operand)) {
+        Some((BinaryOperator::Subtract, _)) => None,
+        Some((operator, _)) => identifier(operator),
+        None => identifier(&operations.rest.first().filter(|_| is_variable(&operations.first))?.0),
+    }
+}
+
+/// Tests whether an access is part of a reduction with `operator` whose result, apart from rounding, does not depend on
+/// the order of the iterations. That is not so if each step truncates a real to an integer, or divides.
+pub(super) fn is_exact_reduction(nest: &ConstructNest<'_, '_>, access: &DataAccess, operator: &str) -> bool {
+    let (file, id) = (nest.file, access.statement);
+    let Some(value) = assigned_value(file, id) else { return false };
+    let is_intrinsic_operation = if let ExpressionKind::Reference(function) = &value.kind {
+        file.resolved.classify(file.tree, id, function).last() == Some(&PartClass::Intrinsic)
+    } else {
+        matches!(&value.kind, ExpressionKind::Binary(chain) if chain.rest.iter().all(|(one, _)| identifier(one).is_some()))
+    };
+    let type_ = file.resolved.symbol(access.variable.symbol).type_;
+    reduction_operator(nest, access) == Some(operator)
+        && is_intrinsic_operation
+        && type_.is_some_and(|type_| !type_.is_character() && (!type_.is_integer() || is_integer(file, id, value)))
+}
+
+fn assigned_value<'t>(file: &ParallelFile<'t>, id: StatementId) -> Option<&'t Expression> {
+    if let StatementKind::Assignment { value, .. } = file.tree.statements[id].kind.executed() {
+        Some(value)
+    } else {
+        None
+    }
+}
+
+/// Returns the reduction identifier for an operator.
+fn identifier(operator: &BinaryOperator) -> Option<&'static str> {
+    match operator {
+        BinaryOperator::Add | BinaryOperator::Subtract => Some("+"),
+        BinaryOperator::Multiply => Some("*"),
+        BinaryOperator::And => Some(".and."),
+        BinaryOperator::Or => Some(".or."),
+        _ => None,
+    }
+}
+
+/// Tests whether a numeric expression certainly has type INTEGER.
+fn is_integer(file: &ParallelFile<'_>, id: StatementId, expression: &Expression) -> bool {
+    let is_integer = |operand| is_integer(file, id, operand);
+    match &unparenthesised(expression).kind {
+        ExpressionKind::Literal(literal) => matches!(literal.kind, LiteralKind::Integer(_)),
+        ExpressionKind::Unary(_, operand) => is_integer(operand),
+        ExpressionKind::Binary(operations) => operations.operands().all(is_integer),
+        ExpressionKind::Reference(reference) => {
+            if file.resolved.classify(file.tree, id, reference).last() != Some(&PartClass::Intrinsic) {
+                return file.resolved.type_of(file.tree, id, reference).is_some_and(|type_| type_.is_integer());
+            }
+            let result = intrinsics::function(file.tree.names.text(reference.parts[0].name.name)).map(|row| row.result);
+            let first = reference.arguments().find_map(|argument| argument.expression());
+            result == Some(ResultType::Integer)
+                || result == Some(ResultType::OfArgument) && first.is_some_and(is_integer)
+        }
+        _ => false,
+    }
+}

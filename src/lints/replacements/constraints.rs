@@ -1,0 +1,238 @@
+//! The constraints of the standard that a statement may violate when one of its names or subscripts changes.
+
+use camfort_project::workspace::FileView;
+use camfort_semantics::flow::canonical;
+use camfort_semantics::names::{InterfaceDummy, PartClass, Resolved, Symbol, SymbolKind, SymbolType};
+use camfort_syntax::forms::as_reference;
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::{
+    DoControl, Expression, ExpressionKind, Intent, Reference, StatementId, StatementKind, Subprogram, Tree,
+    declarative, intrinsics,
+};
+
+/// A statement of the original or the edited file.
+pub(super) struct ResolvedStatement<'v> {
+    tree: &'v Tree,
+    resolved: &'v Resolved,
+    id: StatementId,
+}
+
+impl<'v> ResolvedStatement<'v> {
+    /// Selects a statement of a file.
+    pub(super) fn new(view: &'v FileView<'_>, id: StatementId) -> Self {
+        ResolvedStatement { tree: view.tree(), resolved: view.names(), id }
+    }
+
+    /// Describes a constraint that this statement may violate, and the original does not. The comparison cancels the
+    /// doubts that come from incomplete knowledge, such as an unknown type.
+    pub(super) fn new_violation(&self, original: &ResolvedStatement<'_>) -> Option<String> {
+        let known = original.violations();
+        let violation = self.violations().into_iter().find(|violation| !known.contains(violation));
+        violation.or_else(|| self.changed_specification(original))
+    }
+
+    fn kind(&self) -> &'v StatementKind {
+        &self.tree.statements[self.id].kind
+    }
+
+    fn references(&self) -> Vec<(&'v Reference, Access)> {
+        let mut references = Vec::new();
+        walk_references(&self.tree.names, self.kind(), &mut |reference, access| references.push((reference, access)));
+        references
+    }
+
+    fn name(&self, reference: &Reference) -> &'v str {
+        self.tree.names.text(reference.parts[0].name.name)
+    }
+
+    fn symbol(&self, reference: &Reference) -> Option<&'v Symbol> {
+        let symbol = self.resolved.symbol_at(self.id, reference.parts[0].name.name)?;
+        Some(self.resolved.symbol(canonical(self.resolved, symbol)))
+    }
+
+    fn violations(&self) -> Vec<String> {
+        let mut violations = Vec::new();
+        let rank = |expression| self.resolved.rank(self.tree, self.id, expression);
+        match self.kind().executed() {
+            StatementKind::Unparsed(_) => violations.push("it would not parse".to_owned()),
+            StatementKind::Assignment { target, value } => {
+                let whole = Expression { kind: ExpressionKind::Reference(target.clone()), span: value.span };
+                let ranks = self.resolved.rank(self.tree, self.id, &whole).zip(rank(value));
+                if ranks.is_some_and(|(target, value)| value != 0 && value != target) {
+                    violations.push("the two sides would differ in rank".to_owned());
+                }
+            }
+            StatementKind::PointerAssignment { value, .. } => {
+                let target = as_reference(value).filter(|target| !self.has(target, |it| it.is_target || it.is_pointer));
+                violations.extend(target.map(|target| format!("'{}' is not a TARGET", self.name(target))));
+            }
+            _ => {}
+        }
+        for (reference, access) in self.references() {
+            let faults = [self.fault_of_use(reference, access), self.fault_of_arguments(reference)];
+            violations.extend(faults.into_iter().flatten());
+        }
+        violations
+    }
+
+    /// Tests an attribute of a variable. The attributes of components are not examined.
+    fn has(&self, reference: &Reference, test: impl Fn(&Symbol) -> bool) -> bool {
+        reference.parts.len() > 1 || self.symbol(reference).is_some_and(test)
+    }
+
+    fn fault_of_use(&self, reference: &Reference, access: Access) -> Option<String> {
+        let classes = self.resolved.classify(self.tree, self.id, reference);
+        let has_wrong_rank = reference.parts.iter().zip(&classes).any(|(part, class)| {
+            matches!((class, part.lists.first()), (PartClass::Array { rank }, Some(list)) if list.items.len() != *rank as usize)
+        });
+        let has_attribute = match access {
+            Access::Allocated | Access::Deallocated => self.has(reference, |it| it.is_allocatable || it.is_pointer),
+            Access::PointerAssigned | Access::Nullified => self.has(reference, |it| it.is_pointer),
+            _ => true,
+        };
+        let is_defined =
+            access.is_of_variable() && !matches!(access, Access::Index | Access::Initialized | Access::Equivalenced);
+        let fault = if self.resolved.is_undeclared(self.id, reference.parts[0].name.name, &self.tree.names)
+            && classes.first() != Some(&PartClass::Intrinsic)
+        {
+            "is not declared here"
+        } else if has_wrong_rank {
+            "has another rank"
+        } else if !has_attribute {
+            "is not ALLOCATABLE or a POINTER, as the statement requires"
+        } else if is_defined && !self.is_definable(reference, access) {
+            "must not be defined here"
+        } else {
+            return None;
+        };
+        Some(format!("'{}' {fault}", self.name(reference)))
+    }
+
+    /// Tests whether a variable may appear in a variable definition context (Fortran 2023, 19.6.7).
+    fn is_definable(&self, reference: &Reference, access: Access) -> bool {
+        let Some(symbol) = self.symbol(reference) else { return false };
+        let is_target_of_pointer = matches!(access, Access::Assigned | Access::Input | Access::Argument)
+            && (symbol.is_pointer || self.resolved.has_pointer_component(self.tree, self.id, reference));
+        let is_read_only = symbol.intent == Some(Intent::In) || symbol.is_protected && symbol.declared.is_none();
+        let is_variable = match symbol.kind {
+            SymbolKind::Variable => true,
+            SymbolKind::AssociateName { statement, index, .. } => {
+                let outer = ResolvedStatement { id: statement, ..*self };
+                let selector = outer.kind().selectors().nth(index as usize).and_then(as_reference);
+                selector.is_some_and(|selector| outer.is_definable(selector, access))
+            }
+            _ => false,
+        };
+        is_variable
+            && (!is_read_only || is_target_of_pointer)
+            && !self.is_active_counter(reference)
+            && !self.is_outside_pure_procedure(symbol)
+    }
+
+    /// Tests whether a reference is the variable of an enclosing DO loop.
+    fn is_active_counter(&self, reference: &Reference) -> bool {
+        let (tree, name) = (self.tree, reference.parts[0].name.name);
+        let around = std::iter::successors(tree.construct_of[self.id], |&inner| tree.constructs[inner].parent);
+        let headers = around.filter_map(|construct| tree.constructs[construct].headers.first());
+        headers.filter(|&&header| header != self.id).any(|&header| match &tree.statements[header].kind {
+            StatementKind::Do { control: DoControl::Counted { variable, .. }, .. } => {
+                variable.parts[0].name.name == name
+            }
+            StatementKind::Do { control: DoControl::Concurrent(header), .. } => {
+                header.controls.iter().any(|control| control.variable.name == name)
+            }
+            _ => false,
+        })
+    }
+
+    /// Tests whether the statement is in a pure procedure that does not own a variable.
+    fn is_outside_pure_procedure(&self, symbol: &Symbol) -> bool {
+        let Some(unit) = self.tree.unit_of[self.id] else { return false };
+        let own = self.resolved.scope_of(self.tree.units[unit].last);
+        let mut scopes = std::iter::successors(Some(symbol.scope), |&scope| self.resolved.parent_scope(scope));
+        self.tree.subprogram(unit).is_some_and(Subprogram::is_pure)
+            && (symbol.use_associated || symbol.in_common || !scopes.any(|scope| scope == own))
+    }
+
+    /// Describes an actual argument that does not suit its dummy argument.
+    fn fault_of_arguments(&self, call: &Reference) -> Option<String> {
+        let (names, symbol) = (&self.tree.names, self.symbol(call).filter(|_| call.parts.len() == 1));
+        let bound = self.resolved.binding_of(self.tree, self.id, call);
+        let is_intrinsic = symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::Intrinsic));
+        let is_generic = symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::Generic { .. }));
+        let interface = symbol.and_then(|symbol| symbol.kind.interface());
+        call.arguments().enumerate().find_map(|(position, argument)| {
+            let value = argument.expression()?;
+            let is_suitable = if let Some(interface) = interface {
+                let dummy = interface.dummy_for(argument, position, names)?;
+                self.suits(value, dummy, interface.is_elemental)
+            } else if is_intrinsic {
+                let (row, actual) = (intrinsics::procedure(self.name(call))?, as_reference(value)?);
+                let dummy = argument.dummy(position, row.arguments.iter().map(|dummy| dummy.name), names)?;
+                match (row.name, dummy) {
+                    ("present", 0) => self.has(actual, |it| it.is_optional),
+                    ("allocated", 0) | ("move_alloc", 0 | 1) => self.has(actual, |it| it.is_allocatable),
+                    ("associated", 0) => self.has(actual, |it| it.is_pointer),
+                    _ => row.arguments.get(dummy)?.intent == Intent::In || self.is_definable(actual, Access::Argument),
+                }
+            } else {
+                // The specific procedure is unknown, so it may define any argument that the original could define.
+                !(is_generic || bound.is_some())
+                    || as_reference(value).is_some_and(|actual| self.is_definable(actual, Access::Argument))
+            };
+            let callee = names.text(call.parts.last()?.name.name);
+            (!is_suitable).then(|| format!("argument {} of '{callee}' may not suit its dummy argument", position + 1))
+        })
+    }
+
+    fn suits(&self, value: &Expression, dummy: &InterfaceDummy, is_elemental: bool) -> bool {
+        let (actual, properties) = (as_reference(value), dummy.properties);
+        let type_ = actual.and_then(|actual| self.resolved.type_of(self.tree, self.id, actual));
+        let class = |type_: SymbolType| Some((type_.is_integer(), type_.is_real(), type_.bytes()?));
+        let rank = self.resolved.rank(self.tree, self.id, value);
+        let has_rank = rank.is_none_or(|rank| match &dummy.shape {
+            None => rank == 0 || is_elemental,
+            // By sequence association, an explicit shape accepts any array and any element.
+            Some(shape) => {
+                shape.rank == rank || shape.is_explicit && (rank > 0 || actual.is_some_and(|it| it.as_name().is_none()))
+            }
+        });
+        let is_defined = matches!(properties.intent, Some(Intent::Out | Intent::InOut));
+        let has = |test: fn(&Symbol) -> bool| actual.is_some_and(|actual| self.has(actual, test));
+        type_.zip(dummy.type_).is_none_or(|(actual, dummy)| class(actual) == class(dummy))
+            && has_rank
+            && (!is_defined || actual.is_some_and(|actual| self.is_definable(actual, Access::Argument)))
+            && (!properties.allocatable || has(|it| it.is_allocatable))
+            && (!properties.pointer || has(|it| it.is_pointer))
+    }
+
+    /// Describes a new name in a declaration that may not be valid in a specification expression (10.1.11). The name
+    /// must be declared earlier, and may be a variable only if it takes the place of one.
+    fn changed_specification(&self, original: &ResolvedStatement<'_>) -> Option<String> {
+        if !matches!(self.kind(), declarative!()) {
+            return None;
+        }
+        let is_variable = |symbol: &Symbol| matches!(symbol.kind, SymbolKind::Variable);
+        let count_variables = |statement: &ResolvedStatement<'_>| {
+            statement.references().iter().filter(|(name, _)| statement.symbol(name).is_some_and(is_variable)).count()
+        };
+        let has_more_variables = count_variables(self) > count_variables(original);
+        let old_names: Vec<&str> = original.references().iter().map(|(name, _)| original.name(name)).collect();
+        let own = self.resolved.scope_of(self.id);
+        self.references().into_iter().find_map(|(reference, _)| {
+            let (name, symbol) = (self.name(reference), self.symbol(reference)?);
+            let is_input = symbol.is_dummy && !symbol.is_optional && symbol.intent != Some(Intent::Out)
+                || symbol.scope != own
+                || symbol.use_associated
+                || symbol.in_common;
+            let is_later = symbol.declared.is_some_and(|declared| {
+                !symbol.is_dummy
+                    && self.tree.source.texts.in_root(declared)
+                    && declared.start > reference.parts[0].name.span.start
+            });
+            let is_new = !old_names.contains(&name);
+            (is_variable(symbol) && (has_more_variables || is_new && !is_input) || is_new && is_later)
+                .then(|| format!("'{name}' may not be valid in this declaration"))
+        })
+    }
+}
