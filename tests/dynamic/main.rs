@@ -11,6 +11,7 @@ mod check_fixtures;
 mod cmake;
 mod corpus;
 mod data_random;
+mod fixes_oracle;
 mod infer_fixtures;
 mod inputs_namelists;
 mod inputs_oracle;
@@ -93,6 +94,7 @@ fn main() -> ExitCode {
         trial!(corpus::insertion_is_neutral_on_lapack, Needs::Package("lapack")),
         trial!(corpus::corpus_programs_compile, Needs::Gfortran),
         trial!(corpus::unparsed_corpus_programs_compile, Needs::Gfortran),
+        trial!(fixes_oracle::fixed_code_compiles_and_computes_the_serial_result, Needs::Gfortran),
         trial!(inputs_namelists::namelists_are_read_as_by_gfortran, Needs::Gfortran),
         trial!(inputs_oracle::errors_in_data_make_random_programs_fail, Needs::Gfortran),
         trial!(inputs_reader::list_directed_records_are_read_as_by_gfortran, Needs::Gfortran),

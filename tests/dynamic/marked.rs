@@ -14,8 +14,7 @@ use crate::common::{Folder, root};
 /// Returns a test for each case, named `marked/TOPIC/CASE`, and the tests of this runner.
 pub fn trials() -> Vec<Trial> {
     let fixtures = root().join("tests/fixtures");
-    let topics = entries(&fixtures.join("marked")).into_iter().filter(|topic| topic.is_dir());
-    let cases = topics.flat_map(|topic| entries(&topic)).map(|case| {
+    let cases = cases().into_iter().map(|case| {
         let name = case.strip_prefix(&fixtures).unwrap().display().to_string();
         Trial::test(name, move || run(&read_files(&case)).map_err(Failed::from))
     });
@@ -26,6 +25,12 @@ pub fn trials() -> Vec<Trial> {
     cases.chain([own]).collect()
 }
 
+/// Returns the file or folder of each case.
+pub fn cases() -> Vec<PathBuf> {
+    let topics = entries(&root().join("tests/fixtures/marked")).into_iter().filter(|topic| topic.is_dir());
+    topics.flat_map(|topic| entries(&topic)).collect()
+}
+
 fn entries(folder: &Path) -> Vec<PathBuf> {
     let mut paths: Vec<PathBuf> = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
     paths.sort();
@@ -33,7 +38,7 @@ fn entries(folder: &Path) -> Vec<PathBuf> {
 }
 
 /// Returns the name and the text of each file of a case, which is a file or a folder.
-fn read_files(case: &Path) -> Vec<(String, String)> {
+pub fn read_files(case: &Path) -> Vec<(String, String)> {
     let base = if case.is_dir() { case } else { case.parent().unwrap() };
     let paths = walkdir::WalkDir::new(case).sort_by_file_name().into_iter().map(|entry| entry.unwrap().into_path());
     let read =
@@ -120,7 +125,9 @@ impl Case {
                 let line = line.parse().unwrap();
                 self.expectations.push(Expectation::new(file, line..=line, codes.trim(), key == "expect"));
             }
-            "run" | "status" | "says" => self.directives.entry(key.to_owned()).or_default().push(value.to_owned()),
+            "run" | "status" | "says" | "fix" => {
+                self.directives.entry(key.to_owned()).or_default().push(value.to_owned())
+            }
             _ => panic!("unknown directive '{key}'"),
         }
     }
@@ -179,6 +186,15 @@ fn run(files: &[(String, String)]) -> Result<(), String> {
             }
         }
     }
+    if !case.values("fix").is_empty() {
+        let ran = folder.run(&[&arguments[..], &["--diff", "--fix-code"]].concat());
+        let added =
+            ran.output.lines().filter(|line| !line.starts_with("+++")).filter_map(|line| line.strip_prefix('+'));
+        let added: Vec<&str> = added.map(str::trim).collect();
+        if ran.status == 2 || !added.iter().eq(case.values("fix").iter().filter(|line| *line != "none")) {
+            failures.push(format!("--fix-code writes {added:?}: {}", ran.notes));
+        }
+    }
     if failures.is_empty() { Ok(()) } else { Err(failures.join("\n")) }
 }
 
@@ -200,6 +216,8 @@ fn wrong_expectations_fail() {
         (4, "!~ A004,A001", "missing: s.f90:4 A001"),
         (4, "a(1) = 0\n!~ A004", "missing: s.f90:6 A004"),
         (4, "", "unexpected: "),
+        (4, "!~ A004\n!case fix: none", "passes"),
+        (4, "!~ A004\n!case fix: a(3) = &", "--fix-code writes []"),
         (4, "!~ A004\n!case status: 0", "exit status 1"),
         (4, "!~ A004\n!case says: 2 errors", "the output does not match"),
     ];

@@ -63,12 +63,15 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
     pub(super) fn may_be_used_afterwards(&mut self) -> bool {
         let (nest, file, variable) = (self.nest, self.nest.file, self.variable);
         let (statements, bounds) = (&self.construct.statements, &file.tree.units[nest.id]);
+        let around = nest.unit.points(statements.start).first().and_then(|point| point.innermost);
+        let first_reachable =
+            nest.unit.chain(around).last().map_or(statements.end - 1, |id| nest.unit.loops[id].header);
         if !file.accesses.procedures.is_local(nest.id, variable)
             || variable.is_dummy
             || variable.is_result
             || variable.in_common
             || file.is_used_inside(nest.id, self.symbol)
-            || file.accesses.hidden.may_hide(variable.name, statements.end - 1, bounds.last)
+            || file.accesses.hidden.may_hide(variable.name, first_reachable, bounds.last)
         {
             return true;
         }
@@ -83,7 +86,6 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
         let outside = nest.unit.accesses.iter().filter(|access| !statements.contains(&access.statement));
         let (before, after): (Vec<_>, Vec<_>) =
             outside.filter(is_original).partition(|access| access.statement < statements.start);
-        let around = nest.unit.points(statements.start).first().and_then(|point| point.innermost);
         let is_repeated = variable.is_saved || nest.unit.cycle_around(statements.start).is_some();
         let is_exposed_before = (0..before.len()).any(|at| {
             // The write must be executed again between the construct and the use.

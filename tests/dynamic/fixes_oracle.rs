@@ -1,0 +1,95 @@
+//! The oracle for `--fix-code`: applies every replacement of every fixture, and lets gfortran judge the result.
+//!
+//! A fixture that compiles must still compile, with and without its macros defined. A program whose races are all fixed
+//! must print the same with several threads as the original does without OpenMP.
+
+use std::collections::BTreeSet;
+use std::process::Command;
+
+use regex::Regex;
+
+use crate::common::{Folder, fortran_files, root};
+use crate::marked::{cases, read_files};
+
+/// Both kinds of directives are compiled, and a line beyond the standard's last column is an error.
+const OPTIONS: [&str; 4] = ["-cpp", "-fopenmp", "-fopenacc", "-Werror=line-truncation"];
+
+/// The name and the text of each file of a fixture.
+type Files = Vec<(String, String)>;
+
+pub fn fixed_code_compiles_and_computes_the_serial_result() {
+    let (mut compiled, mut compared) = (0, 0);
+    for path in cases().into_iter().chain(fortran_files(&root().join("tests/fixtures/check"))) {
+        let original = read_files(&path);
+        let folder = project(&original);
+        let ran = folder.run(&["lint", "--pedantic", "--fix", "--fix-code", "--format", "concise"]);
+        assert!(!ran.notes.contains("please report"), "{}: {}", path.display(), ran.notes);
+        let fixed: Files = original.iter().map(|(name, _)| (name.clone(), folder.text(name))).collect();
+        if fixed == original {
+            continue;
+        }
+        for macros in BTreeSet::from([Vec::new(), macro_options(&original)]) {
+            match compile(&fixed, &macros) {
+                Ok(()) => compiled += 1,
+                Err(errors) => assert!(compile(&original, &macros).is_err(), "{}: {errors}", path.display()),
+            }
+        }
+        if is_racy_program(&original) && !has_race(&folder) {
+            assert_eq!(output(&fixed, &OPTIONS), output(&original, &["-cpp"]), "{}", path.display());
+            compared += 1;
+        }
+    }
+    // The oracle must not pass because it skips everything.
+    assert!(compiled >= 50 && compared >= 2, "{compiled} fixtures were compiled, and {compared} were run");
+}
+
+fn project(files: &Files) -> Folder {
+    let folder = Folder::with(&files.iter().map(|(name, text)| (name.as_str(), text.as_str())).collect::<Vec<_>>());
+    std::fs::create_dir(folder.path(".git")).unwrap();
+    folder
+}
+
+/// Returns options that define each macro that `#ifdef` or `#ifndef` tests.
+fn macro_options(files: &Files) -> Vec<String> {
+    let test = Regex::new(r"(?m)^# *ifn?def +(\w+)").unwrap();
+    files.iter().flat_map(|(_, text)| test.captures_iter(text)).map(|found| format!("-D{}", &found[1])).collect()
+}
+
+/// Compiles the Fortran files of a fixture, and returns the compiler's messages if that fails.
+fn compile(files: &Files, macros: &[String]) -> Result<(), String> {
+    let folder = project(files);
+    let sources = fortran_files(&folder.path("."));
+    let mut errors = String::new();
+    // Each attempt writes the modules whose own dependencies are already there.
+    for _ in &sources {
+        let mut gfortran = Command::new("gfortran");
+        let result =
+            gfortran.arg("-c").args(OPTIONS).args(macros).args(&sources).current_dir(folder.path(".")).output();
+        let result = result.unwrap();
+        if result.status.success() {
+            return Ok(());
+        }
+        errors = String::from_utf8_lossy(&result.stderr).into_owned();
+    }
+    Err(errors)
+}
+
+fn is_racy_program(files: &Files) -> bool {
+    matches!(&files[..], [(_, text)] if text.lines().any(|line| line.starts_with("program ")))
+        && has_race(&project(files))
+}
+
+fn has_race(folder: &Folder) -> bool {
+    !folder.run(&["lint", "--select", "P", "--pedantic"]).output.is_empty()
+}
+
+/// Builds a program of one file, and returns its output with four threads.
+fn output(files: &Files, options: &[&str]) -> String {
+    let folder = project(files);
+    let mut gfortran = Command::new("gfortran");
+    let built = gfortran.args(options).arg(&files[0].0).current_dir(folder.path(".")).output().unwrap();
+    assert!(built.status.success(), "{}", String::from_utf8_lossy(&built.stderr));
+    let ran = Command::new(folder.path("a.out")).env("OMP_NUM_THREADS", "4").output().unwrap();
+    assert!(ran.status.success(), "{}", String::from_utf8_lossy(&ran.stderr));
+    String::from_utf8(ran.stdout).unwrap()
+}
