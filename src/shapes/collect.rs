@@ -284,6 +284,9 @@ impl DemandCollector {
         {
             return Some(Vec::new());
         }
+        if point.unit.code.resolved.is_parameter_inquiry(reference) {
+            return Some(Vec::new());
+        }
         let classes = point.classes(reference);
         if let ([PartClass::Intrinsic], Some((function, list))) =
             (classes.as_slice(), point.context().intrinsic(reference))

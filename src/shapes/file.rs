@@ -151,6 +151,10 @@ impl Callees for FileCallees<'_> {
         self.effects.of_call(&self.file.calls.procedures, site)
     }
 
+    fn may_change_implicitly(&self, variable: &str) -> bool {
+        self.effects.may_change_implicitly(variable)
+    }
+
     fn note_call(&self, site: &CallSite<'_>, holding: &[bool]) {
         if let Some(ProcedureLocation::Here(unit)) = site.known() {
             let mut all = self.holding.borrow_mut();

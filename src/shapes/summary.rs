@@ -34,7 +34,7 @@ impl UnitAnalysis<'_> {
             shared_changes: shared_changes(unit),
             may_stop: may_stop(unit),
             has_stop: !unit.code.stopping_calls.is_empty()
-                || unit.code.flow.statements.iter().any(|&id| stops(unit, id)),
+                || unit.code.flow.statements.iter().any(|&id| unit.code.ends_program(id)),
             ..self.declared_parts(unit, subprogram, is_changed)
         };
         for (dummy, symbol) in parts.dummies.iter_mut().zip(&unit.code.dummies) {
@@ -187,6 +187,9 @@ fn shared_changes(unit: &SymbolicUnit<'_>) -> SharedChanges {
     for &position in &unit.code.flow.effects.calls {
         found.add_all(&unit.code.calls(unit.code.flow.statements[position]).shared_changes);
     }
+    if unit.code.flow.effects.has_implicit_call() {
+        found.add_all(&SharedChanges::any());
+    }
     // Callers do not see the changes that its internal procedures make to its local variables.
     let host = unit.code.tree.units[unit.code.flow.unit].parent.map(|host| unit.code.tree.units[host].kind);
     found.of_host &= host.is_some_and(|host| !matches!(host, UnitKind::Module | UnitKind::Submodule));
@@ -239,9 +242,4 @@ fn may_stop(unit: &SymbolicUnit<'_>) -> bool {
         | StatementKind::ChangeTeam { .. }
         | declarative!() => false,
     })
-}
-
-/// Returns whether a statement is a STOP, or a one-line IF whose action is a STOP.
-fn stops(unit: &SymbolicUnit<'_>, id: StatementId) -> bool {
-    matches!(unit.code.tree.statements[id].kind.executed(), StatementKind::Stop { .. })
 }

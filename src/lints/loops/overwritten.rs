@@ -5,7 +5,7 @@ use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::{PartClass, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::visit::Access;
-use camfort_syntax::{Expression, ExpressionKind, StatementKind};
+use camfort_syntax::{Expression, ExpressionKind, StatementId, StatementKind, Tree};
 
 use super::file::SlipSite;
 use super::forms::{Shifted, designator_form, form, last_subscripts, terms, unparenthesised};
@@ -60,6 +60,7 @@ fn overwriting_store<'u, 't>(unit: &'u LoopUnit<'_, 't>, first: &Mention<'t>) ->
         || !matches!(variable.kind, SymbolKind::Variable)
         || flow.control.block_of[first.position] != flow.control.block_of[second.position]
         || file.hidden.may_hide(variable.name, start, end)
+        || has_directive_between(file.tree, start, end)
         || file.leaves_conditional(span_of(first.reference), span_of(second.reference))
     {
         return None;
@@ -70,10 +71,15 @@ fn overwriting_store<'u, 't>(unit: &'u LoopUnit<'_, 't>, first: &Mention<'t>) ->
         mentions.any(|mention| mention.symbol == symbol && target.encloses(span_of(mention.reference)))
     };
     let may_alias = variable.is_pointer || variable.is_target;
+    let names_parent =
+        |mention: &Mention<'_>| mention.reference.parts.iter().any(|part| file.resolved.is_parent_component(part));
     let interferes = |mention: &Mention<'_>| {
         let other = file.resolved.symbol(mention.symbol);
         let is_alias = mention.symbol != first.symbol && (other.is_pointer || variable.is_pointer && other.is_target);
         matches!(other.kind, SymbolKind::StatementFunction { .. } | SymbolKind::AssociateName { .. })
+            || mention.symbol == first.symbol
+                && mention.access != Access::Assigned
+                && (names_parent(first) || names_parent(mention))
             || may_alias && is_alias && mention.reference.parts.len() == 1
             || mention.access == Access::Assigned
                 && mention.position != second.position
@@ -82,6 +88,14 @@ fn overwriting_store<'u, 't>(unit: &'u LoopUnit<'_, 't>, first: &Mention<'t>) ->
     let is_transparent =
         |at: FlowPosition| plain_value(unit, at).is_some() && !unit.mentions.at(at).iter().any(interferes);
     (range.start().index()..=range.end().index()).map(FlowPosition::new).all(is_transparent).then_some(second)
+}
+
+/// Tests whether a directive lies between two statements. It may copy a value, make a variable
+/// private, or let other threads read it.
+fn has_directive_between(tree: &Tree, first: StatementId, second: StatementId) -> bool {
+    let directives = &tree.source.directives;
+    let next = directives.get(directives.partition_point(|directive| directive.statements_before <= first.raw()));
+    next.is_some_and(|directive| directive.statements_before <= second.raw())
 }
 
 /// Reports a lost value. `is_fill` says whether the first value is a default for several elements, as `p` is in

@@ -137,6 +137,13 @@ fn stale_source(unit: &LoopUnit<'_, '_>, index: usize, symbol: SymbolId, has_dat
     {
         return None;
     }
+    // If the loop variable was a private copy, the original still has the value that it got before the loop.
+    if let Some(header) = last
+        && flow.effects.implicit_in(header + 1..=position).any(|effect| effect.variable() == Some(symbol))
+        && (has_entry_value || is_assigned_before(unit, symbol, header))
+    {
+        return None;
+    }
     // Inside a loop, a later statement of the previous iteration may have set the variable.
     let end = flow.loops.chain(flow.loops.innermost(position)).last().map_or(position, |id| flow.loops.loops[id].end);
     let (from, to) = last.map_or((FlowPosition::new(0), end), |header| (header, position));
@@ -144,6 +151,13 @@ fn stale_source(unit: &LoopUnit<'_, '_>, index: usize, symbol: SymbolId, has_dat
         return None;
     }
     Some(last.map_or(StaleSource::Unset, StaleSource::Loop))
+}
+
+/// Tests whether a statement before a position may define a variable, other than as a loop variable.
+fn is_assigned_before(unit: &LoopUnit<'_, '_>, symbol: SymbolId, position: FlowPosition) -> bool {
+    let key = ArrayKey { symbol, components: Vec::new() };
+    let mut earlier = unit.mentions.within(&key, FlowPosition::new(0)..=position);
+    earlier.any(|mention| matches!(mention.access, Access::Assigned | Access::Input | Access::Argument))
 }
 
 fn subscript_site<'t>(read: &Mention<'t>) -> Option<SubscriptSite<'t>> {

@@ -117,6 +117,7 @@ impl<'f, 't> LoopUnit<'f, 't> {
     pub(super) fn has_calls(&self, range: RangeInclusive<FlowPosition>) -> bool {
         let calls = &self.flow.effects.calls;
         calls.get(calls.partition_point(|call| call < range.start())).is_some_and(|call| range.contains(call))
+            || self.flow.effects.implicit_in(range).any(|effect| effect == ImplicitEffect::Call)
     }
 
     /// Tests whether only the statements of this unit can access a variable, and only by this name.

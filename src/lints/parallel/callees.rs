@@ -28,18 +28,6 @@ pub(super) struct RegionCall<'t> {
     pub unit: Option<UnitId>,
 }
 
-impl RegionCall<'_> {
-    /// Tests whether the call acquires a lock of OpenMP.
-    pub(super) fn acquires_lock(&self) -> bool {
-        matches!(self.name, "omp_set_lock" | "omp_set_nest_lock" | "omp_test_lock" | "omp_test_nest_lock")
-    }
-
-    /// Tests whether the call releases a lock of OpenMP.
-    pub(super) fn releases_lock(&self) -> bool {
-        matches!(self.name, "omp_unset_lock" | "omp_unset_nest_lock")
-    }
-}
-
 /// Returns the procedure references of a statement.
 pub(super) fn calls<'t>(file: &ParallelFile<'t>, statement: StatementId) -> Vec<RegionCall<'t>> {
     let (tree, resolved) = (file.tree, file.resolved);

@@ -3,6 +3,7 @@
 
 use std::ops::Range;
 
+use camfort_semantics::flow::ImplicitEffect;
 use camfort_semantics::names::{PartClass, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_semantics::values::accesses::{AccessKind, AccessSubscript, DataAccess, SymbolicRange};
@@ -13,10 +14,14 @@ use camfort_syntax::{Intent, StatementId, StatementKind, UnitId};
 use rustc_hash::FxHashMap;
 
 use super::callees::{self, CalleeWrite, RegionCall};
+use super::locks::{CallingFile, LockEffect};
 use super::nest::ConstructNest;
 
 /// The maximum number of accesses to one variable in a construct that are compared with each other.
 pub(super) const MAX_ACCESSES: usize = 200;
+
+/// The names that show that a file declares or initialises a lock.
+const LOCK_NAMES: [&str; 4] = ["omp_lock_kind", "omp_nest_lock_kind", "omp_init_lock", "omp_init_nest_lock"];
 
 /// A read or write that is known to occur, as opposed to an access that a statement or callee only may perform.
 pub(super) struct CertainAccess<'f> {
@@ -63,17 +68,39 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
             effects.add_statement(statement, &calls);
             for call in &calls {
                 effects.add_static_writes(call, &mut static_writes);
-                if call.acquires_lock() {
-                    locks.push(statement);
-                } else if call.releases_lock() {
-                    // A lock may be released on several paths.
-                    let start = locks.pop().or(effects.locked.last().map(|last| last.start));
-                    effects.locked.extend(start.map(|start| start..statement));
-                }
+                effects.add_lock_effect(call, &mut locks);
             }
             effects.calls.extend(calls);
         }
+        // A lock that no call releases may be released implicitly, as by a final procedure.
+        for start in locks {
+            effects.locked.extend(nest.innermost(start).map(|index| start..nest.constructs[index].statements.end));
+        }
         effects
+    }
+
+    /// Records the effect of a call on the locks. `held` has the statements that acquired the locks
+    /// that are still set.
+    fn add_lock_effect(&mut self, call: &RegionCall<'_>, held: &mut Vec<StatementId>) {
+        let (file, statement) = (self.nest.file, call.statement);
+        let caller = CallingFile { view: file.view, procedures: &file.accesses.procedures };
+        // The body of an external procedure in another file is not available. In a file that has locks, two such calls
+        // may set and unset one.
+        let may_be_wrapper = || {
+            let is_external = |symbol| file.accesses.procedures.external_name(symbol).is_some();
+            let has_locks = LOCK_NAMES.iter().any(|name| file.tree.names.get(name).is_some());
+            has_locks && call.unit.is_none() && !call.name.starts_with("omp_") && call.symbol.is_some_and(is_external)
+        };
+        let guess = if held.is_empty() { LockEffect::Acquires } else { LockEffect::Releases };
+        match file.locks.of_call(caller, statement, call.reference).or_else(|| may_be_wrapper().then_some(guess)) {
+            Some(LockEffect::Acquires) => held.push(statement),
+            Some(LockEffect::Releases) => {
+                // A lock may be released on several paths.
+                let start = held.pop().or(self.locked.last().map(|last| last.start));
+                self.locked.extend(start.map(|start| start..statement));
+            }
+            None => {}
+        }
     }
 
     fn add_statement(&mut self, statement: StatementId, calls: &[RegionCall<'t>]) {
@@ -89,6 +116,19 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
                 unclear.push(reference.parts[0].name.span.start);
             }
         });
+        // A defined assignment may protect its target, or write only a part of it.
+        if let StatementKind::Assignment { target, .. } = kind.executed()
+            && self
+                .nest
+                .file
+                .accesses
+                .procedures
+                .implicit_effects(statement..=statement)
+                .contains(&(statement, ImplicitEffect::Call))
+            && resolved.type_of(tree, statement, target).is_some_and(|type_| type_.derived().is_some())
+        {
+            unclear.push(target.parts[0].name.span.start);
+        }
         for access in self.nest.unit.within(statement..=statement) {
             let variable = resolved.symbol(access.variable.symbol);
             let is_plain = matches!(variable.kind, SymbolKind::Variable)

@@ -13,8 +13,9 @@ use camfort_source::Span;
 use camfort_syntax::directives::{Clause, Directives};
 use camfort_syntax::{ConcurrentHeader, DoControl, Identifier, StatementId, StatementKind, Tree, UnitId};
 
+use super::locks::LockEffects;
 use super::reasons::ParallelReason;
-use super::threadprivate::{Threadprivate, common_members};
+use super::threadprivate::Threadprivate;
 use crate::context::FileContext;
 
 /// A file under analysis.
@@ -25,6 +26,7 @@ pub(super) struct ParallelFile<'t> {
     pub directives: Directives,
     pub accesses: &'t FileAccesses<'t>,
     pub threadprivate: Threadprivate<'t>,
+    pub locks: LockEffects,
     answers: Arc<SharedAnswers>,
 }
 
@@ -37,9 +39,9 @@ impl<'t> ParallelFile<'t> {
         if directives.all.is_empty() && !has_concurrent() {
             return None;
         }
-        let (resolved, accesses) = (file.names(), file.accesses());
-        let (view, threadprivate) = (file.view, Threadprivate::new(file.view, &directives));
-        Some(ParallelFile { view, tree, resolved, directives, accesses, threadprivate, answers: Arc::default() })
+        let (view, resolved, accesses) = (file.view, file.names(), file.accesses());
+        let (threadprivate, locks) = (Threadprivate::new(view, &directives), LockEffects::default());
+        Some(ParallelFile { view, tree, resolved, directives, accesses, threadprivate, locks, answers: Arc::default() })
     }
 
     /// Returns a solver with its own work limit.
@@ -70,19 +72,9 @@ impl<'t> ParallelFile<'t> {
         })
     }
 
-    /// Returns the names that a clause lists, including the members of common blocks but not components.
-    pub(super) fn listed_names(&self, clause: &Clause) -> Vec<Identifier> {
-        let variables = clause.references().filter(|reference| reference.parts.len() == 1);
-        let mut names: Vec<Identifier> = variables.map(|reference| reference.parts[0].name).collect();
-        for block in &clause.blocks {
-            names.extend(common_members(self.tree, block.name).map(|name| Identifier { name, span: block.span }));
-        }
-        names
-    }
-
     /// Returns the value of a clause that has one constant integer argument.
     pub(super) fn constant(&self, statement: StatementId, clause: &Clause) -> Option<i64> {
-        self.resolved.constant(self.tree, statement, clause.items.first()?)
+        self.resolved.constant_with_names(&self.directives.names, statement, clause.items.first()?)
     }
 
     /// Tests whether a preprocessor branch that may be inactive mentions a word within a span. In fypp input, whose

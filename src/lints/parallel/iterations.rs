@@ -16,8 +16,9 @@ use super::invariance::Invariance;
 use super::nest::{ConstructNest, ParallelConstruct};
 use super::reasons::{ParallelReason, first_reason, severity_limit};
 use super::rules::LOOP_CARRIED_DEPENDENCE;
+use super::serial::{has_one_thread, is_serial_on_device, is_switched_off};
 use super::shared_write::SharedWrite;
-use super::team::{has_one_thread, has_several_teams};
+use super::team::has_several_teams;
 
 /// If more than this many device loops in a file share a scalar temporary, the sharing counts as a convention.
 const MAX_FORGETFUL_LOOPS: usize = 5;
@@ -125,7 +126,9 @@ impl LoopKind {
                 let binding = compute.filter(|_| is_outermost).unwrap_or(index);
                 let sharing =
                     if compute.is_some() { ImplicitSharing::PrivateScalars } else { ImplicitSharing::Unknown };
-                (is_asserted && !has_any(&["seq", "auto"])).then_some(LoopKind { binding, sharing, ..own })
+                let is_serial =
+                    has_any(&["seq", "auto"]) || compute.is_some_and(|it| is_serial_on_device(nest, it, index));
+                (is_asserted && !is_serial).then_some(LoopKind { binding, sharing, ..own })
             }
             Some(DirectiveApi::OpenMp) if construct.has(&[Do, Loop, Distribute, Taskloop]) => {
                 let leaves: &[_] = if construct.has(&[Distribute]) { &[Teams] } else { &[Parallel, Teams] };
@@ -138,8 +141,10 @@ impl LoopKind {
                 let sharing =
                     if team.is_some() || is_task { ImplicitSharing::Shared } else { ImplicitSharing::Unknown };
                 let is_doacross = construct.clause("ordered").is_some_and(|clause| !clause.items.is_empty());
-                let is_sequential =
-                    is_doacross || has_any(&["bind"]) || team.is_some_and(|team| has_one_thread(nest, team));
+                let is_sequential = is_doacross
+                    || has_any(&["bind"])
+                    || is_task && is_switched_off(nest, index, Taskloop)
+                    || team.is_some_and(|team| has_one_thread(nest, team));
                 (!is_sequential).then_some(LoopKind { binding, sharing, is_across_teams, ..own })
             }
             Some(DirectiveApi::OpenMp) => {
@@ -148,11 +153,8 @@ impl LoopKind {
                     None => None,
                 };
                 let (sharing, concurrency) = (ImplicitSharing::PrivateScalars, Concurrency::Later(safe_length));
-                (construct.has(&[Simd]) && construct.loops.len() == 1).then_some(LoopKind {
-                    sharing,
-                    concurrency,
-                    ..own
-                })
+                (construct.has(&[Simd]) && construct.loops.len() == 1 && !is_switched_off(nest, index, Simd))
+                    .then_some(LoopKind { sharing, concurrency, ..own })
             }
         }
     }

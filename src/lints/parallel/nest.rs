@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use camfort_semantics::names::{ScopeKind, SymbolId};
+use camfort_semantics::procedures::{Sharing, listed_names};
 use camfort_semantics::values::accesses::{AccessLoopId, DataAccess, UnitAccesses};
 use camfort_source::{Span, limits};
 use camfort_syntax::directives::DirectiveLeaf::{self, Parallel, Target, Task, Taskloop, Teams};
@@ -14,34 +15,6 @@ use super::file::{ParallelFile, concurrent_header};
 
 /// The maximum nesting depth of parallel constructs that is analysed.
 const MAX_DEPTH: usize = 32;
-
-/// A data-sharing attribute. If clauses give a variable several attributes, the one that is listed last in this enum
-/// applies.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) enum Sharing {
-    /// SHARED, or a data clause of OpenACC.
-    Shared,
-    /// PRIVATE or LOCAL: a copy that starts undefined and is discarded.
-    Private,
-    /// LASTPRIVATE: a copy that starts undefined.
-    LastPrivate,
-    /// FIRSTPRIVATE, LOCAL_INIT, LINEAR or a reduction: a copy that starts with a value.
-    Initialised,
-}
-
-impl Sharing {
-    fn from_clause(name: &str) -> Option<Sharing> {
-        match name {
-            "shared" | "copy" | "copyout" | "create" | "present" => Some(Sharing::Shared),
-            "private" | "local" => Some(Sharing::Private),
-            "lastprivate" => Some(Sharing::LastPrivate),
-            "firstprivate" | "local_init" | "linear" | "reduction" | "in_reduction" | "reduce" => {
-                Some(Sharing::Initialised)
-            }
-            _ => None,
-        }
-    }
-}
 
 /// A data-sharing attribute, with the clause that specifies it.
 #[derive(Clone, Copy, Debug)]
@@ -201,7 +174,7 @@ impl<'f, 't> ConstructNest<'f, 't> {
             region.is_understood && !region.statements.is_empty() && !self.is_serial_variant(&construct);
         for clause in &directive.clauses {
             if let Some(sharing) = Sharing::from_clause(clause.name) {
-                file.listed_names(clause)
+                listed_names(file.tree, clause)
                     .into_iter()
                     .for_each(|name| construct.list(file, name, sharing, Some(clause)));
             } else if clause.name == "default" && directive.api == DirectiveApi::OpenMp {

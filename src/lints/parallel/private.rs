@@ -5,6 +5,7 @@ use std::ops::Range;
 use camfort_diagnostics::Finding;
 use camfort_math::symbolic::Condition;
 use camfort_semantics::names::{SymbolId, SymbolKind};
+use camfort_semantics::procedures::Sharing;
 use camfort_semantics::values::accesses::{AccessKind, DataAccess};
 use camfort_syntax::StatementId;
 use camfort_syntax::directives::DirectiveApi;
@@ -14,7 +15,7 @@ use rustc_hash::FxHashMap;
 use super::clauses::{AdvisedFinding, ClauseAdvice, NewClause, with_replacements};
 use super::effects::NestEffects;
 use super::invariance::Invariance;
-use super::nest::{ConstructNest, Sharing, SharingClause};
+use super::nest::{ConstructNest, SharingClause};
 use super::reasons::{ParallelReason, first_reason};
 use super::rules::{PRIVATE_NOT_INITIALISED, PRIVATE_VALUE_LOST};
 

@@ -18,7 +18,8 @@ use super::effects::{CertainAccess, NestEffects};
 use super::invariance::Invariance;
 use super::nest::ConstructNest;
 use super::reasons::ParallelReason;
-use super::team::{has_one_thread, unordered_finding};
+use super::serial::has_one_thread;
+use super::team::unordered_finding;
 
 /// The maximum number of tasks in a unit that are examined.
 const MAX_TASKS: usize = 100;

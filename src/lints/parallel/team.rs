@@ -23,6 +23,7 @@ use super::invariance::Invariance;
 use super::nest::{ConstructNest, ParallelConstruct};
 use super::reasons::{ParallelReason, first_reason, severity_limit};
 use super::rules::MISSING_BARRIER;
+use super::serial::has_one_thread;
 use super::shared_write::SharedWrite;
 
 /// Returns the conflicts between the threads of each team in a unit, at most one for each variable in a team.
@@ -45,15 +46,6 @@ pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
         }
     }
     with_replacements(effects, findings)
-}
-
-/// Tests whether a clause limits a PARALLEL construct to one thread, or a TEAMS construct to one team.
-pub(super) fn has_one_thread(nest: &ConstructNest<'_, '_>, index: usize) -> bool {
-    let construct = &nest.constructs[index];
-    let is_one = |name: &str| {
-        construct.clause(name).and_then(|clause| nest.file.constant(construct.statements.start, clause)) == Some(1)
-    };
-    (!construct.has(&[Teams]) || is_one("num_teams")) && (!construct.has(&[Parallel]) || is_one("num_threads"))
 }
 
 /// Tests whether a construct starts several teams, between which CRITICAL and locks do not work.

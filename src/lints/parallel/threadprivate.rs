@@ -5,8 +5,9 @@ use std::path::{Path, PathBuf};
 
 use camfort_project::workspace::FileView;
 use camfort_semantics::names::SymbolId;
+use camfort_semantics::procedures::common_members;
 use camfort_syntax::directives::{DirectiveLeaf, Directives};
-use camfort_syntax::{Name, StatementKind, Tree};
+use camfort_syntax::{Name, Tree};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 /// The lower-case names that a file may declare THREADPRIVATE, in any of its scopes. `None` stands for any name.
@@ -79,13 +80,4 @@ fn declared_names(tree: &Tree, directives: &Directives) -> ThreadprivateNames {
     let members = blocks.into_iter().flat_map(|block| common_members(tree, block));
     names.extend(members.map(|member| tree.names.text(member).to_owned()));
     Some(names)
-}
-
-/// Returns the names of the variables that any unit of a file puts into a common block.
-pub(super) fn common_members(tree: &Tree, block: Name) -> impl Iterator<Item = Name> + '_ {
-    let groups = tree.statements.iter().flat_map(|statement| {
-        if let StatementKind::Common(groups) = &statement.kind { groups.as_slice() } else { &[] }
-    });
-    let named = groups.filter(move |group| group.name.is_some_and(|name| name.name == block));
-    named.flat_map(|group| &group.entities).map(|entity| entity.name.name)
 }

@@ -1,11 +1,12 @@
 //! U004: an allocatable variable is used while it is certainly not allocated, or allocated while it certainly is.
 
 use camfort_diagnostics::Finding;
+use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::ArrayKey;
 use camfort_semantics::values::accesses::{AccessKind, DataAccess};
 use camfort_solve::conditions::ConditionSolver;
 use camfort_source::limits;
-use camfort_syntax::StatementKind;
+use camfort_syntax::{StatementId, StatementKind};
 
 use super::rules::NOT_ALLOCATED;
 use super::variable::TrackedVariable;
@@ -108,13 +109,17 @@ fn status<'a>(variable: &TrackedVariable<'a>, changes: &[usize], position: usize
     let intervenes = |&at: &usize| {
         !unit.is_inside(cause.innermost, unit.common_loop(variable.accesses[at].innermost, access.innermost))
     };
+    let is_replaced = |&(next, symbol): &(StatementId, SymbolId)| {
+        symbol == variable.id && cause.statement < next && (next <= access.statement || access.innermost.is_some())
+    };
     let is_certain = matches!(cause.kind, AccessKind::Allocate | AccessKind::Deallocate)
         && unit.is_inside(access.innermost, cause.innermost)
         && access.guard.evidently_implies(&cause.guard)
         && unit.cycle_around(access.statement).is_none()
         && unit.cycle_around(cause.statement).is_none()
         && !is_protected(variable, cause)
-        && !after.iter().any(intervenes);
+        && !after.iter().any(intervenes)
+        && !unit.reallocations.iter().any(is_replaced);
     if is_certain { AllocationStatus::SetBy(cause) } else { AllocationStatus::Unknown }
 }
 

@@ -84,7 +84,12 @@ impl<'p> FileView<'p> {
         let has_sentinel = || source.comments.iter().any(|one| is_conditional_line(source.texts.bytes(one.span)));
         let has_macro = |text: &SourceText| memchr::memmem::find(&text.bytes, b"_OPENMP").is_some();
         let differs = !source.directives.is_empty() && (has_sentinel() || source.texts.all().iter().any(has_macro));
-        differs.then(|| self.in_configuration(Configuration { has_openmp: true, ..self.configuration().clone() }))
+        differs.then(|| self.in_openmp_build())
+    }
+
+    /// Returns a new view of the file as compiled with OpenMP, even if that makes no difference.
+    pub fn in_openmp_build(&self) -> FileView<'p> {
+        self.in_configuration(Configuration { has_openmp: true, ..self.configuration().clone() })
     }
 
     /// Returns the file's resolved names.

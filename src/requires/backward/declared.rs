@@ -17,6 +17,7 @@ pub(super) fn declared_contract(unit: &BackwardUnit<'_>) -> ProcedureContract {
     let mut procedure = ProcedureContract {
         name: unit.tree.names.text(subprogram.name.name).to_owned(),
         dummies: dummies.map(|(dummy, &symbol)| described_dummy(unit, dummy, symbol, &changed)).collect(),
+        changes_anything: unit.flow.effects.has_implicit_call(),
         ..ProcedureContract::default()
     };
     for &symbol in &changed {
@@ -54,6 +55,7 @@ fn described_dummy(
     let is_written = |symbol: SymbolId| {
         intent == Some(Intent::Out)
             || changed.contains(&symbol)
+            || unit.resolved.symbol(symbol).is_volatile
             || unit.changes.exposed.contains(&unit.variables.root(symbol))
     };
     let is_changeable = variable.is_none_or(|it| !it.is_value && (intent != Some(Intent::In) || it.is_pointer));

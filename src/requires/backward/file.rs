@@ -173,6 +173,10 @@ impl CalleeLookup for FileConditions<'_> {
         sites.map(|site| self.with_contract(site)).collect()
     }
 
+    fn may_change_implicitly(&self, variable: &str) -> bool {
+        self.effects.may_change_implicitly(variable)
+    }
+
     fn has_namesakes(&self, name: &str) -> bool {
         self.calls.externals().has_namesakes(name)
     }

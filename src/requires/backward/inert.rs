@@ -16,6 +16,9 @@ impl BackwardAnalysis<'_> {
         let may_end = self.failures.ends.binary_search_by_key(&position, |end| end.position).is_ok();
         let failing = self.failures.certain.get(&position);
         let kind = &self.unit.tree.statements[id].kind;
+        if self.unit.flow.effects.implicit_in(position..=position).next().is_some() {
+            return false;
+        }
         if matches!(kind, StatementKind::If { .. }) {
             return !may_end && failing == Some(&true) && !self.unit.changes.has_changing_functions(id);
         }

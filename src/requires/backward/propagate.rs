@@ -276,7 +276,11 @@ impl Propagation<'_> {
             }
             return self.tangled.clone();
         }
-        if self.of.loops.blocks(block).is_some() { self.entering_loop(block) } else { self.block(block) }
+        if self.of.loops.blocks(block).is_none() {
+            return self.block(block);
+        }
+        let (need, unit) = (self.entering_loop(block)?, self.of.unit);
+        Some(unit.statements.before_implicit(need, unit.flow.control.blocks[block].first))
     }
 
     /// Returns the precondition on the edge from one block to another.
@@ -334,6 +338,7 @@ impl Propagation<'_> {
             if self.question.at.as_ref().is_some_and(|(at, ..)| *at != position) {
                 need = need.map(|need| self.of.failures.unless_ended(unit, position, need));
             }
+            need = need.map(|need| unit.statements.before_implicit(need, position));
             let may_shrink = |need: &Formula| position == of.first || need.size() > size.max(MAX_SIZE / 4);
             need = need.map(|need| if may_shrink(&need) { self.reduced(position, need) } else { need });
             let largest = if limits::exceeds!(self.work, MAX_WORK) { MAX_LATE } else { MAX_SIZE };

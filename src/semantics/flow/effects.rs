@@ -1,6 +1,8 @@
 //! The effects of a unit's statements on scalars, as plain data: definitions, possible modifications and uses. The
 //! `procedures` module computes these effects, because they depend on the callees.
 
+use std::ops::RangeInclusive;
+
 use camfort_syntax::Name;
 use oxc_index::{IndexVec, define_index_type};
 use rustc_hash::FxHashMap;
@@ -109,6 +111,27 @@ pub struct Use {
     pub flows: bool,
 }
 
+/// An effect that the text of the statements does not show. It is modelled as happening just before a statement.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum ImplicitEffect {
+    /// Code runs that may change non-local variables, such as a defined assignment or a final procedure.
+    Call,
+    /// The value of a variable, or of a part of it, may change.
+    Value(SymbolId),
+    /// The value of a variable may change, and so may its allocation status, bounds and pointer association.
+    Allocation(SymbolId),
+}
+
+impl ImplicitEffect {
+    /// Returns the variable that may change, or `None` for a call.
+    pub fn variable(self) -> Option<SymbolId> {
+        match self {
+            ImplicitEffect::Call => None,
+            ImplicitEffect::Value(symbol) | ImplicitEffect::Allocation(symbol) => Some(symbol),
+        }
+    }
+}
+
 /// The effects of all statements of a unit.
 #[derive(Clone, Debug, Default)]
 pub struct Effects {
@@ -123,6 +146,9 @@ pub struct Effects {
     pub changes: Vec<(SymbolId, FlowPosition)>,
     /// The positions of calls that may change any non-local variable.
     pub calls: Vec<FlowPosition>,
+    /// The implicit effects, in order, each with the position of the statement that it precedes. Their variables are in
+    /// `changes` too, but they add no `definitions` and no `calls`.
+    pub implicit: Vec<(FlowPosition, ImplicitEffect)>,
 }
 
 impl Effects {
@@ -141,6 +167,17 @@ impl Effects {
     pub fn definitions_at(&self, position: FlowPosition) -> &[Definition] {
         let all = self.definitions.as_raw_slice();
         &all[all.partition_point(|one| one.position < position)..all.partition_point(|one| one.position <= position)]
+    }
+
+    /// Returns the implicit effects just before the statements in a range.
+    pub fn implicit_in(&self, positions: RangeInclusive<FlowPosition>) -> impl Iterator<Item = ImplicitEffect> + '_ {
+        let from_first = &self.implicit[self.implicit.partition_point(|(position, _)| position < positions.start())..];
+        from_first.iter().take_while(move |(position, _)| position <= positions.end()).map(|&(_, effect)| effect)
+    }
+
+    /// Returns whether any statement is preceded by an implicit call.
+    pub fn has_implicit_call(&self) -> bool {
+        self.implicit.iter().any(|&(_, effect)| effect == ImplicitEffect::Call)
     }
 
     /// Returns whether a variable or array may change anywhere in the unit, in whole or in part, because it is defined

@@ -1,9 +1,8 @@
 //! The control-flow graph of a unit: basic blocks and their edges.
 
-use camfort_syntax::intrinsics::{self, IntrinsicClass};
 use camfort_syntax::{
     Argument, ArgumentValue, Construct, ConstructId, ConstructKind, DoControl, ExpressionKind, IoControl, Literal,
-    LiteralKind, Name, RankCase, Reference, Statement, StatementId, StatementKind, Tree, TypeGuard, declarative,
+    LiteralKind, Name, RankCase, Statement, StatementId, StatementKind, Tree, TypeGuard, declarative,
 };
 use fixedbitset::FixedBitSet;
 use oxc_index::{IndexSlice, IndexVec, define_index_type, index_vec};
@@ -13,7 +12,8 @@ use smallvec::{SmallVec, smallvec};
 
 use super::loops::LoopNest;
 use super::position::FlowPosition;
-use crate::names::{Resolved, SymbolKind};
+use super::statement::ends_program;
+use crate::names::Resolved;
 
 define_index_type! {
     /// Index of a block in [`ControlFlow::blocks`].
@@ -336,7 +336,7 @@ impl<'t> Successors<'t> {
                 Some(construct) => self.after_construct(construct),
                 None => self.following(position, id),
             },
-            Kind::Call { procedure } if self.ends_program(id, procedure) => NextPositions::new(),
+            Kind::Call { .. } if ends_program(self.tree, self.resolved, id, kind) => NextPositions::new(),
             Kind::Call { procedure } => {
                 let lists = procedure.parts.iter().flat_map(|part| &part.lists);
                 let returns = lists.flat_map(|list| &list.items).filter_map(alternate_return);
@@ -386,17 +386,6 @@ impl<'t> Successors<'t> {
             // Not executed.
             declarative!() | Kind::CrayPointer(_) => self.following(position, id),
         }
-    }
-
-    /// Returns whether a call ends the program, as the intrinsic subroutines EXIT and ABORT (GNU, DEC) do.
-    fn ends_program(&self, id: StatementId, procedure: &Reference) -> bool {
-        let [part] = procedure.parts.as_slice() else { return false };
-        intrinsics::subroutine(self.tree.names.text(part.name.name))
-            .is_some_and(|row| row.class == IntrinsicClass::Terminating)
-            && self
-                .resolved
-                .symbol_at(id, part.name.name)
-                .is_some_and(|symbol| matches!(self.resolved.symbol(symbol).kind, SymbolKind::Intrinsic))
     }
 
     /// Returns the label in an `err=`, `end=` or `eor=` specifier of an I/O statement.

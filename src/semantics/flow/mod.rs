@@ -27,7 +27,7 @@ mod values;
 
 pub use branch::BranchChoice;
 pub use dump::dump;
-pub use effects::{Definition, DefinitionId, DefinitionKind, Effects, Use, VariableId, Variables};
+pub use effects::{Definition, DefinitionId, DefinitionKind, Effects, ImplicitEffect, Use, VariableId, Variables};
 pub use exits::{EarlyExits, Repetition, do_loop_exits, early_exits};
 pub use forest::{LoopForest, NaturalLoops};
 pub use graph::{Block, BlockId, ControlFlow};
@@ -36,7 +36,7 @@ pub use loops::{InductionVariable, Loop, LoopId, LoopNest};
 pub use position::FlowPosition;
 pub use reaching::Reaching;
 pub use scalar::{associated_element, canonical, may_be_scalar, scalar_at, scalar_of, selector_of};
-pub use statement::{assignment_of, is_statement_function, names_in_text};
+pub use statement::{assignment_of, ends_program, is_statement_function, names_in_text};
 pub use values::{SsaValue, SsaValues};
 
 use camfort_syntax::{StatementId, Tree, UnitId};

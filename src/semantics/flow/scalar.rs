@@ -41,8 +41,7 @@ pub fn scalar_at(
     let without_lists = reference.parts.iter().all(|part| part.lists.is_empty());
     let classes = resolved.classify(tree, id, reference);
     let is_scalar = classes.iter().copied().all(is_plain) && (without_lists || classes.contains(&PartClass::Substring));
-    let components = || reference.parts[1..].iter().map(|part| part.name.name).collect();
-    is_scalar.then(|| (canonical(resolved, symbol), components()))
+    is_scalar.then(|| (canonical(resolved, symbol), resolved.component_path(&reference.parts)))
 }
 
 /// Returns whether a reference may be a scalar variable. A reference with parentheses qualifies only if it may be a

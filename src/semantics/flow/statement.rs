@@ -1,5 +1,6 @@
 //! The local properties of one statement: the assignment that it performs, and the names in its text.
 
+use camfort_syntax::intrinsics::{self, IntrinsicClass};
 use camfort_syntax::{Expression, Name, Reference, Statement, StatementId, StatementKind, Tree};
 
 use crate::names::{Resolved, SymbolKind};
@@ -17,6 +18,16 @@ pub fn assignment_of(kind: &StatementKind) -> Option<(&Reference, &Expression, b
 pub fn is_statement_function(resolved: &Resolved, id: StatementId, target: &Reference) -> bool {
     let symbol = target.parts.first().and_then(|part| resolved.symbol_at(id, part.name.name));
     symbol.is_some_and(|symbol| matches!(resolved.symbol(symbol).kind, SymbolKind::StatementFunction { .. }))
+}
+
+/// Returns whether `kind`, which is a statement or its action, ends the program: STOP, ERROR STOP, or a call of the
+/// intrinsic subroutine EXIT or ABORT (GNU, DEC).
+pub fn ends_program(tree: &Tree, resolved: &Resolved, id: StatementId, kind: &StatementKind) -> bool {
+    let StatementKind::Call { procedure } = kind else { return matches!(kind, StatementKind::Stop { .. }) };
+    let [part] = procedure.parts.as_slice() else { return false };
+    let is_intrinsic = |symbol| matches!(resolved.symbol(symbol).kind, SymbolKind::Intrinsic);
+    intrinsics::subroutine(tree.names.text(part.name.name)).is_some_and(|row| row.class == IntrinsicClass::Terminating)
+        && resolved.symbol_at(id, part.name.name).is_some_and(is_intrinsic)
 }
 
 /// Returns the words in a statement's source text that are in the tree's name table.

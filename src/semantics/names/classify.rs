@@ -3,10 +3,11 @@
 use camfort_syntax::*;
 use smallvec::{SmallVec, smallvec};
 
+use super::components::intrinsic_part_type;
 use super::declared::Properties;
 use super::entity::{EntityProperties, resolve_type, type_of};
 use super::resolve::Resolution;
-use super::resolved::{Member, Resolved, is_complex_part};
+use super::resolved::{Member, Resolved};
 use super::symbol::*;
 use super::unseen::TypeOwner;
 
@@ -86,9 +87,9 @@ impl Resolved {
             let name = tree.names.text(part.name.name);
             if let Some(type_) = last
                 && type_.derived().is_none()
-                && is_complex_part(type_.base, name)
+                && let Some(base) = intrinsic_part_type(type_.base, name)
             {
-                last = Some(SymbolType::plain(BaseType::Real));
+                last = Some(SymbolType::plain(base));
                 tell(PartClass::Scalar, None);
                 continue;
             }
@@ -148,6 +149,9 @@ impl Resolved {
         reference: &Reference,
         classified: &Classified<'_>,
     ) -> Option<Shape> {
+        if self.is_parameter_inquiry(reference) {
+            return Some(Shape::of_rank(0));
+        }
         let mut rank = 0;
         for (part, class) in reference.parts.iter().zip(&classified.classes) {
             match (class, part.lists.first()) {

@@ -1,17 +1,37 @@
-//! Infers the components of undeclared types from their uses in a file.
+//! The components in the references of a file: recognises parent components and type parameter inquiries, and infers
+//! the components of undeclared types from their uses.
 
 use std::collections::BTreeMap;
 
 use camfort_syntax::visit::Access;
-use camfort_syntax::{Name, Reference};
+use camfort_syntax::{Name, Part, Reference};
 use rustc_hash::FxHashSet;
 
 use super::declared::{DeclaredBase, DeclaredType, Properties};
 use super::entity::Resolver;
 use super::resolve::Resolution;
-use super::resolved::{Member, is_complex_part};
+use super::resolved::{Member, Resolved};
 use super::symbol::{BaseType, ScopeId, Shape, SymbolType, TypeComponent, TypeId};
 use super::unseen::TypeOwner;
+
+impl Resolved {
+    /// Returns whether a part of a reference is a parent component (7.5.7.2), as `base` is in `child%base%n`.
+    pub fn is_parent_component(&self, part: &Part) -> bool {
+        self.parent_parts.contains(&part_key(part))
+    }
+
+    /// Returns the names of the components after the first part of a reference. Parent components are omitted, because
+    /// `child%base%n` and `child%n` are the same variable.
+    pub fn component_path(&self, parts: &[Part]) -> Vec<Name> {
+        parts.iter().skip(1).filter(|part| !self.is_parent_component(part)).map(|part| part.name.name).collect()
+    }
+
+    /// Returns whether a reference is a type parameter inquiry on an intrinsic type, such as `x%kind` or `s%len`
+    /// (R916). It is a scalar that does not depend on the value of the variable.
+    pub fn is_parameter_inquiry(&self, reference: &Reference) -> bool {
+        matches!(reference.parts.as_slice(), [_, .., last] if self.inquiry_parts.contains(&part_key(last)))
+    }
+}
 
 impl Resolution<'_> {
     /// Creates placeholders for derived types that the file's declarations refer to but whose definitions were not
@@ -42,7 +62,8 @@ impl Resolution<'_> {
         }
     }
 
-    /// Records how a reference uses the components of undeclared types.
+    /// Records how a reference uses the components of undeclared types, and which of its parts are parent components or
+    /// type parameter inquiries.
     pub(super) fn note_components(&mut self, scope: ScopeId, reference: &Reference, access: Access) {
         let Some((first, behind)) = reference.parts.split_first() else { return };
         let names = &self.tree.names;
@@ -52,12 +73,19 @@ impl Resolution<'_> {
             let (name, text) = (part.name.name, names.text(part.name.name));
             let structure = match type_.and_then(|type_| type_.derived()) {
                 Some(id) => id,
-                None if type_.is_some_and(|type_| is_complex_part(type_.base, text)) => return,
+                None if type_.is_some_and(|type_| intrinsic_part_type(type_.base, text).is_some()) => {
+                    let is_inquiry = |last: &&Part| matches!(names.text(last.name.name), "kind" | "len");
+                    return self.resolved.inquiry_parts.extend(behind.last().filter(is_inquiry).map(part_key));
+                }
                 None => self.enter_unseen(owner),
             };
             let holder = match self.resolved.member(structure, text) {
                 Member::Component(component, holder) => {
                     type_ = component.type_;
+                    let parent = self.resolved.derived_type(holder).and_then(|table| table.parent);
+                    if parent.and_then(|id| self.resolved.derived_type(id)).is_some_and(|table| table.name == text) {
+                        self.resolved.parent_parts.insert(part_key(part));
+                    }
                     holder
                 }
                 Member::Doubtful(open) => {
@@ -118,5 +146,21 @@ fn name_of(type_: &DeclaredType<Name>) -> Option<Name> {
     match type_.base {
         DeclaredBase::Derived(name) | DeclaredBase::Class(name) => Some(name),
         DeclaredBase::Known(_) | DeclaredBase::Structure(_) => None,
+    }
+}
+
+/// Identifies a part of a reference within its file, by its name and offset.
+fn part_key(part: &Part) -> (Name, u32) {
+    (part.name.name, part.name.span.start)
+}
+
+/// Returns the type of a complex part or a type parameter inquiry, such as `z%re` or `s%len` (R915, R916). Returns
+/// `None` if `name` is neither for an object of the intrinsic type `base`.
+pub(super) fn intrinsic_part_type(base: BaseType, name: &str) -> Option<BaseType> {
+    match name {
+        "re" | "im" if matches!(base, BaseType::Complex | BaseType::DoubleComplex) => Some(BaseType::Real),
+        "len" if base == BaseType::Character => Some(BaseType::Integer),
+        "kind" => Some(BaseType::Integer),
+        _ => None,
     }
 }

@@ -1,10 +1,10 @@
 //! Classifies names with incomplete declarations by the [evidence](super::evidence) of their uses.
 
-use camfort_syntax::intrinsics;
+use camfort_syntax::{Expression, ExpressionKind, Identifier, intrinsics};
 use rustc_hash::FxHashMap;
 
 use super::resolve::Resolution;
-use super::symbol::{Shape, Symbol, SymbolId, SymbolKind};
+use super::symbol::{ScopeId, Shape, Symbol, SymbolId, SymbolKind};
 
 impl Resolution<'_> {
     /// Classifies names from their uses where their declarations are inconclusive.
@@ -26,6 +26,18 @@ impl Resolution<'_> {
         }
         self.share_undeclared_arrays();
         self.apply_save_without_list();
+    }
+
+    /// Makes the argument of LOC or %LOC volatile, because a Cray pointee may then change it under another name.
+    pub(super) fn note_address(&mut self, scope: ScopeId, function: Identifier, argument: &Expression) {
+        let is_array = |id: SymbolId| self.resolved.symbol(id).shape.is_some();
+        if self.tree.names.text(function.name) == "loc"
+            && !self.resolved.find(scope, function.name).is_some_and(is_array)
+            && let ExpressionKind::Reference(variable) = &argument.kind
+            && let Some(id) = self.resolved.find(scope, variable.parts[0].name.name)
+        {
+            self.resolved.symbols[id].is_volatile = true;
+        }
     }
 
     /// Gives the SAVE attribute to the local variables of each scope that has a SAVE statement without a list (Fortran

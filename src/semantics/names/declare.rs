@@ -118,9 +118,11 @@ impl DeclarationCollector<'_> {
                     target: interface.is_none().then(|| binding.target.unwrap_or(binding.name).name),
                     specifics: Vec::new(),
                     passed: passed.clone(),
+                    is_final: false,
                 });
                 self.scopes.get_mut(scope).bindings.extend(bindings);
             }
+            Kind::Final(procedures) => self.final_procedures(scope, procedures),
             Kind::Generic { attributes, spec, targets } => self.generic(scope, attributes, spec, targets),
             Kind::Enum { .. } => self.last_enumerator = None,
             Kind::Enumerator(values) => self.enumerators(scope, values),
@@ -144,7 +146,6 @@ impl DeclarationCollector<'_> {
             | Kind::End { .. }
             | Kind::Data(_)
             | Kind::Sequence
-            | Kind::Final(_)
             | Kind::EnumerationType { .. }
             | Kind::Union
             | Kind::Map
@@ -318,7 +319,7 @@ impl DeclarationCollector<'_> {
     }
 
     fn interface(&mut self, scope: ScopeId, generic: Option<&GenericSpec>) {
-        let name = generic.and_then(GenericSpec::identifier);
+        let name = generic.map(GenericSpec::identifier);
         if let Some(name) = name {
             self.touch(scope, name);
             self.add_specifics(scope, name.name, std::iter::empty());
@@ -332,16 +333,33 @@ impl DeclarationCollector<'_> {
     }
 
     fn generic(&mut self, scope: ScopeId, attributes: &[Attribute], spec: &GenericSpec, targets: &[Identifier]) {
-        let Some(name) = spec.identifier() else { return };
+        let name = spec.identifier();
         if matches!(self.scopes.get(scope).kind, ScopeKind::Type(_)) {
             let specifics = targets.iter().map(|target| target.name).collect();
-            let binding = DeclaredBinding { name: name.name, target: None, specifics, passed: PassedObject::First };
+            let binding = DeclaredBinding {
+                name: name.name,
+                target: None,
+                specifics,
+                passed: PassedObject::First,
+                is_final: false,
+            };
             self.scopes.get_mut(scope).bindings.push(binding);
             return;
         }
         self.touch(scope, name);
         self.add_specifics(scope, name.name, targets.iter().map(|target| target.name));
         self.access_attributes(scope, name.name, attributes);
+    }
+
+    fn final_procedures(&mut self, scope: ScopeId, procedures: &[Identifier]) {
+        let bindings = procedures.iter().map(|procedure| DeclaredBinding {
+            name: procedure.name,
+            target: Some(procedure.name),
+            specifics: Vec::new(),
+            passed: PassedObject::First,
+            is_final: true,
+        });
+        self.scopes.get_mut(scope).bindings.extend(bindings);
     }
 
     fn use_statement(&mut self, id: StatementId, scope: ScopeId, module: Identifier, only: bool, items: &[UseItem]) {
@@ -353,8 +371,8 @@ impl DeclarationCollector<'_> {
             place: (id, module.span),
         };
         for item in items {
-            let Some(local) = item.local.identifier() else { continue };
-            match item.remote.as_ref().and_then(GenericSpec::identifier) {
+            let local = item.local.identifier();
+            match item.remote.as_ref().map(GenericSpec::identifier) {
                 Some(remote) => {
                     declared.remote_of.insert(local.name, remote.name);
                     declared.renamed.insert(remote.name);

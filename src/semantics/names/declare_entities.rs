@@ -137,7 +137,7 @@ impl DeclarationCollector<'_> {
             if entities.is_empty() && generics.is_empty() {
                 self.scopes.get_mut(scope).access.default_private = *attribute == Attribute::Private;
             }
-            for name in generics.iter().filter_map(GenericSpec::identifier) {
+            for name in generics.iter().map(GenericSpec::identifier) {
                 self.access_attributes(scope, name.name, std::slice::from_ref(attribute));
             }
         }

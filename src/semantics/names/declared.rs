@@ -139,7 +139,7 @@ pub struct DeclaredInterface<N> {
     pub is_bound: bool,
 }
 
-/// A type-bound procedure (R748) or generic binding.
+/// A type-bound procedure (R748), a generic binding or a final procedure.
 #[derive(Clone, PartialEq, Debug)]
 pub struct DeclaredBinding<N> {
     /// The binding's name.
@@ -150,6 +150,8 @@ pub struct DeclaredBinding<N> {
     pub specifics: Vec<N>,
     /// The passed-object dummy argument.
     pub passed: PassedObject<N>,
+    /// Whether this is a final procedure (R753). Its name is not a member of the type.
+    pub is_final: bool,
 }
 
 /// The dummy argument that the object is passed to (clause 7.5.4.5).
@@ -172,7 +174,13 @@ impl<N> DeclaredBinding<N> {
             PassedObject::Nowhere => PassedObject::Nowhere,
         };
         let specifics = self.specifics.iter().filter_map(to).collect();
-        Some(DeclaredBinding { name: to(&self.name)?, target: self.target.as_ref().and_then(to), specifics, passed })
+        Some(DeclaredBinding {
+            name: to(&self.name)?,
+            target: self.target.as_ref().and_then(to),
+            specifics,
+            passed,
+            is_final: self.is_final,
+        })
     }
 }
 

@@ -1,5 +1,7 @@
 //! The procedures that a type-bound name may invoke (15.5.6).
 
+use std::collections::BTreeSet;
+
 use super::declared::{DeclaredBinding, PassedObject};
 use super::generic::SpecificProcedure;
 use super::resolved::{Member, Resolved};
@@ -58,10 +60,46 @@ impl Resolved {
         std::iter::successors(self.derived_type(type_), |table| self.derived_type(table.parent?)).take(MAX_ANCESTORS)
     }
 
+    /// Returns the final procedures (7.5.6) that a derived type itself declares. `None` stands for a procedure that was
+    /// not found.
+    pub fn final_procedures(&self, type_: TypeId) -> Vec<Option<SpecificProcedure<'_>>> {
+        let mut procedures = Vec::new();
+        let Some(table) = self.derived_type(type_) else { return procedures };
+        for binding in table.bindings.iter().filter(|binding| binding.is_final) {
+            self.add_bound_procedure(table, binding, &mut procedures);
+        }
+        procedures
+    }
+
+    /// Returns the derived types that an object and its subobjects may have. They include the ancestors, and the
+    /// extensions of polymorphic types. The target of a pointer component is not a subobject.
+    pub fn contained_types(&self, object: SymbolType) -> BTreeSet<TypeId> {
+        let (mut found, mut extended, mut pending) = (BTreeSet::new(), BTreeSet::new(), vec![object.base]);
+        while let Some(next) = pending.pop() {
+            if let BaseType::Class(base) = next
+                && extended.insert(base)
+            {
+                pending.extend(self.type_ids().filter(|&id| self.extends(id, base)).map(BaseType::Derived));
+            } else if let BaseType::Derived(id) = next
+                && found.insert(id)
+            {
+                let components = self.derived_type(id).into_iter().flat_map(|table| &table.components);
+                let owned = components.filter(|component| !component.properties.pointer && !component.is_procedure);
+                pending.extend(owned.filter_map(|component| Some(component.type_?.base)));
+            }
+        }
+        found
+    }
+
+    /// Returns the derived types of this file and of all modules of the project.
+    fn type_ids(&self) -> impl Iterator<Item = TypeId> {
+        (0..self.index.type_count() + self.types.len() as u32).map(TypeId::from_raw)
+    }
+
     /// Adds the procedures that override the binding `name` in extensions of `base`, from this file and from all
     /// modules of the project.
     fn add_overriders<'a>(&'a self, base: TypeId, name: &str, procedures: &mut Vec<Option<SpecificProcedure<'a>>>) {
-        for id in (0..self.index.type_count() + self.types.len() as u32).map(TypeId::from_raw) {
+        for id in self.type_ids() {
             if let Some(table) = self.derived_type(id)
                 && let Some(parent) = table.parent
                 && let Some(MemberIndex::Binding(index)) = table.by_name.get(name)

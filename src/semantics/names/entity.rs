@@ -280,7 +280,9 @@ pub(super) fn resolve_derived_type<N: Clone + Eq + Hash>(
     }
     for binding in &declared.bindings {
         let Some(binding) = binding.map(&|name| Some(resolver.text(name).to_owned())) else { continue };
-        table.by_name.entry(binding.name.clone()).or_insert(MemberIndex::Binding(table.bindings.len() as u32));
+        if !binding.is_final {
+            table.by_name.entry(binding.name.clone()).or_insert(MemberIndex::Binding(table.bindings.len() as u32));
+        }
         table.bindings.push(binding);
     }
     table

@@ -14,7 +14,8 @@
 //!
 //! The steps have one file each: `scopes`, `declare` (declarations), `summary`, `index` and `namesakes` (modules),
 //! `resolve` and `evidence` (symbols), `components` (undeclared types), `classify` (references), `doubt` (dependence on
-//! missing declarations), `generic` and `dispatch` (the procedures of generic names and of bindings).
+//! missing declarations), `generic` and `dispatch` (the procedures of generic names and of bindings), `operators`
+//! (defined operations and assignments).
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
@@ -38,6 +39,7 @@ mod generic;
 pub mod index;
 mod interface;
 mod namesakes;
+mod operators;
 mod resolve;
 mod resolved;
 mod scopes;
@@ -57,6 +59,7 @@ pub use doubt::Doubt;
 pub use generic::{Specific, SpecificProcedure, Specifics};
 pub use index::ModuleIndex;
 pub use namesakes::{BuildTarget, BuildTargets, nearest_files};
+pub use operators::{OperandTypes, OperatorName};
 pub use resolved::{BoundProcedure, ImportOrigin, Resolved};
 pub use scopes::ScopeKind;
 pub use summary::fingerprint;

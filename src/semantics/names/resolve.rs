@@ -58,6 +58,8 @@ pub(super) fn resolve_tree(tree: &Tree, index: &ModuleIndex) -> Resolved {
         index,
         types: Vec::with_capacity(declarations.types.len()),
         unseen: UnseenTypes::default(),
+        parent_parts: FxHashSet::default(),
+        inquiry_parts: FxHashSet::default(),
     };
     resolved.unseen = UnseenTypes::starting_at(resolved.index.type_count() + declarations.types.len() as u32);
     let mut resolution = Resolution {
@@ -465,10 +467,18 @@ impl<'t> Visitor<'t> for Occurrences<'_, 't> {
             self.resolution.note_components(self.scope, reference, access);
         }
         walk_reference(self, reference, access);
+        if let [function] = reference.parts.as_slice()
+            && let Some(argument) = reference.arguments().next().and_then(Argument::expression)
+        {
+            self.resolution.note_address(self.scope, function.name, argument);
+        }
     }
 
     fn expression(&mut self, expression: &'t Expression, access: Access) {
         walk_expression(self, expression, access);
+        if let ExpressionKind::PercentFunction(function, argument) = &expression.kind {
+            self.resolution.note_address(self.scope, *function, argument);
+        }
     }
 }
 

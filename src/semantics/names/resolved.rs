@@ -6,7 +6,7 @@ use std::sync::Arc;
 use camfort_source::Span;
 use camfort_syntax::{Expression, Name, NameTable, Reference, StatementId, Tree};
 use oxc_index::IndexVec;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::chains::Chains;
 use super::constant::{Constant, Environment, evaluate, evaluate_real};
@@ -58,6 +58,10 @@ pub struct Resolved {
     pub(super) types: Vec<DerivedTypeTable>,
     /// The derived types whose definitions were not found, and which are known only from the uses of their components.
     pub(super) unseen: UnseenTypes,
+    /// The parts of references that are parent components.
+    pub(super) parent_parts: FxHashSet<(Name, u32)>,
+    /// The parts of references that are type parameter inquiries.
+    pub(super) inquiry_parts: FxHashSet<(Name, u32)>,
 }
 
 impl Resolved {
@@ -149,6 +153,11 @@ impl Resolved {
     /// Returns the symbol with this id. The id must come from the same `Resolved`.
     pub fn symbol(&self, id: SymbolId) -> &Symbol {
         &self.symbols[id]
+    }
+
+    /// Returns all symbols of the file.
+    pub fn symbols(&self) -> impl Iterator<Item = &Symbol> {
+        self.symbols.iter()
     }
 
     /// Returns the definition of the derived type with this id.
@@ -257,8 +266,19 @@ impl Resolved {
 
     /// Evaluates an integer constant expression. Returns `None` if it is not constant or overflows 64 bits.
     pub fn constant(&self, tree: &Tree, statement: StatementId, expression: &Expression) -> Option<i64> {
-        let view = ScopeView { resolved: self, names: &tree.names, scope: self.scope_of(statement) };
-        evaluate(&Constant::from_expression(expression, &tree.names), &view)
+        self.constant_with_names(&tree.names, statement, expression)
+    }
+
+    /// Like [`Resolved::constant`], for an expression whose names are in an extension of the tree's name table, such as
+    /// that of the directives.
+    pub fn constant_with_names(
+        &self,
+        names: &NameTable,
+        statement: StatementId,
+        expression: &Expression,
+    ) -> Option<i64> {
+        let view = ScopeView { resolved: self, names, scope: self.scope_of(statement) };
+        evaluate(&Constant::from_expression(expression, names), &view)
     }
 
     /// Evaluates a real or integer constant expression in double precision. Returns `None` if it is not constant, or
@@ -274,6 +294,23 @@ impl Resolved {
         let LookUp::Symbol(id, shared) = self.find_used(of.scope, of.name, &tree.names) else { return None };
         let (module, file) = self.index.module(id)?;
         Some(ImportOrigin { module, file, name: &shared.name })
+    }
+
+    /// Returns the origin of a named constant that a statement sees through USE. The name need not occur in any
+    /// statement. `names` must be the tree's name table or an extension of it.
+    pub fn imported_constant<'a>(
+        &'a self,
+        statement: StatementId,
+        name: Name,
+        names: &'a NameTable,
+    ) -> Option<ImportOrigin<'a>> {
+        let mut scopes = std::iter::successors(Some(self.scope_of(statement)), |&scope| self.parent_scope(scope));
+        scopes.find_map(|scope| {
+            let LookUp::Symbol(id, shared) = self.find_used(scope, name, names) else { return None };
+            let (module, file) = self.index.module(id)?;
+            let is_constant = matches!(shared.facts.kind, SymbolKind::Parameter(_));
+            is_constant.then_some(ImportOrigin { module, file, name: &shared.name })
+        })
     }
 
     /// Returns the project file that defines the external function with this name.
@@ -362,17 +399,6 @@ pub(super) enum Member<'a> {
     Doubtful(TypeId),
     /// The type has no member with this name.
     Absent,
-}
-
-/// Returns whether the name after `%` is a complex part or a type parameter of an intrinsic type, as in `z%re` or
-/// `s%len` (R915, R914).
-pub(super) fn is_complex_part(base: BaseType, name: &str) -> bool {
-    match name {
-        "re" | "im" => matches!(base, BaseType::Complex | BaseType::DoubleComplex),
-        "kind" => true,
-        "len" => base == BaseType::Character,
-        _ => false,
-    }
 }
 
 /// The environment for evaluating constant expressions in a scope.

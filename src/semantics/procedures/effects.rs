@@ -416,8 +416,10 @@ impl<'t> EffectCollector<'t> {
         {
             let variable = self.effects.variables.intern(symbol, components);
             let kind = if self.in_call { DefinitionKind::Called } else { kind };
-            // A substring leaves the rest of the variable as it was.
-            let kills = kills && target.parts.iter().all(|part| part.lists.is_empty());
+            // A substring or a parent component leaves the rest of the variable as it was.
+            let kills = kills
+                && target.parts.iter().all(|part| part.lists.is_empty())
+                && !target.parts.last().is_some_and(|last| self.resolved.is_parent_component(last));
             self.effects.definitions.push(Definition { position: self.position, variable, kind, kills });
         }
         self.change(symbol);

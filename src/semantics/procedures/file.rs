@@ -11,7 +11,7 @@ use rustc_hash::FxHashMap;
 use super::effects::effects_knowing;
 use super::known::{KnownProcedures, NonlocalArrays, NonlocalScalars};
 use super::summaries::Summaries;
-use crate::flow::{Effects, FlowPosition, own_statements};
+use crate::flow::{Effects, FlowPosition, ImplicitEffect, own_statements};
 use crate::names::{BoundProcedure, Resolved, ScopeKind, Symbol, SymbolId, SymbolKind};
 
 /// The location of a procedure.
@@ -60,6 +60,8 @@ pub struct FileProcedures<'t> {
     pub(super) nonlocal_arrays: IndexVec<UnitId, OnceCell<NonlocalArrays>>,
     /// A cache of the file's procedures that each unit may reference, each with the position of the reference.
     pub(super) callees: IndexVec<UnitId, OnceCell<Vec<(FlowPosition, UnitId)>>>,
+    /// A cache of the implicit effects of the file, in order, each with the statement that it precedes.
+    pub(super) implicit: OnceCell<Vec<(StatementId, ImplicitEffect)>>,
 }
 
 impl<'t> FileProcedures<'t> {
@@ -75,6 +77,7 @@ impl<'t> FileProcedures<'t> {
             nonlocal_scalars: tree.units.iter().map(|_| OnceCell::new()).collect(),
             nonlocal_arrays: tree.units.iter().map(|_| OnceCell::new()).collect(),
             callees: tree.units.iter().map(|_| OnceCell::new()).collect(),
+            implicit: OnceCell::new(),
         };
         for (id, unit) in tree.units.iter_enumerated() {
             let Some(subprogram) = found.subprogram(id) else { continue };

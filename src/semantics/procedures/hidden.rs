@@ -2,8 +2,8 @@
 
 use std::cell::OnceCell;
 
-use camfort_source::{SourceNote, Span, is_conditional_line};
-use camfort_syntax::{Name, StatementId, StatementKind, Tree};
+use camfort_source::{FormChoice, PrescanOptions, SourceForm, SourceNote, Span, is_conditional_line, prescan};
+use camfort_syntax::{Name, StatementId, StatementKind, Tree, nesting};
 use rustc_hash::FxHashMap;
 
 /// The missing include files, undefined macros, unparsed statements and inactive preprocessor branches of a file.
@@ -44,6 +44,14 @@ impl<'t> HiddenText<'t> {
             offsets.get(offsets.partition_point(|&offset| offset < start)).is_some_and(|&offset| offset < end)
         })
     }
+}
+
+/// Parses lines that were taken from a file, in the source form of that file.
+pub fn parse_fragment(file: &Tree, text: Vec<u8>) -> Tree {
+    let source = &file.source;
+    let form = if source.form == SourceForm::Fixed { FormChoice::Fixed } else { FormChoice::Free };
+    let options = PrescanOptions { form, fixed_line_length: source.columns, ..PrescanOptions::default() };
+    nesting::parse(prescan(&source.texts.root().path, text, &options))
 }
 
 fn inactive_names(tree: &Tree) -> FxHashMap<Name, Vec<u32>> {

@@ -1,6 +1,7 @@
 //! The behaviour of a file's procedures: their effects, their purity, and the resolution of references to them.
 //!
 //! - *effects* of a statement: the scalars that it defines, uses or may change;
+//! - *implicit effect*: an effect that no statement shows, such as that of a final procedure or of an OpenMP clause;
 //! - *purity*: whether a procedure changes only its own variables, as far as its file shows;
 //! - *summary*: the facts about a procedure that its callers need. It depends on the summaries of its own callees
 //!   ([`Summaries`]).
@@ -13,10 +14,12 @@ mod called;
 mod effects;
 mod file;
 mod hidden;
+mod implicit;
 mod known;
 mod namelist;
 mod nonlocal;
 mod purity;
+mod sharing;
 mod stops;
 mod summaries;
 #[cfg(test)]
@@ -25,8 +28,9 @@ mod tests;
 
 pub use effects::{effects, effects_knowing};
 pub use file::{FileProcedures, ProcedureLocation};
-pub use hidden::HiddenText;
+pub use hidden::{HiddenText, parse_fragment};
 pub use known::{ArgumentEffect, ArgumentEffects, KnownProcedures, NonlocalArrays};
 pub use namelist::{namelist_read, namelist_symbols};
+pub use sharing::{Sharing, common_members, listed_names};
 pub use stops::{StopReport, is_error_message, literal_text, opening_message};
 pub use summaries::{Dependencies, Summaries};

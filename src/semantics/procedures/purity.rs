@@ -36,6 +36,7 @@ impl FileProcedures<'_> {
             true
         };
         let effects = self.effects_knowing(unit, &KnownProcedures { changes_nothing: &note, arguments: &|_| None });
+        let effects = self.with_implicit_effects(unit, effects);
         self.is_without_side_effects(subprogram, unit, &effects).then(|| found.into_inner())
     }
 
@@ -52,7 +53,9 @@ impl FileProcedures<'_> {
             let of = self.resolved.symbol(symbol);
             self.is_local(unit, of) && !(of.is_dummy || of.in_common || of.is_saved || of.equivalenced || of.is_pointer)
         };
-        effects.calls.is_empty() && effects.changes.iter().all(|&(symbol, _)| is_own(symbol))
+        effects.calls.is_empty()
+            && !effects.has_implicit_call()
+            && effects.changes.iter().all(|&(symbol, _)| is_own(symbol))
     }
 
     /// Returns whether a function's own statements, ignoring its callees, are free of side effects.
@@ -76,12 +79,10 @@ impl FileProcedures<'_> {
         internal.map(|unit| (unit, self.effects(unit))).collect()
     }
 
-    /// Returns the effects of a unit's own statements.
+    /// Returns the effects of a unit's own statements, and its implicit effects.
     pub fn effects(&self, unit: UnitId) -> Effects {
-        self.effects_knowing(
-            unit,
-            &KnownProcedures { changes_nothing: &|symbol| self.is_pure(symbol), arguments: &|_| None },
-        )
+        let known = KnownProcedures { changes_nothing: &|symbol| self.is_pure(symbol), arguments: &|_| None };
+        self.with_implicit_effects(unit, self.effects_knowing(unit, &known))
     }
 
     /// Returns the host variables that internal procedures may change, given the effects of each internal procedure.

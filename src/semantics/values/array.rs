@@ -2,7 +2,7 @@
 
 use camfort_syntax::{Name, Part};
 
-use crate::names::SymbolId;
+use crate::names::{Resolved, SymbolId};
 
 /// An array: a name, perhaps with the components that lead to it (`d%y`).
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -17,5 +17,10 @@ impl ArrayKey {
     /// Creates the key for a reference with these parts, whose first name resolves to `symbol`.
     pub fn new(symbol: SymbolId, parts: &[Part]) -> Self {
         ArrayKey { symbol, components: parts.iter().skip(1).map(|part| part.name.name).collect() }
+    }
+
+    /// Like [`ArrayKey::new`], but omits parent components, so that `child%base%x` and `child%x` have the same key.
+    pub fn canonical(resolved: &Resolved, symbol: SymbolId, parts: &[Part]) -> Self {
+        ArrayKey { symbol, components: resolved.component_path(parts) }
     }
 }

@@ -165,7 +165,7 @@ impl<'c> CallSubstitution<'c> {
             return None;
         }
         let symbol = camfort_semantics::flow::canonical(point.unit.code.resolved, point.symbol(reference)?);
-        let mut key = ArrayKey::new(symbol, &reference.parts);
+        let mut key = ArrayKey::canonical(point.unit.code.resolved, symbol, &reference.parts);
         for component in &entry.components {
             key.components.push(point.unit.code.tree.names.get(component)?);
         }

@@ -29,7 +29,7 @@ impl<'t> SymbolicUnit<'t> {
         symbol: SymbolId,
         reference: &Reference,
     ) -> Option<Dimensions> {
-        let key = ArrayKey::new(symbol, &reference.parts);
+        let key = ArrayKey::canonical(self.code.resolved, symbol, &reference.parts);
         let (_, before) = reference.parts.split_last()?;
         let is_one_array = before.iter().all(|part| part.lists.is_empty());
         if is_one_array && let Some(known) = state.arrays.get(&key) {

@@ -37,6 +37,7 @@ mod element;
 mod entry;
 mod exits;
 mod footprint;
+mod implicit;
 mod induction;
 mod inquiry;
 mod join;

@@ -44,7 +44,7 @@ impl SymbolicUnit<'_> {
             }
             return reached;
         };
-        if !calls.may_stop() {
+        if !calls.may_stop() || self.code.ends_program(id) {
             return reached;
         }
         let mut point = self.point_at(state, id, around, &reached);
@@ -132,7 +132,7 @@ impl SymbolicUnit<'_> {
         let tree = self.code.tree;
         let kind = &tree.statements[id].kind;
         let is_return = matches!(kind.executed(), StatementKind::Return(_));
-        if !is_return && !matches!(kind.executed(), StatementKind::Stop { .. }) {
+        if !is_return && !self.code.ends_program(id) {
             return reached;
         }
         self.note_end(around, &reached);
@@ -162,8 +162,9 @@ impl SymbolicUnit<'_> {
     /// Records the path condition at the end of the unit.
     pub(super) fn note_last(&mut self, block: BlockId, reached: &Condition, state: &SymbolicState) {
         let control = &self.code.flow.control;
-        let last = &self.code.tree.statements[self.code.flow.statements[control.blocks[block].last]].kind;
-        let has_ended = matches!(last, StatementKind::Stop { .. } | StatementKind::Return(_));
+        let last = self.code.flow.statements[control.blocks[block].last];
+        let has_ended =
+            matches!(self.code.tree.statements[last].kind, StatementKind::Return(_)) || self.code.ends_program(last);
         if control.successors(block).next().is_none() && !has_ended {
             self.exits.paths.push((reached.clone(), state.clone()));
         }
@@ -182,7 +183,7 @@ impl SymbolicUnit<'_> {
         let may_stop = |id: StatementId| {
             let kind = self.code.tree.statements[id].kind.executed();
             matches!(kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_))
-                || self.code.calls(id).may_stop()
+                || self.code.calls(id).may_stop() && !self.code.ends_program(id)
         };
         let is_exact = condition == all
             && !self.code.flow.effects.calls.iter().any(|&call| may_stop(self.code.flow.statements[call]));

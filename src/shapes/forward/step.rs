@@ -327,8 +327,9 @@ impl<'t> SymbolicUnit<'t> {
     /// Assigns fresh values to everything that the statements may change. They must have the same enclosing loops.
     /// Arrays that are assigned as a whole keep their shapes here, because `havoc_assigned` handles them.
     pub fn havoc_at(&mut self, before: &SymbolicState, state: &mut SymbolicState, statements: &[Execution<'_>]) {
-        let mut renewed = BTreeSet::new();
+        let (mut renewed, mut applied) = (BTreeSet::new(), BTreeSet::new());
         for at in statements {
+            self.havoc_implicit(state, at, &mut applied);
             let id = self.code.flow.statements[at.position];
             self.havoc_defined(before, state, at, &BTreeSet::new(), &mut renewed);
             let kind = self.code.tree.statements[id].kind.executed();
@@ -358,7 +359,7 @@ impl<'t> SymbolicUnit<'t> {
 
     /// Returns whether a statement cannot change a variable: a named constant, a dummy argument with INTENT(IN), the
     /// variable of an enclosing loop, or a module variable that no callee changes.
-    fn is_constant_in(&self, symbol: SymbolId, at: &Execution<'_>) -> bool {
+    pub(super) fn is_constant_in(&self, symbol: SymbolId, at: &Execution<'_>) -> bool {
         let of = self.code.resolved.symbol(symbol);
         let is_counter = at.chain.iter().any(|&region| {
             let id = self.store.regions[region].of_loop;

@@ -272,6 +272,9 @@ pub trait Callees {
     /// Returns the side effects of a call that whole-program analysis found.
     fn changes(&self, site: &CallSite<'_>) -> CallChanges<'_>;
 
+    /// Returns whether an implicit call, such as that of a final procedure, may change the variable `module::name`.
+    fn may_change_implicitly(&self, variable: &str) -> bool;
+
     /// Records which provisos of the callee hold at a call. A proviso is a condition on the arguments that makes a
     /// finding in the callee harmless.
     fn note_call(&self, site: &CallSite<'_>, holding: &[bool]);

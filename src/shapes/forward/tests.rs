@@ -61,6 +61,10 @@ impl Callees for NoCallees {
         unreachable!("there are no call sites")
     }
 
+    fn may_change_implicitly(&self, _: &str) -> bool {
+        true
+    }
+
     fn note_call(&self, _: &CallSite<'_>, _: &[bool]) {}
 }
 

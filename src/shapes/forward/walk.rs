@@ -5,6 +5,8 @@
 //! direction has two advantages: the path condition of a block is known before its obligations are checked, and one
 //! state serves all of them.
 
+use std::collections::BTreeSet;
+
 use camfort_math::symbolic::{Condition, constant, places_of};
 use camfort_semantics::flow::{BlockId, FlowPosition};
 use camfort_semantics::values::ArrayKey;
@@ -102,6 +104,11 @@ impl BlockWalk<'_, '_> {
             let is_header =
                 around.last().is_some_and(|&it| unit.store.regions[it].first == position && unit.is_counted(it));
             let outer = &around[..around.len() - usize::from(is_header)];
+            unit.havoc_implicit(
+                &mut state,
+                &Execution { position, chain: outer, reached: &reached },
+                &mut BTreeSet::new(),
+            );
             if code.flow.effects.calls.binary_search(&position).is_ok() && code.changes_in_condition(id) {
                 unit.havoc_at(&state.clone(), &mut state, &[Execution { position, chain: outer, reached: &reached }]);
             }

@@ -237,22 +237,19 @@ pub enum GenericSpec {
     Operator(Identifier),
     /// `assignment(=)`, with the name `=`.
     Assignment(Identifier),
-    /// Defined input or output, such as `read(formatted)` or `write(unformatted)` (R1509).
-    DefinedIo {
-        /// `read` or `write`.
-        direction: Identifier,
-        /// `formatted` or `unformatted`.
-        form: Identifier,
-    },
+    /// Defined input or output (R1509), with its text in lower case, such as `read(formatted)`.
+    DefinedIo(Identifier),
 }
 
 impl GenericSpec {
-    /// Returns the name under which the generic is declared and used. The name of an operator or of assignment is its
-    /// text, such as `+` or `=`. Returns `None` for defined input and output.
-    pub fn identifier(&self) -> Option<Identifier> {
+    /// Returns the name under which the generic is declared and used. The name of an operator, of assignment and of
+    /// defined input or output is its text, such as `+`, `=` or `read(formatted)`.
+    pub fn identifier(&self) -> Identifier {
         match self {
-            GenericSpec::Name(name) | GenericSpec::Operator(name) | GenericSpec::Assignment(name) => Some(*name),
-            GenericSpec::DefinedIo { .. } => None,
+            GenericSpec::Name(name)
+            | GenericSpec::Operator(name)
+            | GenericSpec::Assignment(name)
+            | GenericSpec::DefinedIo(name) => *name,
         }
     }
 }

@@ -306,7 +306,12 @@ pub(crate) fn generic_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parse
     let direction = input.starts_with(b"read(") || input.starts_with(b"write(");
     if direction {
         let (rest, form) = parenthesised(cx, rest, |inner| identifier(cx, inner))?;
-        return Ok((rest, GenericSpec::DefinedIo { direction: name, form }));
+        let text = {
+            let names = cx.names.borrow();
+            format!("{}({})", names.text(name.name), names.text(form.name))
+        };
+        let whole = Identifier { name: cx.intern(text.as_bytes()), span: cx.span(input, rest) };
+        return Ok((rest, GenericSpec::DefinedIo(whole)));
     }
     Ok((rest, GenericSpec::Name(name)))
 }

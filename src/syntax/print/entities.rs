@@ -168,16 +168,12 @@ impl Writer<'_> {
     /// Prints R1508 generic-spec.
     pub(super) fn generic_spec(&mut self, spec: &GenericSpec) {
         match spec {
-            GenericSpec::Name(name) => self.identifier(name),
+            GenericSpec::Name(name) | GenericSpec::DefinedIo(name) => self.identifier(name),
             GenericSpec::Operator(operator) => {
                 self.put("operator");
                 self.bracketed([operator], Self::identifier);
             }
             GenericSpec::Assignment(_) => self.put("assignment(=)"),
-            GenericSpec::DefinedIo { direction, form } => {
-                self.identifier(direction);
-                self.bracketed([form], Self::identifier);
-            }
         }
     }
 }

@@ -102,7 +102,7 @@ pub(super) fn walk_equivalence<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, set
 pub(super) fn walk_generic_spec<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, spec: &'t GenericSpec, access: Access) {
     match spec {
         GenericSpec::Name(name) => visitor.name(*name, access),
-        GenericSpec::Operator(_) | GenericSpec::Assignment(_) | GenericSpec::DefinedIo { .. } => {}
+        GenericSpec::Operator(_) | GenericSpec::Assignment(_) | GenericSpec::DefinedIo(_) => {}
     }
 }
 

@@ -5,15 +5,14 @@ use std::rc::Rc;
 
 use camfort_semantics::flow::is_statement_function;
 use camfort_semantics::names::{
-    PartClass, PassedObject, ProcedureInterface, ScopeId, Specific, SpecificBinding, SpecificProcedure, Specifics,
-    SymbolId, SymbolKind, SymbolType,
+    OperatorName, PartClass, PassedObject, ProcedureInterface, ScopeId, Specific, SpecificBinding, SpecificProcedure,
+    Specifics, SymbolId, SymbolKind, SymbolType,
 };
 use camfort_semantics::procedures::{FileProcedures, ProcedureLocation};
 use camfort_source::Span;
 use camfort_syntax::visit::{Access, walk_expressions, walk_references};
 use camfort_syntax::{
-    BinaryOperator, Expression, ExpressionKind, Name, Part, Reference, StatementId, StatementKind, UnaryOperator,
-    intrinsics,
+    BinaryOperator, Expression, ExpressionKind, Part, Reference, StatementId, StatementKind, intrinsics,
 };
 use rustc_hash::FxHashMap;
 
@@ -160,13 +159,7 @@ impl<'f, 't> SiteFinder<'f, 't> {
         found: &mut Vec<DesignatedSite<'t>>,
     ) {
         if let ExpressionKind::Unary(operator, operand) = &expression.kind {
-            let operator = match operator {
-                UnaryOperator::Plus => OperatorName::Intrinsic(&["+"]),
-                UnaryOperator::Minus => OperatorName::Intrinsic(&["-"]),
-                UnaryOperator::Not => OperatorName::Intrinsic(&[".not."]),
-                UnaryOperator::Defined(name) => OperatorName::Defined(*name),
-            };
-            found.extend(self.operation(types, operator, &[Some(operand)], expression.span));
+            found.extend(self.operation(types, OperatorName::unary(*operator), &[Some(operand)], expression.span));
         }
         let ExpressionKind::Binary(operations) = &expression.kind else { return };
         // A chain of powers associates to the right, so the operands of each power are not adjacent in it.
@@ -176,7 +169,7 @@ impl<'f, 't> SiteFinder<'f, 't> {
         let mut left = Some(&operations.first);
         for (operator, right) in &operations.rest {
             let span = Span { end: right.span.end.max(expression.span.start), ..expression.span };
-            found.extend(self.operation(types, operator_name(*operator), &[left.take(), Some(right)], span));
+            found.extend(self.operation(types, OperatorName::binary(*operator), &[left.take(), Some(right)], span));
         }
     }
 
@@ -400,35 +393,4 @@ fn structure_type(types: StatementTypes<'_>, mut expression: &Expression) -> Opt
     }
     let ExpressionKind::Reference(reference) = &expression.kind else { return None };
     types.reference_type(reference).filter(is_structure)
-}
-
-/// The name of the generic interface that may overload an operator.
-#[derive(Clone, Copy)]
-enum OperatorName {
-    /// The spellings of an intrinsic operator.
-    Intrinsic(&'static [&'static str]),
-    /// The name of a defined operator, without its dots.
-    Defined(Name),
-}
-
-fn operator_name(operator: BinaryOperator) -> OperatorName {
-    OperatorName::Intrinsic(match operator {
-        BinaryOperator::Power => &["**"],
-        BinaryOperator::Multiply => &["*"],
-        BinaryOperator::Divide => &["/"],
-        BinaryOperator::Add => &["+"],
-        BinaryOperator::Subtract => &["-"],
-        BinaryOperator::Concatenate => &["//"],
-        BinaryOperator::Equal => &["==", ".eq."],
-        BinaryOperator::NotEqual => &["/=", ".ne."],
-        BinaryOperator::Less => &["<", ".lt."],
-        BinaryOperator::LessEqual => &["<=", ".le."],
-        BinaryOperator::Greater => &[">", ".gt."],
-        BinaryOperator::GreaterEqual => &[">=", ".ge."],
-        BinaryOperator::And => &[".and."],
-        BinaryOperator::Or => &[".or."],
-        BinaryOperator::Equivalent => &[".eqv."],
-        BinaryOperator::NotEquivalent => &[".neqv."],
-        BinaryOperator::Defined(name) => return OperatorName::Defined(name),
-    })
 }

@@ -129,6 +129,12 @@ impl ProgramEffects {
         !procedures.is_empty() && !self.may_change(variable, procedures, false)
     }
 
+    /// Returns whether an implicit call, such as that of a final procedure, may change the variable `module::name`.
+    /// Returns `true` if `variable` is not a tracked module variable.
+    pub fn may_change_implicitly(&self, variable: &str) -> bool {
+        self.may_change(variable, self.graph.untimed_procedures(), false)
+    }
+
     /// Returns the side effects of a call. `procedures` are the procedures of the file that contains the call.
     pub fn of_call(&self, procedures: &FileProcedures<'_>, site: &CallSite<'_>) -> CallChanges<'_> {
         let names = site.candidates().into_iter().map(|location| Some(qualified_name(procedures, location?)));

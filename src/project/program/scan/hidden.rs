@@ -1,7 +1,8 @@
 //! The writes and the calls in text whose names cannot be resolved.
 
-use camfort_source::{FormChoice, PrescanOptions, SourceForm, Span, prescan};
-use camfort_syntax::{ExpressionKind, Reference, StatementKind, Tree, nesting};
+use camfort_semantics::procedures::parse_fragment;
+use camfort_source::Span;
+use camfort_syntax::{ExpressionKind, Reference, StatementKind, Tree};
 use rustc_hash::FxHashSet;
 
 use super::callee::{CalleeId, CalleeName, CalleeTable, PassedArgument};
@@ -132,7 +133,5 @@ pub(super) fn inactive_tree(tree: &Tree) -> Option<Tree> {
             text.push(b'\n');
         }
     }
-    let form = if source.form == SourceForm::Fixed { FormChoice::Fixed } else { FormChoice::Free };
-    let options = PrescanOptions { form, fixed_line_length: source.columns, ..PrescanOptions::default() };
-    (!text.is_empty()).then(|| nesting::parse(prescan(&source.texts.root().path, text, &options)))
+    (!text.is_empty()).then(|| parse_fragment(tree, text))
 }

@@ -17,6 +17,9 @@ pub(crate) trait CalleeLookup {
     /// Returns the defined operations and the defined assignment of a statement.
     fn operations(&self, statement: StatementId) -> Vec<Callee<'_>>;
 
+    /// Returns whether an implicit call, such as that of a final procedure, may change the variable `module::name`.
+    fn may_change_implicitly(&self, variable: &str) -> bool;
+
     /// Returns whether the project has several external procedures with this name.
     fn has_namesakes(&self, name: &str) -> bool;
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use camfort_semantics::flow::{FlowPosition, UnitFlow, canonical};
+use camfort_semantics::flow::{FlowPosition, ImplicitEffect, UnitFlow, canonical};
 use camfort_semantics::names::SymbolId;
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{DoControl, ExpressionKind, IoOperation, Reference, StatementId, StatementKind};
@@ -17,6 +17,7 @@ use crate::backward::formula::VariableRoot;
 pub(crate) struct UnitChanges<'u> {
     variables: &'u UnitVariables<'u>,
     flow: &'u UnitFlow,
+    callees: &'u dyn CalleeLookup,
     /// The variables and arrays that each statement may change.
     by_position: FxHashMap<FlowPosition, Vec<SymbolId>>,
     /// The CALL and the function references of each statement, in source order.
@@ -66,8 +67,9 @@ impl<'u> UnitChanges<'u> {
             let id = flow.statements[position];
             let kept = calls.get(&id).map_or(Vec::new(), |calls| kept_arguments(variables, id, calls));
             symbols.retain(|symbol| !kept.contains(symbol));
+            symbols.extend(flow.effects.implicit_in(position..=position).filter_map(ImplicitEffect::variable));
         }
-        UnitChanges { variables, flow, by_position, calls, targets, exposed }
+        UnitChanges { variables, flow, callees, by_position, calls, targets, exposed }
     }
 
     /// Returns the variables and arrays that the statement at a position may change.
@@ -120,7 +122,18 @@ impl<'u> UnitChanges<'u> {
     /// Returns whether the impure calls of a statement may change a variable that the statement does not name.
     pub(crate) fn may_change_shared(&self, statement: StatementId, root: &VariableRoot) -> bool {
         let calls = self.calls(statement);
-        calls.is_empty() || calls.iter().any(|callee| callee.may_change(root))
+        let has_implicit_call = || self.flow.position(statement).is_some_and(|at| self.has_implicit_call(at));
+        calls.is_empty() || calls.iter().any(|callee| callee.may_change(root)) || has_implicit_call()
+    }
+
+    /// Returns whether the statement at a position is preceded by an implicit call.
+    pub(crate) fn has_implicit_call(&self, position: FlowPosition) -> bool {
+        self.flow.effects.implicit_in(position..=position).any(|effect| effect == ImplicitEffect::Call)
+    }
+
+    /// Returns whether an implicit call may change a non-local variable.
+    pub(crate) fn may_change_implicitly(&self, root: &VariableRoot) -> bool {
+        if let VariableRoot::Global(name) = root { self.callees.may_change_implicitly(name) } else { true }
     }
 
     /// Returns the loop variable of the DO statement at a position.
@@ -136,7 +149,9 @@ impl<'u> UnitChanges<'u> {
         let (mut symbols, mut calls) = (Vec::new(), Vec::new());
         for position in self.flow.control.positions_in(blocks) {
             symbols.extend(self.changed_at(position).iter().copied().chain(self.counted_at(position)));
-            calls.extend(self.calls_at(position).then(|| self.flow.statements[position]));
+            calls.extend(
+                (self.calls_at(position) || self.has_implicit_call(position)).then(|| self.flow.statements[position]),
+            );
         }
         symbols.sort_unstable();
         symbols.dedup();
@@ -144,7 +159,8 @@ impl<'u> UnitChanges<'u> {
     }
 }
 
-/// Returns the variables with the TARGET attribute that are dummy arguments or are the target of a pointer assignment.
+/// Returns the variables with the TARGET attribute that are dummy arguments, targets of pointer assignments or
+/// arguments of C_LOC.
 fn pointer_targets(variables: &UnitVariables<'_>) -> Vec<VariableRoot> {
     let mut symbols: Vec<SymbolId> = variables.dummies.iter().copied().flatten().collect();
     for &id in &variables.flow.statements {
@@ -153,6 +169,14 @@ fn pointer_targets(variables: &UnitVariables<'_>) -> Vec<VariableRoot> {
         {
             symbols.extend(variables.first_symbol(id, reference));
         }
+        walk_references(&variables.tree.names, &variables.tree.statements[id].kind, &mut |function, _| {
+            if variables.tree.names.text(function.parts[0].name.name) == "c_loc"
+                && let Some(argument) = function.arguments().find_map(|argument| argument.expression())
+                && let ExpressionKind::Reference(reference) = &argument.kind
+            {
+                symbols.extend(variables.first_symbol(id, reference));
+            }
+        });
     }
     symbols.retain(|&symbol| variables.resolved.symbol(symbol).is_target);
     symbols.sort_unstable();

@@ -197,6 +197,9 @@ impl<'u> ExpressionLowering<'u> {
                     return None;
                 }
                 type_ = component.type_;
+                if self.resolved.is_parent_component(part) {
+                    continue;
+                }
                 let member = ComponentReference {
                     is_allocatable: component.properties.allocatable,
                     name: Arc::from(name),

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use camfort_semantics::flow::{FlowPosition, is_statement_function};
+use camfort_semantics::flow::{FlowPosition, ImplicitEffect, is_statement_function};
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::procedures::namelist_read;
 use camfort_syntax::{Expression, Name, Reference, StatementId, StatementKind, construct_part, declarative, jump};
@@ -148,6 +148,27 @@ impl<'u> StatementTransformer<'u> {
         self.before_functions(&before, id)
     }
 
+    /// Returns the precondition of the implicit effects just before the statement at a position.
+    pub(crate) fn before_implicit(&self, mut formula: Formula, position: FlowPosition) -> Formula {
+        let id = self.variables.flow.statements[position];
+        for effect in self.variables.flow.effects.implicit_in(position..=position) {
+            formula = match effect {
+                ImplicitEffect::Call => {
+                    let formula = self.unknowns.forget_all(&formula, &self.changes.exposed, id);
+                    self.unknowns.forget_shared(&formula, id, &|root| self.changes.may_change_implicitly(root))
+                }
+                ImplicitEffect::Value(symbol) => self.unknowns.forget(&formula, &self.variables.root(symbol), id),
+                ImplicitEffect::Allocation(symbol) => {
+                    let root = self.variables.root(symbol);
+                    let formula =
+                        self.unknowns.forget_allocations(&formula, id, &|it| base(it).as_ref() == Some(&root));
+                    self.unknowns.forget(&formula, &root, id)
+                }
+            };
+        }
+        formula
+    }
+
     /// Returns the condition that must hold before a statement's function references are evaluated, so that `after`
     /// holds afterwards.
     pub(crate) fn before_functions(&self, after: &Formula, id: StatementId) -> Formula {
@@ -275,6 +296,10 @@ impl<'u> StatementTransformer<'u> {
                 touched.shared = self.changes.calls_at(position);
                 self.add_symbols(&mut touched, self.changes.changed_at(position));
             }
+        }
+        for effect in self.variables.flow.effects.implicit_in(position..=position) {
+            touched.shared |= effect == ImplicitEffect::Call;
+            self.add_symbols(&mut touched, effect.variable().as_slice());
         }
         if touched.shared {
             touched.add(&self.changes.exposed);

@@ -98,6 +98,9 @@ impl<'t> FileAccesses<'t> {
             let found = uses::collect(&self.procedures, inner, &|_| None);
             changed.extend(found.uses.iter().filter(|used| used.kind.may_change()).map(|used| used.symbol));
             changed.extend(found.escaped);
+            let bounds = &self.procedures.tree.units[inner];
+            let implicit = self.procedures.implicit_effects(bounds.first..=bounds.last);
+            changed.extend(implicit.iter().filter_map(|(_, effect)| effect.variable()));
         }
         changed
     }

@@ -206,6 +206,9 @@ pub struct UnitAccesses {
     /// The variables that may be accessed where the unit does not name them, because of DATA, NAMELIST, EQUIVALENCE,
     /// an image selector or LOC.
     pub escaped: FxHashSet<SymbolId>,
+    /// The variables whose allocation status may change without an access, as at the end of a construct that has a
+    /// private copy. Each is paired with the statement that follows the change.
+    pub reallocations: Vec<(StatementId, SymbolId)>,
     /// The disjoint ranges of statements that a backward jump may repeat. These ranges are not modelled as loops, so a
     /// symbolic variable may change between passes although its scope does not show that.
     pub cycles: Vec<RangeInclusive<StatementId>>,

@@ -51,7 +51,7 @@ impl<'t> AccessRecorder<'t> {
         let access = DataAccess {
             statement: used.statement,
             span: used.span,
-            variable: ArrayKey::new(used.symbol, used.parts),
+            variable: ArrayKey::canonical(self.resolved, used.symbol, used.parts),
             kind: used.kind,
             subscripts: self.subscripts(state, used),
             innermost: state.scope,

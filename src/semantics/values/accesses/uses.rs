@@ -129,6 +129,9 @@ impl<'t> Visitor<'t> for VariableUseCollector<'_, 't> {
     fn reference(&mut self, reference: &'t Reference, access: Access) {
         let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
         let Some((last, before)) = reference.parts.split_last() else { return };
+        if resolved.is_parameter_inquiry(reference) {
+            return;
+        }
         let may_be_function = !last.lists.is_empty() && !access.is_of_variable();
         let class = may_be_function.then(|| resolved.classify(tree, self.id, reference).pop()).flatten();
         // A generic function may have the name of a derived type, and may define its arguments.
@@ -361,7 +364,7 @@ impl<'t> VariableUseCollector<'_, 't> {
                 matches!(class, PartClass::Scalar | PartClass::Array { .. } | PartClass::Substring)
                     || *class == PartClass::Unknown && part.lists.is_empty()
             };
-            if classes.iter().zip(&reference.parts).all(is_data) {
+            if classes.iter().zip(&reference.parts).all(is_data) && !resolved.is_parameter_inquiry(reference) {
                 walk_reference(self, reference, Access::Read);
                 return self.new_use(reference.parts[0].name, &reference.parts, AccessKind::MayRead);
             }

@@ -199,7 +199,7 @@ impl<'a, 't> ScalarState<'a, 't> {
     pub(super) fn key(&self, reference: &Reference) -> Option<ArrayKey> {
         let resolved = self.procedures.resolved;
         let symbol = resolved.symbol_at(self.statement, reference.parts.first()?.name.name)?;
-        Some(ArrayKey::new(canonical(resolved, symbol), &reference.parts))
+        Some(ArrayKey::canonical(resolved, canonical(resolved, symbol), &reference.parts))
     }
 
     /// Returns the value of an integer scalar variable or component.

@@ -15,7 +15,7 @@ use super::model::{StatementPoint, UnitAccesses};
 use super::subscripts::AccessRecorder;
 use super::uses::{UnitUses, VariableUse};
 use super::values::{ChangedStorage, KnownValue, OuterConstants, ScalarState};
-use crate::flow::{canonical, do_loop_exits, loops_and_control};
+use crate::flow::{ImplicitEffect, canonical, do_loop_exits, ends_program, loops_and_control};
 use crate::names::{Resolved, SymbolId};
 use crate::procedures::FileProcedures;
 
@@ -42,6 +42,7 @@ pub(super) fn walk<'t>(
     let mut walker = AccessWalker {
         tree,
         resolved,
+        procedures,
         uses,
         change_counts,
         labels: UnitLabels::new(tree, statements),
@@ -66,6 +67,7 @@ pub(super) fn walk<'t>(
         loops: control.loops,
         bounds: recorder.bounds,
         escaped: uses.escaped.clone(),
+        reallocations: reallocations(procedures, unit),
         cycles: labels.cycles,
         possible_stops,
         has_entry,
@@ -75,9 +77,19 @@ pub(super) fn walk<'t>(
     (unit, probed)
 }
 
+/// Returns the implicit effects of a unit that may change an allocation status.
+fn reallocations(procedures: &FileProcedures<'_>, unit: UnitId) -> Vec<(StatementId, SymbolId)> {
+    let bounds = &procedures.tree.units[unit];
+    let reallocation = |&(id, effect): &(StatementId, ImplicitEffect)| {
+        if let ImplicitEffect::Allocation(symbol) = effect { Some((id, symbol)) } else { None }
+    };
+    procedures.implicit_effects(bounds.first..=bounds.last).iter().filter_map(reallocation).collect()
+}
+
 struct AccessWalker<'a, 't> {
     tree: &'t Tree,
     resolved: &'t Resolved,
+    procedures: &'a FileProcedures<'t>,
     uses: &'a UnitUses<'t>,
     /// For each variable, the number of references that may change it.
     change_counts: FxHashMap<SymbolId, u32>,
@@ -103,6 +115,8 @@ impl<'a, 't> AccessWalker<'a, 't> {
         if self.labels.backward_targets.binary_search(&id).is_ok() {
             self.begin_repetition(id);
         }
+        let implicit: Vec<_> = self.procedures.implicit_effects(id..=id).iter().map(|(_, it)| it.variable()).collect();
+        self.control.scalars.forget(&implicit);
         self.execute(id, kind, self.uses_in(id..=id));
         while self.control.innermost().is_some_and(|(last, _)| last <= id) {
             self.control.close();
@@ -130,7 +144,13 @@ impl<'a, 't> AccessWalker<'a, 't> {
     }
 
     fn changes_in(&self, statements: RangeInclusive<StatementId>) -> Vec<ChangedStorage> {
-        self.changes(self.uses_in(statements.clone()), statements)
+        // A variable that changes just before the first statement does not change in a loop that starts there.
+        let is_inside =
+            |(id, effect): &&(StatementId, ImplicitEffect)| id > statements.start() || *effect == ImplicitEffect::Call;
+        let implicit = self.procedures.implicit_effects(statements.clone()).iter().filter(is_inside);
+        let mut changed = self.changes(self.uses_in(statements.clone()), statements.clone());
+        changed.extend(implicit.map(|(_, effect)| effect.variable()));
+        changed
     }
 
     /// Records the accesses of the given uses of a statement, and forgets the values that they change.
@@ -191,6 +211,10 @@ impl<'a, 't> AccessWalker<'a, 't> {
             Kind::ForallConstruct(header) => self.open_concurrent(id, header, uses),
             Kind::Cycle(name) | Kind::Exit(name) => self.leave_construct(id, *name),
             Kind::Return(_) | Kind::Stop { .. } => {
+                self.perform(id, uses);
+                self.control.jump(id, None);
+            }
+            Kind::Call { .. } if ends_program(self.tree, self.resolved, id, kind) => {
                 self.perform(id, uses);
                 self.control.jump(id, None);
             }

@@ -41,7 +41,8 @@ impl<'t> UnitCode<'t> {
         }
         let objects = all.iter().filter_map(|call| {
             let (_, object) = call.site.reference?.parts.split_last()?;
-            Some(ArrayKey::new(
+            Some(ArrayKey::canonical(
+                self.resolved,
                 canonical(self.resolved, self.resolved.symbol_at(id, object.first()?.name.name)?),
                 object,
             ))

@@ -31,8 +31,8 @@ impl ProcedureCall<'_> {
 pub struct StatementCalls<'t> {
     /// The CALL and the function references.
     pub all: Vec<ProcedureCall<'t>>,
-    /// The defined operations and the defined assignment. Their preconditions are checked, but their side effects are
-    /// not modelled.
+    /// The defined operations and the defined assignment. Their preconditions are checked. Their side effects are
+    /// among the implicit effects of the unit.
     pub operations: Vec<ProcedureCall<'t>>,
     /// The arguments that the calls leave unchanged.
     pub kept: BTreeSet<ArrayKey>,

@@ -30,14 +30,14 @@ impl Mentioned {
                 let is_integer_element = is_integer_element(tree, resolved, id, symbol, reference);
                 let symbol = canonical(resolved, symbol);
                 if is_integer_element {
-                    arrays.entry(symbol).or_default().insert(ArrayKey::new(symbol, &reference.parts));
+                    arrays.entry(symbol).or_default().insert(ArrayKey::canonical(resolved, symbol, &reference.parts));
                 }
                 for length in 1..=reference.parts.len() {
-                    found
-                        .variables
-                        .entry(symbol)
-                        .or_default()
-                        .insert(ArrayKey::new(symbol, &reference.parts[..length]));
+                    found.variables.entry(symbol).or_default().insert(ArrayKey::canonical(
+                        resolved,
+                        symbol,
+                        &reference.parts[..length],
+                    ));
                 }
             });
         }

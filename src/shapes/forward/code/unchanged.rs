@@ -18,6 +18,8 @@ impl UnitCode<'_> {
         let is_object = |&position: &FlowPosition| calls_at(position).objects.iter().any(|key| key.symbol == symbol);
         let is_structure = variable.type_.is_some_and(|type_| type_.derived().is_some());
         if variable.is_target
+            || variable.is_volatile
+            || self.flow.effects.implicit.iter().any(|(_, effect)| effect.variable() == Some(symbol))
             || self.changed_by_internal.contains(&symbol)
             || self.passed_to_undeclared().contains(&symbol)
             || is_structure && self.flow.effects.calls.iter().any(is_object)

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use camfort_project::program::{DeclaredArrays, InitialValues};
-use camfort_semantics::flow::{FlowPosition, UnitFlow, canonical, selector_of};
+use camfort_semantics::flow::{FlowPosition, UnitFlow, canonical, ends_program, selector_of};
 use camfort_semantics::names::{BaseType, Resolved, ScopeKind, SymbolId};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::visit::{Access, walk_references};
@@ -159,13 +159,18 @@ impl<'t> UnitCode<'t> {
         let symbol = self.resolved.symbol_at(id, reference.parts.first()?.name.name)?;
         let (_, before) = reference.parts.split_last()?;
         let is_one = before.iter().all(|part| part.lists.is_empty());
-        is_one.then(|| ArrayKey::new(canonical(self.resolved, symbol), &reference.parts))
+        is_one.then(|| ArrayKey::canonical(self.resolved, canonical(self.resolved, symbol), &reference.parts))
     }
 
     /// Returns whether a reference is a structure or has an unknown type.
     pub fn is_structure(&self, id: StatementId, reference: &Reference) -> bool {
         let type_ = self.resolved.type_of(self.tree, id, reference);
         type_.is_none_or(|type_| type_.derived().is_some() || type_.base == BaseType::Unknown)
+    }
+
+    /// Returns whether a statement, or its action if it is a one-line IF, ends the program.
+    pub fn ends_program(&self, id: StatementId) -> bool {
+        ends_program(self.tree, self.resolved, id, self.tree.statements[id].kind.executed())
     }
 
     /// Returns the loop variable of a DO statement.

@@ -1,0 +1,116 @@
+//! The effect of a call on the locks of OpenMP, which a program often sets and unsets through its own procedures.
+
+use std::cell::RefCell;
+use std::path::PathBuf;
+
+use camfort_project::workspace::FileView;
+use camfort_semantics::names::{Specific, SymbolKind};
+use camfort_semantics::procedures::{FileProcedures, ProcedureLocation};
+use camfort_source::limits;
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::{Reference, StatementId, UnitId};
+use rustc_hash::FxHashMap;
+
+/// The maximum number of nested wrappers around a lock routine.
+const MAX_DEPTH: usize = 8;
+
+/// The effect of a call on the locks that its thread holds.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum LockEffect {
+    Acquires,
+    Releases,
+}
+
+/// A cache of the lock effects of procedures, keyed by file, module and name.
+#[derive(Default)]
+pub(super) struct LockEffects(RefCell<FxHashMap<(PathBuf, String), Option<LockEffect>>>);
+
+/// A file whose calls are examined.
+#[derive(Clone, Copy)]
+pub(super) struct CallingFile<'a> {
+    pub view: &'a FileView<'a>,
+    pub procedures: &'a FileProcedures<'a>,
+}
+
+impl LockEffects {
+    /// Returns the effect of a call, or `None` if the call is not known to leave a lock set or unset.
+    pub(super) fn of_call(&self, file: CallingFile<'_>, id: StatementId, call: &Reference) -> Option<LockEffect> {
+        self.call(file, id, call, 0)
+    }
+
+    fn call(&self, file: CallingFile<'_>, id: StatementId, call: &Reference, depth: usize) -> Option<LockEffect> {
+        match file.procedures.tree.names.text(call.parts.last()?.name.name) {
+            "omp_set_lock" | "omp_set_nest_lock" | "omp_test_lock" | "omp_test_nest_lock" => Some(LockEffect::Acquires),
+            "omp_unset_lock" | "omp_unset_nest_lock" => Some(LockEffect::Releases),
+            _ if limits::reached!(MAX_DEPTH, depth >= MAX_DEPTH) => None,
+            _ => callees(file.procedures, id, call).into_iter().find_map(|callee| self.procedure(file, callee, depth)),
+        }
+    }
+
+    fn procedure(&self, file: CallingFile<'_>, callee: ProcedureLocation<'_>, depth: usize) -> Option<LockEffect> {
+        let key = match callee {
+            ProcedureLocation::Here(unit) => (file.view.path().to_path_buf(), file.procedures.tree.unit_path(unit)),
+            ProcedureLocation::OtherFile { file, module, name } => (file.to_path_buf(), format!("{}::{name}", module?)),
+        };
+        if let Some(&known) = self.0.borrow().get(&key) {
+            return known;
+        }
+        // A recursive call has no effect.
+        self.0.borrow_mut().insert(key.clone(), None);
+        let effect = match callee {
+            ProcedureLocation::Here(unit) => self.body(file, unit, depth + 1),
+            ProcedureLocation::OtherFile { file: path, module, name } => {
+                let view = &file.view.project().read(path).ok().filter(mentions_lock)?.in_openmp_build();
+                let procedures = &FileProcedures::new(view.tree(), view.names());
+                let unit = procedures.location_in(module?, None, name)?.own_unit()?;
+                self.body(CallingFile { view, procedures }, unit, depth + 1)
+            }
+        };
+        self.0.borrow_mut().insert(key, effect);
+        effect
+    }
+
+    /// Returns the effect of a procedure that only acquires locks, or only releases them.
+    fn body(&self, file: CallingFile<'_>, unit: UnitId, depth: usize) -> Option<LockEffect> {
+        let (tree, mut effects) = (file.procedures.tree, Vec::new());
+        for &id in file.procedures.statements(unit) {
+            walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
+                if access == Access::Called || reference.parts.last().is_some_and(|last| !last.lists.is_empty()) {
+                    effects.extend(self.call(file, id, reference, depth));
+                }
+            });
+        }
+        effects.dedup();
+        if let [only] = effects[..] { Some(only) } else { None }
+    }
+}
+
+/// Tests whether a file has a word that may name a lock or a lock routine. Other files need not be parsed.
+fn mentions_lock(view: &FileView<'_>) -> bool {
+    let text = view.bytes().to_ascii_lowercase();
+    memchr::memmem::find_iter(&text, b"lock").any(|at| !matches!(text[..at].last(), Some(b'b' | b'c')))
+}
+
+/// Returns the known procedures that a reference may call: by name, through a generic name, or through a binding.
+fn callees<'a>(procedures: &'a FileProcedures<'a>, id: StatementId, call: &Reference) -> Vec<ProcedureLocation<'a>> {
+    let (tree, resolved) = (procedures.tree, procedures.resolved);
+    let Some((last, object)) = call.parts.split_last() else { return Vec::new() };
+    let name = tree.names.text(last.name.name);
+    let specifics = if object.is_empty() {
+        let Some(symbol) = resolved.symbol_at(id, last.name.name) else { return Vec::new() };
+        if !matches!(resolved.symbol(symbol).kind, SymbolKind::Generic { .. }) {
+            return procedures.location(symbol).into_iter().collect();
+        }
+        resolved.specifics(tree, resolved.scope_of(id), name).procedures
+    } else {
+        let type_ = resolved.type_of(tree, id, &Reference { parts: object.into() });
+        let bindings = type_.into_iter().flat_map(|type_| resolved.specific_bindings(type_, name));
+        bindings.flat_map(|binding| binding.procedures).flatten().collect()
+    };
+    let locations = specifics.into_iter().filter_map(|specific| match specific.name {
+        Specific::Symbol(symbol) => procedures.location(symbol),
+        Specific::OfModule(origin) => procedures.location_in(origin.module, Some(origin.file), origin.name),
+        Specific::External(name) => procedures.own_external(name)?.map(ProcedureLocation::Here),
+    });
+    locations.collect()
+}

@@ -1,0 +1,194 @@
+//! Recognises defined operations and assignments by the types of their operands. Only the combinations in tables 10.2
+//! and 10.8 are intrinsic.
+
+use camfort_syntax::{
+    BinaryOperator, Expression, ExpressionKind, LiteralKind, Name, NameTable, Operations, Reference, StatementId, Tree,
+    UnaryOperator,
+};
+
+use super::resolved::Resolved;
+use super::symbol::{BaseType, PartClass};
+
+/// A group of types that can be mixed in intrinsic operations and assignments.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum TypeFamily {
+    Numeric,
+    Logical,
+    Character,
+    Derived,
+}
+
+/// The types of the operands in one statement.
+#[derive(Clone, Copy)]
+pub struct OperandTypes<'t> {
+    /// The syntax tree of the file.
+    pub tree: &'t Tree,
+    /// The resolved names of the file.
+    pub resolved: &'t Resolved,
+    /// The statement that contains the operands.
+    pub statement: StatementId,
+}
+
+impl OperandTypes<'_> {
+    /// Returns whether an assignment is certainly a defined assignment.
+    pub fn is_defined_assignment(&self, target: &Reference, value: &Expression) -> bool {
+        match (self.family_of_reference(target), self.family(value)) {
+            (Some(left), Some(right)) => left != right,
+            (Some(one), None) | (None, Some(one)) => one == TypeFamily::Derived,
+            (None, None) => false,
+        }
+    }
+
+    /// Returns whether any operation in a chain such as `a + b - c` is certainly a defined operation.
+    pub fn has_defined_operation(&self, operations: &Operations) -> bool {
+        let mut left = self.family(&operations.first);
+        for (operator, operand) in &operations.rest {
+            let right = self.family(operand);
+            let Some((of_operands, of_result)) = intrinsic_families(operator) else { return true };
+            let is_other = |family: TypeFamily| match of_operands {
+                Some(wanted) => family != wanted,
+                None => family == TypeFamily::Derived,
+            };
+            if left.is_some_and(is_other) || right.is_some_and(is_other) {
+                return true;
+            }
+            left = Some(of_result);
+        }
+        false
+    }
+
+    /// Returns whether a unary operation is certainly a defined operation.
+    pub fn is_defined_unary(&self, operator: UnaryOperator, operand: &Expression) -> bool {
+        let intrinsic = match operator {
+            UnaryOperator::Plus | UnaryOperator::Minus => TypeFamily::Numeric,
+            UnaryOperator::Not => TypeFamily::Logical,
+            UnaryOperator::Defined(_) => return true,
+        };
+        self.family(operand).is_some_and(|family| family != intrinsic)
+    }
+
+    /// Returns whether an expression has a derived type or is polymorphic.
+    pub fn is_derived(&self, expression: &Expression) -> bool {
+        self.family(expression) == Some(TypeFamily::Derived)
+    }
+
+    /// Returns the type family of an expression, if it is evident. Operations are assumed to be intrinsic.
+    fn family(&self, expression: &Expression) -> Option<TypeFamily> {
+        match &expression.kind {
+            ExpressionKind::Literal(literal) => match literal.kind {
+                LiteralKind::Integer(_) | LiteralKind::Real => Some(TypeFamily::Numeric),
+                LiteralKind::Logical(_) => Some(TypeFamily::Logical),
+                LiteralKind::Character => Some(TypeFamily::Character),
+                LiteralKind::Boz | LiteralKind::Hollerith => None,
+            },
+            ExpressionKind::Complex(_) => Some(TypeFamily::Numeric),
+            ExpressionKind::Substring(..) => Some(TypeFamily::Character),
+            ExpressionKind::Parenthesised(inner) => self.family(inner),
+            ExpressionKind::Unary(UnaryOperator::Plus | UnaryOperator::Minus, _) => Some(TypeFamily::Numeric),
+            ExpressionKind::Unary(UnaryOperator::Not, _) => Some(TypeFamily::Logical),
+            ExpressionKind::Binary(operations) => Some(intrinsic_families(&operations.rest.last()?.0)?.1),
+            ExpressionKind::Reference(reference) => self.family_of_reference(reference),
+            ExpressionKind::ArrayConstructor { values, .. } => self.family(values.first()?),
+            ExpressionKind::Unary(UnaryOperator::Defined(_), _)
+            | ExpressionKind::ImpliedDo(_)
+            | ExpressionKind::Conditional(..)
+            | ExpressionKind::PercentFunction(..)
+            | ExpressionKind::Nil
+            | ExpressionKind::Star
+            | ExpressionKind::Repeat(..) => None,
+        }
+    }
+
+    fn family_of_reference(&self, reference: &Reference) -> Option<TypeFamily> {
+        if self.resolved.classify(self.tree, self.statement, reference).first() == Some(&PartClass::Intrinsic) {
+            return None;
+        }
+        match self.resolved.type_of(self.tree, self.statement, reference)?.base {
+            BaseType::Integer
+            | BaseType::Byte
+            | BaseType::Real
+            | BaseType::DoublePrecision
+            | BaseType::Complex
+            | BaseType::DoubleComplex => Some(TypeFamily::Numeric),
+            BaseType::Logical => Some(TypeFamily::Logical),
+            BaseType::Character => Some(TypeFamily::Character),
+            BaseType::Derived(_) | BaseType::Class(_) | BaseType::Unlimited => Some(TypeFamily::Derived),
+            BaseType::Unknown => None,
+        }
+    }
+}
+
+/// Returns the type families of an intrinsic operator's operands and result. The operands' family is `None` if the
+/// operator accepts several families.
+fn intrinsic_families(operator: &BinaryOperator) -> Option<(Option<TypeFamily>, TypeFamily)> {
+    match operator {
+        BinaryOperator::Defined(_) => None,
+        BinaryOperator::Concatenate => Some((Some(TypeFamily::Character), TypeFamily::Character)),
+        BinaryOperator::Power
+        | BinaryOperator::Multiply
+        | BinaryOperator::Divide
+        | BinaryOperator::Add
+        | BinaryOperator::Subtract => Some((Some(TypeFamily::Numeric), TypeFamily::Numeric)),
+        BinaryOperator::Equal
+        | BinaryOperator::NotEqual
+        | BinaryOperator::Less
+        | BinaryOperator::LessEqual
+        | BinaryOperator::Greater
+        | BinaryOperator::GreaterEqual => Some((None, TypeFamily::Logical)),
+        BinaryOperator::And | BinaryOperator::Or | BinaryOperator::Equivalent | BinaryOperator::NotEquivalent => {
+            Some((Some(TypeFamily::Logical), TypeFamily::Logical))
+        }
+    }
+}
+
+/// The name of the generic interface that may overload an operator.
+#[derive(Clone, Copy)]
+pub enum OperatorName {
+    /// The spellings of an intrinsic operator.
+    Intrinsic(&'static [&'static str]),
+    /// The name of a defined operator, without its dots.
+    Defined(Name),
+}
+
+impl OperatorName {
+    /// Returns the name of a unary operator.
+    pub fn unary(operator: UnaryOperator) -> Self {
+        match operator {
+            UnaryOperator::Plus => OperatorName::Intrinsic(&["+"]),
+            UnaryOperator::Minus => OperatorName::Intrinsic(&["-"]),
+            UnaryOperator::Not => OperatorName::Intrinsic(&[".not."]),
+            UnaryOperator::Defined(name) => OperatorName::Defined(name),
+        }
+    }
+
+    /// Returns the name of a binary operator.
+    pub fn binary(operator: BinaryOperator) -> Self {
+        OperatorName::Intrinsic(match operator {
+            BinaryOperator::Power => &["**"],
+            BinaryOperator::Multiply => &["*"],
+            BinaryOperator::Divide => &["/"],
+            BinaryOperator::Add => &["+"],
+            BinaryOperator::Subtract => &["-"],
+            BinaryOperator::Concatenate => &["//"],
+            BinaryOperator::Equal => &["==", ".eq."],
+            BinaryOperator::NotEqual => &["/=", ".ne."],
+            BinaryOperator::Less => &["<", ".lt."],
+            BinaryOperator::LessEqual => &["<=", ".le."],
+            BinaryOperator::Greater => &[">", ".gt."],
+            BinaryOperator::GreaterEqual => &[">=", ".ge."],
+            BinaryOperator::And => &[".and."],
+            BinaryOperator::Or => &[".or."],
+            BinaryOperator::Equivalent => &[".eqv."],
+            BinaryOperator::NotEquivalent => &[".neqv."],
+            BinaryOperator::Defined(name) => return OperatorName::Defined(name),
+        })
+    }
+
+    /// Returns the names under which the operator's interfaces and bindings may be declared.
+    pub fn spellings(self, names: &NameTable) -> Vec<String> {
+        match self {
+            OperatorName::Intrinsic(spellings) => spellings.iter().map(|&spelling| spelling.to_owned()).collect(),
+            OperatorName::Defined(name) => vec![format!(".{}.", names.text(name))],
+        }
+    }
+}

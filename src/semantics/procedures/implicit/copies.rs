@@ -1,0 +1,95 @@
+//! The effects of private copies. Inside an OpenMP or OpenACC construct, the name of a private variable denotes a copy.
+//! The variable therefore appears to change where the construct starts, unless the copy has the original's value. It
+//! appears to change again where the construct ends, unless the copy's value is stored in the original.
+
+use camfort_source::limits;
+use camfort_syntax::directives::DirectiveLeaf::{Kernels, Parallel, Serial, Target, Task, Taskloop, Teams};
+use camfort_syntax::directives::{DirectiveApi, DirectiveRegion, Directives, ParsedDirective};
+use camfort_syntax::{DoControl, StatementId, StatementKind};
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::PlacedEffects;
+use crate::flow::{ImplicitEffect, canonical};
+use crate::names::SymbolId;
+use crate::procedures::{FileProcedures, Sharing, listed_names};
+
+/// The maximum nesting depth of constructs. Each construct takes time proportional to its length.
+const MAX_DEPTH: usize = 32;
+
+/// Returns the effects at the start and at the end of each construct of a file.
+pub(super) fn effects(file: &FileProcedures<'_>) -> PlacedEffects {
+    let directives = Directives::parse(file.tree);
+    let mut found = Vec::new();
+    for region in &directives.regions {
+        let mut enclosing = std::iter::successors(region.parent, |&outer| directives.regions[outer].parent);
+        if region.statements.is_empty() || limits::reached!(MAX_DEPTH, enclosing.nth(MAX_DEPTH).is_some()) {
+            continue;
+        }
+        let directive = &directives.all[region.directive];
+        let (start, end) = (region.statements.start, file.reached_before(region.statements.end));
+        let mut listed: FxHashMap<SymbolId, &str> = FxHashMap::default();
+        for clause in directive.clauses.iter().filter(|clause| Sharing::from_clause(clause.name).is_some()) {
+            for name in listed_names(file.tree, clause) {
+                let Some(symbol) = file.resolved.symbol_at(start, name.name) else { continue };
+                listed.insert(canonical(file.resolved, symbol), clause.name);
+                if matches!(clause.name, "private" | "lastprivate" | "reduction" | "in_reduction") {
+                    found.extend(file.change(symbol, false).map(|change| (start, change)));
+                }
+            }
+        }
+        let (copies_all, counters) =
+            (copies_by_default(&directives, directive), private_counters(file, directive, region));
+        if listed.is_empty() && counters.is_empty() && !copies_all && !is_offloaded(directive) {
+            continue;
+        }
+        for change in file.named_changes(region.statements.clone()) {
+            let Some(symbol) = change.variable() else { continue };
+            let is_copy = match listed.get(&symbol).and_then(|name| Sharing::from_clause(name)) {
+                Some(sharing) => matches!(sharing, Sharing::Private | Sharing::Initialised),
+                None => copies_all || counters.contains(&symbol),
+            };
+            if is_copy {
+                found.push((end, change));
+            } else if is_offloaded(directive) {
+                // The data directives decide whether the host sees the values on the device.
+                found.push((end, ImplicitEffect::Value(symbol)));
+            }
+        }
+    }
+    found
+}
+
+/// Returns whether a construct may run on a device, which has its own copies of variables.
+fn is_offloaded(directive: &ParsedDirective) -> bool {
+    match directive.api {
+        DirectiveApi::OpenMp => directive.has(Target),
+        DirectiveApi::OpenAcc => [Parallel, Kernels, Serial].into_iter().any(|leaf| directive.has(leaf)),
+    }
+}
+
+/// Returns whether a construct may copy the variables that no clause lists.
+fn copies_by_default(directives: &Directives, directive: &ParsedDirective) -> bool {
+    match directive.clause("default").and_then(|clause| clause.references().next()) {
+        Some(word) => matches!(directives.names.text(word.parts[0].name.name), "private" | "firstprivate"),
+        None => directive.has(Task) || directive.has(Taskloop),
+    }
+}
+
+/// Returns the DO variables that are private in a construct although no clause lists them.
+fn private_counters(
+    file: &FileProcedures<'_>,
+    directive: &ParsedDirective,
+    region: &DirectiveRegion,
+) -> FxHashSet<SymbolId> {
+    if !directive.leaves.iter().any(|leaf| leaf.governs_loop() || matches!(leaf, Parallel | Teams | Task)) {
+        return FxHashSet::default();
+    }
+    let counter = |id: StatementId| {
+        let StatementKind::Do { control: DoControl::Counted { variable, .. }, .. } = &file.tree.statements[id].kind
+        else {
+            return None;
+        };
+        Some(canonical(file.resolved, file.resolved.symbol_at(id, variable.as_name()?.name)?))
+    };
+    (region.statements.start.index()..region.statements.end.index()).map(StatementId::new).filter_map(counter).collect()
+}
