@@ -26,6 +26,7 @@ mod pairs;
 mod parts;
 mod precedents;
 mod predict;
+mod reasons;
 mod report;
 mod rules;
 mod site;
@@ -47,6 +48,9 @@ use pairs::TwinPairs;
 use precedents::TwinPrecedents;
 use suspicion::FileSuspicions;
 use usage::SiteUsage;
+
+/// The identifiers of the reasons for which a twin finding is lowered.
+pub const REASONS: &[&str] = reasons::TwinReason::IDENTIFIERS;
 
 /// The T rules.
 #[derive(Debug)]

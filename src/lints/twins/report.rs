@@ -7,7 +7,7 @@ use super::context::TwinContext;
 use super::correction::{corrected, spelling};
 use super::predict::{PredictionSource, expected_exchange};
 use super::rules::{ODD_ONE_OUT, TWIN_NAME_NOT_RENAMED, TWIN_OFFSET_DIFFERS, TWIN_RANGE_DIFFERS};
-use super::site::{SiteId, SiteKind};
+use super::site::{SiteId, SiteKind, TwinSite};
 use super::suspicion::{FileSuspicions, TwinSuspicion};
 use super::verdict::Accusation;
 
@@ -30,13 +30,14 @@ pub(super) fn finding(context: &TwinContext<'_, '_>, found: &FileSuspicions, acc
     let statement = context.location(context.tree.statements[suspect.statement].span);
     let message = format!("'{}' {}", quoted(context, suspicion, suspicion.suspect), wording.fault);
     let mut finding = Finding::new(wording.rule, statement, message);
-    finding.severity = accusation.severity;
+    subjects(context, suspect).iter().for_each(|name| finding.concerns(name));
     let wrong = wrong_sites(context, suspicion);
     for &site in &wrong {
         finding.blame(context.location(context.site(site).span), wording.suspect_label);
     }
     finding.cite(context.location(context.site(suspicion.model).span), wording.model_label);
-    reasons(context, suspicion).into_iter().for_each(|reason| finding.remark(reason));
+    evidence(context, suspicion).into_iter().for_each(|remark| finding.remark(remark));
+    accusation.reasons.iter().for_each(|reason| finding.lower(reason.clone()));
     if accusation.is_undecided {
         finding.remark("The code does not show which of the two twins is wrong");
     } else if let Some(replacement) = corrected(context, suspicion) {
@@ -93,9 +94,25 @@ fn wrong_sites(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Vec<
     sites
 }
 
+/// Returns the variables or the procedure that a token quotes: its own name, the array that it indexes, or the names in
+/// bounds that do not follow a name, such as the bounds of a loop.
+fn subjects(context: &TwinContext<'_, '_>, site: &TwinSite<'_>) -> Vec<String> {
+    let named = match site.kind {
+        SiteKind::Number | SiteKind::Text => return Vec::new(),
+        SiteKind::Variable | SiteKind::Procedure => site,
+        SiteKind::Indices => {
+            let array = site.companion.map(|name| context.site(name));
+            array.filter(|array| array.span.start == site.span.start).unwrap_or(site)
+        }
+    };
+    let names = &context.tree.names;
+    let object: String = named.object.iter().flat_map(|part| [names.text(part.name.name), "%"]).collect();
+    named.value.iter().filter_map(|index| Some(format!("{object}{}", names.text(index.name()?)))).collect()
+}
+
 /// Returns the remarks that explain why another value is expected.
-fn reasons(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Vec<String> {
-    let (support, mut reasons) = (suspicion.support, Vec::new());
+fn evidence(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Vec<String> {
+    let (support, mut remarks) = (suspicion.support, Vec::new());
     let mirrored = support.get(PredictionSource::Transposition).saturating_sub(1);
     if let Some(exchange) = expected_exchange(context, suspicion.comparison).filter(|_| mirrored > 0) {
         let mut variables = [exchange.0, exchange.1].map(|variable| context.tree.names.text(variable));
@@ -111,17 +128,17 @@ fn reasons(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Vec<Stri
     let listed: Vec<String> =
         changes.filter(|[_, copy]| *copy != suspicion.suspect).take(MAX_LISTED_CHANGES).map(describe).collect();
     if !listed.is_empty() {
-        reasons.push(format!("Between the two marked twins, {}", listed.join(", ")));
+        remarks.push(format!("Between the two marked twins, {}", listed.join(", ")));
     }
     let precedents = support.get(PredictionSource::SitePrecedent).max(support.get(PredictionSource::PartPrecedent));
     if precedents > 0 {
-        reasons.push(format!("The expected value is used in {} like this one", counted(precedents, "other twin")));
+        remarks.push(format!("The expected value is used in {} like this one", counted(precedents, "other twin")));
     } else if !support.is_direct()
         && support.get(PredictionSource::BlockRepetition) + support.get(PredictionSource::BlockPart) > 0
     {
-        reasons.push("The statements around the two twins make the change that is missing here".to_owned());
+        remarks.push("The statements around the two twins make the change that is missing here".to_owned());
     }
-    reasons
+    remarks
 }
 
 /// Returns the source text of a token for a message. Indices that cannot be quoted are represented by their array or

@@ -2,13 +2,13 @@
 
 use std::cmp::Reverse;
 
-use camfort_diagnostics::Severity;
 use camfort_semantics::names::SymbolKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::clues::measure;
 use super::context::TwinContext;
 use super::fragment::SkeletonLabel;
+use super::reasons::TwinReason;
 use super::site::{IndexBase, OffsetIndex, SiteKind, key_of};
 use super::suspicion::{FileSuspicions, TwinSuspicion};
 use super::weights::WEIGHTS;
@@ -30,7 +30,8 @@ const NEST_DEPTH: usize = 2;
 #[derive(Debug)]
 pub(super) struct Accusation<'s> {
     pub suspicion: &'s TwinSuspicion,
-    pub severity: Severity,
+    /// The reasons for which the finding is only a note.
+    pub reasons: Vec<TwinReason>,
     /// Whether the evidence against the original statement is nearly as strong as the evidence against its copy.
     pub is_undecided: bool,
 }
@@ -60,14 +61,27 @@ pub(super) fn accusations<'s>(context: &TwinContext<'_, '_>, found: &'s FileSusp
         }
         suspects.insert(suspect);
         models.insert(model);
-        let is_scalar = context.site(suspect).companion.is_none() && context.site(suspect).kind != SiteKind::Indices;
-        let threshold = if is_scalar && !found.is_in_series(suspicion) { PAIR_WARNING_POINTS } else { WARNING_POINTS };
-        let severity = if points >= threshold { Severity::Warning } else { Severity::Note };
+        let reasons = Vec::from_iter(shortfall(context, found, suspicion, points));
         let is_undecided = strongest.get(&model).is_some_and(|rival| points - rival < DECISIVE_LEAD);
-        accusations.push(Accusation { suspicion, severity, is_undecided });
+        accusations.push(Accusation { suspicion, reasons, is_undecided });
     }
     demote_conventions(context, &mut accusations);
     accusations
+}
+
+/// Returns the reason for which a score is too low for a warning, if it is.
+fn shortfall(
+    context: &TwinContext<'_, '_>,
+    found: &FileSuspicions,
+    suspicion: &TwinSuspicion,
+    points: i32,
+) -> Option<TwinReason> {
+    if points < WARNING_POINTS {
+        return Some(TwinReason::WeakEvidence);
+    }
+    let suspect = context.site(suspicion.suspect);
+    let is_scalar = suspect.companion.is_none() && suspect.kind != SiteKind::Indices;
+    (is_scalar && !found.is_in_series(suspicion) && points < PAIR_WARNING_POINTS).then_some(TwinReason::SharedScalar)
 }
 
 /// Turns warnings into notes where several findings together look deliberate: the same wrong name recurs in the same
@@ -83,17 +97,16 @@ fn demote_conventions(context: &TwinContext<'_, '_>, accusations: &mut [Accusati
         *corrections.entry(correction(suspicion)).or_default() += 1;
         values.insert((suspect.statement.index(), suspect.key));
     }
-    for Accusation { suspicion, severity, .. } in accusations {
+    for Accusation { suspicion, reasons, .. } in accusations {
         let (suspect, key @ (_, _, expected)) = (context.site(suspicion.suspect), correction(suspicion));
         let at = suspect.statement.index();
-        let is_convention = if suspicion.corrects_bound(context) {
+        if suspicion.corrects_bound(context) {
             let mut nearby = at.saturating_sub(NEST_DEPTH)..=at + NEST_DEPTH;
-            expected.is_some_and(|expected| nearby.any(|other| values.contains(&(other, expected))))
-        } else {
-            suspect.kind == SiteKind::Variable && corrections[&key] > 1
-        };
-        if is_convention {
-            *severity = Severity::Note;
+            if expected.is_some_and(|expected| nearby.any(|other| values.contains(&(other, expected)))) {
+                reasons.push(TwinReason::PermutedRanges);
+            }
+        } else if suspect.kind == SiteKind::Variable && corrections[&key] > 1 {
+            reasons.push(TwinReason::RecurringName);
         }
     }
 }

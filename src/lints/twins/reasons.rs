@@ -1,0 +1,14 @@
+//! The reasons for which a twin finding is only a note.
+
+camfort_diagnostics::reasons! {
+    /// A reason to doubt that a token which breaks the pattern of its twin is a mistake.
+    pub(super) enum TwinReason {
+        /// The score is below that of a warning.
+        WeakEvidence => Note: "The evidence is weak: correct code often differs from its twin in this way",
+        /// The score would suffice for an array, or for a scalar in a series of three or more twins.
+        SharedScalar => Note: "Two similar statements or terms often share a scalar on purpose",
+        RecurringName => Note: "Another copy of this formula has the same name here, so the name may be intended",
+        PermutedRanges => Note:
+            "An adjacent statement has the expected range, so the ranges may be exchanged on purpose",
+    }
+}
