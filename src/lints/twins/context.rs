@@ -1,7 +1,7 @@
 //! The facts about a file that all comparisons between similar statements share.
 
 use camfort_diagnostics::Location;
-use camfort_semantics::names::{BaseType, Resolved, Shape, SymbolKind, SymbolType};
+use camfort_semantics::names::{BaseType, Resolved, Shape, SymbolKind, SymbolType, TypeComponent};
 use camfort_source::Span;
 use camfort_syntax::{Name, Reference, StatementId, Tree, UnitId};
 
@@ -89,9 +89,13 @@ impl<'c, 't> TwinContext<'c, 't> {
             );
             return is_data.then(|| describe(symbol.type_, &symbol.shape));
         }
+        self.component(site, name).map(|component| describe(component.type_, &component.shape))
+    }
+
+    /// Returns the component with the given name in the object that precedes `site`.
+    pub(super) fn component(&self, site: &TwinSite<'_>, name: Name) -> Option<&'t TypeComponent> {
         let object = Reference { parts: site.object.into() };
         let type_ = self.resolved.type_of(self.tree, site.statement, &object)?.derived()?;
-        let component = self.resolved.component(type_, self.tree.names.text(name))?;
-        Some(describe(component.type_, &component.shape))
+        self.resolved.component(type_, self.tree.names.text(name))
     }
 }

@@ -6,7 +6,7 @@ use super::context::TwinContext;
 use super::site::{IndexBase, OffsetIndex, SiteKind, SiteValue, TwinSite, key_of};
 use super::suspicion::TwinSuspicion;
 
-/// Returns the source text that should replace the suspect token, if it can be written safely.
+/// Returns the source text that should replace the suspect token, if it can be written.
 pub(super) fn corrected(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Option<String> {
     let (suspect, expected) = (context.site(suspicion.suspect), suspicion.expected.as_ref()?);
     if suspect.kind != SiteKind::Indices {
@@ -90,7 +90,7 @@ pub(super) fn spelling(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion,
 }
 
 /// Returns the suspect token, then the earlier tokens in reverse order, and then the later tokens.
-fn nearest_first<'c, 't>(
+pub(super) fn nearest_first<'c, 't>(
     context: &TwinContext<'c, 't>,
     suspicion: &TwinSuspicion,
 ) -> impl Iterator<Item = &'c TwinSite<'t>> {

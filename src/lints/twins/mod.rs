@@ -10,7 +10,7 @@
 //!    around it, and in the pairs of the file that make the same renaming (`precedents`).
 //! 4. `suspicion` collects the sites that differ from a prediction. Correct code has about one for each statement.
 //! 5. `clues` measures the evidence for each suspicion, `weights` turns it into points, and `verdict` decides.
-//! 6. `report` words the findings.
+//! 6. `report` words the findings, and `preconditions` decides which corrections may be applied to the code.
 //!
 //! The entry point is [`Twins`]. It needs one file and the declarations that the file uses.
 
@@ -25,6 +25,7 @@ mod indices;
 mod pairs;
 mod parts;
 mod precedents;
+mod preconditions;
 mod predict;
 mod reasons;
 mod report;

@@ -5,6 +5,7 @@ use camfort_diagnostics::{Finding, Rule};
 
 use super::context::TwinContext;
 use super::correction::{corrected, spelling};
+use super::preconditions::is_replaceable;
 use super::predict::{PredictionSource, expected_exchange};
 use super::rules::{ODD_ONE_OUT, TWIN_NAME_NOT_RENAMED, TWIN_OFFSET_DIFFERS, TWIN_RANGE_DIFFERS};
 use super::site::{SiteId, SiteKind, TwinSite};
@@ -41,7 +42,7 @@ pub(super) fn finding(context: &TwinContext<'_, '_>, found: &FileSuspicions, acc
     if accusation.is_undecided {
         finding.remark("The code does not show which of the two twins is wrong");
     } else if let Some(replacement) = corrected(context, suspicion) {
-        if wrong.len() == 1 && !context.tree.is_from_macro(suspect.statement) {
+        if wrong.len() == 1 && is_replaceable(context, accusation) {
             finding.replace(context.location(suspect.span), replacement);
         } else {
             finding.help(format!("use '{replacement}'"));

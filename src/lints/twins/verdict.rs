@@ -7,10 +7,11 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::clues::measure;
 use super::context::TwinContext;
-use super::fragment::SkeletonLabel;
+use super::fragment::{SkeletonId, SkeletonLabel};
 use super::reasons::TwinReason;
 use super::site::{IndexBase, OffsetIndex, SiteKind, key_of};
 use super::suspicion::{FileSuspicions, TwinSuspicion};
+use super::usage::replaced;
 use super::weights::WEIGHTS;
 
 /// The minimum score of a warning. A hundred points multiply the odds of a mistake by e. The thresholds were chosen by
@@ -21,7 +22,7 @@ const WARNING_POINTS: i32 = 350;
 const PAIR_WARNING_POINTS: i32 = 450;
 /// The minimum score of a note.
 const NOTE_POINTS: i32 = 170;
-/// The minimum difference in points that decides which of two twins is wrong.
+/// The minimum difference in points that decides which of two twins is wrong, or which of two values is right.
 const DECISIVE_LEAD: i32 = 70;
 /// The maximum distance, in statements, between two loops whose swapped ranges count as a deliberate permutation.
 const NEST_DEPTH: usize = 2;
@@ -34,6 +35,9 @@ pub(super) struct Accusation<'s> {
     pub reasons: Vec<TwinReason>,
     /// Whether the evidence against the original statement is nearly as strong as the evidence against its copy.
     pub is_undecided: bool,
+    /// Whether the expected value is in doubt: another value has nearly as much evidence, or the statement that predicts
+    /// the value is reported too.
+    pub is_contested: bool,
 }
 
 /// Returns the suspicions that are reported: at most one for each fragment. The strongest are taken first. Two tokens
@@ -45,13 +49,16 @@ pub(super) fn accusations<'s>(context: &TwinContext<'_, '_>, found: &'s FileSusp
         tracing::trace!("suspicion {} {clues}", context.describe(suspicion.suspect));
         let applicable = WEIGHTS.iter().filter(|(_, tests)| tests.iter().all(|test| test.holds(&clues)));
         let points: i32 = applicable.map(|(points, _)| points).sum();
-        if points >= NOTE_POINTS && !changes_nothing(context, suspicion) {
+        if points >= NOTE_POINTS && !changes_nothing(context, suspicion) && !repeats_term(context, suspicion) {
             weighed.push((points, suspicion));
         }
     }
     // Among equals, the later statement is usually the copy.
     weighed.sort_by_key(|(points, suspicion)| Reverse((*points, suspicion.suspect)));
-    let strongest: FxHashMap<_, _> = weighed.iter().rev().map(|(points, one)| (one.suspect, *points)).collect();
+    let mut by_suspect = FxHashMap::<_, Vec<_>>::default();
+    for &(points, suspicion) in &weighed {
+        by_suspect.entry(suspicion.suspect).or_default().push((points, &suspicion.expected));
+    }
     let (mut fragments, mut suspects, mut models) = (FxHashSet::default(), FxHashSet::default(), FxHashSet::default());
     let mut accusations = Vec::new();
     for (points, suspicion) in weighed {
@@ -62,8 +69,15 @@ pub(super) fn accusations<'s>(context: &TwinContext<'_, '_>, found: &'s FileSusp
         suspects.insert(suspect);
         models.insert(model);
         let reasons = Vec::from_iter(shortfall(context, found, suspicion, points));
-        let is_undecided = strongest.get(&model).is_some_and(|rival| points - rival < DECISIVE_LEAD);
-        accusations.push(Accusation { suspicion, reasons, is_undecided });
+        let rivals =
+            |site| by_suspect.get(&site).into_iter().flatten().filter(|rival| points - rival.0 < DECISIVE_LEAD);
+        let is_undecided = rivals(model).next().is_some();
+        let is_contested = rivals(suspect).any(|&(_, other)| other.is_some() && *other != suspicion.expected);
+        accusations.push(Accusation { suspicion, reasons, is_undecided, is_contested });
+    }
+    for Accusation { suspicion, is_contested, .. } in &mut accusations {
+        let [model, copy] = [suspicion.model, suspicion.suspect].map(|site| context.file.owners[site]);
+        *is_contested |= model != copy && fragments.contains(&model);
     }
     demote_conventions(context, &mut accusations);
     accusations
@@ -124,6 +138,30 @@ fn moves_same_target(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -
         && (suspicion.expected.is_none() || context.comparisons[suspicion.comparison].substitution.renamings == 0)
         && !is_loop
         && !is_slot_number
+}
+
+/// Returns whether the correction would make a sum contain one variable or element twice. That is a mistake in itself,
+/// so the prediction is wrong, usually because the twin has a repeated token.
+fn repeats_term(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> bool {
+    let (nodes, suspect) = (&context.file.nodes, context.site(suspicion.suspect));
+    let Some(expected) = &suspicion.expected else { return false };
+    let corrected = replaced(suspect.reference.element, suspect.reference.position, suspect.key, key_of(expected));
+    let is_corrected =
+        |&term: &SkeletonId| nodes[term].name.is_some_and(|name| context.site(name).reference.element == corrected);
+    let is_suspect = |&term: &SkeletonId| {
+        let mut names =
+            std::iter::successors(Some(term), |&part| nodes[part].object).filter_map(|part| nodes[part].name);
+        names.any(|name| name == suspicion.suspect || suspect.companion == Some(name))
+    };
+    let mut pending = vec![context.file.fragments[context.comparisons[suspicion.comparison].copy].root];
+    while let Some(node) = pending.pop() {
+        let terms = &nodes[node].operands;
+        if nodes[node].label == SkeletonLabel::Sum && terms.iter().any(is_suspect) {
+            return terms.iter().any(is_corrected);
+        }
+        pending.extend(terms);
+    }
+    false
 }
 
 /// Returns whether the correction may leave the meaning unchanged. Such a correction adds or omits a bound of a
