@@ -5,7 +5,7 @@ use std::ffi::OsString;
 use std::hash::Hash;
 use std::sync::Arc;
 
-use camfort_project::workspace::{Cache, FileCache, InputLog, InputRecord, Project, SourceOptions, digest};
+use camfort_project::workspace::{Cache, FileCache, InputLog, InputRecord, Project, digest};
 use rustc_hash::FxHashSet;
 
 use super::Exit;
@@ -19,9 +19,7 @@ type StoredRun = (InputRecord, Transcript, Exit);
 #[derive(Debug)]
 pub(super) struct RunCache {
     cache: Arc<Cache>,
-    log: InputLog,
-    /// The source options as they were before the logging of file reads was turned on.
-    unlogged: SourceOptions,
+    log: Arc<InputLog>,
     /// The key under which the output is to be stored.
     output_key: Option<u128>,
 }
@@ -37,8 +35,7 @@ impl RunCache {
         let facts: Vec<&str> = settings.facts.iter().map(|fact| fact.place.as_str()).collect();
         let scope = (settings.show(), facts, &source.undefines, &*source.build, source.roots.projects());
         let cache = Arc::new(Cache::open(Cache::directory()?, &scope).ok()?);
-        let unlogged = settings.source.clone();
-        Some(RunCache { cache, log: InputLog::start(&mut settings.source), unlogged, output_key: None })
+        Some(RunCache { cache, log: InputLog::start(&mut settings.source), output_key: None })
     }
 
     /// Prints the output of an earlier run with the same arguments and inputs, and returns its exit status. If there
@@ -56,7 +53,7 @@ impl RunCache {
         let arguments: Vec<OsString> = std::env::args_os().collect();
         let key = digest(&(arguments, circumstances));
         let stored: Option<StoredRun> = self.cache.get(key);
-        if let Some((_, transcript, exit)) = stored.filter(|(inputs, ..)| inputs.is_current(&self.unlogged)) {
+        if let Some((_, transcript, exit)) = stored.filter(|(inputs, ..)| self.log.is_current(inputs)) {
             tracing::info!("no input has changed: repeating the output of an earlier run");
             terminal.replay(&transcript)?;
             return Ok(Some(exit));
@@ -68,7 +65,7 @@ impl RunCache {
 
     /// Returns the stored results for the files of a project that has just been indexed.
     pub(super) fn files(&self, project: &Project) -> FileCache {
-        FileCache::new(Arc::clone(&self.cache), project, &self.log)
+        FileCache::new(Arc::clone(&self.cache), project, Arc::clone(&self.log))
     }
 
     /// Ends the run: stores the run's output if all of it was recorded. Returns a note for the user if the cache could
@@ -76,6 +73,7 @@ impl RunCache {
     pub(super) fn close(self, exit: Exit, terminal: &mut Terminal) -> Option<String> {
         if let Some((key, transcript)) = self.output_key.zip(terminal.take_transcript())
             && exit != Exit::Failure
+            && !self.log.has_seen_change()
         {
             self.cache.put::<StoredRun>(key, &(self.log.record(&FxHashSet::default()), transcript, exit));
         }

@@ -159,6 +159,7 @@ impl<C: FindingCommand> CheckTask<C> {
         let options = &arguments.output_options;
         let contents = Contents::Findings;
         let mut output_settings = OutputSettings::new(options, settings, contents, prints_data, writes_files)?;
+        output_settings.syntax.take_if(|_| mode == CheckMode::Edit(FixDestination::Filter));
         checker.adjust_output(&mut output_settings);
         let narrowing = arguments.narrowing.clone();
         let extent = match (arguments.unsafe_fixes, arguments.fix_code) {

@@ -349,7 +349,7 @@ fn above(directory: &Path) -> anyhow::Result<Option<ConfigFile>> {
         let (own, manifest) = (directory.join(OWN_NAME), directory.join(MANIFEST_NAME));
         if let Some(file) = [&own, &manifest].into_iter().find(|file| leads_out(file)) {
             bail!(
-                "'{}' is a symbolic link that points outside its directory: pass it to --config to use it",
+                "'{}' is a symbolic link that leads out of its directory, or to a hidden file: pass it to --config to use it",
                 shown(file).display()
             );
         }
@@ -369,11 +369,12 @@ fn above(directory: &Path) -> anyhow::Result<Option<ConfigFile>> {
     Ok(None)
 }
 
-/// Returns whether a file is a symbolic link that leads out of its directory. Such a file is refused, because error
-/// messages would quote the contents of the target file.
+/// Returns whether a file is a symbolic link that leads out of its directory or to a hidden file. Such a file is
+/// refused, because error messages would quote the contents of the target file.
 fn leads_out(file: &Path) -> bool {
     let Some(directory) = file.parent().and_then(|directory| directory.canonicalize().ok()) else { return false };
-    file.is_symlink() && file.canonicalize().is_ok_and(|real| real.is_file() && !real.starts_with(directory))
+    file.is_symlink()
+        && file.canonicalize().is_ok_and(|real| real.is_file() && !paths::is_visible_from(&directory, &real))
 }
 
 /// Returns the path as messages show it.

@@ -18,7 +18,6 @@ use camfort_syntax::print::{tree_text, unparse};
 
 use super::Exit;
 use super::arguments::{DebugArguments, FileArguments, Phase};
-use super::config;
 use super::settings::Settings;
 use super::terminal::Terminal;
 
@@ -34,10 +33,9 @@ pub(super) fn run(arguments: &DebugArguments, terminal: &mut Terminal) -> anyhow
 
 fn print(phase: Phase, arguments: &FileArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let path = arguments.file.as_path();
-    let bytes = read(path).with_context(|| format!("cannot read '{}'", path.display()))?;
     let named = [path.to_path_buf()];
-    let config = config::find(&named, &arguments.source.config)?;
-    let settings = Settings::new(&named, arguments.source.flags(), config.as_ref())?;
+    let settings = Settings::load(&named, arguments.source.flags(), &arguments.source.config)?;
+    let bytes = read(path).with_context(|| format!("cannot read '{}'", path.display()))?;
     settings.report_refused(terminal);
     let driver = Driver::new(Some(1))?;
     let exclusions = Exclusions::new(&settings.exclude, &settings.exclude_below, None, settings.source.roots.clone())?;

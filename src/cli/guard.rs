@@ -5,13 +5,13 @@ use std::io;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
-use anyhow::bail;
+use anyhow::{Context, bail};
 use camfort_diagnostics::counts::counted;
-use camfort_diagnostics::edit::{LineChange, NewFile};
+use camfort_diagnostics::edit::{LineChange, NewFile, refuse_escaping_links};
 use camfort_diagnostics::{Contents, Document, Finding, FindingCounts, Output, Report, Severity};
 use camfort_project::workspace::discovery::{self, Exclusions};
 use camfort_project::workspace::program::{Program, Versions};
-use camfort_project::workspace::{Driver, Project, files};
+use camfort_project::workspace::{Driver, Project, SourceRoots, files};
 use camfort_source::SourceTexts;
 use camfort_stencil::CheckOptions;
 use camfort_stencil::guard::base::{self, Base};
@@ -90,6 +90,7 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
     let flags = run::flags(&paths, &arguments.source, options);
     let mut settings = run::settings(flags, &paths, &arguments.source)?;
     if let Some(base) = arguments.base.as_deref().map(Path::new).filter(|base| base.is_dir()) {
+        refuse_escaping_links(base).with_context(|| format!("cannot read '{}'", base.display()))?;
         settings.source.roots = settings.source.roots.with_directory(base);
         let headers = &settings.source.headers;
         settings.source.headers = headers.below(&[headers.directories(), &[base.to_path_buf()]].concat());
@@ -98,7 +99,7 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
         terminal.print(settings.show().as_bytes())?;
         return Ok(Exit::Clean);
     }
-    terminal.write_to(options.output_file.as_deref())?;
+    terminal.write_to(options.output_file.as_deref(), Some(settings.format.into()))?;
     settings.report_refused(terminal);
     let driver = Driver::new(options.jobs)?;
     let exclusions = Exclusions::new(&settings.exclude, &settings.exclude_below, None, settings.source.roots.clone())?;
@@ -221,7 +222,7 @@ fn compare(
     let mut reported: Vec<Finding> = comments.into_iter().filter(|finding| !edits || finding.fix.is_none()).collect();
     reported.extend(unused_allowances);
     let failed = failures > 0 || fixed.as_ref().is_some_and(|applied| applied.failed);
-    let counts = report(groups, reported, &output_settings, terminal)?;
+    let counts = report(groups, reported, &output_settings, &settings.source.roots, terminal)?;
     if !quiet {
         if let Some(applied) = &fixed {
             terminal.note(&edit_line(applied.files, arguments.diff));
@@ -295,10 +296,15 @@ fn report(
     groups: Vec<ArrayFindings>,
     comments: Vec<Finding>,
     output_settings: &OutputSettings,
+    roots: &SourceRoots,
     terminal: &mut Terminal,
 ) -> anyhow::Result<FindingCounts> {
-    let mut printer =
-        FindingPrinter { output: &output_settings.output, texts: HashMap::new(), counts: FindingCounts::default() };
+    let mut printer = FindingPrinter {
+        output: &output_settings.output,
+        roots,
+        texts: HashMap::new(),
+        counts: FindingCounts::default(),
+    };
     let mut document = Document::new(&output_settings.output, output_settings.contents);
     terminal.print(document.head().as_bytes())?;
     // Each array's change is the heading of its findings, unless only errors are wanted.
@@ -327,6 +333,8 @@ fn report(
 /// A printer of findings, with the source texts that they quote.
 struct FindingPrinter<'m> {
     output: &'m Output,
+    /// The directories from which text may be quoted. A lock file can place a finding in any file.
+    roots: &'m SourceRoots,
     texts: HashMap<PathBuf, SourceTexts>,
     counts: FindingCounts,
 }
@@ -336,10 +344,8 @@ impl FindingPrinter<'_> {
         let mut text = String::new();
         for finding in findings {
             let path = finding.location.path.clone();
-            let texts = self
-                .texts
-                .entry(path.clone())
-                .or_insert_with(|| SourceTexts::new(path.clone(), files::read(&path).unwrap_or_default()));
+            let read = || self.roots.enclose(&path).then(|| files::read(&path).ok()).flatten().unwrap_or_default();
+            let texts = self.texts.entry(path.clone()).or_insert_with(|| SourceTexts::new(path.clone(), read()));
             let emitted = document.add(output.render(Report::of_findings(&path, Some(texts), vec![finding])))?;
             emitted.findings.iter().for_each(|finding| self.counts.add(finding));
             text.push_str(&emitted.text);

@@ -159,8 +159,9 @@ impl InferTask {
         let asks = mode == InferMode::InPlace && !arguments.yes && is_interactive();
         let options = &arguments.output_options;
         let contents = Contents::Entries(ListedComputation::NAME);
-        let output_settings = OutputSettings::new(options, settings, contents, prints_data, writes_files)
+        let mut output_settings = OutputSettings::new(options, settings, contents, prints_data, writes_files)
             .map_err(|error| anyhow!("{error}; add --report"))?;
+        output_settings.syntax.take_if(|_| mode == InferMode::Filter);
         Ok(InferTask {
             mode,
             options: InferOptions { narrowing: narrowing(arguments)?, ..settings.infer_options() },

@@ -19,6 +19,7 @@ use clap::{Args, ValueEnum};
 use super::Exit;
 use super::arguments::{OutputArguments, PathArguments, SourceArguments};
 use super::flags::Flags;
+use super::log_commands::StreamSyntax;
 use super::narrowing::FindingFilter;
 use super::run::{self, FileOutcome, OutputSettings, Task};
 use super::settings::Settings;
@@ -318,7 +319,10 @@ pub(super) fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyho
         // A plan or a table is printed as it is, with nothing around it.
         settings.format = Format::Full;
     }
-    let output_settings = OutputSettings::new(output_options, &settings, Contents::Findings, false, false)?;
+    let mut output_settings = OutputSettings::new(output_options, &settings, Contents::Findings, false, false)?;
+    if is_json || *namelists == Some(ReferenceFormat::Schema) {
+        output_settings.syntax = Some(StreamSyntax::Json);
+    }
     if let Some(plan) = plan {
         return run_plan(plan, &files, &output_settings, &settings, output_options, terminal);
     }
@@ -358,7 +362,7 @@ fn run_plan(
     }
     let (outcome, coverage) =
         report(files, validate(None, &[&plan], files).files, output_settings, plan.is_approximate);
-    terminal.write_to(options.output_file.as_deref())?;
+    terminal.write_to(options.output_file.as_deref(), output_settings.syntax)?;
     let mut document = Document::new(&output_settings.output, output_settings.contents);
     terminal.print(document.head().as_bytes())?;
     let emitted = document.add(outcome.report)?;

@@ -264,7 +264,10 @@ impl SettingsMerge<'_> {
             let path = paths::below(&std::env::current_dir().unwrap_or_default(), &directory.join(&placed.value));
             is_chosen = file.is_choice(&placed.span);
             if !is_none && !is_chosen && !roots.enclose(&path) {
-                return Err(self.error(placed, "this file lies outside of the project: pass it to --compile-commands"));
+                return Err(self.error(
+                    placed,
+                    "this file is hidden or lies outside of the project: pass it to --compile-commands",
+                ));
             }
             (database, from) = (Some(if is_none { placed.value.clone() } else { path }), self.place(placed));
         }

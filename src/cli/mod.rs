@@ -26,6 +26,7 @@ mod guard;
 mod infer;
 mod inputs;
 mod lint;
+mod log_commands;
 mod man;
 mod merge;
 mod narrowing;
@@ -50,6 +51,7 @@ use command::{Arguments, Command};
 
 pub use exit::Exit;
 use infer::InferArguments;
+use log_commands::StreamSyntax;
 use terminal::Terminal;
 
 /// The allocator of the program. Syntax trees need many small allocations, which are slow with the system allocator.
@@ -63,7 +65,7 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> Exit {
         Ok(arguments) => arguments,
         Err(error) => {
             // The message quotes the arguments, which a shell may have expanded from file names.
-            let quotable = typed.iter().map(|argument| printable(&argument.to_string_lossy()).into_owned());
+            let quotable = typed.iter().map(|argument| quotable(&argument.to_string_lossy()));
             return answer(&Arguments::try_parse_from(quotable).err().unwrap_or(error), &mut terminal);
         }
     };
@@ -76,6 +78,11 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> Exit {
             Exit::Failure
         }
     }
+}
+
+/// Escapes the control characters and CI commands in an argument.
+fn quotable(argument: &str) -> String {
+    String::from_utf8_lossy(&StreamSyntax::Text.escape(printable(argument).as_bytes())).into_owned()
 }
 
 /// Prints clap's response: the help, the version, or a usage error.

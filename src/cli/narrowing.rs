@@ -130,8 +130,10 @@ impl KnownFindings {
     ///
     /// # Errors
     ///
-    /// When the baseline cannot be written, or if `failed` is set because some file could not be read.
+    /// When the baseline cannot be written, or if `failed` is set because some file could not be read. Also when
+    /// the clone lacks an included file of the revision.
     pub(super) fn close(&self, failed: bool) -> anyhow::Result<Option<String>> {
+        self.revision.iter().try_for_each(Revision::check_complete)?;
         self.baseline.as_ref().map(|baseline| baseline.close(failed)).transpose()
     }
 }

@@ -7,6 +7,8 @@ use anyhow::Context;
 use tracing::level_filters::LevelFilter;
 use tracing_subscriber::fmt::format::FmtSpan;
 
+use super::log_commands::EscapingWriter;
+
 /// Starts the log for developers on standard error, if `CAMFORT_LOG` names a level. `info` shows the time of each
 /// phase; `debug` adds the time of each file and every limit that cut an analysis short.
 ///
@@ -19,7 +21,7 @@ pub(super) fn start_log() -> anyhow::Result<()> {
         level.to_string_lossy().parse().ok().context("CAMFORT_LOG must be 'off', 'info' or 'debug'")?;
     let log = tracing_subscriber::fmt().with_max_level(level).with_span_events(FmtSpan::CLOSE).with_target(false);
     // This fails only if a program that embeds the library has its own subscriber, which then receives the events.
-    let _ = log.with_writer(io::stderr).try_init();
+    let _ = log.with_writer(|| EscapingWriter::new(io::stderr())).try_init();
     Ok(())
 }
 
@@ -35,7 +37,7 @@ pub(super) fn prepare() {
 /// library starts a second backtrace and deadlocks on the first.
 fn report_internal_error(error: &PanicHookInfo<'_>) {
     let message = error.payload_as_str().unwrap_or_default();
-    let mut output = io::stderr().lock();
+    let mut output = EscapingWriter::new(io::stderr().lock());
     let _ = match error.location() {
         Some(place) => writeln!(output, "error: internal error at {place}: {message}"),
         None => writeln!(output, "error: internal error: {message}"),

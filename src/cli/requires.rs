@@ -17,6 +17,7 @@ use clap::Args;
 use super::Exit;
 use super::arguments::{OutputArguments, PathArguments, SourceArguments};
 use super::flags::Flags;
+use super::log_commands::StreamSyntax;
 use super::narrowing::{FindingFilter, NarrowingArguments};
 use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
 use super::settings::Settings;
@@ -166,7 +167,10 @@ pub(super) fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> any
         settings.stencils.levels.ask(&REQUIREMENT_UNDOCUMENTED, Level::Note);
     }
     let contents = Contents::Entries(RequirementsEntry::NAME);
-    let output_settings = OutputSettings::new(output_options, &settings, contents, *schema, false)?;
+    let mut output_settings = OutputSettings::new(output_options, &settings, contents, *schema, false)?;
+    if *schema {
+        output_settings.syntax = Some(StreamSyntax::Json);
+    }
     let entry = entry.as_ref().map(|entry| entry.to_ascii_lowercase());
     let options = RequireOptions { schema_entry: entry.clone().filter(|_| *schema), ..settings.require_options() };
     let schema = schema.then(|| SchemaPrinting { approximate: *approximate, found: Mutex::default() });

@@ -26,8 +26,8 @@ use camfort_source::{LineColumn, Span};
 use super::Exit;
 use super::arguments::{Color, OutputArguments, PathArguments, SourceArguments};
 use super::caching::RunCache;
-use super::config;
 use super::flags::Flags;
+use super::log_commands::StreamSyntax;
 use super::narrowing::{FindingFilter, KnownFindings, NarrowingArguments};
 use super::settings::{ExitSettings, Settings};
 use super::summary::Summary;
@@ -118,6 +118,8 @@ pub(super) struct OutputSettings {
     pub contents: Contents,
     /// Whether standard output is reserved for the edited text or a diff.
     pub prints_data: bool,
+    /// The syntax of standard output, or `None` if it is the edited text of standard input, which must stay exact.
+    pub syntax: Option<StreamSyntax>,
     /// Whether the command writes files. If so, the run continues even if standard output is closed.
     pub writes_files: bool,
     /// Whether the name of each changed file is printed.
@@ -164,7 +166,8 @@ impl OutputSettings {
             root,
             causes: Causes::default(),
         };
-        Ok(OutputSettings { output, contents, prints_data, writes_files, verbose: options.verbose })
+        let syntax = Some(settings.format.into());
+        Ok(OutputSettings { output, contents, prints_data, syntax, writes_files, verbose: options.verbose })
     }
 
     /// Prints a part of the report. It goes to standard error if standard output is reserved for a diff or for edited
@@ -201,8 +204,7 @@ pub(super) fn flags(paths: &PathArguments, source: &SourceArguments, options: &O
 
 /// Combines the command-line flags with the configuration file that applies to the paths.
 pub(super) fn settings(flags: Flags, paths: &PathArguments, source: &SourceArguments) -> anyhow::Result<Settings> {
-    let config = config::find(&paths.named(), &source.config)?;
-    Settings::new(&paths.named(), flags, config.as_ref())
+    Settings::load(&paths.named(), flags, &source.config)
 }
 
 /// Runs a task over the named files. `always_table` prints the table of `--statistics` even without that option.
@@ -219,7 +221,7 @@ pub(super) fn run<T: Task>(
         return Ok(Exit::Clean);
     }
     let known = KnownFindings::new(&task.narrowing(), paths)?;
-    terminal.write_to(options.output_file.as_deref())?;
+    terminal.write_to(options.output_file.as_deref(), task.output_settings().syntax)?;
     settings.report_refused(terminal);
     let driver = Driver::new(options.jobs.or_else(|| T::Analysis::HAS_DEPENDENCIES.then(Driver::with_spare_thread)?))?;
     let roots = settings.source.roots.clone();

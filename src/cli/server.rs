@@ -10,7 +10,6 @@ use clap::Args;
 
 use super::Exit;
 use super::arguments::{ExcludeArguments, SourceArguments};
-use super::config;
 use super::flags::Flags;
 use super::settings::Settings;
 use crate::server::{self, GuardSettings, ServerSettings};
@@ -44,9 +43,8 @@ pub(super) fn run(arguments: &ServerArguments) -> anyhow::Result<Exit> {
 fn load(arguments: &ServerArguments, roots: &[PathBuf]) -> anyhow::Result<ServerSettings> {
     let here = [PathBuf::from(".")];
     let named = if roots.is_empty() { &here[..] } else { roots };
-    let config = config::find(named, &arguments.source.config)?;
     let flags = Flags { exclude: arguments.exclude.globs.clone(), ..arguments.source.flags() };
-    let settings = Settings::new(named, flags, config.as_ref())?;
+    let settings = Settings::load(named, flags, &arguments.source.config)?;
     let source = settings.source.clone();
     let exclusions = Exclusions::new(&settings.exclude, &settings.exclude_below, None::<&Path>, source.roots.clone())?;
     // Without a folder, only open documents are analysed.

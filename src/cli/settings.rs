@@ -6,7 +6,9 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use anyhow::Context;
 use camfort_diagnostics::Format;
+use camfort_diagnostics::edit::refuse_escaping_links;
 use camfort_inputs::InputOptions;
 use camfort_lints::axes::StatedAxes;
 use camfort_project::program::FailureOptions;
@@ -21,7 +23,8 @@ use camfort_stencil::infer::{InferenceFilter, describe_reads};
 use camfort_stencil::{CheckOptions, InferOptions, StencilOptions};
 
 use super::arguments::{FormArgument, MarkerArgument};
-use super::config::{Config, ConfigFile};
+use super::build::NO_DATABASE;
+use super::config::{self, Config, ConfigFile};
 use super::flags::Flags;
 use super::merge::{SettingLine, SettingsMerge, searched_directories, select, setting_lines_text, string};
 use super::terminal::Terminal;
@@ -76,9 +79,24 @@ pub(super) struct ExitSettings {
 }
 
 impl Settings {
+    /// Finds the configuration of a run over these paths, and combines it with the command line. `config` holds the
+    /// values of `--config`.
+    ///
+    /// # Errors
+    ///
+    /// When the configuration has a fault, or a symbolic link redirects a path on the command line.
+    pub(super) fn load(named: &[PathBuf], flags: Flags, config: &[String]) -> anyhow::Result<Settings> {
+        // These paths decide which files the run may read, so they are checked first.
+        let database = flags.compile_commands.iter().filter(|path| path.as_os_str() != NO_DATABASE);
+        for path in named.iter().chain(&flags.include).chain(database) {
+            refuse_escaping_links(path).with_context(|| format!("cannot read '{}'", path.display()))?;
+        }
+        Settings::new(named, flags, config::find(named, config)?.as_ref())
+    }
+
     /// Combines the command line and the configuration file for a run over these paths. An `Err` describes a fault in
     /// the configuration file.
-    pub(super) fn new(named: &[PathBuf], flags: Flags, file: Option<&ConfigFile>) -> anyhow::Result<Settings> {
+    fn new(named: &[PathBuf], flags: Flags, file: Option<&ConfigFile>) -> anyhow::Result<Settings> {
         let nothing = Config::default();
         let config = file.map_or(&nothing, |file| &file.config);
         let directory = file.map(|file| file.directory.clone()).unwrap_or_default();

@@ -1,5 +1,6 @@
 //! The output streams: results go to standard output, and notes and progress to standard error.
 
+use std::borrow::Cow;
 use std::io::{self, ErrorKind, IsTerminal, Write};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -11,6 +12,7 @@ use indicatif::{ProgressBar, ProgressStyle};
 use serde::{Deserialize, Serialize};
 
 use super::arguments::Color;
+use super::log_commands::{EscapingWriter, StreamSyntax};
 
 /// The delay before a progress bar appears.
 const PATIENCE: Duration = Duration::from_secs(1);
@@ -19,12 +21,14 @@ const PATIENCE: Duration = Duration::from_secs(1);
 const MAX_TRANSCRIPT: usize = 32 << 20;
 
 /// Standard output and standard error. If standard output is closed early (`… | head`), further output is silently
-/// dropped.
+/// dropped. Commands to a CI runner are escaped on both streams.
 #[derive(Debug)]
 pub(super) struct Terminal {
     output_closed: bool,
     /// The file that replaces standard output.
     output_file: Option<(PathBuf, NewFile)>,
+    /// The syntax of standard output, or `None` if it is written byte for byte.
+    syntax: Option<StreamSyntax>,
     transcript: Option<Transcript>,
 }
 
@@ -45,15 +49,17 @@ enum TranscriptPart {
 impl Terminal {
     /// Opens the streams of this process.
     pub(super) fn new() -> Self {
-        Terminal { output_closed: false, output_file: None, transcript: None }
+        Terminal { output_closed: false, output_file: None, syntax: Some(StreamSyntax::Text), transcript: None }
     }
 
-    /// Redirects standard output to a file, if one is specified.
+    /// Sets the syntax of standard output, and redirects it to a file if one is specified. Nothing is escaped in a file,
+    /// or if there is no syntax.
     ///
     /// # Errors
     ///
     /// When the file cannot be created.
-    pub(super) fn write_to(&mut self, file: Option<&Path>) -> anyhow::Result<()> {
+    pub(super) fn write_to(&mut self, file: Option<&Path>, syntax: Option<StreamSyntax>) -> anyhow::Result<()> {
+        self.syntax = syntax;
         if let Some(path) = file {
             let new = NewFile::begin(path).with_context(|| format!("cannot write '{}'", path.display()))?;
             self.output_file = Some((path.to_path_buf(), new));
@@ -78,7 +84,7 @@ impl Terminal {
         self.output_closed
     }
 
-    /// Writes to standard output, byte for byte.
+    /// Writes to standard output.
     pub(super) fn print(&mut self, bytes: &[u8]) -> io::Result<()> {
         if self.output_closed || bytes.is_empty() {
             return Ok(());
@@ -87,8 +93,9 @@ impl Terminal {
         if let Some((_, file)) = &mut self.output_file {
             return file.write_all(bytes);
         }
+        let escaped = self.syntax.map_or(Cow::Borrowed(bytes), |syntax| syntax.escape(bytes));
         let mut output = io::stdout().lock();
-        match output.write_all(bytes).and_then(|()| output.flush()) {
+        match output.write_all(&escaped).and_then(|()| output.flush()) {
             Err(error) if error.kind() == ErrorKind::BrokenPipe => {
                 self.output_closed = true;
                 Ok(())
@@ -107,7 +114,7 @@ impl Terminal {
     pub(super) fn lines(&mut self, text: &str) {
         if !text.is_empty() {
             self.transcribe(text.len(), || TranscriptPart::Lines(text.to_owned()));
-            let _ = writeln!(io::stderr().lock(), "{}", text.trim_end_matches('\n'));
+            let _ = writeln!(EscapingWriter::new(io::stderr().lock()), "{}", text.trim_end_matches('\n'));
         }
     }
 

@@ -1,5 +1,6 @@
 //! Formats paths for other tools: relative to the working directory, with `/` as the separator.
 
+use std::ffi::OsStr;
 use std::fmt::Write;
 use std::path::{Component, Path, PathBuf};
 
@@ -13,6 +14,26 @@ pub fn below(root: &Path, path: &Path) -> PathBuf {
         Ok(relative) => relative.to_path_buf(),
         Err(_) => path,
     }
+}
+
+/// Returns the relative path from a directory to `path`, with `..` where necessary. Both must be absolute and without
+/// symbolic links. A path on another drive is returned unchanged.
+pub fn relative(directory: &Path, path: &Path) -> PathBuf {
+    let from_ancestor = |(levels, ancestor)| {
+        let up: PathBuf = std::iter::repeat_n(Component::ParentDir, levels).collect();
+        Some(up.join(path.strip_prefix::<&Path>(ancestor).ok()?))
+    };
+    directory.ancestors().enumerate().find_map(from_ancestor).unwrap_or_else(|| path.to_path_buf())
+}
+
+/// Returns whether a name is that of a hidden file or directory.
+pub fn is_hidden(name: &OsStr) -> bool {
+    name.as_encoded_bytes().starts_with(b".")
+}
+
+/// Returns whether a path is `root`, or is reached from `root` without a hidden name. Both must be resolved.
+pub fn is_visible_from(root: &Path, path: &Path) -> bool {
+    path.strip_prefix(root).is_ok_and(|below| !below.iter().any(is_hidden))
 }
 
 /// Converts a glob of the configuration to a pattern for relative paths. A glob without a slash matches a file name at

@@ -63,26 +63,17 @@ impl Inputs {
         &self.catalogue
     }
 
-    /// Builds the reading plans of the files that the user named. Also returns the included files, on which the plans
-    /// depend.
-    fn build_plans(&self, collector: &Collector<'_, '_>) -> (StoredPlans, Vec<PathBuf>) {
+    /// Builds the reading plans of the files that the user named.
+    fn build_plans(&self, collector: &Collector<'_, '_>) -> StoredPlans {
         let (project, summaries) = (collector.project(), FileSummaries::default());
         let summarise = |view: &FileView<'_>, others: &SummaryLookup<'_, FileCode>| self.summarise(view, others);
         let files = collector.map(&|view| {
             let context = Context { project, summaries: SummaryLookup::new(project, &summaries, &summarise, None) };
             let is_wanted = view.tree().has_main_program() && project.paths().iter().any(|path| path == view.path());
             let json = is_wanted.then(|| serde_json::to_string(&self.analyse(view, &context).plans).ok()).flatten();
-            let included: Vec<PathBuf> = view.texts().all().iter().skip(1).map(|text| text.path.clone()).collect();
-            (json.map(|json| (view.path().to_path_buf(), json)), included)
+            json.map(|json| (view.path().to_path_buf(), json))
         });
-        let (mut stored, mut all_included) = (StoredPlans::default(), Vec::new());
-        for (plans, included) in files {
-            stored.0.extend(plans);
-            all_included.extend(included);
-        }
-        all_included.sort_unstable();
-        all_included.dedup();
-        (stored, all_included)
+        StoredPlans(files.into_iter().flatten().collect())
     }
 }
 

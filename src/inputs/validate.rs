@@ -8,6 +8,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use camfort_diagnostics::edit::refuse_escaping_links;
 use camfort_diagnostics::{Finding, Severity};
 use camfort_project::workspace::files;
 use camfort_source::LineColumn;
@@ -42,7 +43,7 @@ pub struct InputFile {
 impl InputFile {
     /// Loads a file from disk. A read error is stored, and is reported when the file is validated.
     pub fn load(name: Option<&str>, path: PathBuf) -> Self {
-        let metadata = std::fs::metadata(&path);
+        let metadata = refuse_escaping_links(&path).and_then(|()| std::fs::metadata(&path));
         let is_large = metadata.as_ref().is_ok_and(|file| file.len() > MAX_LOADED_BYTES);
         let is_small = metadata.map(|file| file.is_file() && !is_large);
         let (bytes, failure) = match is_small.and_then(|is_small| is_small.then(|| files::read(&path)).transpose()) {

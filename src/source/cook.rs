@@ -12,6 +12,10 @@ use super::classes::{ByteClass, PLAIN, class, first_nonblank, is_blank, trim_end
 use super::lookback::{hollerith_length, include_name, is_record_sign, label_value, may_precede_count};
 use super::prescanned::{Comment, Directive, LogicalStatement, SourceForm, is_name_byte};
 use super::span::Span;
+use crate::limits;
+
+/// The maximum number of blanks that pad one line. A build description can state any line length.
+const MAX_PADDING: u32 = 256;
 
 /// A mapping from each byte of a piece of text to its offset in the source.
 #[derive(Clone, Copy)]
@@ -231,6 +235,7 @@ impl Cooker {
             LexicalContext::Quoted(_) => columns,
             LexicalContext::Hollerith(missing) => columns.min(missing),
         };
+        let count = if limits::exceeds!(count, MAX_PADDING) { MAX_PADDING } else { count };
         let length = self.cooked.len() + count as usize;
         self.cooked.resize(length, b' ');
         self.origins.resize(length, origin);

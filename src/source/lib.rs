@@ -35,7 +35,8 @@ pub use configuration::{Configuration, MacroOverride, MacroSetting};
 pub use dump::dump;
 pub use lookback::hollerith_length;
 pub use preprocess::{
-    BranchModel, BranchScope, HIDDEN_STATEMENT, LineRole, is_preprocessed, line_role, paths_of_included,
+    BranchModel, BranchScope, HIDDEN_STATEMENT, LineRole, NamedCombinations, is_preprocessed, line_role,
+    paths_of_included,
 };
 pub use prescan::{FormChoice, HeaderChoice, PrescanOptions, prescan};
 pub use prescanned::{

@@ -105,7 +105,7 @@ pub struct Directive {
 pub enum IncludeObstacle {
     /// The file is not on the search path.
     NotFound,
-    /// The file lies outside the directories from which source may be read.
+    /// The file is hidden, or lies outside the directories from which source may be read.
     OutOfBounds,
     /// The file includes itself, directly or indirectly.
     IncludesItself,
@@ -121,7 +121,7 @@ impl IncludeObstacle {
         match self {
             IncludeObstacle::NotFound => "not found",
             IncludeObstacle::OutOfBounds => {
-                "not read, because it is outside the input paths, the -I directories and the project"
+                "not read, because it is hidden, or outside the input paths, the -I directories and the project"
             }
             IncludeObstacle::IncludesItself => "includes itself",
             IncludeObstacle::TooManyIncluded => "not read, because includes are too many or nested too deeply",

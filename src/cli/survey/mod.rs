@@ -20,14 +20,14 @@ use camfort_stencil::survey::render::SurveyFormat;
 use chrono::Utc;
 
 use super::Exit;
-use super::config;
 use super::flags::Flags;
+use super::log_commands::{EscapingWriter, StreamSyntax};
 use super::settings::Settings;
 use super::terminal::{Progress, Terminal};
 
 use arguments::{MergeArguments, Share, SurveyArguments, SurveyCommand, SurveyOutput};
 use camfort_diagnostics::counts::{Additive, counted};
-use camfort_diagnostics::edit::{NewFile, write_new};
+use camfort_diagnostics::edit::NewFile;
 use camfort_project::workspace::discovery::Exclusions;
 use camfort_project::workspace::{Coverage, Driver, FileFailure, FileView, OtherFiles, SourceOptions};
 #[cfg(feature = "parquet")]
@@ -41,9 +41,8 @@ pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyho
     if let Some(SurveyCommand::Merge(arguments)) = &arguments.command {
         return merge(arguments, terminal);
     }
-    let config = config::find(&arguments.paths, &arguments.source.config)?;
     let flags = Flags { exclude: arguments.exclude.globs.clone(), ..arguments.source.flags() };
-    let settings = Settings::new(&arguments.paths, flags, config.as_ref())?;
+    let settings = Settings::load(&arguments.paths, flags, &arguments.source.config)?;
     settings.report_refused(terminal);
     let exclusions = Exclusions::new(&settings.exclude, &settings.exclude_below, None, settings.source.roots.clone())?;
     let found = packages::find(&arguments.paths, arguments.packages, &exclusions)?;
@@ -137,7 +136,7 @@ fn rows(
         #[cfg(feature = "parquet")]
         (SurveyFormat::Parquet, None) => bail!("--format parquet needs --output FILE"),
         (_, Some(file)) => Box::new(CsvRows::new(BufWriter::new(file))?),
-        (_, None) => Box::new(CsvRows::new(BufWriter::new(io::stdout()))?),
+        (_, None) => Box::new(CsvRows::new(BufWriter::new(EscapingWriter::new(io::stdout())))?),
     }))
 }
 
@@ -170,10 +169,13 @@ fn print(
     };
     let heading = Heading { date: Utc::now().format("%Y-%m-%d").to_string(), command: command_text() };
     let text = render(study, output.format, extent, &heading, places);
-    match &output.output {
-        Some(path) => write_new(path, text.as_bytes()).with_context(|| format!("cannot write '{}'", path.display())),
-        None => Ok(terminal.print(text.as_bytes())?),
-    }
+    let syntax = match output.format {
+        SurveyFormat::Json => StreamSyntax::Json,
+        SurveyFormat::Html => StreamSyntax::Markup,
+        _ => StreamSyntax::Text,
+    };
+    terminal.write_to(output.output.as_deref(), Some(syntax))?;
+    Ok(terminal.print(text.as_bytes())?)
 }
 
 /// Returns the command line, quoted for a shell.

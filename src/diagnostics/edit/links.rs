@@ -1,9 +1,10 @@
-//! Refuses to write through a symbolic link that a repository uses to redirect the write.
+//! Refuses to read or write a named path through a symbolic link that a repository uses to redirect the access.
 //!
-//! The user chooses the name of a file to write, but the author of a repository chooses where that name leads. So a
-//! link inside a source tree may only lead to a file of the same tree, and not into its `.git` directory. Links outside
-//! every source tree belong to the user or to the system, and are followed.
+//! The user chooses the name of a file, but the author of a repository chooses where that name leads. So a link inside
+//! a source tree may only lead to a file of the same tree, and not to a hidden one, such as those in `.git`. Links
+//! outside every source tree belong to the user or to the system, and are followed.
 
+use std::ffi::OsStr;
 use std::path::{Component, Path, PathBuf};
 use std::{env, fs, io};
 
@@ -12,31 +13,33 @@ use crate::paths;
 /// The maximum number of links in one path. Operating systems allow fewer.
 const MAX_LINKS: usize = 256;
 
-/// Checks that writing to `path`, which need not exist, follows no link out of its source tree.
+/// Checks that `path`, which need not exist, follows no link out of its source tree, and none to a hidden file or
+/// directory that the path does not name.
 ///
 /// # Errors
 ///
 /// [`io::ErrorKind::PermissionDenied`] with a message that names the link, or the error of the system.
 pub fn refuse_escaping_links(path: &Path) -> io::Result<()> {
-    let (destination, links) = follow(path)?;
+    let path = std::path::absolute(path)?;
+    let (destination, links) = follow(&path)?;
+    let is_concealed = |name: &&OsStr| paths::is_hidden(name) && !path.iter().any(|named| named == *name);
     for link in links {
         let Some(tree) = link.parent().and_then(source_tree) else { continue };
-        let fault = match destination.strip_prefix(&tree) {
+        let fault = match destination.strip_prefix(&tree).map(|below| below.iter().find(is_concealed)) {
             Err(_) => format!("out of '{}'", tree.display()),
-            Ok(below) if below.iter().any(|name| name.eq_ignore_ascii_case(".git")) => "into '.git'".to_owned(),
-            Ok(_) => continue,
+            Ok(Some(hidden)) => format!("to the hidden '{}'", hidden.display()),
+            Ok(None) => continue,
         };
         let (link, destination) = (link.display(), destination.display());
-        let message =
-            format!("the symbolic link '{link}' leads {fault}; to write there, pass '{destination}' directly");
+        let message = format!("the symbolic link '{link}' leads {fault}; to follow it, pass '{destination}' directly");
         return Err(io::Error::new(io::ErrorKind::PermissionDenied, message));
     }
     Ok(())
 }
 
-/// Resolves a path as the system does. Returns the destination and every link on the way to it.
+/// Resolves an absolute path as the system does. Returns the destination and every link on the way to it.
 fn follow(path: &Path) -> io::Result<(PathBuf, Vec<PathBuf>)> {
-    let (mut resolved, mut rest, mut links) = (PathBuf::new(), std::path::absolute(path)?, Vec::new());
+    let (mut resolved, mut rest, mut links) = (PathBuf::new(), path.to_path_buf(), Vec::new());
     loop {
         let mut components = rest.components();
         let Some(first) = components.next() else { return Ok((resolved, links)) };

@@ -113,9 +113,7 @@ fn includes_sizes(view: &FileView<'_>) -> bool {
             || matches!(&statement.kind, StatementKind::TypeDeclaration(declaration)
                 if declaration.attributes.contains(&Attribute::Parameter));
         let name = || view.texts().text_at(statement.span.start).path.file_name().unwrap_or_default().to_string_lossy();
-        defines_constants
-            && !view.texts().in_root(statement.span)
-            && view.project().options().headers.has_versions(&name())
+        defines_constants && !view.texts().in_root(statement.span) && view.has_header_versions(&name())
     })
 }
 

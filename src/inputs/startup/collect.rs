@@ -1,7 +1,5 @@
 //! Chooses the entry points of a project, and executes each of them symbolically.
 
-use std::path::PathBuf;
-
 use camfort_project::program::calls::ProgramCalls;
 use camfort_project::program::{Collector, FailureOptions};
 use camfort_source::limits;
@@ -22,11 +20,7 @@ impl StartupConditions {
     pub(crate) fn new(collector: &mut Collector<'_, '_>, failures: &FailureOptions) -> Self {
         collector.combine(failures, &|collector| {
             let calls = ProgramCalls::new(collector);
-            let files = collector.map(&|view| LinkedFile::new(view, &calls, failures));
-            let mut included: Vec<String> = files.iter().flat_map(|file| file.included.iter().cloned()).collect();
-            included.sort_unstable();
-            included.dedup();
-            (infer(&files), included.into_iter().map(PathBuf::from).collect())
+            infer(&collector.map(&|view| LinkedFile::new(view, &calls, failures)))
         })
     }
 }

@@ -3,7 +3,9 @@
 use std::cell::OnceCell;
 use std::ops::RangeInclusive;
 
-use camfort_semantics::flow::{BlockId, EarlyExits, FlowPosition, ImplicitEffect, LoopId, UnitFlow, canonical, do_loop_exits};
+use camfort_semantics::flow::{
+    BlockId, EarlyExits, FlowPosition, ImplicitEffect, LoopId, UnitFlow, canonical, do_loop_exits,
+};
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;

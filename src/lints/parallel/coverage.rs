@@ -6,6 +6,7 @@
 
 use camfort_math::symbolic::{Condition, SymbolicVariable, Term, place_term};
 use camfort_semantics::names::{Symbol, SymbolId};
+use camfort_semantics::procedures::Sharing;
 use camfort_semantics::values::accesses::{AccessKind, AccessSubscript, DataAccess, SymbolicRange};
 use camfort_solve::conditions::ConditionSolver;
 use camfort_source::limits;
@@ -13,7 +14,7 @@ use camfort_syntax::StatementKind;
 
 use super::effects::{MAX_ACCESSES, NestEffects};
 use super::invariance::Invariance;
-use super::nest::{ConstructNest, ParallelConstruct, Sharing};
+use super::nest::{ConstructNest, ParallelConstruct};
 
 /// The accesses to one variable, inside and outside of one construct.
 pub(super) struct VariableFlow<'a, 'n, 'f, 't> {

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use camfort_diagnostics::{Finding, Location, Rule};
+use camfort_project::workspace::FileView;
 use camfort_semantics::flow::canonical;
 use camfort_semantics::names::{Resolved, SymbolId};
 use camfort_semantics::values::ArrayKey;

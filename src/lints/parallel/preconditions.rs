@@ -6,6 +6,7 @@
 
 use camfort_semantics::flow::{canonical, is_statement_function};
 use camfort_semantics::names::{Symbol, SymbolId};
+use camfort_semantics::procedures::listed_names;
 use camfort_semantics::values::accesses::DataAccess;
 use camfort_syntax::directives::DirectiveLeaf::{
     self, Atomic, Critical, Distribute, Do, Kernels, Loop, Ordered, Parallel, Sections, Serial, Simd, Single, Target,
@@ -125,7 +126,8 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
     }
 
     fn lists_variable(&self, clause: &Clause) -> bool {
-        let mut names = clause.references().map(|item| item.parts[0].name).chain(self.nest.file.listed_names(clause));
+        let mut names =
+            clause.references().map(|item| item.parts[0].name).chain(listed_names(self.nest.file.tree, clause));
         names.any(|name| name.name == self.variable.name)
     }
 

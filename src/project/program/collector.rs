@@ -122,15 +122,15 @@ impl<'p, 'c> Collector<'p, 'c> {
     }
 
     /// Returns a result that depends on `options` and on all files, from the cache if neither the options nor the files
-    /// have changed. `compute` returns the result and the included files that it has read.
+    /// have changed.
     pub fn combine<T: Serialize + DeserializeOwned>(
         &mut self,
         options: &impl Hash,
-        compute: &dyn Fn(&mut Self) -> (T, Vec<PathBuf>),
+        compute: &dyn Fn(&mut Self) -> T,
     ) -> T {
         match self.cache.filter(|_| self.replacement.is_none()) {
             Some(cache) => cache.get_or_combine(self.project, digest(options), &mut || compute(self)),
-            None => compute(self).0,
+            None => compute(self),
         }
     }
 }

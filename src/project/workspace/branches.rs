@@ -7,7 +7,7 @@
 //! needs. The finding is reported with these overrides as its condition.
 
 use camfort_diagnostics::{Finding, Location, Severity, rules, sort_findings};
-use camfort_source::{Configuration, limits};
+use camfort_source::{Configuration, NamedCombinations, limits};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::view::FileView;
@@ -77,7 +77,7 @@ fn merge(
     let mut confirmation = FindingConfirmation { view, analyse, analysed: Vec::new(), parsed: Vec::new() };
     let (mut merged, mut reported) = (Vec::new(), FxHashSet::default());
     for ((own_view, own_groups), list) in views.iter().zip(&groups).zip(&lists) {
-        let mut visited = FxHashSet::default();
+        let (mut visited, mut combinations) = (FxHashSet::default(), None);
         for finding in list {
             let key = identity(finding);
             if reported.contains(&key) || !visited.insert(key.clone()) {
@@ -94,7 +94,8 @@ fn merge(
             } else if own_view.configuration().is_primary() || is_about_other_file(view, finding) {
                 Some(own_groups[&key].clone())
             } else {
-                confirmation.confirm(own_view, &own_groups[&key])
+                let named = || view.branch_model().named_combinations(own_view.configuration());
+                confirmation.confirm(own_view, combinations.get_or_insert_with(named), &own_groups[&key])
             };
             let Some(mut accepted) = accepted else { continue };
             if depends_on_combination(finding, &views, &lists) {
@@ -150,13 +151,19 @@ impl FindingConfirmation<'_> {
     /// Checks that findings from a non-primary preprocessor configuration also occur with only the macros that one
     /// branch needs, and returns them with the macro settings under which they occur. Returns `None` if they need a
     /// combination of macros that no single `#if` branch requires.
-    fn confirm(&mut self, further: &FileView<'_>, group: &[Finding]) -> Option<Vec<Finding>> {
+    fn confirm(
+        &mut self,
+        further: &FileView<'_>,
+        combinations: &mut NamedCombinations<'_>,
+        group: &[Finding],
+    ) -> Option<Vec<Finding>> {
         let finding = group.first()?;
         let marks = finding.marks.iter().map(|mark| &mark.location);
         let places = [finding.suspect(), &finding.location].into_iter().chain(marks);
         let places: Vec<_> = places.map(|location| (location.path.as_path(), location.start.line)).collect();
-        let combinations = self.view.branch_model().named_combinations(further.configuration(), &places);
-        for (attempt, combination) in combinations.into_iter().enumerate() {
+        // A wrong specification must never go unreported, even if a limit is reached.
+        let unconfirmed = || keeps_severity(finding).then(|| with_condition(group, further.configuration()));
+        for (attempt, combination) in combinations.near(&places).enumerate() {
             if combination == *further.configuration() {
                 return self.is_reliable(further, finding).then(|| with_condition(group, &combination));
             }
@@ -164,8 +171,7 @@ impl FindingConfirmation<'_> {
             let results = if is_front_end { &self.parsed } else { &self.analysed };
             let (count, known) = (results.len(), results.iter().position(|(known, _)| *known == combination));
             if known.is_none() && attempt == 0 && limits::reached!(MAX_CONFIRMATIONS, count >= MAX_CONFIRMATIONS) {
-                // A wrong specification must never go unreported.
-                return keeps_severity(finding).then(|| with_condition(group, further.configuration()));
+                return unconfirmed();
             }
             if known.is_none() && attempt > 0 && limits::exceeds!(count, MAX_SEARCHES_FOR_A_CAUSE) {
                 continue;
@@ -180,7 +186,7 @@ impl FindingConfirmation<'_> {
                 return Some(with_condition(if is_front_end { group } else { confirmed }, combination));
             }
         }
-        None
+        combinations.is_exhausted().then(unconfirmed).flatten()
     }
 
     /// Runs the analysis, or only the front end, on the file in a configuration, and stores the findings.

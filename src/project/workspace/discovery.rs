@@ -27,7 +27,7 @@ const BUILD_DIRECTORIES: [&str; 3] = ["build", "_build", "target"];
 
 /// The reason why the target of a symbolic link is not read.
 const LINK_OUT_OF_BOUNDS: &str =
-    "it is a symbolic link to a file outside the input paths, the -I directories and the project";
+    "it is a symbolic link whose target is hidden, or outside the input paths, the -I directories and the project";
 
 /// The result of file discovery.
 #[derive(Debug, Default)]
@@ -164,18 +164,18 @@ fn glob(text: &str) -> Result<(Glob, bool), globset::Error> {
 /// Finds the files to analyse at or below `paths`.
 pub fn find(paths: &[PathBuf], exclusions: &Exclusions) -> DiscoveredFiles {
     let _phase = tracing::info_span!("discover").entered();
-    let (mut found, mut named) = (DiscoveredFiles::default(), Vec::new());
+    let mut found = DiscoveredFiles::default();
     for path in paths {
         match fs::metadata(path) {
             Ok(metadata) if metadata.is_dir() => search(path, exclusions, &mut found),
-            Ok(_) => named.push(path),
+            Ok(_) => found.files.push(path.clone()),
             Err(error) => found.unreadable.push((path.clone(), reason(&error))),
         }
     }
     let (mut seen, mut real) = (HashSet::new(), RealPaths::default());
     let DiscoveredFiles { files, unreadable, passed_over } = &mut found;
     passed_over.sort();
-    let mut candidates = Vec::with_capacity(files.len() + named.len());
+    let mut candidates = Vec::with_capacity(files.len());
     for path in files.drain(..) {
         let real_path = real.real_path(&path);
         if exclusions.roots.enclose_real(&real_path) {
@@ -184,7 +184,6 @@ pub fn find(paths: &[PathBuf], exclusions: &Exclusions) -> DiscoveredFiles {
             unreadable.push((path, LINK_OUT_OF_BOUNDS.to_owned()));
         }
     }
-    candidates.extend(named.into_iter().map(|path| (path.clone(), real.real_path(path))));
     // A file's own path is preferred to a link, because its directory decides which of several modules a USE means.
     candidates.sort_by_cached_key(|(path, _)| (path.is_symlink(), path.clone()));
     files.extend(candidates.into_iter().filter_map(|(path, real_path)| seen.insert(real_path).then_some(path)));
@@ -192,13 +191,18 @@ pub fn find(paths: &[PathBuf], exclusions: &Exclusions) -> DiscoveredFiles {
     found
 }
 
-/// Returns the remaining source files of the projects that contain the `given` paths.
+/// Returns the remaining source files of the projects that contain the `given` paths. The files are spelled like the
+/// given ones: relative to the working directory, unless all given paths are absolute.
 pub fn rest_of_projects(given: &[PathBuf], exclusions: &Exclusions) -> Vec<PathBuf> {
+    let here = given.iter().any(|path| path.is_relative()).then(|| paths::real(Path::new(".")));
     let mut real = RealPaths::default();
     let given: HashSet<PathBuf> = given.iter().map(|path| real.real_path(path)).collect();
     let mut files = find(exclusions.roots.projects(), exclusions).files;
     files.retain(|path| !given.contains(&real.real_path(path)));
-    files
+    match here {
+        Some(here) => files.iter().map(|path| paths::relative(&here, path)).collect(),
+        None => files,
+    }
 }
 
 /// Returns all files below a directory, whatever their names. Directories are skipped as in [`find`], and links to
@@ -235,12 +239,16 @@ impl RealPaths {
 }
 
 fn search(root: &Path, exclusions: &Exclusions, found: &mut DiscoveredFiles) {
-    let mut passed_over = Vec::new();
+    let (mut passed_over, mut escaping) = (Vec::new(), Vec::new());
     let wanted = |entry: &DirEntry| match exclusions.reason(entry, root).filter(|_| entry.depth() > 0) {
         Some(reason) => {
             if entry.file_type().is_dir() || is_fortran(entry.path()) {
                 passed_over.push((entry.path().to_path_buf(), reason));
             }
+            false
+        }
+        None if entry.path_is_symlink() && entry.file_type().is_dir() && !exclusions.roots.enclose(entry.path()) => {
+            escaping.push(entry.path().to_path_buf());
             false
         }
         None => true,
@@ -266,6 +274,13 @@ fn search(root: &Path, exclusions: &Exclusions, found: &mut DiscoveredFiles) {
         }
     }
     found.passed_over.append(&mut passed_over);
+    // Only the link is reported, so that no name from outside is shown. A link to a directory of data is not an error.
+    let is_lost = |entry: DirEntry| is_fortran(entry.path()) && !exclusions.roots.enclose(entry.path());
+    escaping.retain(|link| {
+        let is_searched = |entry: &DirEntry| entry.depth() == 0 || exclusions.reason(entry, root).is_none();
+        WalkDir::new(link).into_iter().filter_entry(is_searched).flatten().any(is_lost)
+    });
+    found.unreadable.extend(escaping.into_iter().map(|link| (link, LINK_OUT_OF_BOUNDS.to_owned())));
 }
 
 /// Returns the system's error message without its error number.

@@ -136,13 +136,17 @@ impl Driver {
         let found = self.map(&other_paths, |path| search.look(path));
         declarations.extend(found.iter().map(|file| file.declarations));
         let found: Vec<Vec<ModuleSummary>> = found.into_iter().map(|file| file.modules).collect();
-        // External functions are taken only from the named files, because the other files may hold several programs. A
-        // module in the named files hides its namesakes, so that the user can choose among them.
+        // A module or external function in the named files hides its namesakes, so that the user can choose among them.
         let given: HashSet<String> = modules.iter().map(|module| module.name.clone()).collect();
         let is_hidden = |module: &ModuleSummary| !module.name.is_empty() && given.contains(&module.name);
         let mut is_visible = found.iter().map(|modules| !modules.iter().any(is_hidden));
         other_paths.retain(|_| is_visible.next() == Some(true));
-        modules.extend(found.into_iter().flatten().filter(|module| !module.name.is_empty() && !is_hidden(module)));
+        let functions = modules.iter().flat_map(|module| &module.external_functions);
+        let given_functions: HashSet<String> = functions.map(|function| function.name.clone()).collect();
+        for mut module in found.into_iter().flatten().filter(|module| !is_hidden(module)) {
+            module.external_functions.retain(|function| !given_functions.contains(&function.name));
+            modules.push(module);
+        }
         let declarations = digest(&(declarations, indexed, &other_paths, digest_of_bodies(&modules)));
         Project::new(paths, modules, options).with_inclusions(inclusions).with_rest(other_paths, declarations)
     }

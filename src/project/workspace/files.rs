@@ -6,6 +6,7 @@ use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
+use camfort_diagnostics::edit::refuse_escaping_links;
 use camfort_source::prescan::ReadFile;
 use rustc_hash::FxHashSet;
 
@@ -47,17 +48,19 @@ pub fn read(path: &Path) -> io::Result<Vec<u8>> {
 ///
 /// # Errors
 ///
-/// When the file is too large or cannot be read.
+/// When the file is too large or cannot be read, or [`refuse_escaping_links`] objects.
 pub fn read_named(path: &Path) -> io::Result<Vec<u8>> {
+    refuse_escaping_links(path)?;
     read_within_limit(File::open(path)?, 0)
 }
 
-/// Reads a regular file as text.
+/// Reads a regular file that is not source code, such as a baseline, as text.
 ///
 /// # Errors
 ///
-/// As for [`read`], and when the file is not valid UTF-8.
+/// As for [`read`], and when the file is not valid UTF-8 or [`refuse_escaping_links`] objects.
 pub fn read_text(path: &Path) -> io::Result<String> {
+    refuse_escaping_links(path)?;
     String::from_utf8(read(path)?).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
 }
 

@@ -44,8 +44,11 @@ pub(super) enum GitQuery<'q> {
     Commit(&'q str),
     /// Requests whether the clone is shallow. Git prints `true` if it is.
     IsShallow,
-    /// Requests the files of the commit with this id, with their sizes, separated by NUL.
+    /// Requests the files of the commit with this id, separated by NUL.
     Tree(&'q str),
+    /// Requests the ids of the objects of a commit, one on each line, without the files of `size_limit` bytes or more. A
+    /// `?` precedes each id that the clone lacks. Asking for the size of such an object would be an error.
+    Inventory { commit: &'q str, size_limit: u64 },
     /// Requests the paths in the index, separated by NUL.
     Index,
     /// Requests the objects whose ids are written to standard input.
@@ -104,7 +107,10 @@ impl Repository {
                 command.args(["rev-parse", "--verify", "--quiet", "--end-of-options", &format!("{name}^{{commit}}")])
             }
             GitQuery::IsShallow => command.args(["rev-parse", "--is-shallow-repository"]),
-            GitQuery::Tree(commit) => command.args(["ls-tree", "-r", "-l", "-z", "--full-tree", commit]),
+            GitQuery::Tree(commit) => command.args(["ls-tree", "-r", "-z", "--full-tree", commit]),
+            GitQuery::Inventory { commit, size_limit } => command
+                .args(["rev-list", "--objects", "--no-object-names", "--no-walk", "--missing=print"])
+                .args([&format!("--filter=blob:limit={size_limit}"), commit, "--"]),
             GitQuery::Index => command.args(["ls-files", "--cached", "-z"]),
             GitQuery::Objects => command.args(["cat-file", "--batch"]),
         };

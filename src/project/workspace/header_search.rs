@@ -1,6 +1,7 @@
 //! Finds included files that are not on the search path, so that a first run needs no `-I`.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
@@ -68,19 +69,15 @@ impl HeaderSearch {
         self.0.as_ref().map(moved).unwrap_or_default()
     }
 
-    /// Returns whether the project has files of this name with different contents. A build may use any of these files,
-    /// even if one of them is in the directory of the including file.
-    pub fn has_versions(&self, name: &str) -> bool {
+    /// Returns whether the project has files of this name with different contents.
+    pub(super) fn has_versions(&self, name: &str) -> bool {
         self.0.as_ref().is_some_and(|index| index.candidates(name).windows(2).any(|pair| pair[0].1 != pair[1].1))
     }
 
-    /// Returns the include file names that were searched for so far, sorted.
-    pub(super) fn searched_names(&self) -> Vec<String> {
-        let Some(index) = &self.0 else { return Vec::new() };
-        let mut names: Vec<String> =
-            index.candidates.lock().unwrap_or_else(PoisonError::into_inner).keys().cloned().collect();
-        names.sort();
-        names
+    /// Returns the include file names that were searched for so far.
+    pub(super) fn searched_names(&self) -> BTreeSet<String> {
+        let Some(index) = &self.0 else { return BTreeSet::new() };
+        index.candidates.lock().unwrap_or_else(PoisonError::into_inner).keys().cloned().collect()
     }
 
     /// Returns a hash of the paths and contents of all files that the include file name `name` may refer to.

@@ -26,6 +26,7 @@ mod front_end;
 mod git;
 mod header_search;
 mod in_order;
+mod lookups;
 mod module_search;
 mod openings;
 mod options;

@@ -102,7 +102,7 @@ impl<'o> ModuleSearch<'o> {
         if self.options.max_configurations == 0 || primary.inactive.is_empty() {
             return Vec::new();
         }
-        branch_model(path, bytes, primary.form, self.options)
+        branch_model(path, bytes, primary.form, self.options, None)
             .further_configurations(scope, self.options.max_configurations)
     }
 

@@ -2,14 +2,13 @@
 
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
 use anyhow::bail;
 use camfort_diagnostics::paths;
 use walkdir::WalkDir;
 
 use super::discovery::{self, Exclusions};
-use super::revision::{self, DifferentFiles, MAX_INCLUDE, Revision};
+use super::revision::{self, MAX_INCLUDE, Revision};
 use super::{SourceOptions, files};
 
 /// A file of a program.
@@ -28,8 +27,8 @@ pub struct Program {
     pub files: Vec<SourceFile>,
     /// The options for reading the files.
     pub options: SourceOptions,
-    /// For a program from a git revision, the files that differ in the work tree.
-    different: Option<Arc<DifferentFiles>>,
+    /// The git revision from which the program is read, if any.
+    pub revision: Option<Revision>,
     /// The directories that are searched for changed include files.
     roots: Vec<PathBuf>,
 }
@@ -49,7 +48,7 @@ impl Program {
             paths::text(resolved.strip_prefix(&real).unwrap_or(path))
         };
         let files = files.into_iter().map(|path| SourceFile { name: name(&path), path }).collect();
-        Program { files, options: options.clone(), different: None, roots: Vec::new() }
+        Program { files, options: options.clone(), revision: None, roots: Vec::new() }
     }
 
     /// Returns the paths of the program's files.
@@ -59,8 +58,8 @@ impl Program {
 
     /// Returns whether a file of this program is unchanged in the other version, where its contents are `bytes`.
     pub fn is_same_file(&self, file: &SourceFile, bytes: &[u8]) -> bool {
-        match &self.different {
-            Some(different) => !different.contains_key(&file.path),
+        match &self.revision {
+            Some(revision) => !revision.different.contains_key(&file.path),
             None => self.options.files.read(&file.path).is_ok_and(|own| own == bytes),
         }
     }
@@ -70,8 +69,8 @@ impl Program {
     pub fn changed_includes(&self, other: &Program) -> Vec<String> {
         let stem = |path: &Path| path.file_stem().map(|stem| stem.to_string_lossy().to_lowercase());
         let is_other = |path: &Path| !discovery::is_fortran(path);
-        if let Some(different) = &self.different {
-            return different.keys().filter(|path| is_other(path)).filter_map(|path| stem(path)).collect();
+        if let Some(revision) = &self.revision {
+            return revision.different.keys().filter(|path| is_other(path)).filter_map(|path| stem(path)).collect();
         }
         let others = |program: &Program| {
             let mut found: HashMap<PathBuf, PathBuf> = HashMap::new();
@@ -157,7 +156,7 @@ pub fn with_directory(
             *directory = there;
         }
     }
-    let program = |files, options, roots| Program { files, options, different: None, roots };
+    let program = |files, options, roots| Program { files, options, revision: None, roots };
     Ok(Versions {
         before: program(programs.0, base_options, roots.0),
         now: program(programs.1, options.clone(), roots.1),
@@ -187,5 +186,5 @@ fn of_revision(revision: Revision, named: &[PathBuf], options: &SourceOptions, e
     let name = |path: &Path| paths::text(path.strip_prefix(&revision.root).unwrap_or(path));
     let sources = revision.sources(named, exclusions);
     let files = sources.into_iter().map(|path| SourceFile { name: name(&path), path }).collect();
-    Program { files, options: revision.source_options(options), different: Some(revision.different), roots: Vec::new() }
+    Program { files, options: revision.source_options(options), revision: Some(revision), roots: Vec::new() }
 }

@@ -13,6 +13,7 @@ use camfort_syntax::Tree;
 use rustc_hash::{FxHashMap, FxHashSet, FxHasher};
 
 use super::discovery::RealPaths;
+use super::lookups::IncludeLookups;
 use super::module_search::ModuleSearch;
 use super::options::SourceOptions;
 use super::reading::{self, prescan_like};
@@ -45,6 +46,8 @@ pub struct Project {
     /// The files that include each included file (with links resolved), computed on first use.
     includers: OnceLock<HashMap<PathBuf, Vec<PathBuf>>>,
     pub(super) parsed: ParsedFiles,
+    /// The places in which all views have looked for included files.
+    pub(super) lookups: Arc<IncludeLookups>,
 }
 
 impl Project {
@@ -85,6 +88,7 @@ impl Project {
             inclusions: Vec::new(),
             includers: OnceLock::new(),
             parsed: ParsedFiles::default(),
+            lookups: Arc::default(),
         }
     }
 
@@ -187,7 +191,7 @@ impl Project {
         let known = lock().get(file).cloned();
         known.unwrap_or_else(|| {
             let bytes = self.options.files.read(file).unwrap_or_default();
-            let model = reading::branch_model(file, &bytes, guess_form(file, &bytes), &self.options);
+            let model = reading::branch_model(file, &bytes, guess_form(file, &bytes), &self.options, None);
             let switches = Arc::new(model.switches());
             lock().insert(file.to_path_buf(), Arc::clone(&switches));
             switches

@@ -1,13 +1,15 @@
 //! An older revision of a git repository, read without touching the work tree or the index.
 //!
 //! Git supplies only objects and the listing of the index (module `git`). Contents are compared here, byte for byte,
-//! and an unchanged file is read from the disk. Nothing is fetched, so a revision that the clone lacks is an error.
+//! and an unchanged file is read from the disk. Nothing is fetched, so it is an error if the clone lacks the revision,
+//! one of its source files, or a file that these include. A partial clone may lack all other files.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::path::{Component, Path, PathBuf};
 use std::process::Stdio;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use anyhow::{Context, anyhow, bail};
 use camfort_diagnostics::paths;
@@ -28,12 +30,15 @@ pub(super) type DifferentFiles = HashMap<PathBuf, Option<Vec<u8>>>;
 /// The contents of a revision.
 #[derive(Debug)]
 pub struct Revision {
+    name: String,
     /// The root of the work tree.
     pub root: PathBuf,
     /// The revision's files, as sorted paths in the work tree.
     files: Vec<PathBuf>,
     /// The files that differ between this revision and the work tree.
     pub(super) different: Arc<DifferentFiles>,
+    /// The files whose contents this clone lacks, each with whether an analysis has tried to read it.
+    unavailable: Arc<BTreeMap<PathBuf, AtomicBool>>,
 }
 
 impl Revision {
@@ -65,14 +70,39 @@ impl Revision {
     /// Returns options that read files as they were in the revision. A file that git does not track, such as a
     /// generated file or a file in a submodule, is read from the disk.
     pub fn source_options(&self, options: &SourceOptions) -> SourceOptions {
-        let different = Arc::clone(&self.different);
-        let read = move |path: &Path| match different.get(&paths::real(path)) {
-            Some(Some(bytes)) => Ok(bytes.clone()),
-            Some(None) => Err(io::Error::from(io::ErrorKind::NotFound)),
-            None => files::read(path),
+        let (different, unavailable) = (Arc::clone(&self.different), Arc::clone(&self.unavailable));
+        let roots = options.roots.clone();
+        let read = move |path: &Path| {
+            // The path of a file in the revision may be a symbolic link in the work tree, and lead anywhere.
+            let own = Some(paths::resolved(path)).filter(|own| different.get(own).is_some_and(Option::is_some));
+            let key = own.unwrap_or_else(|| paths::real(path));
+            if let Some(is_needed) = unavailable.get(&key) {
+                is_needed.store(true, Ordering::Relaxed);
+            }
+            match different.get(&key) {
+                Some(Some(bytes)) => Ok(bytes.clone()),
+                None if roots.enclose(path) => files::read(path),
+                Some(None) | None => Err(io::Error::from(io::ErrorKind::NotFound)),
+            }
         };
         SourceOptions { files: Files::new(read), ..options.clone() }
     }
+
+    /// Checks that the analysis of the revision was complete.
+    ///
+    /// # Errors
+    ///
+    /// When the analysis has tried to read a file whose contents this clone lacks.
+    pub fn check_complete(&self) -> anyhow::Result<()> {
+        match self.unavailable.iter().find(|(_, is_needed)| is_needed.load(Ordering::Relaxed)) {
+            Some((path, _)) => Err(not_in_clone(&paths::below(&self.root, path), &self.name)),
+            None => Ok(()),
+        }
+    }
+}
+
+fn not_in_clone(path: &Path, revision: &str) -> anyhow::Error {
+    anyhow!("this clone does not contain '{}' of '{revision}' (a partial clone?): fetch it first", path.display())
 }
 
 /// Reads a revision of the repository in which a path lies.
@@ -83,29 +113,48 @@ impl Revision {
 pub fn read(name: &str, path: &Path) -> anyhow::Result<Revision> {
     let repository = Repository::containing(path)?;
     let root = repository.root().to_path_buf();
-    let tree = repository.output(GitQuery::Tree(&commit(&repository, name)?));
-    let tree =
-        tree.with_context(|| format!("this clone lacks a part of '{name}' (a partial clone?): fetch it first"))?;
-    let entries: HashMap<PathBuf, Blob> = tree.split(|&byte| byte == 0).filter_map(blob).collect();
+    let commit = commit(&repository, name)?;
+    let incomplete = || format!("this clone lacks a part of '{name}' (a partial clone?): fetch it first");
+    let tree = repository.output(GitQuery::Tree(&commit)).with_context(incomplete)?;
     let all: HashSet<PathBuf> = tree.split(|&byte| byte == 0).filter_map(entry).map(|(path, _)| path).collect();
-    // Files that were added later do not exist in the revision.
     let tracked = repository.output(GitQuery::Index)?;
-    let tracked = tracked.split(|&byte| byte == 0).filter(|path| !path.is_empty()).map(path_from_bytes);
-    let mut different: DifferentFiles =
-        tracked.filter(|path| !all.contains(path)).map(|path| (root.join(path), None)).collect();
-    let largest = |path: &Path| if discovery::is_fortran(path) { MAX_BYTES } else { MAX_INCLUDE };
-    let comparable = entries.iter().filter(|(path, blob)| blob.size <= largest(path));
-    let mut wanted: Vec<(PathBuf, String)> = comparable.map(|(path, blob)| (path.clone(), blob.id.clone())).collect();
-    wanted.sort();
+    let tracked: HashSet<PathBuf> =
+        tracked.split(|&byte| byte == 0).filter(|path| !path.is_empty()).map(path_from_bytes).collect();
+    // Files that were added later do not exist in the revision.
+    let mut different: DifferentFiles = tracked.difference(&all).map(|path| (root.join(path), None)).collect();
+    let of_sources = inventory(&repository, &commit, MAX_BYTES).with_context(incomplete)?;
+    let of_others = inventory(&repository, &commit, MAX_INCLUDE).with_context(incomplete)?;
+    let (mut files, mut wanted, mut unavailable) = (Vec::new(), Vec::new(), BTreeMap::new());
+    for (path, id) in tree.split(|&byte| byte == 0).filter_map(blob) {
+        let (file, is_source) = (root.join(&path), discovery::is_fortran(&path));
+        match if is_source { &of_sources } else { &of_others }.get(id) {
+            Some(Availability::Present) => wanted.push((path, id.to_owned())),
+            // A sparse checkout omits this file from both versions.
+            Some(Availability::Missing) if tracked.contains(&path) && !file.exists() => continue,
+            Some(Availability::Missing) if is_source => return Err(not_in_clone(&path, name)),
+            Some(Availability::Missing) => {
+                different.insert(file.clone(), None);
+                unavailable.insert(file.clone(), AtomicBool::new(false));
+            }
+            // The file is too large to be compared.
+            None => {}
+        }
+        files.push(file);
+    }
     blobs(&repository, name, wanted, |path, bytes| {
         let path = root.join(path);
         if files::read(&path).ok().as_ref() != Some(&bytes) {
             different.insert(path, Some(bytes));
         }
     })?;
-    let mut files: Vec<PathBuf> = entries.into_keys().map(|path| root.join(path)).collect();
     files.sort();
-    Ok(Revision { root, files, different: Arc::new(different) })
+    Ok(Revision {
+        name: name.to_owned(),
+        root,
+        files,
+        different: Arc::new(different),
+        unavailable: Arc::new(unavailable),
+    })
 }
 
 /// Returns whether a name is a revision of the repository that contains a path.
@@ -113,27 +162,37 @@ pub fn exists(name: &str, path: &Path) -> bool {
     Repository::containing(path).is_ok_and(|repository| repository.output(GitQuery::Commit(name)).is_ok())
 }
 
-/// A file of a revision.
-struct Blob {
-    id: String,
-    size: u64,
+/// Whether a clone has the contents of an object.
+enum Availability {
+    Present,
+    Missing,
 }
 
-/// Splits an entry of `git ls-tree -l -z` into its path and the fields before it.
+/// Returns the objects of a commit by id, without the files that are present and larger than `max_bytes`.
+fn inventory(repository: &Repository, commit: &str, max_bytes: u64) -> anyhow::Result<HashMap<String, Availability>> {
+    let listing = repository.output(GitQuery::Inventory { commit, size_limit: max_bytes + 1 })?;
+    let object = |line: &str| match line.strip_prefix('?') {
+        Some(id) => (id.to_owned(), Availability::Missing),
+        None => (line.to_owned(), Availability::Present),
+    };
+    Ok(String::from_utf8_lossy(&listing).lines().map(object).collect())
+}
+
+/// Splits an entry of `git ls-tree -z` into its path and the fields before it.
 fn entry(entry: &[u8]) -> Option<(PathBuf, &str)> {
     let at = entry.iter().position(|&byte| byte == b'\t')?;
     Some((path_from_bytes(&entry[at + 1..]), std::str::from_utf8(&entry[..at]).ok()?))
 }
 
-/// Returns the regular file in a `git ls-tree` entry, or `None` for a link or submodule.
-fn blob(text: &[u8]) -> Option<(PathBuf, Blob)> {
+/// Returns the path and id of the regular file in a `git ls-tree` entry, or `None` for a link or submodule.
+fn blob(text: &[u8]) -> Option<(PathBuf, &str)> {
     let (path, head) = entry(text)?;
     let mut parts = head.split_ascii_whitespace();
-    let (mode, kind, id, size) = (parts.next()?, parts.next()?, parts.next()?, parts.next()?);
+    let (mode, kind, id) = (parts.next()?, parts.next()?, parts.next()?);
     let is_file = kind == "blob" && mode.starts_with("100");
     // A crafted tree can have an entry named `..`.
     let is_inside = path.components().all(|component| matches!(component, Component::Normal(_)));
-    (is_file && is_inside).then(|| (path, Blob { id: id.to_owned(), size: size.parse().unwrap_or(0) }))
+    (is_file && is_inside).then_some((path, id))
 }
 
 /// Returns the id of the commit that a revision name refers to.
@@ -178,7 +237,7 @@ fn blobs(
         let Some(size) = size else {
             let _ = child.kill();
             let _ = child.wait();
-            bail!("this clone does not contain '{}' of '{name}' (a partial clone?): fetch it first", path.display());
+            return Err(not_in_clone(&path, name));
         };
         let mut bytes = vec![0; size + 1];
         output.read_exact(&mut bytes).context("git ended early")?;

@@ -1,14 +1,15 @@
 //! The directories from which a run may show source: the input paths, the `-I` directories on the command line, and the
 //! project.
 //!
-//! An attacker could submit a file that includes `/etc/passwd`, to make its lines appear in the log. So the target of
-//! an INCLUDE line or a symbolic link is read only if its resolved path is below one of these directories. Text that is
-//! never read cannot appear in any output format.
+//! An attacker could submit a file that includes `/etc/passwd` or `.git/config`, to make its lines appear in the log.
+//! So the target of an INCLUDE line or a symbolic link is read only if its resolved path is below one of these
+//! directories, with no hidden name on the way from there. Text that is never read cannot appear in any output format.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use camfort_diagnostics::paths::{self, project, real};
+use camfort_diagnostics::edit::refuse_escaping_links;
+use camfort_diagnostics::paths::{self, is_visible_from, project, real};
 use camfort_source::prescan::MayInclude;
 
 /// The directories from which sources may be read. The default allows all.
@@ -17,7 +18,8 @@ pub struct SourceRoots(Option<Arc<Directories>>);
 
 #[derive(Clone, Debug)]
 struct Directories {
-    /// The root directories, with symbolic links resolved. Links inside these directories are not trusted.
+    /// The root directories and the named files, with symbolic links resolved. Links inside these directories are not
+    /// trusted.
     real: Vec<PathBuf>,
     /// The directories in `real` that are the project roots of the paths on the command line.
     projects: Vec<PathBuf>,
@@ -27,12 +29,15 @@ struct Directories {
 }
 
 impl SourceRoots {
-    /// Creates the roots of a run: the directories in `given`, the directories of the files in `given`, the projects
-    /// that contain either, and the directories in `named`.
+    /// Creates the roots of a run: the paths in `given`, the directories of the files in `given`, the projects that
+    /// contain either, and the directories in `named`. The caller must have checked the links in `given`.
     pub fn new(given: &[PathBuf], named: impl Iterator<Item = PathBuf>) -> SourceRoots {
         let (mut roots, mut projects): (Vec<PathBuf>, Vec<PathBuf>) = (Vec::new(), Vec::new());
         for path in given {
             let path = paths::resolved(path);
+            if path.is_symlink() || path.file_name().is_some_and(paths::is_hidden) {
+                roots.push(real(&path));
+            }
             let directory = match path.parent() {
                 Some(parent) if !path.is_dir() => parent.to_path_buf(),
                 _ => path,
@@ -48,8 +53,10 @@ impl SourceRoots {
             directories.dedup();
         }
         let is_inside = |directory: &PathBuf| roots.iter().any(|root| real(directory).starts_with(root));
-        let trusted = named.filter(|directory| !is_inside(directory)).map(|directory| paths::resolved(&directory));
-        let trusted = trusted.collect();
+        let named = named.filter(|directory| refuse_escaping_links(directory).is_ok());
+        let (inside, outside): (Vec<PathBuf>, Vec<PathBuf>) = named.partition(is_inside);
+        roots.extend(inside.iter().map(|directory| real(directory)));
+        let trusted = outside.iter().map(|directory| paths::resolved(directory)).collect();
         SourceRoots(Some(Arc::new(Directories { real: roots, projects, trusted })))
     }
 
@@ -65,20 +72,25 @@ impl SourceRoots {
         self.0.as_ref().map_or(&[], |directories| &directories.projects)
     }
 
-    /// Returns whether a file lies under one of the roots, after resolving links.
+    /// Returns whether a file may be read: after resolving links, it lies under one of the roots and is not hidden.
     pub fn enclose(&self, path: &Path) -> bool {
         let Some(directories) = &self.0 else { return true };
         let resolved = paths::resolved(path);
-        directories.trusted.iter().any(|root| resolved.starts_with(root)) || self.enclose_real(&real(path))
+        // A source tree may lie inside a trusted directory, as with `-I ..`.
+        let is_trusted = || {
+            directories.trusted.iter().any(|root| is_visible_from(root, &resolved))
+                && refuse_escaping_links(path).is_ok()
+        };
+        self.enclose_real(&real(path)) || is_trusted()
     }
 
-    /// Returns whether a path without symbolic links lies under one of the roots.
+    /// Returns whether a path without symbolic links lies under one of the roots and is not hidden.
     pub fn enclose_real(&self, path: &Path) -> bool {
         let Some(directories) = &self.0 else { return true };
-        directories.real.iter().any(|root| path.starts_with(root))
+        directories.real.iter().any(|root| is_visible_from(root, path))
     }
 
-    /// Returns a closure that tests whether a file lies under one of the roots.
+    /// Returns a closure that tests whether a file may be read.
     pub(super) fn function(&self) -> MayInclude {
         let roots = self.clone();
         Arc::new(move |path| roots.enclose(path))

@@ -10,6 +10,7 @@ use camfort_source::{BranchModel, BranchScope, Configuration, SourceText, Source
 use camfort_syntax::Tree;
 use rustc_hash::FxHashSet;
 
+use super::lookups::IncludeLookups;
 use super::project::{Project, fingerprint};
 use super::view_data::ViewData;
 use super::{front_end, reading};
@@ -38,7 +39,8 @@ impl Project {
 
     /// Returns a view, in the primary configuration, that treats `bytes` as the contents of the file `path`.
     pub fn view(&self, path: &Path, bytes: impl Into<Vec<u8>>) -> FileView<'_> {
-        let data = ViewData { path: path.to_path_buf(), bytes: Arc::new(bytes.into()), ..ViewData::default() };
+        let (path, bytes) = (path.to_path_buf(), Arc::new(bytes.into()));
+        let data = ViewData { path, bytes, lookups: self.lookups.for_file(), ..ViewData::default() };
         FileView { project: self, data: Arc::new(data) }
     }
 }
@@ -73,7 +75,8 @@ impl<'p> FileView<'p> {
 
     /// Returns the file's syntax tree, in the source form and line length that parse best.
     pub fn tree(&self) -> &Tree {
-        let parse = || reading::parse_in(self.path(), self.bytes(), self.project.options(), self.configuration());
+        let (options, lookups) = (self.project.options(), Some(self.lookups()));
+        let parse = || reading::parse_in(self.path(), self.bytes(), options, self.configuration(), lookups);
         self.data.tree.get_or_init(|| tracing::debug_span!("parse").in_scope(parse))
     }
 
@@ -121,8 +124,8 @@ impl<'p> FileView<'p> {
     }
 
     /// Returns additional views that also activate the preprocessor branches of headers that contain only declarations.
-    /// A view is omitted if it includes a file that is not among [`FileView::all_texts`], so cached results need no
-    /// further inputs.
+    /// A view is omitted if it includes a file that is not among [`FileView::all_texts`], because findings could not
+    /// quote that file.
     pub fn declaration_configurations(&self) -> Vec<FileView<'p>> {
         let limit = self.project.options().max_configurations;
         if limit == 0 || !self.configuration().is_primary() || self.tree().source.inactive.is_empty() {
@@ -152,16 +155,33 @@ impl<'p> FileView<'p> {
         let (path, bytes) = (self.data.path.clone(), Arc::clone(&self.data.bytes));
         FileView {
             project: self.project,
-            data: Arc::new(ViewData { path, bytes, configuration, ..ViewData::default() }),
+            data: Arc::new(ViewData {
+                path,
+                bytes,
+                configuration,
+                lookups: Arc::clone(self.lookups()),
+                ..ViewData::default()
+            }),
         }
     }
 
     /// Returns the conditions of the file's preprocessor branches.
     pub(super) fn branch_model(&self) -> &BranchModel {
         let form = self.tree().source.form;
-        self.data
-            .branch_model
-            .get_or_init(|| reading::branch_model(self.path(), self.bytes(), form, self.project.options()))
+        let (options, lookups) = (self.project.options(), Some(self.lookups()));
+        self.data.branch_model.get_or_init(|| reading::branch_model(self.path(), self.bytes(), form, options, lookups))
+    }
+
+    /// Returns the places in which included files were looked for so far, in any configuration.
+    pub(super) fn lookups(&self) -> &Arc<IncludeLookups> {
+        &self.data.lookups
+    }
+
+    /// Returns whether the project has files of this name with different contents. A build may use any of these files,
+    /// even if one of them is in the directory of the including file.
+    pub fn has_header_versions(&self, name: &str) -> bool {
+        self.lookups().add_header_name(name);
+        self.project.options().headers.has_versions(name)
     }
 
     /// Returns [`FileView::texts`], followed by the files that only further configurations include. Merged findings

@@ -8,6 +8,8 @@ use camfort_source::{BranchModel, Configuration, SourceTexts};
 use camfort_syntax::Tree;
 use rustc_hash::FxHashMap;
 
+use super::lookups::IncludeLookups;
+
 /// The maximum total size of the statements whose syntax trees a project caches, in bytes. The trees and names take
 /// about 25 times as much memory.
 const MAX_CACHED_BYTES: usize = 8 << 20;
@@ -18,6 +20,8 @@ pub(super) struct ViewData {
     pub path: PathBuf,
     pub bytes: Arc<Vec<u8>>,
     pub configuration: Configuration,
+    /// The search for included files. All configurations of the text share it.
+    pub lookups: Arc<IncludeLookups>,
     pub tree: OnceLock<Tree>,
     pub names: OnceLock<Resolved>,
     pub branch_model: OnceLock<BranchModel>,

@@ -8,7 +8,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Debug;
-use std::path::{Path, PathBuf};
+use std::path::{Component, Path, PathBuf};
 use std::sync::Arc;
 
 use rustc_hash::FxHashMap;
@@ -143,7 +143,13 @@ fn nearest_candidates(candidates: Vec<(usize, &Path)>) -> BTreeMap<PathBuf, Vec<
 
 /// Returns a file and the directories around it, innermost first. The last is the empty path, which holds all files.
 fn enclosing_paths(file: &Path) -> Vec<PathBuf> {
-    let file = std::path::absolute(file).unwrap_or_default();
-    let named = file.ancestors().filter(|path| !path.as_os_str().is_empty());
+    let mut resolved = PathBuf::new();
+    for component in std::path::absolute(file).unwrap_or_default().components() {
+        match component {
+            Component::ParentDir => drop(resolved.pop()),
+            component => resolved.push(component),
+        }
+    }
+    let named = resolved.ancestors().filter(|path| !path.as_os_str().is_empty());
     named.map(Path::to_path_buf).chain([PathBuf::new()]).collect()
 }

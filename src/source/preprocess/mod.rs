@@ -18,7 +18,7 @@ mod kinds;
 mod macros;
 mod uses;
 
-pub use super::preprocess::branches::{BranchModel, BranchScope, LineRole, line_role};
+pub use super::preprocess::branches::{BranchModel, BranchScope, LineRole, NamedCombinations, line_role};
 pub use super::preprocess::includes::paths_of_included;
 pub use super::preprocess::kinds::{HIDDEN_STATEMENT, is_preprocessed};
 

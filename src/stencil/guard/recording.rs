@@ -204,8 +204,10 @@ impl ProgramRecorder<'_> {
             reduce(file, units);
             units.iter_mut().for_each(|unit| share_statements(unit, &units_now));
         };
-        let (recorded_before, _) = self.files(before, &indexed(before), &compared(before), &reduce_and_share);
+        let (mut recorded_before, _) = self.files(before, &indexed(before), &compared(before), &reduce_and_share);
         drop(units_now);
+        let incomplete = before.revision.as_ref().and_then(|revision| revision.check_complete().err());
+        recorded_before.failures.extend(incomplete.map(|error| error.to_string()));
         let unchanged = now.files.iter().filter(|file| concern(file) < Concern::Mentions).count();
         Sides { before: recorded_before, now: recorded_now, project, unchanged }
     }

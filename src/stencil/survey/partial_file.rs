@@ -97,7 +97,8 @@ pub fn merge(paths: &[PathBuf], into: Option<&Path>) -> anyhow::Result<(PartialM
     let mut output = into.map(NewPartial::begin).transpose()?;
     for path in paths {
         let about = || format!("partial result '{}'", path.display());
-        let file = files::open(path).with_context(|| format!("cannot open '{}'", path.display()))?;
+        let file = refuse_escaping_links(path).and_then(|()| files::open(path));
+        let file = file.with_context(|| format!("cannot open '{}'", path.display()))?;
         let add = |header: &PartialHeader, record: &FileCounts| {
             output.as_mut().map_or(Ok(()), |output| output.add(header, record))
         };

@@ -16,8 +16,6 @@ use crate::lower::lower_file;
 /// A lowered file, with the additional facts that can be computed only from its syntax tree.
 #[derive(Debug)]
 pub(crate) struct LinkedFile {
-    /// The files that the file includes.
-    pub included: Vec<String>,
     code: FileCode,
     /// For each external procedure that this file calls, the files that may define it.
     externals: FxHashMap<String, Vec<String>>,
@@ -37,8 +35,7 @@ impl LinkedFile {
                 externals.insert(call.name.clone(), files.iter().map(|path| path.display().to_string()).collect());
             }
         }
-        let included = view.texts().all()[1..].iter().map(|text| text.path.display().to_string()).collect();
-        LinkedFile { included, code, externals, branches: open_branches(view) }
+        LinkedFile { code, externals, branches: open_branches(view) }
     }
 }
 

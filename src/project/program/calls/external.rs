@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use camfort_diagnostics::paths;
 use camfort_semantics::names::{fingerprint, nearest_files};
 use camfort_syntax::{StatementKind, Tree, UnitKind};
 use rustc_hash::FxHashMap;
@@ -53,8 +54,19 @@ pub(super) type LocatedDefinition = (PathBuf, ExternalDefinition);
 pub struct ExternalProcedures(FxHashMap<String, Vec<LocatedDefinition>>);
 
 impl ExternalProcedures {
-    pub(super) fn add(&mut self, file: &Path, definition: &ExternalDefinition) {
-        self.0.entry(definition.name.clone()).or_default().push((file.to_path_buf(), definition.clone()));
+    /// Indexes the definitions of a project. As with modules, a procedure in a named file hides its namesakes in the
+    /// other files, so that the user can choose among them. A procedure that belongs to a main program hides nothing.
+    pub(super) fn new(definitions: Vec<LocatedDefinition>, is_named: impl Fn(&Path) -> bool) -> Self {
+        let mut by_name: FxHashMap<String, Vec<LocatedDefinition>> = FxHashMap::default();
+        for located in definitions {
+            by_name.entry(located.1.name.clone()).or_default().push(located);
+        }
+        for namesakes in by_name.values_mut() {
+            if namesakes.iter().any(|(file, definition)| is_named(file) && !definition.is_beside_program) {
+                namesakes.retain(|(file, _)| is_named(file));
+            }
+        }
+        ExternalProcedures(by_name)
     }
 
     /// Returns a hash of the definitions. The text of a procedure counts only if another procedure has the same name.
@@ -117,7 +129,8 @@ impl ExternalProcedures {
             let files: Vec<&Path> = chosen.iter().map(|(file, _)| file.as_path()).collect();
             chosen = nearest_files(&files, path).into_iter().map(|index| chosen[index]).collect();
         }
-        let is_neighbour = |(file, _): &&LocatedDefinition| file.parent() == path.parent();
+        let is_neighbour =
+            |(file, _): &&LocatedDefinition| paths::resolved(file).parent() == paths::resolved(path).parent();
         if !foreign.is_empty() && !chosen.iter().any(is_neighbour) && !user.has_main_program() {
             let is_last_resort = chosen.is_empty();
             chosen.extend(foreign.into_iter().filter(|one| is_last_resort || is_neighbour(one)));

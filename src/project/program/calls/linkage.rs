@@ -47,15 +47,15 @@ impl ProgramCalls {
         digest(&(self.externals.digest(), self.indirect.digest()))
     }
 
-    /// Combines the contributions of all files. Only the `named` files provide external procedures, because the others
-    /// may belong to unrelated programs.
+    /// Combines the contributions of all files. `named` lists the files that the user named.
     pub fn solve(files: &[(&Path, &FileLinkage)], named: &[PathBuf]) -> Self {
-        let mut named: FxHashSet<&Path> = named.iter().map(PathBuf::as_path).collect();
-        let mut externals = ExternalProcedures::default();
+        let named: FxHashSet<&Path> = named.iter().map(PathBuf::as_path).collect();
+        let (mut definitions, mut seen) = (Vec::new(), FxHashSet::default());
         // Summaries describe the first configuration of a file, so the later ones define nothing.
-        for (path, file) in files.iter().filter(|(path, _)| named.remove(path)) {
-            file.externals.iter().for_each(|definition| externals.add(path, definition));
+        for (path, file) in files.iter().filter(|(path, _)| seen.insert(*path)) {
+            definitions.extend(file.externals.iter().map(|definition| (path.to_path_buf(), definition.clone())));
         }
+        let externals = ExternalProcedures::new(definitions, |path| named.contains(path));
         let flows: Vec<&ProcedureFlows> = files.iter().map(|(_, file)| &file.flows).collect();
         ProgramCalls { externals, indirect: IndirectTargets::solve(&flows) }
     }

@@ -2,14 +2,14 @@
 
 use std::any::type_name;
 use std::hash::Hash;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use rustc_hash::FxHashMap;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::inputs::{InputLog, TextDigest, text_digest};
+use super::inputs::{InputLog, InputRecord};
 use super::store::Cache;
 use crate::workspace::digest::digest;
 use crate::workspace::project::Project;
@@ -24,19 +24,20 @@ pub struct FileCache(FileStore);
 enum FileStore {
     /// Entries in the on-disk cache. `environment` is a hash of the project's declarations, and of the included files
     /// that were read to find them.
-    Disk { cache: Arc<Cache>, environment: u128 },
+    Disk { cache: Arc<Cache>, environment: u128, log: Arc<InputLog> },
     /// The serialised entries in memory. They are valid for one project only.
     Memory(Arc<Mutex<FxHashMap<u128, Vec<u8>>>>),
 }
 
-/// The hashes of the source files from which a result was computed: the file itself, and each file that it includes.
-type SourceDigests = (u128, Vec<(PathBuf, TextDigest)>);
+/// The entry for a file: the hash of its text, the state of every place in which it looks for included files, and the
+/// result.
+type FileEntry<T> = (u128, InputRecord, T);
 
 impl FileCache {
     /// Creates the cache for a project that has just been indexed. `log` holds the files that the indexing read.
-    pub fn new(cache: Arc<Cache>, project: &Project, log: &InputLog) -> Self {
+    pub fn new(cache: Arc<Cache>, project: &Project, log: Arc<InputLog>) -> Self {
         let included = log.record(&project.all_paths().collect());
-        FileCache(FileStore::Disk { cache, environment: digest(&(project.declarations_digest(), included)) })
+        FileCache(FileStore::Disk { cache, environment: digest(&(project.declarations_digest(), included)), log })
     }
 
     /// Creates a cache that is not written to disk. It must be used with one project only.
@@ -62,45 +63,56 @@ impl FileCache {
         view: &FileView<'_>,
         variant: &impl Hash,
     ) -> Option<T> {
-        let ((own, included), result): (SourceDigests, T) = self.get(file_key::<T>(view, variant))?;
-        let is_unchanged = |(path, stored): &(PathBuf, TextDigest)| included_digest(view, path) == *stored;
-        (own == digest(view.bytes()) && included.iter().all(is_unchanged)).then_some(result)
+        let (text, inputs, result): FileEntry<T> = self.get(file_key::<T>(view, variant))?;
+        (text == digest(view.bytes()) && self.log(view.project()).confirms(&inputs)).then(|| {
+            inputs.add_to(view.lookups());
+            result
+        })
     }
 
     /// Stores a result for [`FileCache::load`], in place of any earlier result of the same computation.
     pub(in crate::workspace) fn store<T: Serialize>(&self, view: &FileView<'_>, variant: &impl Hash, result: &T) {
-        let included = view.all_texts().all().iter().skip(1);
-        let included = included.map(|one| (one.path.clone(), included_digest(view, &one.path)));
-        let sources: SourceDigests = (digest(view.bytes()), included.collect());
-        self.put(file_key::<T>(view, variant), &(sources, result));
+        let inputs = self.log(view.project()).record_of(view.lookups().places());
+        self.put::<FileEntry<&T>>(file_key::<T>(view, variant), &(digest(view.bytes()), inputs, result));
     }
 
-    /// Returns the stored result for a whole project, or computes and stores it. `compute` also returns the included
-    /// files that the result depends on. The type of the result and `options` identify the computation.
+    /// Returns the stored result for a whole project, or computes and stores it. The type of the result and `options`
+    /// identify the computation.
     pub fn get_or_combine<T: Serialize + DeserializeOwned>(
         &self,
         project: &Project,
         options: u128,
-        compute: &mut dyn FnMut() -> (T, Vec<PathBuf>),
+        compute: &mut dyn FnMut() -> T,
     ) -> T {
-        let key = digest(&(type_name::<T>(), options, project.paths()));
-        let text = |path: &Path| project.options().files.read(path).as_ref().ok().map(digest);
-        let own = digest(&project.all_paths().map(|path| (path, text(path))).collect::<Vec<_>>());
-        if let Some(((stored_own, included), result)) = self.get::<(SourceDigests, T)>(key)
-            && stored_own == own
-            && included.iter().all(|(path, stored)| text(path) == *stored)
+        let (key, log) = (digest(&(type_name::<T>(), options, project.paths())), self.log(project));
+        if let Some((inputs, result)) = self.get::<(InputRecord, T)>(key)
+            && log.confirms(&inputs)
         {
             return result;
         }
-        let (result, included) = compute();
-        let sources: SourceDigests = (own, included.iter().map(|path| (path.clone(), text(path))).collect());
-        self.put(key, &(sources, &result));
+        // The sources are read first, so that a document that is edited meanwhile invalidates the result.
+        for path in project.all_paths() {
+            log.state(path);
+        }
+        let result = compute();
+        let mut places = project.lookups.places();
+        places.paths.extend(project.all_paths().map(Path::to_path_buf));
+        self.put(key, &(log.record_of(places), &result));
         result
+    }
+
+    /// Returns the log that knows the state of the input files. A project in an editor outlasts changes to its files,
+    /// so it gets a new log each time.
+    fn log(&self, project: &Project) -> Arc<InputLog> {
+        match &self.0 {
+            FileStore::Disk { log, .. } => Arc::clone(log),
+            FileStore::Memory(_) => Arc::new(InputLog::new(project.options())),
+        }
     }
 
     fn get<T: DeserializeOwned>(&self, key: u128) -> Option<T> {
         match &self.0 {
-            FileStore::Disk { cache, environment } => cache.get(digest(&(environment, key))),
+            FileStore::Disk { cache, environment, .. } => cache.get(digest(&(environment, key))),
             FileStore::Memory(entries) => {
                 postcard::from_bytes(entries.lock().unwrap_or_else(PoisonError::into_inner).get(&key)?).ok()
             }
@@ -109,7 +121,8 @@ impl FileCache {
 
     fn put<T: Serialize>(&self, key: u128, value: &T) {
         match &self.0 {
-            FileStore::Disk { cache, environment } => cache.put(digest(&(environment, key)), value),
+            FileStore::Disk { log, .. } if log.has_seen_change() => {}
+            FileStore::Disk { cache, environment, .. } => cache.put(digest(&(environment, key)), value),
             FileStore::Memory(entries) => {
                 let entry = postcard::to_stdvec(value).ok().map(|bytes| (key, bytes));
                 entries.lock().unwrap_or_else(PoisonError::into_inner).extend(entry);
@@ -120,8 +133,4 @@ impl FileCache {
 
 fn file_key<T>(view: &FileView<'_>, variant: &impl Hash) -> u128 {
     digest(&(type_name::<T>(), view.path(), variant))
-}
-
-fn included_digest(view: &FileView<'_>, path: &Path) -> TextDigest {
-    text_digest(&view.project().options().files, path)
 }

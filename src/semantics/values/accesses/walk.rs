@@ -309,7 +309,10 @@ impl<'a, 't> AccessWalker<'a, 't> {
     }
 
     fn next_branch(&mut self, id: StatementId, kind: &'t StatementKind, uses: &[VariableUse<'t>]) {
-        self.record_possible_stop(id - 1);
+        // A fragment may begin with the branch of a construct that another file opens.
+        if id > StatementId::default() {
+            self.record_possible_stop(id - 1);
+        }
         self.control.leave_branch();
         self.perform(id, uses);
         let condition = if let StatementKind::ElseIf(condition, _) = kind {

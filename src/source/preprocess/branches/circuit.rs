@@ -136,6 +136,7 @@ impl<'c> CircuitSearch<'c> {
     /// Forgets which gates must stay true, sets `inputs` to true, and sets all other inputs to false.
     pub(super) fn restart(&mut self, inputs: &[Gate]) {
         self.required.clear();
+        self.steps += self.states.len();
         self.states.fill(FREE);
         self.states[Gate::FALSE.node()] = CLEARED;
         inputs.iter().for_each(|input| self.states[input.node()] = SET);
@@ -183,6 +184,20 @@ impl<'c> CircuitSearch<'c> {
             }
             self.evaluate();
         }
+    }
+
+    /// Returns a subset of the inputs that keeps the gates true, and from which no single input can be removed.
+    pub(super) fn minimal_inputs(&mut self, inputs: &[Gate], gates: &[Gate]) -> Vec<Gate> {
+        let is_relevant = self.circuit.cone(gates);
+        let mut needed: Vec<Gate> = inputs.iter().copied().filter(|input| is_relevant[input.node()]).collect();
+        for index in (0..needed.len()).rev() {
+            let input = needed.remove(index);
+            self.restart(&needed);
+            if !gates.iter().all(|&gate| self.holds(gate)) {
+                needed.insert(index, input);
+            }
+        }
+        needed
     }
 
     fn release(&mut self, inputs: &[usize]) {

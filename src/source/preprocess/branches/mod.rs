@@ -9,6 +9,7 @@
 //! The model only proposes configurations. The prescanner decides which lines each of them really activates.
 
 mod circuit;
+mod combinations;
 mod condition;
 mod macro_states;
 mod model;
@@ -16,5 +17,6 @@ mod outline;
 mod plan;
 mod unit;
 
+pub use combinations::NamedCombinations;
 pub use model::{BranchModel, BranchScope};
 pub use outline::{LineRole, line_role};

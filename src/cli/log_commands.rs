@@ -1,0 +1,128 @@
+//! Escapes the text that a CI runner would take for a command.
+//!
+//! Runners scan the log of a job for commands that set variables, hide output or upload files. Azure Pipelines and
+//! GitHub Actions find `##vso[…]` and `##[…]` anywhere in a line, and GitHub also finds `::name::` after leading
+//! blanks. Source lines, file names and messages can all contain such text. So it is escaped where it leaves the
+//! process, and not in each renderer. One character of each command is replaced, so the columns of a line stay aligned.
+
+use std::borrow::Cow;
+use std::io::{self, Write};
+
+use camfort_diagnostics::Format;
+use memchr::memmem;
+
+/// The syntax of an output stream, which determines how a character is escaped.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum StreamSyntax {
+    /// Plain text. It has no escapes, so the character is replaced by U+FFFD, as control characters are.
+    Text,
+    /// Plain text whose lines are this program's own commands to GitHub Actions.
+    WorkflowCommands,
+    /// JSON. Escaping does not change the value of a string.
+    Json,
+    /// XML or HTML. Escaping does not change the text of an element or attribute.
+    Markup,
+}
+
+impl From<Format> for StreamSyntax {
+    fn from(format: Format) -> Self {
+        match format {
+            Format::Full | Format::Concise => StreamSyntax::Text,
+            Format::Github => StreamSyntax::WorkflowCommands,
+            Format::Json | Format::Jsonl | Format::Sarif | Format::Gitlab | Format::Rdjsonl => StreamSyntax::Json,
+            Format::Junit | Format::Html => StreamSyntax::Markup,
+        }
+    }
+}
+
+impl StreamSyntax {
+    /// Escapes the commands in a text, which must not begin or end inside a command.
+    pub(super) fn escape(self, text: &[u8]) -> Cow<'_, [u8]> {
+        let mut positions: Vec<usize> = bracket_commands(text).collect();
+        if self != StreamSyntax::WorkflowCommands {
+            positions.extend(colon_commands(text));
+        }
+        if positions.is_empty() {
+            return Cow::Borrowed(text);
+        }
+        positions.sort_unstable();
+        let (mut escaped, mut copied) = (Vec::with_capacity(text.len()), 0);
+        for position in positions {
+            escaped.extend_from_slice(&text[copied..position]);
+            escaped.extend_from_slice(self.replacement(text[position]).as_bytes());
+            copied = position + 1;
+        }
+        escaped.extend_from_slice(&text[copied..]);
+        Cow::Owned(escaped)
+    }
+
+    fn replacement(self, character: u8) -> String {
+        match self {
+            StreamSyntax::Text | StreamSyntax::WorkflowCommands => char::REPLACEMENT_CHARACTER.to_string(),
+            StreamSyntax::Json => format!("\\u{character:04x}"),
+            StreamSyntax::Markup => format!("&#{character};"),
+        }
+    }
+}
+
+/// Returns the position of the bracket in each `##[` or `##name[`.
+fn bracket_commands(text: &[u8]) -> impl Iterator<Item = usize> {
+    memchr::memchr_iter(b'[', text).filter(|&bracket| {
+        let name_length = text[..bracket].iter().rev().take_while(|byte| byte.is_ascii_alphabetic()).count();
+        text[..bracket - name_length].ends_with(b"##")
+    })
+}
+
+/// Returns the position of the first colon in each line of the form `::name…::`. A continuation line of a declaration
+/// may begin with `::` too, but has no second pair of colons.
+fn colon_commands(text: &[u8]) -> Vec<usize> {
+    let (mut positions, mut start) = (Vec::new(), 0);
+    for end in memchr::memchr2_iter(b'\n', b'\r', text).chain([text.len()]) {
+        let line = &text[start..end];
+        if let Some(colon) = memchr::memchr(b':', line)
+            && let Some(command) = line[colon..].strip_prefix(b"::")
+            && String::from_utf8_lossy(&line[..colon]).trim().is_empty()
+            && memmem::find(command, b"::").is_some()
+        {
+            positions.push(start + colon);
+        }
+        start = end + 1;
+    }
+    positions
+}
+
+/// A writer of plain text that escapes commands. It holds an incomplete line back until it is dropped.
+#[derive(Debug)]
+pub(super) struct EscapingWriter<W: Write> {
+    to: W,
+    incomplete_line: Vec<u8>,
+}
+
+impl<W: Write> EscapingWriter<W> {
+    /// Wraps a writer.
+    pub(super) fn new(to: W) -> Self {
+        EscapingWriter { to, incomplete_line: Vec::new() }
+    }
+}
+
+impl<W: Write> Write for EscapingWriter<W> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        let (complete, rest) = bytes.split_at(memchr::memrchr(b'\n', bytes).map_or(0, |newline| newline + 1));
+        if !complete.is_empty() {
+            let lines = [&std::mem::take(&mut self.incomplete_line), complete].concat();
+            self.to.write_all(&StreamSyntax::Text.escape(&lines))?;
+        }
+        self.incomplete_line.extend_from_slice(rest);
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.to.flush()
+    }
+}
+
+impl<W: Write> Drop for EscapingWriter<W> {
+    fn drop(&mut self) {
+        let _ = self.to.write_all(&StreamSyntax::Text.escape(&self.incomplete_line));
+    }
+}

@@ -1,0 +1,105 @@
+//! Finds the few macro overrides of a configuration that may cause a finding.
+
+use std::path::Path;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::circuit::{CircuitSearch, Gate};
+use super::model::{BranchModel, BranchScope, GuardedLines};
+use super::plan::MAX_SEARCH_STEPS;
+use crate::configuration::{Configuration, MacroOverride};
+use crate::limits;
+
+/// Maximum number of macro combinations that are proposed as the cause of one finding.
+const MAX_NAMED_COMBINATIONS: usize = 6;
+
+/// The combinations of macros that a file *names* within one configuration. Each is a minimal subset of the
+/// configuration's overrides that activates one `#if` branch.
+///
+/// All findings of the configuration share the results and one limit on steps, so that the cost does not multiply with
+/// the number of findings.
+#[derive(Debug)]
+pub struct NamedCombinations<'m> {
+    model: &'m BranchModel,
+    search: CircuitSearch<'m>,
+    /// The gates that must stay true to avoid `#error` lines.
+    constraints: Vec<Gate>,
+    /// The inputs that the configuration sets.
+    inputs: Vec<Gate>,
+    /// The lines that the configuration compiles.
+    active: Vec<&'m GuardedLines>,
+    /// The inputs that each branch needs, by the condition of the branch.
+    needed: FxHashMap<Gate, Vec<Gate>>,
+}
+
+impl BranchModel {
+    /// Prepares the search for the causes of the findings in a configuration.
+    pub fn named_combinations(&self, configuration: &Configuration) -> NamedCombinations<'_> {
+        let (mut search, constraints) = self.search(&self.goals(BranchScope::Declarations));
+        let overrides: FxHashSet<&MacroOverride> = configuration.overrides.iter().collect();
+        let inputs = self.inputs.iter().filter(|(_, one)| overrides.contains(one));
+        let inputs: Vec<Gate> = inputs.map(|(gate, _)| *gate).collect();
+        search.restart(&inputs);
+        let active = self.runs.iter().filter(|run| search.holds(run.is_active)).collect();
+        NamedCombinations { model: self, search, constraints, inputs, active, needed: FxHashMap::default() }
+    }
+
+    /// Returns the number of lines between a run of lines and a place, or the maximum if they are in different files.
+    fn distance(&self, run: &GuardedLines, &(path, line): &(&Path, u32)) -> u32 {
+        let distance = run.lines.start().saturating_sub(line).max(line.saturating_sub(*run.lines.end()));
+        if self.paths[run.text] == path { distance } else { u32::MAX }
+    }
+}
+
+impl NamedCombinations<'_> {
+    /// Returns the combinations that may cause a finding, the likeliest first. Each is computed when it is requested.
+    ///
+    /// `places` lists the files and lines that the finding refers to. The first entry is the finding's own location,
+    /// which every combination activates.
+    pub fn near(&mut self, places: &[(&Path, u32)]) -> impl Iterator<Item = Configuration> {
+        let contains = |run: &GuardedLines, place: &(&Path, u32)| {
+            run.lines.contains(&place.1) && self.model.paths[run.text] == place.0
+        };
+        let own = places.first().and_then(|place| self.active.iter().find(|run| contains(run, place)));
+        let own = own.map_or(Gate::TRUE, |run| run.is_active);
+        // The branches that remain to be tried, the nearest last. Most findings need only their own branch.
+        let (mut branches, mut has_others) = (vec![own], false);
+        let (mut tried, mut proposed) = (FxHashSet::default(), Vec::new());
+        std::iter::from_fn(move || {
+            while proposed.len() < MAX_NAMED_COMBINATIONS && !self.is_exhausted() {
+                if branches.is_empty() && !std::mem::replace(&mut has_others, true) {
+                    branches = self.branches_by_distance(places);
+                }
+                let branch = branches.pop()?;
+                if tried.insert(branch)
+                    && let Some(combination) = self.combination(branch, own)
+                    && !proposed.contains(&combination)
+                {
+                    proposed.push(combination.clone());
+                    return Some(combination);
+                }
+            }
+            None
+        })
+    }
+
+    /// Returns whether the limit on steps is reached, so that no further combinations are proposed.
+    pub fn is_exhausted(&self) -> bool {
+        limits::exceeds!(self.search.steps, MAX_SEARCH_STEPS)
+    }
+
+    /// Returns the conditions of the active branches, the nearest to any of the places last.
+    fn branches_by_distance(&self, places: &[(&Path, u32)]) -> Vec<Gate> {
+        let mut runs = self.active.clone();
+        runs.sort_by_cached_key(|run| (places.iter().map(|place| self.model.distance(run, place)).min(), run.scope));
+        runs.iter().rev().map(|run| run.is_active).collect()
+    }
+
+    /// Returns the overrides that a branch needs, if it needs any and they also make the gate `own` true.
+    fn combination(&mut self, branch: Gate, own: Gate) -> Option<Configuration> {
+        let minimal = || self.search.minimal_inputs(&self.inputs, &[&self.constraints[..], &[branch]].concat());
+        let needed = self.needed.entry(branch).or_insert_with(minimal);
+        self.search.restart(needed);
+        (!needed.is_empty() && self.search.holds(own)).then(|| self.model.configuration(&self.search))
+    }
+}
