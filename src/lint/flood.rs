@@ -59,14 +59,14 @@ pub(super) fn one_rule_per_token(tree: &Tree, findings: Vec<Finding>) -> Vec<Fin
 
 /// Merges each large group of findings into its first finding, which then lists the other locations.
 ///
-/// The findings of a group have the same rule, severity and file. They also have a common cause: their messages quote
-/// the same names, they are on one statement, or they suggest a change at the same location (as when one directive
+/// The findings of a group have the same rule, severity and file. They also have a common cause: they concern the
+/// same names, they are on one statement, or they suggest a change at the same location (as when one directive
 /// lacks many private variables).
 pub fn merge_repeats(findings: Vec<Finding>) -> Vec<Finding> {
     let by_change = merge_groups(findings, &|finding| Some(FloodCause::Change(finding.change_location()?.clone())));
     let by_names = merge_groups(by_change, &|finding| {
-        let names = quoted_names(&finding.message);
-        (!names.is_empty() && finding.repeats.is_empty()).then_some(FloodCause::Names(names))
+        (!finding.subjects.is_empty() && finding.repeats.is_empty())
+            .then(|| FloodCause::Names(finding.subjects.clone()))
     });
     merge_groups(by_names, &|finding| {
         finding.repeats.is_empty().then(|| FloodCause::Statement(finding.location.clone()))
@@ -97,9 +97,8 @@ fn merge_groups(findings: Vec<Finding>, cause: &dyn Fn(&Finding) -> Option<Flood
                 first.withhold_replacement("it would correct only some of the places");
             }
             first.add_repeats(others.iter().map(|other| other.suspect().clone()).collect());
-            let names: BTreeSet<String> = others.iter().flat_map(|other| quoted_names(&other.message)).collect();
-            let own = quoted_names(&first.message);
-            let names: Vec<&str> = names.difference(&own).map(String::as_str).collect();
+            let names: BTreeSet<String> = others.iter().flat_map(|other| other.subjects.iter().cloned()).collect();
+            let names: Vec<&str> = names.difference(&first.subjects).map(String::as_str).collect();
             if !names.is_empty() {
                 first.remark(format!("The same applies to '{}'", names.join("', '")));
             }
@@ -116,13 +115,4 @@ fn marks_a_token(finding: &Finding) -> bool {
 /// source, and limit their own number of findings.
 fn is_about_code(finding: &Finding) -> bool {
     !rules::ALL.contains(&finding.rule)
-}
-
-/// Returns the leading name of each quoted piece of code in a message, in lower case: `g%dx` for `'G%dx(i,j-1)'`.
-fn quoted_names(message: &str) -> BTreeSet<String> {
-    let is_in_name = |character: char| character.is_ascii_alphanumeric() || matches!(character, '_' | '%' | '$');
-    // An apostrophe inside a word ("the dummy's") does not open a quotation.
-    let quotations = message.strip_prefix('\'').into_iter().chain(message.split(" '").skip(1));
-    let names = quotations.filter_map(|quotation| quotation.split(|character| !is_in_name(character)).next());
-    names.filter(|name| name.starts_with(char::is_alphabetic)).map(str::to_ascii_lowercase).collect()
 }

@@ -5,6 +5,7 @@ use std::fs;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
+use camfort_diagnostics::reason_name;
 use libtest_mimic::{Failed, Trial};
 use regex::RegexBuilder;
 use serde_json::Value;
@@ -22,7 +23,32 @@ pub fn trials() -> Vec<Trial> {
         wrong_expectations_fail();
         Ok(())
     });
-    cases.chain([own]).collect()
+    cases.chain([own, Trial::test("marked::every_reason_is_required_by_a_case", unasserted_reasons)]).collect()
+}
+
+/// Fails with the reasons that no case requires.
+fn unasserted_reasons() -> Result<(), Failed> {
+    let families = [
+        ("", camfort_project::workspace::REASONS),
+        ("A", camfort_shapes::REASONS),
+        ("I", camfort_inputs::REASONS),
+        ("L", camfort_lints::loops::REASONS),
+        ("P", camfort_lints::parallel::REASONS),
+        ("R", camfort_requires::REASONS),
+        ("T", camfort_lints::twins::REASONS),
+        ("U", camfort_lints::undefined::REASONS),
+        ("X", camfort_lints::axes::REASONS),
+    ];
+    let mut all = Case::default();
+    cases().iter().flat_map(|case| read_files(case)).for_each(|(name, text)| all.read(&name, &text));
+    let mut unasserted = Vec::new();
+    for (letter, identifiers) in families {
+        let of_family = || all.expectations.iter().filter(|mark| mark.is_required && mark.codes[0].starts_with(letter));
+        let names = identifiers.iter().map(|identifier| reason_name(identifier));
+        let missing = names.filter(|name| !of_family().any(|mark| mark.reason.as_ref() == Some(name)));
+        unasserted.extend(missing.map(|name| format!("no case has the mark '!~ {letter}… SEVERITY {name}'")));
+    }
+    if unasserted.is_empty() { Ok(()) } else { Err(unasserted.join("\n").into()) }
 }
 
 /// Returns the file or folder of each case.
@@ -138,16 +164,14 @@ impl Case {
 
     /// Returns a line for each missing finding and for each unexpected one.
     fn differences(&self, findings: &[Value]) -> Vec<String> {
-        let code = |finding: &Value| finding["code"].as_str().unwrap().to_owned();
-        let findings = || findings.iter().filter(|finding| !code(finding).starts_with('F'));
         let mut differences = Vec::new();
         for expected in self.expectations.iter().filter(|expected| expected.is_required) {
-            if !findings().any(|finding| expected.matches(finding)) {
+            if !findings.iter().any(|finding| expected.matches(finding)) {
                 let Expectation { file, lines, codes, .. } = expected;
                 differences.push(format!("missing: {file}:{} {}", lines.start(), codes.join("|")));
             }
         }
-        for finding in findings() {
+        for finding in findings.iter().filter(|finding| !finding["code"].as_str().unwrap().starts_with('F')) {
             if !self.expectations.iter().any(|expected| expected.matches(finding)) {
                 let (path, line) = (finding["path"].as_str().unwrap(), &finding["span"]["start"]["line"]);
                 let mark = [&finding["code"], &finding["severity"], &finding["reasons"][0]].map(Value::as_str);

@@ -6,10 +6,11 @@
 //! configuration does not have must be *confirmed*: the file is analysed again with only the overrides that one branch
 //! needs. The finding is reported with these overrides as its condition.
 
-use camfort_diagnostics::{Finding, Location, Severity, rules, sort_findings};
+use camfort_diagnostics::{Finding, Location, Reason, Severity, rules, sort_findings};
 use camfort_source::{Configuration, NamedCombinations, limits};
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::reasons::ReadingReason;
 use super::view::FileView;
 
 /// The maximum number of additional analyses of one file. Each analysis tries to confirm a finding with only the macro
@@ -100,8 +101,7 @@ fn merge(
             let Some(mut accepted) = accepted else { continue };
             if depends_on_combination(finding, &views, &lists) {
                 for finding in accepted.iter_mut().filter(|finding| finding.severity > Severity::Note) {
-                    finding.severity = Severity::Note;
-                    finding.remark("the line is valid with other macro settings, so these settings may never be used");
+                    finding.lower(ReadingReason::ValidElsewhere);
                 }
             }
             // A comment is only rewritten if the new text is right in every configuration.
@@ -214,9 +214,11 @@ fn keeps_severity(finding: &Finding) -> bool {
 fn with_condition(findings: &[Finding], configuration: &Configuration) -> Vec<Finding> {
     let mut findings = findings.to_vec();
     for finding in &mut findings {
-        finding.remark(format!("This occurs when {}", configuration.description()));
-        if !keeps_severity(finding) {
-            finding.severity = finding.severity.min(Severity::Warning);
+        let reason = ReadingReason::OtherConfiguration { macros: configuration.description() };
+        if keeps_severity(finding) {
+            finding.remark(reason.sentence());
+        } else {
+            finding.lower(reason);
         }
     }
     findings

@@ -2,12 +2,13 @@
 
 use std::path::{Path, PathBuf};
 
-use camfort_diagnostics::{Finding, Location, Rule, Severity, paths, rules};
+use camfort_diagnostics::{Finding, Location, Rule, paths, rules};
 use camfort_semantics::names::{NameNote, Resolved};
 use camfort_source::{SourceForm, SourceNote, Span};
 use camfort_syntax::Tree;
 
 use super::project::Project;
+use super::reasons::ReadingReason;
 use super::syntax_faults::{SyntaxFault, syntax_faults};
 
 /// The maximum number of findings of one rule in one file. One additional finding states how many were omitted.
@@ -21,15 +22,12 @@ pub(super) fn findings(tree: &Tree, resolved: &Resolved, project: &Project) -> V
     for (span, note) in &tree.source.notes {
         let is_customary =
             matches!(note, SourceNote::AmbiguousInclude { .. }) && project.options().headers.has_variants();
-        let excuse = is_customary.then_some("the project keeps several versions of many include files");
-        found.push(UnplacedFinding { excuse, ..of_source(tree, note, *span) });
+        let doubt = is_customary.then_some(ReadingReason::ManyVersions);
+        found.push(UnplacedFinding { doubt, ..of_source(tree, note, *span) });
     }
     let is_included = || !project.includers(&tree.source.texts.root().path).is_empty();
-    for SyntaxFault { rule, span, message, excuse } in syntax_faults(tree, &is_included) {
-        found.push(UnplacedFinding {
-            excuse: excuse.map(|it| it.remark()),
-            ..UnplacedFinding::new(rule, span, message)
-        });
+    for SyntaxFault { rule, span, message, doubt } in syntax_faults(tree, &is_included) {
+        found.push(UnplacedFinding { doubt, ..UnplacedFinding::new(rule, span, message) });
     }
     for (span, note) in &resolved.notes {
         let (message, cause) = match note {
@@ -51,13 +49,13 @@ struct UnplacedFinding {
     message: String,
     cause: Option<String>,
     help: Option<String>,
-    /// The reason why the finding is downgraded to a note, if it is.
-    excuse: Option<&'static str>,
+    /// The reason why the finding is only a note, if it is.
+    doubt: Option<ReadingReason>,
 }
 
 impl UnplacedFinding {
     fn new(rule: &'static Rule, span: Span, message: String) -> Self {
-        UnplacedFinding { rule, span, message, cause: None, help: None, excuse: None }
+        UnplacedFinding { rule, span, message, cause: None, help: None, doubt: None }
     }
 }
 
@@ -120,15 +118,14 @@ fn summarised(tree: &Tree, found: Vec<UnplacedFinding>) -> Vec<Finding> {
         let mut of_rule: Vec<&UnplacedFinding> = found.iter().filter(|found| found.rule == *rule).collect();
         if of_rule.len() > MAX_OF_A_RULE {
             // Notes must not displace warnings.
-            let (warnings, notes): (Vec<_>, Vec<_>) = of_rule.iter().partition(|found| found.excuse.is_none());
+            let (warnings, notes): (Vec<_>, Vec<_>) = of_rule.iter().partition(|found| found.doubt.is_none());
             of_rule = [warnings, notes].concat();
         }
-        for UnplacedFinding { rule, span, message, cause, help, excuse } in of_rule.iter().take(MAX_OF_A_RULE) {
+        for UnplacedFinding { rule, span, message, cause, help, doubt } in of_rule.iter().take(MAX_OF_A_RULE) {
             let mut finding = Finding::new(rule, Location::from_span(&tree.source.texts, *span), message.clone());
             (finding.cause, finding.help) = (cause.clone(), help.clone());
-            if let Some(excuse) = excuse {
-                finding.severity = Severity::Note;
-                finding.remark(*excuse);
+            if let Some(doubt) = doubt {
+                finding.lower(doubt.clone());
             }
             findings.push(finding);
         }

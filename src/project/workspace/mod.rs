@@ -34,6 +34,7 @@ mod order;
 pub mod program;
 mod project;
 mod reading;
+mod reasons;
 pub mod revision;
 mod roots;
 mod summaries;
@@ -59,3 +60,6 @@ pub use reading::parse;
 pub use roots::SourceRoots;
 pub use summaries::{FileSummaries, PerFile, StoredSummary, SummaryCache, SummaryLookup};
 pub use view::FileView;
+
+/// The identifiers of the reasons for which the way that a file was read can lower a finding.
+pub const REASONS: &[&str] = reasons::ReadingReason::IDENTIFIERS;

@@ -1,7 +1,7 @@
 //! Statements that do not parse (F001) and constructs that do not nest (F006).
 //!
 //! Many of them are not mistakes: the text is meant to stop the compiler, the file is a fragment, or a generated
-//! include file is missing. Others only follow from an earlier mistake. Each of these gets a [`SyntaxExcuse`], which
+//! include file is missing. Others only follow from an earlier mistake. Each of these gets a [`ReadingReason`], which
 //! makes its finding a note.
 
 use std::cell::LazyCell;
@@ -10,6 +10,8 @@ use camfort_diagnostics::{Rule, rules};
 use camfort_source::{Span, is_name_byte};
 use camfort_syntax::{StatementId, StatementKind, Tree, UnitId, UnitKind};
 use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::reasons::ReadingReason;
 
 /// The minimum number of unparsed statements for which a file is assumed not to be Fortran. They must also be at least
 /// a third of the file's statements.
@@ -25,36 +27,7 @@ pub(super) struct SyntaxFault {
     pub(super) rule: &'static Rule,
     pub(super) span: Span,
     pub(super) message: String,
-    pub(super) excuse: Option<SyntaxExcuse>,
-}
-
-/// The reason why a syntax error is probably deliberate or a consequence of another problem.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum SyntaxExcuse {
-    Deliberate,
-    KernelLaunch,
-    MissingInclude,
-    Included,
-    OpenModule,
-    NotFortran,
-    Consequence,
-}
-
-impl SyntaxExcuse {
-    /// Returns the explanation that is shown with the finding.
-    pub(super) fn remark(self) -> &'static str {
-        match self {
-            SyntaxExcuse::Deliberate => {
-                "this text is probably meant to stop the compiler until the user configures the code"
-            }
-            SyntaxExcuse::KernelLaunch => "the kernel launches of CUDA Fortran are not supported",
-            SyntaxExcuse::MissingInclude => "the rest of this code may be in an include file that was not found",
-            SyntaxExcuse::Included => "another file includes this one, so it need not be valid by itself",
-            SyntaxExcuse::OpenModule => "the file may be a template that a generator completes",
-            SyntaxExcuse::NotFortran => "so many statements do not parse that the file may not be Fortran",
-            SyntaxExcuse::Consequence => "this probably follows from another syntax error nearby",
-        }
-    }
+    pub(super) doubt: Option<ReadingReason>,
 }
 
 /// Returns the unparsed statements and then the unbalanced constructs of a file, each in source order. `is_included`
@@ -64,8 +37,8 @@ pub(super) fn syntax_faults(tree: &Tree, is_included: &dyn Fn() -> bool) -> Vec<
     let is_included = LazyCell::new(is_included);
     let is_foreign = unparsed.len() >= MANY_UNPARSED && 3 * unparsed.len() >= tree.statements.len();
     let of_file = |span: Span| {
-        let included = || (tree.source.texts.in_root(span) && *is_included).then_some(SyntaxExcuse::Included);
-        is_foreign.then_some(SyntaxExcuse::NotFortran).or_else(included)
+        let included = || (tree.source.texts.in_root(span) && *is_included).then_some(ReadingReason::Included);
+        is_foreign.then_some(ReadingReason::NotFortran).or_else(included)
     };
     let mut faults = Vec::new();
     for run in unparsed.chunk_by(|&(before, _), &(after, _)| before + 1 == after) {
@@ -73,20 +46,20 @@ pub(super) fn syntax_faults(tree: &Tree, is_included: &dyn Fn() -> bool) -> Vec<
             && run.iter().any(|&(id, _)| stops_compiler(tree, tree.statements[id].span));
         for (index, &(id, reason)) in run.iter().enumerate() {
             let span = tree.statements[id].span;
-            let excuse = of_file(span)
-                .or(is_deliberate.then_some(SyntaxExcuse::Deliberate))
-                .or_else(|| statement_excuse(tree, id))
-                .or((index > 0).then_some(SyntaxExcuse::Consequence));
-            faults.push(SyntaxFault { rule: &rules::STATEMENT_NOT_UNDERSTOOD, span, message: reason.into(), excuse });
+            let doubt = of_file(span)
+                .or(is_deliberate.then_some(ReadingReason::Deliberate))
+                .or_else(|| statement_doubt(tree, id))
+                .or((index > 0).then_some(ReadingReason::Consequence));
+            faults.push(SyntaxFault { rule: &rules::STATEMENT_NOT_UNDERSTOOD, span, message: reason.into(), doubt });
         }
     }
     // After the first fault of a unit, its nesting is only a guess.
     let mut faulty_units: FxHashSet<Option<UnitId>> = unparsed.iter().map(|&(id, _)| tree.unit_of[id]).collect();
     for (span, message, id) in unbalanced_statements(tree) {
         let is_first = faulty_units.insert(tree.unit_of[id]);
-        let excuse =
-            of_file(span).or_else(|| nesting_excuse(tree, id)).or((!is_first).then_some(SyntaxExcuse::Consequence));
-        faults.push(SyntaxFault { rule: &rules::UNBALANCED_CONSTRUCT, span, message: message.into(), excuse });
+        let doubt =
+            of_file(span).or_else(|| nesting_doubt(tree, id)).or((!is_first).then_some(ReadingReason::Consequence));
+        faults.push(SyntaxFault { rule: &rules::UNBALANCED_CONSTRUCT, span, message: message.into(), doubt });
     }
     faults
 }
@@ -145,21 +118,21 @@ fn unbalanced_statements(tree: &Tree) -> Vec<(Span, &str, StatementId)> {
     tree.unbalanced.iter().map(|(span, message)| (*span, message.as_str(), id(span))).collect()
 }
 
-fn statement_excuse(tree: &Tree, id: StatementId) -> Option<SyntaxExcuse> {
+fn statement_doubt(tree: &Tree, id: StatementId) -> Option<ReadingReason> {
     let text = tree.source.statements.get(id.index()).map_or(&[][..], |logical| tree.source.text(logical));
     if memchr::memmem::find(text, b"<<<").is_some() && memchr::memmem::find(text, b">>>").is_some() {
-        return Some(SyntaxExcuse::KernelLaunch);
+        return Some(ReadingReason::KernelLaunch);
     }
-    lacks_include(tree, tree.statements[id].span).then_some(SyntaxExcuse::MissingInclude)
+    lacks_include(tree, tree.statements[id].span).then_some(ReadingReason::MissingInclude)
 }
 
-fn nesting_excuse(tree: &Tree, id: StatementId) -> Option<SyntaxExcuse> {
+fn nesting_doubt(tree: &Tree, id: StatementId) -> Option<ReadingReason> {
     let unit = &tree.units[tree.unit_of[id]?];
     if lacks_include(tree, Span::new(tree.statements[unit.first].span.start, tree.statements[unit.last].span.end)) {
-        return Some(SyntaxExcuse::MissingInclude);
+        return Some(ReadingReason::MissingInclude);
     }
     let is_open_module = unit.kind == UnitKind::Module && unit.opening == Some(id);
-    (is_open_module && unit.last + 1 == tree.statements.next_idx()).then_some(SyntaxExcuse::OpenModule)
+    (is_open_module && unit.last + 1 == tree.statements.next_idx()).then_some(ReadingReason::OpenModule)
 }
 
 fn lacks_include(tree: &Tree, span: Span) -> bool {
