@@ -18,7 +18,7 @@ use camfort_diagnostics::{
 };
 use camfort_project::analysis::{Analysis, Session};
 use camfort_project::program::Collector;
-use camfort_project::workspace::discovery::{self, DiscoveredFiles, Exclusions, PassedOver};
+use camfort_project::workspace::discovery::{self, DiscoveredFiles, Exclusions, SkipReason};
 use camfort_project::workspace::revision::Revision;
 use camfort_project::workspace::{Driver, FileFailure, FileView, OtherFiles, Project, SourceOptions};
 use camfort_source::{LineColumn, Span};
@@ -314,9 +314,9 @@ impl RunSources<'_> {
 
 /// Lists the skipped paths if `lists_all` is set. Otherwise only warns about the number of dangling symbolic links.
 pub(super) fn report_skipped(found: &DiscoveredFiles, lists_all: bool, terminal: &mut Terminal) {
-    let dangling = found.passed_over.iter().filter(|(_, reason)| *reason == PassedOver::DanglingLink).count();
+    let dangling = found.skipped.iter().filter(|(_, reason)| *reason == SkipReason::DanglingLink).count();
     if lists_all {
-        for (path, reason) in &found.passed_over {
+        for (path, reason) in &found.skipped {
             terminal.note(&format!("note: '{}' is skipped: {reason}", path.display()));
         }
     } else if dangling > 0 {
@@ -330,7 +330,7 @@ pub(super) fn report_skipped(found: &DiscoveredFiles, lists_all: bool, terminal:
 /// Warns that there is nothing to analyse. Some projects keep their sources in a build directory, so the warning also
 /// names a build directory if one was skipped.
 pub(super) fn report_no_files(found: &DiscoveredFiles, terminal: &mut Terminal) {
-    let skipped = found.passed_over.iter().find(|(_, reason)| *reason == PassedOver::BuildDirectory);
+    let skipped = found.skipped.iter().find(|(_, reason)| *reason == SkipReason::BuildDirectory);
     let advice = skipped.map(|(path, _)| format!("; '{}' is searched only if you name it", path.display()));
     terminal.note(&format!("warning: no Fortran file found{}", advice.unwrap_or_default()));
 }

@@ -52,8 +52,8 @@ impl Terminal {
         Terminal { output_closed: false, output_file: None, syntax: Some(StreamSyntax::Text), transcript: None }
     }
 
-    /// Sets the syntax of standard output, and redirects it to a file if one is specified. Nothing is escaped in a file,
-    /// or if there is no syntax.
+    /// Sets the syntax of standard output, and redirects it to a file if one is specified. Nothing is escaped in a
+    /// file, or if there is no syntax.
     ///
     /// # Errors
     ///

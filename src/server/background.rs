@@ -179,7 +179,7 @@ fn of_document(path: &Path, document: &OpenDocument, findings: &[Finding]) -> Ve
 }
 
 /// The background analysis of documents.
-pub(super) struct Look<'l> {
+pub(super) struct BackgroundAnalysis<'l> {
     pub project: &'l Project,
     /// The options of the interprocedural rules.
     pub lint: &'l LintOptions,
@@ -196,7 +196,7 @@ pub(super) struct Look<'l> {
     pub log: &'l (dyn Fn(String) + Sync),
 }
 
-impl Look<'_> {
+impl BackgroundAnalysis<'_> {
     /// Analyses the waiting documents until the queue is closed.
     pub(super) fn run(&self, waiting: &WaitingDocuments) {
         let cache = FileCache::in_memory();

@@ -21,7 +21,7 @@ use gen_lsp_types::{LogMessageParams, MessageType};
 use lsp_server::{ErrorCode, Message, Notification, Response};
 
 use super::answers;
-use super::background::{Board, Look, WaitingDocuments};
+use super::background::{BackgroundAnalysis, Board, WaitingDocuments};
 use super::comparison::ProjectComparison;
 use super::documents::{DocumentAnalysis, Documents, OpenDocument};
 use super::queue::{Job, JobQueue};
@@ -129,10 +129,11 @@ impl Worker<'_> {
         });
         let log = |message| self.log(MessageType::Warning, message);
         let (documents, board, queue) = (self.documents, &self.board, self.queue);
-        let look = Look { project, lint, inputs, data, comparison, documents, board, queue, log: &log };
+        let background =
+            BackgroundAnalysis { project, lint, inputs, data, comparison, documents, board, queue, log: &log };
         std::thread::scope(|scope| {
             let builder = std::thread::Builder::new().stack_size(STACK_BYTES);
-            if let Err(error) = builder.spawn_scoped(scope, || look.run(&waiting)) {
+            if let Err(error) = builder.spawn_scoped(scope, || background.run(&waiting)) {
                 self.log(MessageType::Error, format!("no thread could be started: {error}"));
             }
             let mut next = Next::Session;

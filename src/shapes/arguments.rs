@@ -4,13 +4,13 @@ use camfort_math::symbolic::{Condition, Term, constant, product, sum};
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{Expression, ExpressionKind, LiteralKind, Reference, StatementId};
 
-use super::collect::DemandCollector;
+use super::collect::ObligationCollector;
 use super::reasons::Mitigation;
 use super::rules;
 use super::storage::has_same_layout;
 use crate::forward::{Amount, CallSubstitution, DimensionBounds, ExplicitArgument, Point, ProcedureCall, Subject};
 
-impl DemandCollector {
+impl ObligationCollector {
     /// Checks that an explicit-shape dummy array does not shift the elements of a whole array of the same rank that is
     /// passed to it. Elements shift if the extents differ, as with `a(0:n,m)` passed to `b(n,m)`.
     pub(super) fn dummy_bounds(&mut self, point: &mut Point<'_, '_>, argument: &ExplicitArgument<'_>) -> Option<()> {
@@ -65,7 +65,7 @@ impl DemandCollector {
         let has_columns = has_columns.filter_map(|(extent, _)| Condition::at_most(&constant(2), extent));
         self.under(Condition::all(has_elements.chain(has_columns)), |collector| {
             let subjects = vec![array, dummy.to_string()];
-            if let Some(anomaly) = collector.oddity(&rules::DUMMY_BOUNDS_DIFFER, actual.span, meant, message, subjects)
+            if let Some(anomaly) = collector.anomaly(&rules::DUMMY_BOUNDS_DIFFER, actual.span, meant, message, subjects)
             {
                 anomaly.mitigation = (extents.len() == 1).then_some(Mitigation::VectorRoutine);
             }
@@ -99,7 +99,7 @@ impl DemandCollector {
                     )
                     .with_owner(dummy.name.to_string()),
                 };
-                self.demand(&rules::SUBSTRING_OUT_OF_BOUNDS, actual.span, Some(Condition::False), subject);
+                self.require(&rules::SUBSTRING_OUT_OF_BOUNDS, actual.span, Some(Condition::False), subject);
             }
         }
         Some(())

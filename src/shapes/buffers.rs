@@ -5,7 +5,7 @@ use camfort_project::program::calls::{CallForm, CallResolution};
 use camfort_semantics::names::{BaseType, SymbolType};
 use camfort_syntax::{Expression, ExpressionKind};
 
-use super::collect::DemandCollector;
+use super::collect::ObligationCollector;
 use super::invocation::storage;
 use super::rules;
 use crate::forward::{Amount, Point, ProcedureCall, Subject};
@@ -43,7 +43,7 @@ fn buffers(name: &str) -> &'static [BufferArguments] {
     }
 }
 
-impl DemandCollector {
+impl ObligationCollector {
     /// Adds the obligations on buffer sizes for a call of an MPI or BLAS procedure that the project does not define.
     pub(super) fn library_counts(&mut self, point: &mut Point<'_, '_>, call: &ProcedureCall<'_>) {
         let name = call.site.name;
@@ -97,7 +97,7 @@ impl DemandCollector {
             needed: Amount::new(format!("'{procedure}' accesses"), needed).with_owner(procedure),
         };
         self.under(Condition::all(guard), |collector| {
-            collector.demand(&rules::COUNT_EXCEEDS_BUFFER, buffer.span, condition, subject);
+            collector.require(&rules::COUNT_EXCEEDS_BUFFER, buffer.span, condition, subject);
         });
         Some(())
     }

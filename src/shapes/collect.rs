@@ -25,7 +25,7 @@ pub(super) type Extents = Option<Vec<Term>>;
 
 /// Collects the proof obligations of one statement, such as that each subscript is within its bounds.
 #[derive(Default)]
-pub(super) struct DemandCollector {
+pub(super) struct ObligationCollector {
     /// The obligations collected so far.
     pub found: StatementObligations,
     /// The conditions under which the subexpression that is being visited is evaluated.
@@ -36,14 +36,14 @@ pub(super) struct DemandCollector {
     pub is_in_operation: bool,
 }
 
-impl DemandCollector {
+impl ObligationCollector {
     /// Adds the obligation that `condition` holds at `span`. Does nothing if `condition` is `None`.
-    pub(super) fn demand(&mut self, rule: &'static Rule, span: Span, condition: Option<Condition>, subject: Subject) {
-        self.tolerant_demand(rule, span, condition, subject, None);
+    pub(super) fn require(&mut self, rule: &'static Rule, span: Span, condition: Option<Condition>, subject: Subject) {
+        self.require_tolerantly(rule, span, condition, subject, None);
     }
 
     /// Adds an obligation, with the reason why a violation may be harmless, if there is one.
-    pub(super) fn tolerant_demand(
+    pub(super) fn require_tolerantly(
         &mut self,
         rule: &'static Rule,
         span: Span,
@@ -55,7 +55,7 @@ impl DemandCollector {
         let guard = self.guard();
         if condition != Condition::True {
             let regions = self.regions.clone();
-            self.found.demands.push(Obligation { rule, span, guard, condition, regions, subject, tolerance });
+            self.found.obligations.push(Obligation { rule, span, guard, condition, regions, subject, tolerance });
         }
     }
 
@@ -92,7 +92,7 @@ impl DemandCollector {
 
     /// Records an anomaly: suspicious code that is intended only if the condition `meant` holds. Anomalies inside an
     /// implied DO or another loop of the statement are ignored. Returns the recorded anomaly.
-    pub(super) fn oddity(
+    pub(super) fn anomaly(
         &mut self,
         rule: &'static Rule,
         span: Span,
@@ -101,7 +101,7 @@ impl DemandCollector {
         subjects: Vec<String>,
     ) -> Option<&mut Anomaly> {
         let anomaly = Anomaly { rule, span, guard: self.guard(), meant, message, subjects, mitigation: None };
-        self.regions.is_empty().then(|| self.found.oddities.push_mut(anomaly))
+        self.regions.is_empty().then(|| self.found.anomalies.push_mut(anomaly))
     }
 
     /// Collects the obligations of an expression and its subexpressions, and returns the expression's extents.
@@ -186,7 +186,7 @@ impl DemandCollector {
                         before = vec![point.unit.store.named_if_long(Condition::all(before), region)];
                     }
                     let guard = Condition::all(before.iter().cloned());
-                    let first = self.found.demands.len();
+                    let first = self.found.obligations.len();
                     let shape = self.under(guard, |collector| collector.shape(point, operand));
                     self.short_circuits(point, first, &before);
                     shape
@@ -272,7 +272,7 @@ impl DemandCollector {
                 right: (right_text.clone(), other.clone()),
                 dimension: at + 1,
             };
-            self.demand(rule, span, Condition::equal(one, other), subject);
+            self.require(rule, span, Condition::equal(one, other), subject);
             self.found.operands.extend([one.clone(), other.clone()]);
         }
         Some(left)

@@ -19,7 +19,7 @@ use camfort_solve::DecisionProcedure;
 use camfort_solve::conditions::{ConditionSolver, SharedAnswers};
 use camfort_syntax::{DummyArgument, Expression, StatementId, Tree, UnitId};
 
-use super::collect::DemandCollector;
+use super::collect::ObligationCollector;
 use super::kept::{OutOfBoundsFinding, ShapesOfFile};
 use super::listed::{ListedProcedure, UndecidedStatement};
 use super::mitigation::{ReportedOverruns, mitigation, within_actual};
@@ -27,7 +27,7 @@ use super::reasons::Mitigation;
 use super::storage::element_count;
 use super::{invocation, provenance, rules, statement, text};
 use crate::forward::{
-    Callees, CheckedStatement, DemandSource, Footprint, NotAnalysed, Point, PointVisitor, ProcedureSummary,
+    Callees, CheckedStatement, Footprint, NotAnalysed, ObligationSource, Point, PointVisitor, ProcedureSummary,
     ProgramFacts, StatementObligations, SymbolicUnit, UnitCode, UnitParts, Verdict, VerdictCounts, check_statement,
     note_provisos, regions,
 };
@@ -35,13 +35,13 @@ use crate::forward::{
 /// Generates the proof obligations about array shapes and bounds for each statement.
 struct ShapeSource;
 
-impl DemandSource for ShapeSource {
-    fn demands(&self, point: &mut Point<'_, '_>) -> StatementObligations {
-        statement::demands(point)
+impl ObligationSource for ShapeSource {
+    fn obligations(&self, point: &mut Point<'_, '_>) -> StatementObligations {
+        statement::obligations(point)
     }
 
     fn shape(&self, point: &mut Point<'_, '_>, expression: &Expression) -> Option<Vec<Term>> {
-        DemandCollector::default().shape(point, expression)
+        ObligationCollector::default().shape(point, expression)
     }
 
     fn storage(&self, point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
@@ -262,7 +262,7 @@ pub(super) struct UnitAnalysis<'v> {
 #[derive(Default)]
 struct Judging {
     possible: bool,
-    judged: Vec<CheckedStatement>,
+    checked: Vec<CheckedStatement>,
     /// For each checked statement, the reason why its finding is only a note, if there is such a reason.
     mitigations: Vec<Option<Mitigation>>,
     footprints: BTreeMap<SymbolId, Footprint>,
@@ -271,16 +271,16 @@ struct Judging {
 impl PointVisitor for Judging {
     fn statement(&mut self, point: &mut Point<'_, '_>) {
         let source = point.unit.source;
-        let mut demands = source.demands(point);
-        let accesses = std::mem::take(&mut demands.accesses);
-        if let Some(mut judged) = check_statement(point, demands, self.possible) {
-            judged.proviso = if let Verdict::OnlyIf(equality) = &judged.verdict {
+        let mut obligations = source.obligations(point);
+        let accesses = std::mem::take(&mut obligations.accesses);
+        if let Some(mut checked) = check_statement(point, obligations, self.possible) {
+            checked.proviso = if let Verdict::OnlyIf(equality) = &checked.verdict {
                 Some(equality.condition())
             } else {
-                within_actual(point.unit, &judged, &accesses)
+                within_actual(point.unit, &checked, &accesses)
             };
-            self.mitigations.push(mitigation(point.unit, &judged));
-            self.judged.push(judged);
+            self.mitigations.push(mitigation(point.unit, &checked));
+            self.checked.push(checked);
         }
         for access in accesses {
             let dimensions = point.unit.entry_dimensions(&ArrayKey { symbol: access.dummy, components: Vec::new() });
@@ -304,10 +304,10 @@ impl UnitAnalysis<'_> {
         let Some(&first) = self.context.calls.procedures.statements(unit).first() else { return UnitShapes::default() };
         let undecided = UndecidedStatement {
             line: tree.source.texts.locate(tree.statements[first].span).1.line,
-            demands: vec![(&rules::OUT_OF_BOUNDS, "all the checks of this unit".to_owned())],
+            obligations: vec![(&rules::OUT_OF_BOUNDS, "all the checks of this unit".to_owned())],
             why: why.to_string(),
         };
-        let counts = VerdictCounts { demands: 1, undecided: 1, ..VerdictCounts::default() };
+        let counts = VerdictCounts { obligations: 1, undecided: 1, ..VerdictCounts::default() };
         UnitShapes { counts, undecided: vec![undecided], ..UnitShapes::default() }
     }
 
@@ -361,10 +361,10 @@ impl UnitAnalysis<'_> {
     fn outcome(&self, analysed: &mut SymbolicUnit<'_>, unit: UnitId, is_outermost: bool) -> UnitShapes {
         let mut judging = Judging { possible: self.asked.possible && is_outermost, ..Judging::default() };
         analysed.walk(&mut judging);
-        let Judging { judged, mitigations, footprints, .. } = judging;
+        let Judging { checked, mitigations, footprints, .. } = judging;
         let mut outcome = UnitShapes::default();
         let mut overruns = ReportedOverruns::default();
-        for (of, mitigation) in judged.iter().zip(mitigations) {
+        for (of, mitigation) in checked.iter().zip(mitigations) {
             outcome.counts.note(of);
             let mut finding = text::finding(analysed, of, is_outermost);
             if let (Some(finding), Some(mitigation)) = (&mut finding, mitigation) {
@@ -394,13 +394,13 @@ impl UnitAnalysis<'_> {
                 outcome.provisional.extend(overrun);
                 outcome.findings.extend(finding);
             }
-            outcome.findings.extend(text::oddities(analysed, of, has_error));
+            outcome.findings.extend(text::anomalies(analysed, of, has_error));
         }
         outcome.findings.extend(provenance::contradictions(analysed));
         if self.asked.dump {
-            outcome.dump = crate::forward::dump(analysed, &judged, &text::demand_text);
+            outcome.dump = crate::forward::dump(analysed, &checked, &text::obligation_text);
         }
-        if let Some(procedure) = self.summary(analysed, unit, &judged, footprints) {
+        if let Some(procedure) = self.summary(analysed, unit, &checked, footprints) {
             self.known.borrow_mut().insert(unit, Arc::new(procedure));
         }
         outcome

@@ -6,7 +6,7 @@ use camfort_source::Span;
 use camfort_syntax::intrinsics::{Intrinsic, ResultShape};
 use camfort_syntax::{ArgumentList, Expression, ExpressionKind, NameTable};
 
-use super::collect::{DemandCollector, Extents};
+use super::collect::{Extents, ObligationCollector};
 use super::rules;
 use crate::forward::{Amount, Point, Subject};
 
@@ -19,7 +19,7 @@ struct IntrinsicArguments<'a> {
     shapes: Vec<Extents>,
 }
 
-impl DemandCollector {
+impl ObligationCollector {
     /// Returns the shape of the result of an intrinsic function.
     pub(super) fn intrinsic(
         &mut self,
@@ -94,7 +94,7 @@ impl DemandCollector {
             there: amount(left, left_dimension, left_extent),
             needed: amount(right, right_dimension, right_extent),
         };
-        self.demand(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, condition, subject);
+        self.require(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, condition, subject);
     }
 
     /// Returns the value of the DIM argument if it is constant, and adds the obligation that the array has that
@@ -109,7 +109,7 @@ impl DemandCollector {
             .map(|(from, to)| Condition::all([from, to]));
         let subject =
             Subject::Sizes { there: Amount::new("the rank is", most), needed: Amount::new("DIM is", value.clone()) };
-        self.demand(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, within, subject);
+        self.require(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, within, subject);
         usize::try_from(value.as_constant()?).ok()?.checked_sub(1).filter(|&at| at < rank)
     }
 
@@ -213,7 +213,7 @@ impl DemandCollector {
             let Some(meant) = Condition::at_most(&constant(0), extent) else { continue };
             let message =
                 format!("The result of RESHAPE has a negative extent ({})", point.unit.store.places.text(extent));
-            self.oddity(&rules::EXTENT_NEGATIVE, span, meant, message, Vec::new());
+            self.anomaly(&rules::EXTENT_NEGATIVE, span, meant, message, Vec::new());
         }
         if arguments.expression("pad").is_none()
             && let Some(source) = arguments.first_shape()
@@ -229,7 +229,7 @@ impl DemandCollector {
                 };
                 let not_negative = extents.iter().filter_map(|extent| Condition::at_most(&constant(0), extent));
                 self.under(Condition::all(not_negative), |collector| {
-                    collector.demand(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, condition, subject);
+                    collector.require(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, condition, subject);
                 });
             }
         }

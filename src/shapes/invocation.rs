@@ -5,15 +5,15 @@ use camfort_semantics::names::{BaseType, PartClass};
 use camfort_syntax::{Expression, ExpressionKind, Reference};
 
 use super::arguments::is_work_space;
-use super::collect::DemandCollector;
+use super::collect::ObligationCollector;
 use super::rules;
 use super::storage::has_same_layout;
 use crate::forward::{
-    Amount, ExplicitArgument, Obligation, Point, ProcedureCall, Subject, Tolerance, callee_demands, explicit_arguments,
-    is_at_least, unclamped,
+    Amount, ExplicitArgument, Obligation, Point, ProcedureCall, Subject, Tolerance, callee_obligations,
+    explicit_arguments, is_at_least, unclamped,
 };
 
-impl DemandCollector {
+impl ObligationCollector {
     /// Collects the obligations of a CALL statement.
     pub(super) fn call(&mut self, point: &mut Point<'_, '_>, procedure: &Reference) {
         let mut shapes = Vec::new();
@@ -48,9 +48,9 @@ impl DemandCollector {
 
     fn invocation(&mut self, point: &mut Point<'_, '_>, call: &ProcedureCall<'_>) {
         for Obligation { rule, span, guard, condition, subject, .. } in
-            callee_demands(point, call, &rules::CALL_BREAKS_ASSUMPTION)
+            callee_obligations(point, call, &rules::CALL_BREAKS_ASSUMPTION)
         {
-            self.under(guard, |collector| collector.demand(rule, span, Some(condition), subject));
+            self.under(guard, |collector| collector.require(rule, span, Some(condition), subject));
         }
         self.record_passed_on(point, call);
         self.library_counts(point, call);
@@ -62,7 +62,7 @@ impl DemandCollector {
                 && !(is_changed && is_work_space(point, actual))
             {
                 let subjects = vec![point.text(actual.span), dummy.to_string()];
-                self.oddity(&rules::PERMUTED_EXTENTS, actual.span, Condition::False, message, subjects);
+                self.anomaly(&rules::PERMUTED_EXTENTS, actual.span, Condition::False, message, subjects);
             }
             let Some((available, has_elements)) = available(point, actual) else { continue };
             let Some(needed) = extents.iter().try_fold(constant(1), |count, extent| product(&count, extent)) else {
@@ -79,7 +79,7 @@ impl DemandCollector {
                 needed: Amount::new(format!("the dummy argument '{dummy}' needs"), needed).with_owner(dummy),
             };
             self.under(guard, |collector| {
-                collector.tolerant_demand(&rules::ARGUMENT_TOO_SMALL, actual.span, condition, subject, tolerance);
+                collector.require_tolerantly(&rules::ARGUMENT_TOO_SMALL, actual.span, condition, subject, tolerance);
             });
         }
     }

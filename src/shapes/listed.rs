@@ -16,7 +16,7 @@ pub struct UndecidedStatement {
     /// The line of the statement.
     pub line: u32,
     /// The statement's obligations that do not always hold, each with its rule.
-    pub demands: Vec<(&'static Rule, String)>,
+    pub obligations: Vec<(&'static Rule, String)>,
     /// The reason why the statement is undecided, worded as a clause.
     pub why: String,
 }
@@ -69,7 +69,7 @@ impl ListedProcedure {
     }
 
     /// Returns the preconditions in order, each with its rule and text.
-    fn demands(&self) -> impl Iterator<Item = (&Assumption, &'static Rule, &str)> {
+    fn obligations(&self) -> impl Iterator<Item = (&Assumption, &'static Rule, &str)> {
         self.procedure.iter().flat_map(|procedure| &procedure.assumptions).flat_map(|one| {
             let others = one.others.iter().map(|(rule, text)| (*rule, text.as_str()));
             std::iter::once((one.rule, one.text.as_str())).chain(others).map(move |(rule, text)| (one, rule, text))
@@ -78,7 +78,9 @@ impl ListedProcedure {
 
     /// Returns the undecided checks, each with its statement, rule and text.
     fn open(&self) -> impl Iterator<Item = (&UndecidedStatement, &'static Rule, &str)> {
-        self.undecided.iter().flat_map(|one| one.demands.iter().map(move |(rule, text)| (one, *rule, text.as_str())))
+        self.undecided
+            .iter()
+            .flat_map(|one| one.obligations.iter().map(move |(rule, text)| (one, *rule, text.as_str())))
     }
 }
 
@@ -96,7 +98,7 @@ impl Entry for ListedProcedure {
     fn lines(&self, _: &SourceTexts, palette: &Palette) -> Vec<String> {
         let Palette { faint, good, .. } = palette;
         let line = |text: &str, source: String| format!("{faint}={faint:#} {good}{text}{good:#}  {source}");
-        let granted = self.demands().filter(|_| self.shown.assumptions);
+        let granted = self.obligations().filter(|_| self.shown.assumptions);
         let mut lines: Vec<String> = granted.map(|(one, rule, text)| line(text, source_of(one, rule))).collect();
         let open = self.open().filter(|_| self.shown.undecided);
         lines.extend(open.map(|(one, rule, text)| line(text, source_of_undecided(one, rule))));
@@ -106,7 +108,7 @@ impl Entry for ListedProcedure {
 
     fn sentences(&self) -> Vec<(Span, String)> {
         let sentence = |text: &str, source: String| (self.span, format!("{} requires {text}  {source}", self.name()));
-        let granted = self.demands().filter(|_| self.shown.assumptions);
+        let granted = self.obligations().filter(|_| self.shown.assumptions);
         let open = self.open().filter(|_| self.shown.undecided);
         let granted = granted.map(|(one, rule, text)| sentence(text, source_of(one, rule)));
         granted.chain(open.map(|(one, rule, text)| sentence(text, source_of_undecided(one, rule)))).collect()
@@ -114,7 +116,7 @@ impl Entry for ListedProcedure {
 
     fn json<'e>(&'e self, texts: &'e SourceTexts) -> impl Serialize + 'e {
         let (path, start, _) = texts.locate(self.span);
-        let requires = self.demands().map(|(one, rule, text)| AssumptionRecord {
+        let requires = self.obligations().map(|(one, rule, text)| AssumptionRecord {
             text,
             rule: rule.code,
             path: path_text(&one.file),

@@ -21,39 +21,41 @@ pub(super) struct ReportedOverruns<'j>(Vec<&'j str>);
 impl<'j> ReportedOverruns<'j> {
     /// Records the arrays that a statement with a finding accesses out of bounds. If the statement instead requires
     /// particular sizes, and subscripts an array that was recorded earlier, returns a reason to downgrade its finding.
-    pub(super) fn consequence(&mut self, judged: &'j CheckedStatement) -> Option<Mitigation> {
-        if !matches!(judged.verdict, Verdict::Contradicts(_) | Verdict::OnlyIf(_)) {
-            self.0.extend(judged.leaves_bounds_of());
+    pub(super) fn consequence(&mut self, checked: &'j CheckedStatement) -> Option<Mitigation> {
+        if !matches!(checked.verdict, Verdict::Contradicts(_) | Verdict::OnlyIf(_)) {
+            self.0.extend(checked.leaves_bounds_of());
             return None;
         }
-        let array = self.0.iter().find(|array| judged.open_subscripts_of(array) > 0)?;
+        let array = self.0.iter().find(|array| checked.open_subscripts_of(array) > 0)?;
         Some(Mitigation::Consequence { array: (*array).to_owned() })
     }
 }
 
 /// Returns the reason why the finding of a statement is only a note, if there is one.
-pub(super) fn mitigation(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement) -> Option<Mitigation> {
-    let blamed: Vec<&Obligation> = match &judged.verdict {
-        Verdict::Fails(number, _) => vec![&judged.demands[*number]],
-        Verdict::Contradicts(_) | Verdict::OnlyIf(_) => judged.open.iter().map(|&at| &judged.demands[at]).collect(),
+pub(super) fn mitigation(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement) -> Option<Mitigation> {
+    let blamed: Vec<&Obligation> = match &checked.verdict {
+        Verdict::Fails(number, _) => vec![&checked.obligations[*number]],
+        Verdict::Contradicts(_) | Verdict::OnlyIf(_) => {
+            checked.open.iter().map(|&at| &checked.obligations[at]).collect()
+        }
         Verdict::Holds | Verdict::Assumed | Verdict::Unreachable | Verdict::Undecided(_) => return None,
     };
-    for demand in blamed {
-        let reached = Condition::all([judged.reached.clone(), demand.guard.clone()]);
-        let found = tolerated(unit, judged, demand)
+    for obligation in blamed {
+        let reached = Condition::all([checked.reached.clone(), obligation.guard.clone()]);
+        let found = tolerated(unit, checked, obligation)
             .or_else(|| switch(unit, &reached))
-            .or_else(|| empty_array(unit, demand, &reached))
-            .or_else(|| empty_argument(unit, demand, &reached))
-            .or_else(|| configured_size(unit, judged, demand, &reached))
-            .or_else(|| unused_option(unit, demand, &reached))
-            .or_else(|| zero_capacity(unit, judged, demand));
+            .or_else(|| empty_array(unit, obligation, &reached))
+            .or_else(|| empty_argument(unit, obligation, &reached))
+            .or_else(|| configured_size(unit, checked, obligation, &reached))
+            .or_else(|| unused_option(unit, obligation, &reached))
+            .or_else(|| zero_capacity(unit, checked, obligation));
         if found.is_some() {
             return found;
         }
     }
-    match &judged.verdict {
-        Verdict::Fails(number, None) => untracked_test(unit, judged, &judged.demands[*number]),
-        Verdict::OnlyIf(equality) if may_be_one_by_design(unit, judged, equality) => Some(Mitigation::DeliberateOne),
+    match &checked.verdict {
+        Verdict::Fails(number, None) => untracked_test(unit, checked, &checked.obligations[*number]),
+        Verdict::OnlyIf(equality) if may_be_one_by_design(unit, checked, equality) => Some(Mitigation::DeliberateOne),
         Verdict::OnlyIf(equality) if may_be_equal_by_design(unit, equality) => Some(Mitigation::DeliberatelyEqual),
         Verdict::Fails(..)
         | Verdict::OnlyIf(_)
@@ -65,11 +67,11 @@ pub(super) fn mitigation(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement)
     }
 }
 
-fn tolerated(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, demand: &Obligation) -> Option<Mitigation> {
-    match demand.tolerance.as_ref()? {
+fn tolerated(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement, obligation: &Obligation) -> Option<Mitigation> {
+    match obligation.tolerance.as_ref()? {
         Tolerance::Walk => Some(Mitigation::Walk),
         Tolerance::UnusedSurplus(_) => {
-            (!unit.checker().exceeds_tolerance(judged, demand)).then_some(Mitigation::UnusedSurplus)
+            (!unit.checker().exceeds_tolerance(checked, obligation)).then_some(Mitigation::UnusedSurplus)
         }
     }
 }
@@ -90,8 +92,8 @@ fn switch(unit: &SymbolicUnit<'_>, reached: &Condition) -> Option<Mitigation> {
 
 /// Recognises a branch that is reached only if the subscripted array is empty. For example, the array is declared as
 /// `depth(nr)`, a switch sets `level = nr` or `level = -1`, and `if (level == -1) x = depth(k)` follows.
-fn empty_array(unit: &mut SymbolicUnit<'_>, demand: &Obligation, reached: &Condition) -> Option<Mitigation> {
-    let Subject::Subscript(BoundedSubscript { array, lower, upper: Some(upper), .. }) = &demand.subject else {
+fn empty_array(unit: &mut SymbolicUnit<'_>, obligation: &Obligation, reached: &Condition) -> Option<Mitigation> {
+    let Subject::Subscript(BoundedSubscript { array, lower, upper: Some(upper), .. }) = &obligation.subject else {
         return None;
     };
     let has_elements =
@@ -105,8 +107,8 @@ fn empty_array(unit: &mut SymbolicUnit<'_>, demand: &Obligation, reached: &Condi
 
 /// Recognises a call that passes an array without elements. Its size is then 0, or a negative number that serves as a
 /// flag.
-fn empty_argument(unit: &mut SymbolicUnit<'_>, demand: &Obligation, reached: &Condition) -> Option<Mitigation> {
-    let Subject::Sizes { there, .. } = &demand.subject else { return None };
+fn empty_argument(unit: &mut SymbolicUnit<'_>, obligation: &Obligation, reached: &Condition) -> Option<Mitigation> {
+    let Subject::Sizes { there, .. } = &obligation.subject else { return None };
     let has_elements = Condition::at_most(&Term::constant(1), &there.number).filter(|_| there.of_elements)?;
     let question = unit.store.with_definitions(Condition::all([reached.clone(), has_elements]));
     unit.solver.is_impossible(&[question]).then_some(Mitigation::EmptyArgument)
@@ -116,21 +118,22 @@ fn empty_argument(unit: &mut SymbolicUnit<'_>, demand: &Obligation, reached: &Co
 /// `if (p == 5) x = area(p)`, where `area` is declared as `area(npanel)` and `npanel` is the constant 2.
 fn configured_size(
     unit: &mut SymbolicUnit<'_>,
-    judged: &CheckedStatement,
-    demand: &Obligation,
+    checked: &CheckedStatement,
+    obligation: &Obligation,
     reached: &Condition,
 ) -> Option<Mitigation> {
-    let Subject::Subscript(BoundedSubscript { array, value, lower, upper: Some(upper), .. }) = &demand.subject else {
+    let Subject::Subscript(BoundedSubscript { array, value, lower, upper: Some(upper), .. }) = &obligation.subject
+    else {
         return None;
     };
-    let is_configured = judged.arrays.iter().any(|named| named.name == *array && named.has_named_bounds);
+    let is_configured = checked.arrays.iter().any(|named| named.name == *array && named.has_named_bounds);
     let only_upper = upper.as_constant().or_else(|| unit.checker().only_value(&Condition::True, upper));
     let has_one_element = only_upper.is_some() && only_upper == lower.as_constant();
     let is_set_elsewhere = upper.as_constant().is_none() || !unit.fact_sources(&[], &[array.as_str()]).is_empty();
     if !(is_configured && upper.as_constant().is_some() || has_one_element && is_set_elsewhere) {
         return None;
     }
-    if matches!(judged.verdict, Verdict::Contradicts(_)) {
+    if matches!(checked.verdict, Verdict::Contradicts(_)) {
         return Some(Mitigation::Placeholder { array: array.clone() });
     }
     let in_subscript = unit.store.closure(&[Condition::at_most(value, upper)?]);
@@ -150,7 +153,7 @@ fn configured_size(
     }
     // A subscript with a constant first or last value is wrong whatever the data are.
     let is_outside = |unit: &SymbolicUnit<'_>, excess: Option<Term>| {
-        let largest = excess.and_then(|excess| unit.store.largest_value(&judged.chain, &excess)?.as_constant());
+        let largest = excess.and_then(|excess| unit.store.largest_value(&checked.chain, &excess)?.as_constant());
         largest.is_some_and(|largest| largest > 0)
     };
     let is_certain = is_outside(unit, difference(lower, value)) || is_outside(unit, difference(value, upper));
@@ -158,8 +161,8 @@ fn configured_size(
 }
 
 /// Recognises conditional code for a disabled option: the subscript is a module variable that is always 0.
-fn unused_option(unit: &mut SymbolicUnit<'_>, demand: &Obligation, reached: &Condition) -> Option<Mitigation> {
-    let Subject::Subscript(BoundedSubscript { value, .. }) = &demand.subject else { return None };
+fn unused_option(unit: &mut SymbolicUnit<'_>, obligation: &Obligation, reached: &Condition) -> Option<Mitigation> {
+    let Subject::Subscript(BoundedSubscript { value, .. }) = &obligation.subject else { return None };
     if !reached.conjuncts().iter().any(|part| is_test(unit, part)) {
         return None;
     }
@@ -176,21 +179,25 @@ fn unused_option(unit: &mut SymbolicUnit<'_>, demand: &Obligation, reached: &Con
 /// Recognises code for a feature that is disabled by a size constant of 0, as in `parameter (maxnests = 0)`. There are
 /// three cases: the constant is part of a declared bound, the constant is passed to the procedure, or every allocation
 /// leaves the array empty.
-fn zero_capacity(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, demand: &Obligation) -> Option<Mitigation> {
-    match &demand.subject {
+fn zero_capacity(
+    unit: &mut SymbolicUnit<'_>,
+    checked: &CheckedStatement,
+    obligation: &Obligation,
+) -> Option<Mitigation> {
+    match &obligation.subject {
         Subject::Subscript(BoundedSubscript { array, lower, upper, .. }) => {
             let is_empty = Condition::at_most(lower, upper.as_ref()?) == Some(Condition::False);
-            let is_unused = judged.arrays.iter().any(|named| named.name == *array && named.has_zero_capacity)
+            let is_unused = checked.arrays.iter().any(|named| named.name == *array && named.has_zero_capacity)
                 || is_empty && !unit.fact_sources(&[], &[array.as_str()]).is_empty();
             is_unused.then(|| Mitigation::ZeroCapacity { name: array.clone() })
         }
         Subject::Callee { .. } => {
-            let (code, calls) = (unit.code, unit.code.calls(judged.statement));
-            let call = calls.all.iter().find(|call| call.site.span == demand.span)?;
+            let (code, calls) = (unit.code, unit.code.calls(checked.statement));
+            let call = calls.all.iter().find(|call| call.site.span == obligation.span)?;
             let callee = call.callee()?;
             call.site.arguments.iter().zip(callee.positions(call.site)).find_map(|(argument, position)| {
                 let name = argument.reference()?.as_name()?.name;
-                let symbol = code.resolved.symbol(code.resolved.symbol_at(judged.statement, name)?);
+                let symbol = code.resolved.symbol(code.resolved.symbol_at(checked.statement, name)?);
                 let is_zero = matches!(symbol.kind, SymbolKind::Parameter(Some(0)));
                 (is_zero && callee.has_size(position?))
                     .then(|| Mitigation::ZeroCapacity { name: code.tree.names.text(name).to_owned() })
@@ -212,12 +219,16 @@ fn tested_numbers(unit: &SymbolicUnit<'_>, condition: &Condition) -> Vec<Symboli
 
 /// Recognises a branch that is taken only if the result of a search or call lies beyond the end of the array, which may
 /// never happen. A branch for 0 or for the last index does not count, because searches do return these values.
-fn untracked_test(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, demand: &Obligation) -> Option<Mitigation> {
-    let Subject::Subscript(subscript) = &demand.subject else { return None };
+fn untracked_test(
+    unit: &mut SymbolicUnit<'_>,
+    checked: &CheckedStatement,
+    obligation: &Obligation,
+) -> Option<Mitigation> {
+    let Subject::Subscript(subscript) = &obligation.subject else { return None };
     let mut places = Vec::new();
     places_of(&subscript.value, &mut places);
     let untracked = places.into_iter().find(|&place| unit.store.is_opaque(place))?;
-    let reached = Condition::all([judged.reached.clone(), demand.guard.clone()]);
+    let reached = Condition::all([checked.reached.clone(), obligation.guard.clone()]);
     let (tests, others): (Vec<Condition>, Vec<Condition>) =
         reached.conjuncts().iter().cloned().partition(|part| part.mentions(untracked) && is_test(unit, part));
     if tests.is_empty() || tests.iter().any(|test| matches!(test, Condition::Compare(Relation::Zero, _))) {
@@ -229,7 +240,7 @@ fn untracked_test(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, demand
         return None;
     }
     let without_tests =
-        unit.store.with_definitions(Condition::all(others.into_iter().chain([demand.condition.clone()])));
+        unit.store.with_definitions(Condition::all(others.into_iter().chain([obligation.condition.clone()])));
     let name = unit.store.places.info(untracked).text.to_string();
     unit.solver.is_possible(&[without_tests]).then_some(Mitigation::UntrackedTest { name })
 }
@@ -237,7 +248,7 @@ fn untracked_test(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, demand
 /// Returns whether code that works only if an extent equals 1 may be written that way on purpose. It is taken to be a
 /// mistake if the extent is a dummy argument, the 1 does not come from a named constant, and the statement is not a
 /// case that another argument selects, as in `if (rule == 2)`.
-fn may_be_one_by_design(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, equality: &Equality) -> bool {
+fn may_be_one_by_design(unit: &SymbolicUnit<'_>, checked: &CheckedStatement, equality: &Equality) -> bool {
     let is_argument = |place| is_argument_value(unit, place);
     let is_one = |extent: &Option<Term>| extent.as_ref().and_then(Term::as_constant) == Some(1);
     let selects_case = |test: &Condition| {
@@ -245,14 +256,14 @@ fn may_be_one_by_design(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, equa
         let is_selector = |place| is_argument(place) && !any_place(&equality.left.1, &mut |size| size == place);
         term.constant_term() != 0 && term.atoms().count() == 1 && any_place(term, &mut { is_selector })
     };
-    let is_of_call = |demand: &Obligation| {
-        demand.rule == &rules::ARGUMENT_TOO_SMALL || matches!(demand.subject, Subject::Callee { .. })
+    let is_of_call = |obligation: &Obligation| {
+        obligation.rule == &rules::ARGUMENT_TOO_SMALL || matches!(obligation.subject, Subject::Callee { .. })
     };
     equality.right.is_none()
-        && (judged.reached.conjuncts().iter().any(selects_case)
+        && (checked.reached.conjuncts().iter().any(selects_case)
             || any_place(&equality.left.1, &mut |place| !is_argument(place))
-            || judged.open.iter().any(|&at| is_of_call(&judged.demands[at]))
-            || judged.arrays.iter().any(|array| array.has_named_bounds && array.extents.iter().any(is_one)))
+            || checked.open.iter().any(|&at| is_of_call(&checked.obligations[at]))
+            || checked.arrays.iter().any(|array| array.has_named_bounds && array.extents.iter().any(is_one)))
 }
 
 /// Returns whether code that works only if two extents are equal may be written that way on purpose, as most code for
@@ -272,18 +283,18 @@ fn is_argument_value(unit: &SymbolicUnit<'_>, place: SymbolicVariable) -> bool {
 /// argument. `accesses` are the statement's references to dummy arrays.
 pub(super) fn within_actual(
     unit: &mut SymbolicUnit<'_>,
-    judged: &CheckedStatement,
+    checked: &CheckedStatement,
     accesses: &[DummyAccess],
 ) -> Option<Condition> {
-    let Verdict::Fails(number, _) = judged.verdict else { return None };
-    let demand = &judged.demands[number];
-    let enclosing = accesses.iter().filter(|access| access.span.encloses(demand.span));
+    let Verdict::Fails(number, _) = checked.verdict else { return None };
+    let obligation = &checked.obligations[number];
+    let enclosing = accesses.iter().filter(|access| access.span.encloses(obligation.span));
     let access = enclosing.max_by_key(|access| access.span.start)?;
     let key = ArrayKey { symbol: access.dummy, components: Vec::new() };
     let dimensions = unit.entry_dimensions(&key)?;
-    let loops = [judged.chain.as_slice(), &demand.regions].concat();
+    let loops = [checked.chain.as_slice(), &obligation.regions].concat();
     let storage = place_term(unit.entry_place(&key, Aspect::Storage));
-    match &demand.subject {
+    match &obligation.subject {
         Subject::Subscript(BoundedSubscript { array, dimension: (dimension, rank), value, lower, .. })
             if dimension == rank && *array == unit.code.name_of(&key) =>
         {
@@ -296,7 +307,9 @@ pub(super) fn within_actual(
             let is_within = Condition::all([is_above_start, Condition::at_most(&needed, &storage)?]);
             Some(Condition::implies(&Condition::all(has_elements), is_within))
         }
-        Subject::Sizes { there, needed } if demand.rule == &rules::ARGUMENT_TOO_SMALL && access.span == demand.span => {
+        Subject::Sizes { there, needed }
+            if obligation.rule == &rules::ARGUMENT_TOO_SMALL && access.span == obligation.span =>
+        {
             let missing = unit.store.largest_value(&loops, &difference(&needed.number, &there.number)?)?;
             Condition::at_most(&sum(&element_count(&dimensions)?, &missing)?, &storage)
         }

@@ -11,22 +11,22 @@ use crate::forward::{CheckedStatement, FactContradiction, Obligation, Subject, S
 const MAX_SOURCES: usize = 5;
 
 /// Adds one remark to a statement's finding for each program fact on which the finding depends.
-pub(super) fn explain(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, finding: &mut Finding) {
-    let blamed: Vec<&Obligation> = match (&judged.verdict, &judged.counterexample) {
-        (Verdict::Fails(number, _), _) | (_, Some((number, _))) => vec![&judged.demands[*number]],
-        _ => judged.open.iter().map(|&number| &judged.demands[number]).collect(),
+pub(super) fn explain(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement, finding: &mut Finding) {
+    let blamed: Vec<&Obligation> = match (&checked.verdict, &checked.counterexample) {
+        (Verdict::Fails(number, _), _) | (_, Some((number, _))) => vec![&checked.obligations[*number]],
+        _ => checked.open.iter().map(|&number| &checked.obligations[number]).collect(),
     };
-    let mut conditions: Vec<Condition> = blamed.iter().map(|demand| demand.condition.clone()).collect();
+    let mut conditions: Vec<Condition> = blamed.iter().map(|obligation| obligation.condition.clone()).collect();
     // The range of a loop matters if a subscript depends on its variable.
     let places = unit.store.closure(&conditions);
     let is_related = |part: &&Condition| part.any_place(&mut |place| places.contains(&place));
-    conditions.extend(judged.reached.conjuncts().iter().filter(is_related).cloned());
+    conditions.extend(checked.reached.conjuncts().iter().filter(is_related).cloned());
     let mut arrays: Vec<&str> = Vec::new();
-    for demand in blamed {
-        match &demand.subject {
+    for obligation in blamed {
+        match &obligation.subject {
             Subject::Subscript(subscript) => arrays.push(&subscript.array),
             Subject::Shapes { .. } | Subject::Sizes { .. } | Subject::Callee { .. } => {
-                arrays.extend(judged.arrays.iter().map(|array| array.name.as_str()));
+                arrays.extend(checked.arrays.iter().map(|array| array.name.as_str()));
             }
         }
     }

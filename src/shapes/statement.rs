@@ -8,21 +8,23 @@ use camfort_syntax::{
     InputOutput, Name, Reference, StatementId, StatementKind, declarative,
 };
 
-use super::collect::{DemandCollector, Extents};
+use super::collect::{Extents, ObligationCollector};
 use super::rules;
 use crate::forward::{Amount, Obligation, Point, StatementObligations, Subject, concurrent};
 
 /// Returns the proof obligations of the statement that is being analysed at `point`.
-pub(super) fn demands(point: &mut Point<'_, '_>) -> StatementObligations {
-    let mut collector = DemandCollector::default();
+pub(super) fn obligations(point: &mut Point<'_, '_>) -> StatementObligations {
+    let mut collector = ObligationCollector::default();
     let tree = point.unit.code.tree;
     let kind = &tree.statements[point.statement].kind;
     if !tree.hides(point.statement) {
         let headers = forall_headers(point);
         collector.within_foralls(point, &headers, kind);
         // The statement's own obligations are reported first, and the tolerable ones last.
-        let rank = |demand: &Obligation| (demand.tolerance.is_some(), matches!(demand.subject, Subject::Callee { .. }));
-        collector.found.demands.sort_by_key(rank);
+        let rank = |obligation: &Obligation| {
+            (obligation.tolerance.is_some(), matches!(obligation.subject, Subject::Callee { .. }))
+        };
+        collector.found.obligations.sort_by_key(rank);
     }
     collector.found
 }
@@ -48,7 +50,7 @@ fn forall_headers<'t>(point: &Point<'_, 't>) -> Vec<&'t ConcurrentHeader> {
     headers
 }
 
-impl DemandCollector {
+impl ObligationCollector {
     fn within_foralls(&mut self, point: &mut Point<'_, '_>, headers: &[&ConcurrentHeader], kind: &StatementKind) {
         let Some((header, rest)) = headers.split_first() else { return self.statement(point, kind) };
         self.forall(point, header, |collector, point| collector.within_foralls(point, rest, kind));
@@ -268,7 +270,7 @@ impl DemandCollector {
         let places = &point.unit.store.places;
         let bounds = format!("{}:{}", places.text(&lower), places.text(&upper));
         let message = format!("'{name}' is allocated with a negative extent (bounds {bounds})");
-        self.oddity(&rules::EXTENT_NEGATIVE, item.span, meant, message, vec![name.to_owned()]);
+        self.anomaly(&rules::EXTENT_NEGATIVE, item.span, meant, message, vec![name.to_owned()]);
     }
 
     fn pointer_assignment(&mut self, point: &mut Point<'_, '_>, target: &Reference, value: &Expression) {
@@ -292,7 +294,7 @@ impl DemandCollector {
             there: Amount::of_elements(format!("'{text}' has"), there).with_owner(text),
             needed: Amount::new("the pointer's bounds need", needed),
         };
-        self.demand(&rules::ARGUMENT_TOO_SMALL, value.span, condition, subject);
+        self.require(&rules::ARGUMENT_TOO_SMALL, value.span, condition, subject);
     }
 }
 

@@ -9,12 +9,12 @@ use camfort_semantics::names::SymbolId;
 use camfort_source::Span;
 use camfort_syntax::{Argument, ArgumentValue, ExpressionKind, Reference};
 
-use super::collect::DemandCollector;
+use super::collect::ObligationCollector;
 use crate::forward::{
     DimensionBounds, DummyAccess, LastAccess, LoopRegionId, Point, ProcedureCall, is_at_least, passed_footprint,
 };
 
-impl DemandCollector {
+impl ObligationCollector {
     /// If a reference names a dummy array, records the last element that the reference accesses.
     pub(super) fn record_access(&mut self, point: &mut Point<'_, '_>, reference: &Reference, span: Span) {
         let Some(dummy) = dummy_array(point, reference) else { return };

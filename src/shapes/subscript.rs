@@ -5,12 +5,12 @@ use camfort_source::Span;
 use camfort_syntax::{Argument, ArgumentList, ArgumentValue, Expression, ExpressionKind, Reference, Section};
 use smallvec::SmallVec;
 
-use super::collect::{DemandCollector, Extents, section_extent};
+use super::collect::{Extents, ObligationCollector, section_extent};
 use super::rules;
 use super::storage::is_walk;
 use crate::forward::{BoundedSubscript, DimensionBounds, Dimensions, NamedArray, Point, Subject, Tolerance, step_of};
 
-impl DemandCollector {
+impl ObligationCollector {
     /// Adds the bounds obligations for the subscripts of part number `at` of a reference, such as `b(j)` in
     /// `a(i)%b(j)`. Returns the extents that those subscripts select.
     pub(super) fn array_part(
@@ -128,7 +128,13 @@ impl DemandCollector {
             let within = within(&value, lower, upper.as_ref());
             let walks = about.rest.is_some_and(|(dimensions, following)| is_walk(point, &value, dimensions, following));
             let subject = about.subject(point, value, dimension, Condition::True);
-            self.tolerant_demand(&rules::OUT_OF_BOUNDS, about.item, within, subject, walks.then_some(Tolerance::Walk));
+            self.require_tolerantly(
+                &rules::OUT_OF_BOUNDS,
+                about.item,
+                within,
+                subject,
+                walks.then_some(Tolerance::Walk),
+            );
         }
     }
 
@@ -169,7 +175,7 @@ impl DemandCollector {
                 let subject = about.subject(point, value, dimension, is_not_empty.clone());
                 let guard = is_not_empty.clone();
                 self.under(guard, |collector| {
-                    collector.demand(&rules::SECTION_OUT_OF_BOUNDS, about.item, within, subject);
+                    collector.require(&rules::SECTION_OUT_OF_BOUNDS, about.item, within, subject);
                 });
             }
         }

@@ -5,12 +5,12 @@ use camfort_semantics::names::PartClass;
 use camfort_source::Span;
 use camfort_syntax::{ArgumentValue, Reference};
 
-use super::collect::DemandCollector;
+use super::collect::ObligationCollector;
 use super::rules;
 use super::subscript::{array_name, within};
 use crate::forward::{BoundedSubscript, Point, Subject};
 
-impl DemandCollector {
+impl ObligationCollector {
     /// Adds the bounds obligations of a reference if it is a substring. The upper bound is checked only if the string
     /// has a constant length.
     pub(super) fn substring(
@@ -47,7 +47,7 @@ impl DemandCollector {
                     lower: constant(1),
                     upper: length.clone(),
                 });
-                collector.demand(&rules::SUBSTRING_OUT_OF_BOUNDS, range.span, condition, subject);
+                collector.require(&rules::SUBSTRING_OUT_OF_BOUNDS, range.span, condition, subject);
             }
         });
         Some(())

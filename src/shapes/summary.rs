@@ -24,7 +24,7 @@ impl UnitAnalysis<'_> {
         &self,
         unit: &mut SymbolicUnit<'_>,
         id: UnitId,
-        judged: &[CheckedStatement],
+        checked: &[CheckedStatement],
         mut footprints: BTreeMap<SymbolId, Footprint>,
     ) -> Option<ProcedureSummary> {
         let subprogram = self.context.calls.procedures.subprogram(id)?;
@@ -41,15 +41,15 @@ impl UnitAnalysis<'_> {
             dummy.footprint = symbol.and_then(|symbol| footprints.remove(&symbol)).unwrap_or_default();
         }
         let options =
-            AssumptionOptions { file: self.path, text: &text::demand_text, includes_possible: self.asked.possible };
-        Some(summarise(unit, parts, judged, &options))
+            AssumptionOptions { file: self.path, text: &text::obligation_text, includes_possible: self.asked.possible };
+        Some(summarise(unit, parts, checked, &options))
     }
 
     /// Creates the initial summaries of mutually recursive procedures. Each procedure is assumed to change every
     /// variable that any procedure in the cycle, or any of their callees, changes. It is also assumed to change every
     /// argument that its declarations allow it to change.
-    pub(super) fn seed_cycle(&self, ring: &[UnitId]) {
-        let expected = ring.iter().filter_map(|&unit| Some((unit, self.expected(unit)?)));
+    pub(super) fn seed_cycle(&self, cycle: &[UnitId]) {
+        let expected = cycle.iter().filter_map(|&unit| Some((unit, self.expected(unit)?)));
         let expected: Vec<(UnitId, ProcedureSummary)> = expected.collect();
         let expect = |changes: &SharedChanges| {
             let all = expected.iter().map(|(unit, procedure)| {
@@ -59,7 +59,7 @@ impl UnitAnalysis<'_> {
         };
         expect(&SharedChanges::default());
         let mut changes = SharedChanges::default();
-        for &unit in ring {
+        for &unit in cycle {
             changes.add_all(&self.with_unit(unit, |of| shared_changes(of)).unwrap_or_else(|_| SharedChanges::any()));
         }
         expect(&changes);

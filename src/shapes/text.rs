@@ -18,50 +18,50 @@ use crate::forward::{
 const MAX_REQUIREMENTS: usize = 6;
 
 /// Returns the finding for a checked statement, or `None` if the statement's verdict does not need to be reported.
-pub(super) fn finding(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, is_outermost: bool) -> Option<Finding> {
-    match &judged.verdict {
+pub(super) fn finding(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement, is_outermost: bool) -> Option<Finding> {
+    match &checked.verdict {
         Verdict::Holds | Verdict::Unreachable | Verdict::Undecided(_) => None,
-        Verdict::Fails(number, instance) => Some(failing(unit, judged, *number, instance.as_ref())),
-        Verdict::Contradicts(with_earlier) => Some(contradiction(unit, judged, *with_earlier)),
-        Verdict::OnlyIf(equality) => Some(only_if(unit, judged, equality)),
+        Verdict::Fails(number, instance) => Some(failing(unit, checked, *number, instance.as_ref())),
+        Verdict::Contradicts(with_earlier) => Some(contradiction(unit, checked, *with_earlier)),
+        Verdict::OnlyIf(equality) => Some(only_if(unit, checked, equality)),
         Verdict::Assumed => {
-            let (number, model) = judged.counterexample.as_ref().filter(|_| is_outermost)?;
-            Some(may_fail(unit, judged, *number, model))
+            let (number, model) = checked.counterexample.as_ref().filter(|_| is_outermost)?;
+            Some(may_fail(unit, checked, *number, model))
         }
     }
 }
 
 /// Describes a statement whose verdict is undecided.
-pub(super) fn undecided(unit: &SymbolicUnit<'_>, judged: &CheckedStatement) -> Option<UndecidedStatement> {
-    let Verdict::Undecided(gap) = judged.verdict else { return None };
-    let open = judged.open.iter().map(|&number| &judged.demands[number]);
+pub(super) fn undecided(unit: &SymbolicUnit<'_>, checked: &CheckedStatement) -> Option<UndecidedStatement> {
+    let Verdict::Undecided(gap) = checked.verdict else { return None };
+    let open = checked.open.iter().map(|&number| &checked.obligations[number]);
     Some(UndecidedStatement {
-        line: line_of(unit, unit.code.tree.statements[judged.statement].span),
-        demands: open.map(|demand| (demand.rule, demand_text(unit, demand))).collect(),
+        line: line_of(unit, unit.code.tree.statements[checked.statement].span),
+        obligations: open.map(|obligation| (obligation.rule, obligation_text(unit, obligation))).collect(),
         why: gap.text(&unit.store.places),
     })
 }
 
 /// Returns the findings for a statement's anomalies (code that is suspicious but need not fail), at most one per rule.
 /// If `has_error` is set, the statement already has an error, and no further finding about array bounds is returned.
-pub(super) fn oddities(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, has_error: bool) -> Vec<Finding> {
-    let has_rule = |rule: &Rule| judged.oddities.iter().any(|oddity| oddity.rule == rule);
+pub(super) fn anomalies(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement, has_error: bool) -> Vec<Finding> {
+    let has_rule = |rule: &Rule| checked.anomalies.iter().any(|anomaly| anomaly.rule == rule);
     let mut findings: Vec<Finding> = Vec::new();
-    for oddity in &judged.oddities {
-        let is_shifted = oddity.rule == &rules::DUMMY_BOUNDS_DIFFER;
-        let is_of_bounds = is_shifted || oddity.rule == &rules::RELIES_ON_SHORT_CIRCUIT;
-        let is_repeated = findings.iter().any(|finding| finding.rule == oddity.rule);
+    for anomaly in &checked.anomalies {
+        let is_shifted = anomaly.rule == &rules::DUMMY_BOUNDS_DIFFER;
+        let is_of_bounds = is_shifted || anomaly.rule == &rules::RELIES_ON_SHORT_CIRCUIT;
+        let is_repeated = findings.iter().any(|finding| finding.rule == anomaly.rule);
         if is_of_bounds && (has_error || is_repeated) || is_shifted && has_rule(&rules::PERMUTED_EXTENTS) {
             continue;
         }
-        let mut finding = Finding::new(oddity.rule, location(unit, judged), oddity.message.clone());
-        if let Some(mitigation) = oddity.mitigation.clone() {
+        let mut finding = Finding::new(anomaly.rule, location(unit, checked), anomaly.message.clone());
+        if let Some(mitigation) = anomaly.mitigation.clone() {
             finding.lower(mitigation);
         }
-        oddity.subjects.iter().for_each(|subject| finding.concerns(subject));
-        finding.marks.push(mark(&unit.code.tree.source.texts, oddity.span, "here"));
-        let array = oddity.subjects.first().map(String::as_str);
-        for source in unit.fact_sources(std::slice::from_ref(&oddity.meant), array.as_slice()) {
+        anomaly.subjects.iter().for_each(|subject| finding.concerns(subject));
+        finding.marks.push(mark(&unit.code.tree.source.texts, anomaly.span, "here"));
+        let array = anomaly.subjects.first().map(String::as_str);
+        for source in unit.fact_sources(std::slice::from_ref(&anomaly.meant), array.as_slice()) {
             finding.remark(source);
         }
         findings.push(finding);
@@ -69,8 +69,8 @@ pub(super) fn oddities(unit: &mut SymbolicUnit<'_>, judged: &CheckedStatement, h
     findings
 }
 
-fn location(unit: &SymbolicUnit<'_>, judged: &CheckedStatement) -> Location {
-    Location::from_span(&unit.code.tree.source.texts, unit.code.tree.statements[judged.statement].span)
+fn location(unit: &SymbolicUnit<'_>, checked: &CheckedStatement) -> Location {
+    Location::from_span(&unit.code.tree.source.texts, unit.code.tree.statements[checked.statement].span)
 }
 
 fn mark(texts: &camfort_source::SourceTexts, span: Span, label: &str) -> Mark {
@@ -78,9 +78,9 @@ fn mark(texts: &camfort_source::SourceTexts, span: Span, label: &str) -> Mark {
 }
 
 /// Records the obligation that fails in a finding.
-fn blame(unit: &SymbolicUnit<'_>, demand: &Obligation, finding: &mut Finding) {
-    finding.marks.push(mark(&unit.code.tree.source.texts, demand.span, "fails here"));
-    demand.subject.quoted().into_iter().for_each(|code| finding.concerns(code));
+fn blame(unit: &SymbolicUnit<'_>, obligation: &Obligation, finding: &mut Finding) {
+    finding.marks.push(mark(&unit.code.tree.source.texts, obligation.span, "fails here"));
+    obligation.subject.quoted().into_iter().for_each(|code| finding.concerns(code));
 }
 
 /// Returns the line of a statement.
@@ -90,30 +90,30 @@ pub(super) fn line_of(unit: &SymbolicUnit<'_>, span: Span) -> u32 {
 
 fn failing(
     unit: &mut SymbolicUnit<'_>,
-    judged: &CheckedStatement,
+    checked: &CheckedStatement,
     number: usize,
     instance: Option<&Instance>,
 ) -> Finding {
-    let demand = &judged.demands[number];
-    let message = described(unit, demand, instance);
-    let mut finding = Finding::new(demand.rule, location(unit, judged), message);
-    blame(unit, demand, &mut finding);
+    let obligation = &checked.obligations[number];
+    let message = described(unit, obligation, instance);
+    let mut finding = Finding::new(obligation.rule, location(unit, checked), message);
+    blame(unit, obligation, &mut finding);
     if let Some(instance) = instance {
-        iteration_notes(unit, instance, demand, &mut finding);
+        iteration_notes(unit, instance, obligation, &mut finding);
     }
-    known_values(unit, judged, demand, instance, &mut finding);
+    known_values(unit, checked, obligation, instance, &mut finding);
     finding
 }
 
 /// Adds to a finding the values that the variables in a failing obligation must have when the statement fails.
 fn known_values(
     unit: &mut SymbolicUnit<'_>,
-    judged: &CheckedStatement,
-    demand: &Obligation,
+    checked: &CheckedStatement,
+    obligation: &Obligation,
     instance: Option<&Instance>,
     finding: &mut Finding,
 ) {
-    let terms: Vec<Term> = match &demand.subject {
+    let terms: Vec<Term> = match &obligation.subject {
         Subject::Subscript(of) => {
             [Some(&of.value), Some(&of.lower), of.upper.as_ref()].into_iter().flatten().cloned().collect()
         }
@@ -123,7 +123,7 @@ fn known_values(
     };
     let reached = match instance {
         Some(instance) => instance.reached.clone(),
-        None => Condition::all([judged.reached.clone(), demand.guard.clone()]),
+        None => Condition::all([checked.reached.clone(), obligation.guard.clone()]),
     };
     for term in terms {
         let term = in_iteration(unit, &term, instance);
@@ -137,11 +137,11 @@ fn known_values(
 
 /// Returns the message for a failing obligation. If `instance` identifies the failing loop iteration, the message
 /// describes that iteration.
-fn described(unit: &SymbolicUnit<'_>, demand: &Obligation, instance: Option<&Instance>) -> String {
+fn described(unit: &SymbolicUnit<'_>, obligation: &Obligation, instance: Option<&Instance>) -> String {
     let places = &unit.store.places;
     let at = instance.map_or(String::new(), |instance| iteration_text(unit, instance));
-    match &demand.subject {
-        Subject::Subscript(of) if demand.rule == &rules::SUBSTRING_OUT_OF_BOUNDS => {
+    match &obligation.subject {
+        Subject::Subscript(of) if obligation.rule == &rules::SUBSTRING_OUT_OF_BOUNDS => {
             let position = places.text(&in_iteration(unit, &of.value, instance));
             let bounds = bounds_text(unit, of);
             format!("'{}' uses character {position}{at}, but '{}' has the characters {bounds}", of.reference, of.array)
@@ -209,7 +209,7 @@ fn iteration_text(unit: &SymbolicUnit<'_>, instance: &Instance) -> String {
 }
 
 /// Adds a note with the range of each loop in which the failing iteration occurs.
-fn iteration_notes(unit: &SymbolicUnit<'_>, instance: &Instance, demand: &Obligation, finding: &mut Finding) {
+fn iteration_notes(unit: &SymbolicUnit<'_>, instance: &Instance, obligation: &Obligation, finding: &mut Finding) {
     for iteration in &instance.iterations {
         let region = &unit.store.regions[iteration.region];
         let Some(id) = region.of_loop.filter(|_| iteration.shift == 0) else { continue };
@@ -219,7 +219,7 @@ fn iteration_notes(unit: &SymbolicUnit<'_>, instance: &Instance, demand: &Obliga
             let bound = unit.store.places.text(if is_last { &counter.upper } else { &counter.lower });
             let verb = if is_last { "ends" } else { "begins" };
             finding.remark(format!("the loop over '{}' {verb} at {bound} (line {line})", counter.name));
-            if let Subject::Subscript(of) = &demand.subject
+            if let Subject::Subscript(of) = &obligation.subject
                 && let Some(hint) = hint(unit, of, counter, is_last, instance)
             {
                 finding.remark(hint);
@@ -257,9 +257,9 @@ fn hint(
 
 /// Adds a remark for each of the first few unproven obligations. The obligations for the lower and upper bound of a
 /// subscript have the same text, which is shown once.
-fn list_requirements(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, finding: &mut Finding) {
+fn list_requirements(unit: &SymbolicUnit<'_>, checked: &CheckedStatement, finding: &mut Finding) {
     let mut texts: Vec<String> = Vec::new();
-    for text in judged.open.iter().map(|&number| demand_text(unit, &judged.demands[number])) {
+    for text in checked.open.iter().map(|&number| obligation_text(unit, &checked.obligations[number])) {
         if !texts.contains(&text) {
             texts.push(text);
         }
@@ -270,22 +270,22 @@ fn list_requirements(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, finding
     }
 }
 
-fn contradiction(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, with_earlier: bool) -> Finding {
+fn contradiction(unit: &SymbolicUnit<'_>, checked: &CheckedStatement, with_earlier: bool) -> Finding {
     let message = match with_earlier {
         true => "The array sizes that this statement requires contradict those of earlier statements",
         false => "The array sizes that this statement requires contradict each other",
     };
-    let mut finding = Finding::new(&rules::CONTRADICTORY_SIZES, location(unit, judged), message);
-    let quoted = judged.open.iter().flat_map(|&number| judged.demands[number].subject.quoted());
+    let mut finding = Finding::new(&rules::CONTRADICTORY_SIZES, location(unit, checked), message);
+    let quoted = checked.open.iter().flat_map(|&number| checked.obligations[number].subject.quoted());
     quoted.for_each(|code| finding.concerns(code));
-    list_requirements(unit, judged, &mut finding);
+    list_requirements(unit, checked, &mut finding);
     finding
 }
 
 /// Formats a proof obligation as a clause for use in a message.
-pub(super) fn demand_text(unit: &SymbolicUnit<'_>, demand: &Obligation) -> String {
+pub(super) fn obligation_text(unit: &SymbolicUnit<'_>, obligation: &Obligation) -> String {
     let places = &unit.store.places;
-    match &demand.subject {
+    match &obligation.subject {
         Subject::Subscript(of) => {
             format!("subscript {} of '{}' within {}", of.dimension.0, of.reference, bounds_text(unit, of))
         }
@@ -300,10 +300,10 @@ pub(super) fn demand_text(unit: &SymbolicUnit<'_>, demand: &Obligation) -> Strin
     }
 }
 
-fn only_if(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, equality: &Equality) -> Finding {
+fn only_if(unit: &SymbolicUnit<'_>, checked: &CheckedStatement, equality: &Equality) -> Finding {
     let places = &unit.store.places;
     let Equality { array, left, right, slack } = equality;
-    let of_callee = is_of_callee(judged, &rules::CALL_BREAKS_ASSUMPTION);
+    let of_callee = is_of_callee(checked, &rules::CALL_BREAKS_ASSUMPTION);
     let (rule, message) = match right {
         Some(right) => {
             let (one, other) = (places.extent_text(&left.1), places.extent_text(&right.1));
@@ -327,33 +327,33 @@ fn only_if(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, equality: &Equali
         }
     };
     let rule = if of_callee { &rules::CALL_BREAKS_ASSUMPTION } else { rule };
-    let mut finding = Finding::new(rule, location(unit, judged), message);
+    let mut finding = Finding::new(rule, location(unit, checked), message);
     finding.concerns(array);
     if of_callee {
         finding.lower(Mitigation::ValidForSomeExtents);
     }
-    list_requirements(unit, judged, &mut finding);
+    list_requirements(unit, checked, &mut finding);
     finding
 }
 
-fn may_fail(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, number: usize, model: &Model) -> Finding {
-    let demand = &judged.demands[number];
+fn may_fail(unit: &SymbolicUnit<'_>, checked: &CheckedStatement, number: usize, model: &Model) -> Finding {
+    let obligation = &checked.obligations[number];
     let value = |place: SymbolicVariable| model.get(&place).copied().unwrap_or(0);
     let mut values: Vec<String> = Vec::new();
     let mut places = Vec::new();
-    judged.reached.places(&mut places);
-    demand.guard.places(&mut places);
-    demand.condition.places(&mut places);
+    checked.reached.places(&mut places);
+    obligation.guard.places(&mut places);
+    obligation.condition.places(&mut places);
     places.sort_unstable();
     places.dedup();
-    let mut truths: Vec<SymbolicVariable> = truths(&judged.reached);
+    let mut truths: Vec<SymbolicVariable> = truths(&checked.reached);
     truths.extend(places.iter().filter(|&&place| matches!(unit.store.places.info(place).origin, PlaceOrigin::Data(_))));
     for place in places.into_iter().filter(|place| !truths.contains(place)) {
         values.push(format!("{} = {}", unit.store.places.info(place).text, value(place)));
     }
     let number_of =
         |term: &Term| value_of(term, &value).map_or_else(|| unit.store.places.text(term), |value| value.to_string());
-    let what = match &demand.subject {
+    let what = match &obligation.subject {
         Subject::Subscript(of) => {
             let upper = of.upper.as_ref().map_or("*".to_owned(), &number_of);
             let (index, lower) = (number_of(&of.value), number_of(&of.lower));
@@ -366,10 +366,10 @@ fn may_fail(unit: &SymbolicUnit<'_>, judged: &CheckedStatement, number: usize, m
         Subject::Sizes { there, needed } => {
             format!("{}, but {}", there.text(&number_of(&there.number)), needed.text(&number_of(&needed.number)))
         }
-        Subject::Callee { .. } => demand_text(unit, demand),
+        Subject::Callee { .. } => obligation_text(unit, obligation),
     };
     let with = if values.is_empty() { String::new() } else { format!(" for {}", values.join(", ")) };
-    let mut finding = Finding::new(&rules::MAY_FAIL, location(unit, judged), format!("May fail{with}: {what}"));
-    blame(unit, demand, &mut finding);
+    let mut finding = Finding::new(&rules::MAY_FAIL, location(unit, checked), format!("May fail{with}: {what}"));
+    blame(unit, obligation, &mut finding);
     finding
 }

@@ -415,8 +415,8 @@ impl Cooker {
         let text = trim_end(text);
         let digits = text.iter().rev().take_while(|byte| byte.is_ascii_digit()).count();
         let (in_text, in_cooked) = (text.len() - digits, self.cooked.len().saturating_sub(digits));
-        let behind_blank = text[..in_text].last().is_some_and(|&byte| is_blank(byte));
-        if behind_blank && self.cooked.get(self.start..in_cooked).is_some_and(may_precede_count) {
+        let after_blank = text[..in_text].last().is_some_and(|&byte| is_blank(byte));
+        if after_blank && self.cooked.get(self.start..in_cooked).is_some_and(may_precede_count) {
             self.origins.insert(in_cooked, blank_between(self.origins[in_cooked - 1], origin.source_offset(in_text)));
             self.cooked.insert(in_cooked, b' ');
         }
@@ -484,11 +484,11 @@ impl Cooker {
     /// text. The error is the index of an ampersand that continues the constant.
     fn quoted(&mut self, text: &[u8], from: usize, origin: TextOrigin, quote: u8) -> Result<usize, usize> {
         if let Some(length) = memchr::memchr(quote, &text[from..]) {
-            let behind = from + length + 1;
-            self.copy(&text[from..behind], from, origin);
+            let after = from + length + 1;
+            self.copy(&text[from..after], from, origin);
             self.closed_at = self.cooked.len();
             self.context = LexicalContext::Code;
-            return Ok(behind);
+            return Ok(after);
         }
         let continued = self.keep_blanks && text.last() == Some(&b'&');
         let end = text.len() - usize::from(continued);

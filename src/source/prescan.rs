@@ -322,7 +322,7 @@ impl<'o> Prescanner<'o> {
     /// Processes the next line of a file.
     fn line(&mut self, bytes: &[u8], frame: &mut ScanFrame) {
         let (line, offset) = frame.next_line(bytes);
-        let Some(line) = self.behind_c_comment(line, frame) else { return };
+        let Some(line) = self.after_c_comment(line, frame) else { return };
         // Text from an INCLUDE line is not preprocessed.
         let ends_in_backslash = self.splice(&line).1 && !self.preprocessor.is_fypp && !frame.by_include_line;
         if std::mem::take(&mut frame.comment_goes_on) && self.is_lost_in_comment(&line, offset) {

@@ -78,8 +78,8 @@ impl SourceText {
     }
 
     fn line_starts(&self) -> &[u32] {
-        let behind_ends = || memchr::memchr_iter(self.line_end, &self.bytes).map(|at| at as u32 + 1);
-        self.line_starts.get_or_init(|| std::iter::once(0).chain(behind_ends()).collect())
+        let after_ends = || memchr::memchr_iter(self.line_end, &self.bytes).map(|at| at as u32 + 1);
+        self.line_starts.get_or_init(|| std::iter::once(0).chain(after_ends()).collect())
     }
 
     /// Returns the number of lines. A last line without a newline counts.

@@ -188,7 +188,7 @@ fn is_name(text: &str) -> bool {
 }
 
 /// Returns the text after the leading parenthesised group.
-fn behind_brackets(text: &str) -> &str {
+fn after_brackets(text: &str) -> &str {
     let mut depth = 0;
     for (at, character) in text.char_indices() {
         match character {
@@ -206,16 +206,16 @@ const TYPES: [&str; 8] =
     ["integer", "real", "doubleprecision", "doublecomplex", "complex", "logical", "character", "byte"];
 
 /// Returns the text after the leading type specifier.
-fn behind_type(statement: &str) -> Option<&str> {
+fn after_type(statement: &str) -> Option<&str> {
     let derived = ["type(", "class("].into_iter().find(|begin| statement.starts_with(begin));
     if let Some(begin) = derived {
-        return Some(behind_brackets(&statement[begin.len() - 1..]));
+        return Some(after_brackets(&statement[begin.len() - 1..]));
     }
     let rest = TYPES.into_iter().find_map(|word| statement.strip_prefix(word))?;
     match rest.strip_prefix('*') {
-        Some(length) if length.starts_with('(') => Some(behind_brackets(length)),
+        Some(length) if length.starts_with('(') => Some(after_brackets(length)),
         Some(length) => Some(length.trim_start_matches(|digit: char| digit.is_ascii_digit())),
-        None => Some(behind_brackets(rest)),
+        None => Some(after_brackets(rest)),
     }
 }
 
@@ -226,9 +226,9 @@ impl Scope {
             let item = item.trim_start_matches('/');
             let name: String = item.chars().take_while(|it| it.is_ascii_alphanumeric() || *it == '_').collect();
             let mut rest = &item[name.len()..];
-            rest = rest.strip_prefix('*').map_or(rest, |length| {
-                behind_brackets(length).trim_start_matches(|digit: char| digit.is_ascii_digit())
-            });
+            rest = rest
+                .strip_prefix('*')
+                .map_or(rest, |length| after_brackets(length).trim_start_matches(|digit: char| digit.is_ascii_digit()));
             let has_shape = shaped || rest.starts_with('(');
             let known = self.names.get(&name).copied();
             let declared = match (has_shape, known) {
@@ -262,7 +262,7 @@ impl Scope {
             .find_map(|word| statement.strip_prefix(word).filter(|list| !list.starts_with(['(', '=', '%'])))
         {
             self.declare(list.trim_start_matches("::"), false, Declared::Scalar);
-        } else if let Some(rest) = behind_type(statement) {
+        } else if let Some(rest) = after_type(statement) {
             match rest.split_once("::") {
                 Some((attributes, list)) => {
                     let attribute = |name: &str| split(attributes).iter().any(|it| it.starts_with(name));
@@ -283,20 +283,20 @@ fn opens_unit(statement: &str) -> bool {
         let prefixes = ["recursive", "pure", "elemental", "impure", "module"];
         let stripped = prefixes.into_iter().find_map(|word| rest.strip_prefix(word));
         let is_module_name =
-            |behind: &str| rest.starts_with("module") && is_name(behind) && !behind.starts_with("procedure");
-        match stripped.or_else(|| behind_type(rest)) {
-            Some(behind) if is_module_name(behind) && !behind.starts_with("subroutine") => return true,
-            Some(behind) => rest = behind,
+            |after: &str| rest.starts_with("module") && is_name(after) && !after.starts_with("procedure");
+        match stripped.or_else(|| after_type(rest)) {
+            Some(after) if is_module_name(after) && !after.starts_with("subroutine") => return true,
+            Some(after) => rest = after,
             None => break,
         }
     }
     let header = |word: &str| {
-        rest.strip_prefix(word).is_some_and(|behind| {
-            let name: String = behind.chars().take_while(|it| it.is_ascii_alphanumeric() || *it == '_').collect();
-            let tail = &behind[name.len()..];
+        rest.strip_prefix(word).is_some_and(|after| {
+            let name: String = after.chars().take_while(|it| it.is_ascii_alphanumeric() || *it == '_').collect();
+            let tail = &after[name.len()..];
             let tail =
                 tail.strip_prefix('*').map_or(tail, |it| it.trim_start_matches(|digit: char| digit.is_ascii_digit()));
-            let bracketed = behind_brackets(tail);
+            let bracketed = after_brackets(tail);
             is_name(&name)
                 && (bracketed.is_empty() || bracketed.starts_with("result(") || bracketed.starts_with("bind("))
                 && (word != "function" || tail.starts_with('('))

@@ -186,8 +186,8 @@ fn write_group(random: &mut Random, group: usize, comma: bool, text: &mut String
     let (name, variables) = GROUPS[group];
     let sign = random.pick(&["&", "&", "&", "$", " &", "\t&"]);
     let name = if random.below(4) == 0 { name.to_ascii_uppercase() } else { name.to_owned() };
-    let behind = random.pick(&["\n", "\n", " ", "  ", " ! first\n", "\t", ",", "!\n"]);
-    write!(text, "{sign}{name}{behind}").unwrap();
+    let after = random.pick(&["\n", "\n", " ", "  ", " ! first\n", "\t", ",", "!\n"]);
+    write!(text, "{sign}{name}{after}").unwrap();
     for _ in 0..random.below(5) {
         let variable = variables[random.below(variables.len())];
         assignment(random, variable, comma, text);

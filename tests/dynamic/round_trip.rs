@@ -36,9 +36,9 @@ fn without_spans(value: &impl std::fmt::Debug) -> String {
     let text = format!("{value:?}");
     let mut out = String::with_capacity(text.len());
     let mut rest = text.as_str();
-    while let Some((before, behind)) = rest.split_once("Span { start: ") {
+    while let Some((before, after)) = rest.split_once("Span { start: ") {
         out.push_str(before);
-        rest = behind.split_once(" }").map_or("", |(_, behind)| behind);
+        rest = after.split_once(" }").map_or("", |(_, after)| after);
     }
     out + rest
 }

@@ -344,12 +344,12 @@ fn unwritable_files_are_reported_and_left_unchanged() {
 /// Returns the comments after `--fix` with the given configuration.
 fn fixed_with(comments: &str, statement: &str, config: &str) -> String {
     let before = "subroutine s(a, b, n)\n  integer :: n, i\n  real :: a(n), b(n)\n  do i = 2, n - 1\n";
-    let behind = format!("{statement}\n  end do\nend subroutine\n");
-    let folder = Folder::with(&[("a.f90", &format!("{before}{comments}{behind}")), ("camfort.toml", config)]);
+    let following = format!("{statement}\n  end do\nend subroutine\n");
+    let folder = Folder::with(&[("a.f90", &format!("{before}{comments}{following}")), ("camfort.toml", config)]);
     let ran = folder.run(&["check", "--fix", "--unsafe-fixes", "-q", "--format", "json", "a.f90"]);
     assert!(ran.status < 2, "{}", ran.notes);
     let after = folder.text("a.f90");
-    after.strip_prefix(before).and_then(|rest| rest.strip_suffix(&behind)).unwrap().to_owned()
+    after.strip_prefix(before).and_then(|rest| rest.strip_suffix(&following)).unwrap().to_owned()
 }
 
 #[test]

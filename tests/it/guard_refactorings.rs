@@ -185,8 +185,8 @@ impl Program {
                 }
             };
             let dimensions = spec.dimensions.iter().map(dimension).collect();
-            let behind = entity.name.span.end as usize;
-            let place = entity.shape.as_ref().map_or((behind, behind), |shape| span(shape.span));
+            let after = entity.name.span.end as usize;
+            let place = entity.shape.as_ref().map_or((after, after), |shape| span(shape.span));
             let is_colon = spec.dimensions.iter().any(|one| matches!(one, DimensionSpec::Colon(_)));
             let is_star = spec.dimensions.iter().any(|one| matches!(one, DimensionSpec::Star(_)));
             let is_dummy = resolved.symbol(symbol).is_dummy;

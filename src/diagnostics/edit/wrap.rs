@@ -24,10 +24,10 @@ fn wrap(insertion: LineInsertion, columns: usize) -> Vec<LineInsertion> {
     while begin.chars().count() + rest.chars().count() > columns {
         let room = columns.saturating_sub(begin.chars().count() + " &".len());
         let Some(at) = break_before(rest, room) else { break };
-        let (part, behind) = rest.split_at(at);
+        let (part, after) = rest.split_at(at);
         lines.push(format!("{begin}{} &", part.trim_end()));
         begin = format!("{head}& ");
-        rest = behind;
+        rest = after;
     }
     lines.push(format!("{begin}{rest}"));
     let line = |text: String| LineInsertion { before_line: insertion.before_line, text: text.into_bytes() };

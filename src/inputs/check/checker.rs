@@ -51,7 +51,7 @@ pub(super) struct OpenDataFile<'d> {
     /// Whether a READ reached the end of the file and the program handled that condition.
     pub(super) is_ended: bool,
     /// Whether the last operation on the file read whole records.
-    pub(super) is_behind_record: bool,
+    pub(super) is_after_record: bool,
     /// The number of times that BACKSPACE has returned to the same line, and the number of that line.
     backspaces: (usize, u32),
     /// The furthest line from which REWIND or BACKSPACE moved back. All earlier lines have been read.
@@ -71,7 +71,7 @@ impl OpenDataFile<'_> {
     /// returns to the same line too often.
     fn go_back(&mut self) {
         self.note_furthest();
-        let is_possible = std::mem::take(&mut self.is_behind_record) && !self.is_ended && self.cursor.back();
+        let is_possible = std::mem::take(&mut self.is_after_record) && !self.is_ended && self.cursor.back();
         let line = self.cursor.place().line;
         self.backspaces = if self.backspaces.1 == line { (self.backspaces.0 + 1, line) } else { (0, line) };
         self.is_lost |= !is_possible || limits::exceeds!(self.backspaces.0, MAX_BACKSPACES);
@@ -119,7 +119,7 @@ pub fn check(plan: &Plan, data: &[DataPath]) -> CheckedData {
                     is_lost: false,
                     is_changed: false,
                     is_ended: false,
-                    is_behind_record: false,
+                    is_after_record: false,
                     backspaces: (0, 0),
                     furthest: 0,
                     decimal_comma: file.decimal_comma,
@@ -309,7 +309,7 @@ impl<'p> Checker<'p, '_> {
                 file.cursor = cursor;
                 file.is_ended = false;
                 file.is_used = false;
-                file.is_behind_record = false;
+                file.is_after_record = false;
             }
             Err(_) => file.is_lost = true,
         }

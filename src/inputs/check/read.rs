@@ -30,7 +30,7 @@ impl<'p> Checker<'p, '_> {
         if file.is_lost || file.is_ended {
             return Go::Abort;
         }
-        (file.is_used, file.was_read, file.is_behind_record) = (true, true, false);
+        (file.is_used, file.was_read, file.is_after_record) = (true, true, false);
         let ended = match &read.form {
             PlannedForm::Namelist(group, variables) => self.namelist(read, group, variables),
             PlannedForm::List | PlannedForm::Format(_) | PlannedForm::Other(_) => self.items(read),
@@ -40,7 +40,7 @@ impl<'p> Checker<'p, '_> {
                 if let (PlannedForm::List | PlannedForm::Format(_), Some((_, file))) =
                     (&read.form, &mut self.files[read.file])
                 {
-                    file.is_behind_record = true;
+                    file.is_after_record = true;
                 }
                 self.needs(read);
                 self.steps(&read.then)

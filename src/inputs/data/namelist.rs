@@ -80,7 +80,7 @@ pub fn read_group(
         return GroupRead { end: GroupEnd::Missing, fails: None };
     }
     let list = ListReader::of_namelist(decimal_comma);
-    let mut reader = GroupReader { cursor, list, variables, meet, behind: Behind::Nothing, fails: None };
+    let mut reader = GroupReader { cursor, list, variables, meet, preceding: Preceding::Nothing, fails: None };
     let is_closed = reader.objects();
     let fails = reader.fails;
     // If the file ends on the group's last line without a newline, the runtime reports end of file.
@@ -99,8 +99,8 @@ fn find_group(cursor: &mut Cursor<'_>, group: &str) -> bool {
                 let is_named = group.bytes().enumerate().all(|(index, expected)| {
                     cursor.ahead(index).is_some_and(|byte| byte.to_ascii_lowercase() == expected)
                 });
-                let behind = cursor.ahead(group.len());
-                if is_named && (is_separator(behind) || behind == Some(b'!')) {
+                let preceding = cursor.ahead(group.len());
+                if is_named && (is_separator(preceding) || preceding == Some(b'!')) {
                     cursor.skip(group.len());
                     return true;
                 }
@@ -117,14 +117,14 @@ struct GroupReader<'g, 'r> {
     variables: &'g [NamelistVariable],
     meet: &'g mut dyn FnMut(NamelistEvent),
     /// The kind of input that precedes the next word.
-    behind: Behind,
+    preceding: Preceding,
     /// The I/O condition (error or end of file) that the runtime raises at the first fault, if any.
     fails: Option<Fails>,
 }
 
 /// The kind of input that precedes a word in a namelist group.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Behind {
+enum Preceding {
     Nothing,
     /// The values of a variable.
     Values(usize),
@@ -241,7 +241,7 @@ impl GroupReader<'_, '_> {
         }
         self.cursor.advance();
         self.values(&targets);
-        self.behind = targets.runs.last().map_or(Behind::Nothing, |run| Behind::Values(run.variable));
+        self.preceding = targets.runs.last().map_or(Preceding::Nothing, |run| Preceding::Values(run.variable));
         true
     }
 
@@ -273,7 +273,7 @@ impl GroupReader<'_, '_> {
             }
         }
         self.list.drop_pending();
-        self.behind = Behind::Fault;
+        self.preceding = Preceding::Fault;
     }
 
     /// Skips a surplus value, for which the variable has no element left. Only the first surplus value is reported.
@@ -283,10 +283,10 @@ impl GroupReader<'_, '_> {
         self.skip_separators();
         let place = self.cursor.place();
         let text = self.word_ahead(0);
-        match std::mem::replace(&mut self.behind, Behind::Fault) {
-            Behind::Values(variable) => self.emit(NamelistEvent::TooMany(variable, place, text)),
-            Behind::Nothing => self.emit(NamelistEvent::Malformed(place, text)),
-            Behind::Fault => {}
+        match std::mem::replace(&mut self.preceding, Preceding::Fault) {
+            Preceding::Values(variable) => self.emit(NamelistEvent::TooMany(variable, place, text)),
+            Preceding::Nothing => self.emit(NamelistEvent::Malformed(place, text)),
+            Preceding::Fault => {}
         }
         match self.cursor.peek() {
             None | Some(b'/' | b'&' | b'$') => {}
@@ -402,7 +402,7 @@ impl GroupReader<'_, '_> {
         let Scanned::Bad(fault) = &scanned else { return scanned };
         if fault.kind != FaultKind::Malformed || self.list.is_no_name {
             self.fails.get_or_insert(Fails::Error);
-        } else if let Some(end) = self.fails_behind() {
+        } else if let Some(end) = self.failure_after() {
             self.fails.get_or_insert(end);
         } else {
             self.list.drop_pending();
@@ -415,7 +415,7 @@ impl GroupReader<'_, '_> {
 
     /// Returns the I/O condition that the runtime raises for the invalid value just read. Returns `None` if a variable
     /// name or the end of the group comes next.
-    fn fails_behind(&mut self) -> Option<Fails> {
+    fn failure_after(&mut self) -> Option<Fails> {
         let offset = self.separators_ahead();
         if matches!(self.cursor.ahead(offset), Some(b'/' | b'&' | b'$')) {
             return None;

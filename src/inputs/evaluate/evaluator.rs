@@ -192,9 +192,9 @@ impl<'c> DataEvaluator<'c> {
                 return None;
             }
             let mut longer = Vec::with_capacity(indices.len() * range.len());
-            for behind in &indices {
+            for after in &indices {
                 for &index in range {
-                    longer.push([&[index], behind.as_slice()].concat());
+                    longer.push([&[index], after.as_slice()].concat());
                 }
             }
             indices = longer;

@@ -148,7 +148,7 @@ impl Printer<'_> {
 fn subscripted(name: &str, subscripts: &[String]) -> String {
     let list = subscripts.join(", ");
     match name.split_once("()") {
-        Some((before, behind)) => format!("{before}({list}){behind}"),
+        Some((before, after)) => format!("{before}({list}){after}"),
         None => format!("{name}({list})"),
     }
 }

@@ -193,7 +193,7 @@ impl<'p> Flow<'p> {
     }
 
     /// Returns the READs and the nodes that are reachable from them.
-    fn behind_reads(&self) -> FixedBitSet {
+    fn after_reads(&self) -> FixedBitSet {
         let mut found = FixedBitSet::with_capacity(self.program.nodes.len());
         let is_read = |node: &CodeNodeId| matches!(self.program.nodes[*node].kind, NodeKind::Read(_));
         let mut pending: Vec<CodeNodeId> = self.order.iter().copied().filter(is_read).collect();
@@ -209,16 +209,16 @@ impl<'p> Flow<'p> {
     /// included.
     pub(crate) fn needs(&self, approximate: bool) -> Needs {
         let mut needs = Needs::default();
-        let behind_reads = self.behind_reads();
+        let after_reads = self.after_reads();
         for (site, nodes) in self.failures() {
-            if !nodes.iter().any(|&node| behind_reads.contains(node)) {
+            if !nodes.iter().any(|&node| after_reads.contains(node)) {
                 continue;
             }
             let message = match &self.program.nodes[nodes[0]].kind {
                 NodeKind::Fail(message) => message.clone(),
                 _ => String::new(),
             };
-            for (read, conditions) in FailurePropagation::conditions(self, &nodes, &behind_reads, approximate) {
+            for (read, conditions) in FailurePropagation::conditions(self, &nodes, &after_reads, approximate) {
                 let of_read = needs.entry(read).or_default();
                 for condition in conditions {
                     let is_approximate = !can_be(&condition, false);
@@ -259,7 +259,7 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
     fn conditions(
         flow: &'f Flow<'p>,
         targets: &'f [CodeNodeId],
-        behind_reads: &FixedBitSet,
+        after_reads: &FixedBitSet,
         approximate: bool,
     ) -> BTreeMap<CodeNodeId, Vec<DataExpression>> {
         let nothing = Rc::new(DataExpression::logical(true));
@@ -270,7 +270,7 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
             let mut pending = std::mem::take(&mut next_pass);
             while let Some(position) = pending.pop_last() {
                 let node = flow.order[position];
-                if behind_reads.contains(node) && backward.update(node, approximate) {
+                if after_reads.contains(node) && backward.update(node, approximate) {
                     for before in flow.depending(node).map(|before| flow.position[before]) {
                         if before < position {
                             pending.insert(before)

@@ -110,7 +110,7 @@ impl ConstantFlow<'_> {
     }
 
     /// Returns the known values and unit connections after a node.
-    fn behind(&self, node: CodeNodeId, mut state: ConstantState) -> ConstantState {
+    fn after(&self, node: CodeNodeId, mut state: ConstantState) -> ConstantState {
         match &self.program.nodes[node].kind {
             NodeKind::Assign(DataExpression::Variable(target), of, _) => self.assign(node, *target, of, &mut state),
             NodeKind::Assign(place, ..) => {
@@ -183,7 +183,7 @@ pub(super) fn states(graph: &Flow<'_>, names: &FileNames) -> Vec<Option<Constant
     let Flow { program, order, position: place, .. } = graph;
     let flow = ConstantFlow { program, names, interesting: interesting(graph, true), units: interesting(graph, false) };
     let mut before: Vec<Option<ConstantState>> = vec![None; program.nodes.len()];
-    let mut behind = before.clone();
+    let mut after = before.clone();
     let mut pending = BTreeSet::from([place[program.entry]]);
     // Work in passes: following a back edge at once would revisit all code after a loop for each iteration.
     for _ in 0..MAX_VISITS {
@@ -193,13 +193,13 @@ pub(super) fn states(graph: &Flow<'_>, names: &FileNames) -> Vec<Option<Constant
             let from = &graph.predecessors[node];
             let is_come_back_to = from.iter().any(|&it| place[it] >= index);
             let earlier = before[node].as_ref().filter(|_| is_come_back_to);
-            let mut ways = earlier.into_iter().chain(from.iter().filter_map(|&it| behind[it].as_ref()));
+            let mut ways = earlier.into_iter().chain(from.iter().filter_map(|&it| after[it].as_ref()));
             let first = ways.next().cloned().unwrap_or_default();
             let state = ways.fold(first, |state, other| state.merge(other));
             if (from.len() > 1 || is_come_back_to) && before[node].as_ref() == Some(&state) {
                 continue;
             }
-            behind[node] = Some(flow.behind(node, state.clone()));
+            after[node] = Some(flow.after(node, state.clone()));
             before[node] = Some(state);
             for next in successors(&program.nodes[node].kind) {
                 if place[next] > index {

@@ -43,7 +43,7 @@ impl Structure<'_, '_> {
             Some(to) == join && self.jump(to).is_none()
         };
         let is_passed = before.iter().flat_map(enters).chain(ways).any(is_join);
-        Some(Common::Merge(MergePoint { at, before, behind: common, is_passed }))
+        Some(Common::Merge(MergePoint { at, before, downstream: common, is_passed }))
     }
 
     /// Returns the nodes that are reachable from `from` without passing `join`, the end of the input, or the head or
@@ -91,11 +91,11 @@ impl Structure<'_, '_> {
     /// `next`.
     pub(super) fn may_fail(&self, from: CodeNodeId, next: CodeNodeId) -> bool {
         // Usually the paths join at once.
-        [NEAR, usize::MAX].into_iter().all(|most| self.fails_outside(from, &self.behind(next, most)))
+        [NEAR, usize::MAX].into_iter().all(|most| self.fails_outside(from, &self.downstream(next, most)))
     }
 
     /// Returns whether a path from a node fails without passing a READ or one of the given nodes.
-    fn fails_outside(&self, from: CodeNodeId, behind: &FixedBitSet) -> bool {
+    fn fails_outside(&self, from: CodeNodeId, downstream: &FixedBitSet) -> bool {
         let mut met = FxHashSet::default();
         let mut pending = vec![from];
         while let Some(node) = pending.pop() {
@@ -103,7 +103,7 @@ impl Structure<'_, '_> {
             if matches!(kind, NodeKind::Fail(_)) {
                 return true;
             }
-            if !behind.contains(node) && met.insert(node) && !matches!(kind, NodeKind::Read(_)) {
+            if !downstream.contains(node) && met.insert(node) && !matches!(kind, NodeKind::Read(_)) {
                 pending.extend(successors(kind));
             }
         }
@@ -111,7 +111,7 @@ impl Structure<'_, '_> {
     }
 
     /// Returns `from` and the nodes that are reachable from it in at most `most` steps.
-    fn behind(&self, from: CodeNodeId, most: usize) -> FixedBitSet {
+    fn downstream(&self, from: CodeNodeId, most: usize) -> FixedBitSet {
         let mut found = FixedBitSet::with_capacity(self.program.nodes.len());
         let mut pending = VecDeque::from([from]);
         for _ in 0..most {

@@ -28,8 +28,8 @@ impl Structure<'_, '_> {
             // Some exits skip the code after the loop, as in a search. The loop and that code form a block that these
             // exits leave.
             Some((after, join)) if after != join && is_inside(join) && !self.is_around(join) => {
-                let behind = exits.iter().flat_map(|&exit| self.reached(exit, Some(join)));
-                let nodes: Rc<FxHashSet<CodeNodeId>> = Rc::new(behind.chain(nodes.iter().copied()).collect());
+                let downstream = exits.iter().flat_map(|&exit| self.reached(exit, Some(join)));
+                let nodes: Rc<FxHashSet<CodeNodeId>> = Rc::new(downstream.chain(nodes.iter().copied()).collect());
                 let mut of = Vec::new();
                 self.around.push(Enclosure {
                     nodes: nodes.clone(),
@@ -59,8 +59,8 @@ impl Structure<'_, '_> {
 
     /// Returns the node at which the exits of a loop join.
     fn join_of_exits(&self, head: CodeNodeId) -> Option<CodeNodeId> {
-        let mut behind = self.postdominators.dominators(head).into_iter().flatten();
-        let join = behind.find(|it| !self.loops[&head].contains(it)).filter(|&it| it < self.program.nodes.len());
+        let mut downstream = self.postdominators.dominators(head).into_iter().flatten();
+        let join = downstream.find(|it| !self.loops[&head].contains(it)).filter(|&it| it < self.program.nodes.len());
         match self.around.last() {
             // The loop exits to the continuation of the enclosing block.
             Some(around) if around.head.is_none() => Some(around.confined(join)),
@@ -73,7 +73,7 @@ impl Structure<'_, '_> {
         let nodes = Rc::clone(&self.loops[&head]);
         if !self.flow.has_reads(&nodes) {
             return match after {
-                Some(after) => self.pass_over(&nodes, after, steps),
+                Some(after) => self.skip(&nodes, after, steps),
                 None => steps.push(self.lost(head)),
             };
         }
@@ -107,7 +107,7 @@ impl Structure<'_, '_> {
 
     /// Adds the plan steps that summarise a set of nodes without READs, up to the node `after`. Any exit from the set
     /// may be taken.
-    pub(super) fn pass_over(&mut self, nodes: &FxHashSet<CodeNodeId>, after: CodeNodeId, steps: &mut Vec<Step>) {
+    pub(super) fn skip(&mut self, nodes: &FxHashSet<CodeNodeId>, after: CodeNodeId, steps: &mut Vec<Step>) {
         steps.push(self.forgotten(nodes));
         for exit in self.exits(nodes).into_iter().filter(|&exit| exit != after) {
             self.ways(&DataExpression::Unknown, exit, after, Some(after), steps);

@@ -11,7 +11,7 @@ use crate::inline::InlinedProgram;
 /// The maximum number of nodes that are copied after a READ to resolve the tests of its IOSTAT.
 const MAX_COPIED: usize = 12;
 /// The maximum number of nodes that are visited to see whether all paths fail.
-const MAX_LOOKED_AT: usize = 2_000;
+const MAX_VISITED: usize = 2_000;
 
 /// Redirects each path after a READ so that it bypasses the branches whose outcome follows from the IOSTAT value on
 /// that path.
@@ -114,7 +114,7 @@ fn certain_failure(program: &InlinedProgram, from: CodeNodeId) -> Option<CodeNod
     // Each entry also records whether the last branch on its path was decided.
     let mut pending = vec![(from, ConstantValues::default(), false)];
     let mut found = None;
-    for _ in 0..MAX_LOOKED_AT {
+    for _ in 0..MAX_VISITED {
         let Some((node, mut known, is_decided)) = pending.pop() else { return found };
         if let Some(before) = met.get(&node) {
             known.retain(|variable, value| before.get(variable) == Some(value));

@@ -51,7 +51,7 @@ pub(super) struct MergePoint {
     pub(super) at: CodeNodeId,
     pub(super) before: FxHashSet<CodeNodeId>,
     /// The nodes from the merge point up to the node where all paths join.
-    pub(super) behind: FxHashSet<CodeNodeId>,
+    pub(super) downstream: FxHashSet<CodeNodeId>,
     /// Whether some path bypasses the merge point and leads directly to the node where all paths join.
     pub(super) is_passed: bool,
 }
@@ -81,7 +81,7 @@ pub(crate) fn plan(name: &str, program: &InlinedProgram, flow: &Flow<'_>, needs:
         is_terminal: &is_terminal,
         loops: loops.into_iter().map(|(head, nodes)| (head, Rc::new(nodes))).collect(),
         count: 0,
-        under_way: FxHashSet::default(),
+        in_progress: FxHashSet::default(),
         around: Vec::new(),
         tested: Vec::new(),
     };
@@ -190,7 +190,7 @@ pub(super) struct Structure<'s, 'p> {
     pub(super) loops: FxHashMap<CodeNodeId, Rc<FxHashSet<CodeNodeId>>>,
     count: usize,
     /// The nodes for which plan steps are currently being built.
-    under_way: FxHashSet<CodeNodeId>,
+    in_progress: FxHashSet<CodeNodeId>,
     pub(super) around: Vec<Enclosure>,
     /// The conditions of the enclosing branches.
     pub(super) tested: Vec<DataExpression>,
@@ -252,13 +252,13 @@ impl Structure<'_, '_> {
                 return steps;
             }
             // A cycle with several entries is not a loop, and would be unrolled for ever.
-            if !self.under_way.insert(node) {
+            if !self.in_progress.insert(node) {
                 steps.push(self.lost(node));
                 return steps;
             }
             let is_loop = self.loops.contains_key(&node);
             let next = if is_loop { self.repetition(node, &mut steps) } else { self.step(node, &mut steps) };
-            self.under_way.remove(&node);
+            self.in_progress.remove(&node);
             match next {
                 Some(next) => node = next,
                 None => return steps,
@@ -327,7 +327,7 @@ impl Structure<'_, '_> {
         let merge = match (self.common(node, [then, otherwise], join), join) {
             (Some(Common::Merge(merge)), _) => merge,
             (Some(Common::Tangle(nodes)), Some(after)) => {
-                self.pass_over(&nodes, after, steps);
+                self.skip(&nodes, after, steps);
                 return join;
             }
             _ => {
@@ -354,7 +354,7 @@ impl Structure<'_, '_> {
         let mut of = Vec::new();
         self.ways(condition, then, otherwise, Some(merge.at), &mut of);
         self.around.pop();
-        self.around.push(Enclosure { nodes: Rc::new(merge.behind), join, ..around });
+        self.around.push(Enclosure { nodes: Rc::new(merge.downstream), join, ..around });
         of.extend(self.sequence(merge.at, Some(join)));
         self.around.pop();
         steps.push(Step::Block(of));

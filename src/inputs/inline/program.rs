@@ -56,13 +56,13 @@ pub(crate) fn assemble(main: &ProcedureCode, sources: &dyn Sources) -> InlinedPr
     let mut assembly = Assembly {
         sources,
         last_read: 0,
-        own_deeds: FxHashMap::default(),
+        own_effects: FxHashMap::default(),
         file_numbers: FxHashMap::default(),
         program: InlinedProgram::default(),
         known: FxHashMap::default(),
         shared: Vec::new(),
-        under_way: Vec::new(),
-        deeds: FxHashMap::default(),
+        in_progress: Vec::new(),
+        effects: FxHashMap::default(),
         passed: Vec::new(),
         indirect: Vec::new(),
         unknown_calls: Vec::new(),
@@ -152,7 +152,7 @@ impl Activation<'_> {
 
 /// A statement with a call that is not inlined.
 #[derive(Clone, Debug)]
-pub(super) struct Unfollowed {
+pub(super) struct NotInlined {
     pub(super) site: CodeLine,
     /// The variables that the call may change through its arguments.
     pub(super) changes: Vec<DataVariableId>,
@@ -167,15 +167,15 @@ pub(super) struct Assembly<'f> {
     pub(super) program: InlinedProgram,
     pub(super) known: FxHashMap<String, DataVariableId>,
     shared: Vec<DataVariableId>,
-    under_way: Vec<TargetKey>,
+    in_progress: Vec<TargetKey>,
     /// The side effects of procedures, including those of their callees.
-    pub(super) deeds: FxHashMap<TargetKey, Rc<SideEffects>>,
+    pub(super) effects: FxHashMap<TargetKey, Rc<SideEffects>>,
     /// The direct side effects of procedures, and their callees.
-    pub(super) own_deeds: FxHashMap<TargetKey, Rc<(SideEffects, Vec<CallTarget>)>>,
+    pub(super) own_effects: FxHashMap<TargetKey, Rc<(SideEffects, Vec<CallTarget>)>>,
     /// The procedures that are passed as arguments or assigned to pointers, and so may be called indirectly.
     pub(super) passed: Vec<CallTarget>,
     /// The indirect calls, which may call any procedure in `passed`.
-    pub(super) indirect: Vec<(CodeNodeId, Unfollowed)>,
+    pub(super) indirect: Vec<(CodeNodeId, NotInlined)>,
     pub(super) unknown_calls: Vec<CodeNodeId>,
     /// The values that variables have when the program begins.
     initial: BTreeMap<DataVariableId, DataExpression>,
@@ -417,34 +417,34 @@ impl Assembly<'_> {
             call.changes.iter().filter_map(|it| mapped.get(it.index())).copied().collect();
         let targets = self.targets(call);
         let result = call.result.map(|result| self.add(site, NodeKind::Forget(vec![mapped[result.index()]], next)));
-        let unfollowed = Unfollowed { site, changes: renamed, next: result.unwrap_or(next) };
+        let not_inlined = NotInlined { site, changes: renamed, next: result.unwrap_or(next) };
         if self.is_separate(call) {
             return NodeKind::Lost;
         }
         let target = match (call.kind, targets.as_slice()) {
-            (CallKind::Indirect, _) => return self.indirect(unfollowed),
+            (CallKind::Indirect, _) => return self.indirect(not_inlined),
             (CallKind::Passed, []) => return NodeKind::Pass(next),
             (CallKind::Call | CallKind::Reference, []) => {
                 // It may change every variable that it can access, and is assumed to read nothing.
                 if !call.written.is_empty() && !self.program.not_given.contains(&call.written) {
                     self.program.not_given.push(call.written.clone());
                 }
-                return self.forget(unfollowed, true);
+                return self.forget(not_inlined, true);
             }
             (CallKind::Call, [target]) if !target.is_entry => target.clone(),
             (CallKind::Call | CallKind::Reference | CallKind::Passed, _) => {
-                return self.unfollowed(&targets, call.kind, unfollowed);
+                return self.not_inlined(&targets, call.kind, not_inlined);
             }
         };
         let callee = target.procedure();
-        let reads = self.deeds(&target).reads;
+        let reads = self.effects(&target).reads;
         let is_far = self.program.nodes.len() > self.last_read + NEAR;
-        let is_too_much = limits::reached!(MAX_DEPTH, self.under_way.len() >= MAX_DEPTH)
-            || self.under_way.contains(&target.key())
+        let is_too_much = limits::reached!(MAX_DEPTH, self.in_progress.len() >= MAX_DEPTH)
+            || self.in_progress.contains(&target.key())
             || limits::exceeds!(self.program.nodes.len() + callee.nodes.len(), MAX_NODES)
             || is_far && !reads;
         if is_too_much {
-            return self.unfollowed(&targets, call.kind, unfollowed);
+            return self.not_inlined(&targets, call.kind, not_inlined);
         }
         let mut own = outer.cloned().unwrap_or(Outer { site, message: String::new() });
         if !call.message.is_empty() {
@@ -459,13 +459,13 @@ impl Assembly<'_> {
             after = self.add(site, NodeKind::Assign(DataExpression::Variable(mapped[variable.index()]), value, after));
         }
         // For a partly passed variable, only an element passed to a scalar dummy argument is copied back.
-        let is_given_back = |it: DataVariableId| {
+        let is_result = |it: DataVariableId| {
             let is_of = |argument: &&ActualArgument| matches!(argument, ActualArgument::Value(place) if variable_of(place).is_some_and(|of| mapped[of.index()] == it));
             back.iter().filter(|(place, _)| variable_of(place) == Some(it)).count()
                 >= call.arguments.iter().filter(is_of).count().max(1)
         };
         let parts = call.parts.iter().filter_map(|it| mapped.get(it.index())).copied();
-        let parts: Vec<DataVariableId> = parts.filter(|&it| !is_given_back(it)).collect();
+        let parts: Vec<DataVariableId> = parts.filter(|&it| !is_result(it)).collect();
         if !parts.is_empty() {
             after = self.add(site, NodeKind::Forget(parts, after));
         }
@@ -473,9 +473,9 @@ impl Assembly<'_> {
             after = self.add(site, NodeKind::Assign(place, value, after));
         }
         let presence: Vec<Option<bool>> = (0..callee.dummies).map(|index| frame.presence_of(call, index)).collect();
-        self.under_way.push(target.key());
+        self.in_progress.push(target.key());
         let mut entry = self.procedure(callee, &inner, &presence, after, outer);
-        self.under_way.pop();
+        self.in_progress.pop();
         // Local variables start undefined, unless they have an initial value and are therefore saved.
         let locals: Vec<DataVariableId> = callee
             .variables

@@ -182,7 +182,7 @@ impl PlanWriter<'_> {
     /// Prints plan steps. `is_followed` is true if a later step is relevant to the input file being printed.
     fn steps(&mut self, steps: &[Step], is_followed: bool) {
         let last = steps.iter().rposition(|step| self.concerns(std::slice::from_ref(step)));
-        let (mut looked_at, mut passed_over) = (0, 0);
+        let (mut looked_at, mut skipped) = (0, 0);
         for (index, step) in steps.iter().enumerate() {
             let is_followed = is_followed || last.is_some_and(|last| index < last);
             if is_followed && index >= looked_at {
@@ -193,10 +193,10 @@ impl PlanWriter<'_> {
                     let goes_on = |step: &Step| matches!(step, Step::Exit(_, 1..) | Step::Cycle(..));
                     let word = if any(&steps[index..looked_at], &goes_on) { "jump" } else { "end" };
                     self.line(&format!("may {word} ({count} conditions on other values)"));
-                    passed_over = looked_at;
+                    skipped = looked_at;
                 }
             }
-            if index < passed_over {
+            if index < skipped {
                 continue;
             }
             let concerns = self.concerns(std::slice::from_ref(step));

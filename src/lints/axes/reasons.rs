@@ -19,7 +19,7 @@ camfort_diagnostics::reasons! {
 
         // X003
         FewAgree => Note: "Few other arguments of the call confirm the expected axis",
-        WorkVector => Note: "The dummy argument is a vector, so it may be a work array that only needs to be long enough",
+        WorkVector => Note: "The dummy argument is a vector, so it may be a work array that only needs enough room",
         SquareDummy => Note: "The dummy argument has these bounds in two dimensions, so it may be meant for any axis",
     }
 }

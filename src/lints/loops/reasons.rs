@@ -28,7 +28,7 @@ camfort_diagnostics::reasons! {
             written out for a special case",
         AtBoundary => Note: "A subscript seems to denote a boundary, where a one-sided formula uses one point twice",
         NearbySums => Note: "A nearby sum also repeats a term, so the repetition may be a deliberate pattern",
-        FileConvention => Note: "This file repeats an operand in several such operations, which looks like a convention",
+        FileConvention => Note: "This file repeats an operand in several such operations, so it may be a convention",
         RedundantBranch => Note: "Both branches have the same statements, so the second is only redundant",
         SeparateConditionals => Note: "A preprocessor conditional ends between the branches, so they may be meant for \
             different builds",
@@ -44,6 +44,6 @@ camfort_diagnostics::reasons! {
         // L007
         SeveralPairs => Note: "The call exchanges several pairs of arguments, as a deliberate transposition does",
         ExchangeableNames => Note: "The names suggest roles that a caller may exchange on purpose, such as two axes",
-        InputAndResult => Note: "One argument is an input and the other a result, and a caller may choose either direction",
+        InputAndResult => Note: "One is an input and the other a result, and a caller may choose either direction",
     }
 }

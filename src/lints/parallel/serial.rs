@@ -23,8 +23,8 @@ pub(super) fn has_one_thread(nest: &ConstructNest<'_, '_>, index: usize) -> bool
     (!construct.has(&[Teams]) || has_one_team) && (!construct.has(&[Parallel]) || has_one_member)
 }
 
-/// Tests whether the OpenACC construct `compute` runs the loop construct `inner` in order: on the host, or with one unit
-/// at each level of parallelism that the loop may use.
+/// Tests whether the OpenACC construct `compute` runs the loop construct `inner` in order: on the host, or with one
+/// unit at each level of parallelism that the loop may use.
 pub(super) fn is_serial_on_device(nest: &ConstructNest<'_, '_>, compute: usize, inner: usize) -> bool {
     let levels = [("gang", "num_gangs"), ("worker", "num_workers"), ("vector", "vector_length")];
     let is_named = |level: &str| nest.constructs[inner].clause(level).is_some();

@@ -81,7 +81,8 @@ impl<'v> NameUses<'v> {
 
 /// The branches of the preprocessor's conditionals in a text.
 struct Branches {
-    /// The condition of each branch, as the text of its directives from `#if` on, and the index of the enclosing branch.
+    /// The condition of each branch, as the text of its directives from `#if` on, and the index of the enclosing
+    /// branch.
     branches: Vec<(Vec<u8>, Option<usize>)>,
     /// The offset of each conditional directive, and the innermost branch after it.
     changes: Vec<(u32, Option<usize>)>,

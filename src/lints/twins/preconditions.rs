@@ -34,7 +34,8 @@ pub(super) fn is_replaceable(context: &TwinContext<'_, '_>, accusation: &Accusat
 }
 
 /// Returns whether the expected indices have a precedent, and the text of each new index comes from the suspect's
-/// scope. A suspect that differs from its twin too is not a missed edit, so the prediction may repair only a part of it.
+/// scope. A suspect that differs from its twin too is not a missed edit, so the prediction may repair only a part of
+/// it.
 fn has_known_indices(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> bool {
     let suspect = context.site(suspicion.suspect);
     let scope = |site: &TwinSite<'_>| context.resolved.scope_of(site.statement);

@@ -35,8 +35,8 @@ pub(super) struct Accusation<'s> {
     pub reasons: Vec<TwinReason>,
     /// Whether the evidence against the original statement is nearly as strong as the evidence against its copy.
     pub is_undecided: bool,
-    /// Whether the expected value is in doubt: another value has nearly as much evidence, or the statement that predicts
-    /// the value is reported too.
+    /// Whether the expected value is in doubt: another value has nearly as much evidence, or the statement that
+    /// predicts the value is reported too.
     pub is_contested: bool,
 }
 

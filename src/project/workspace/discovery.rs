@@ -37,12 +37,12 @@ pub struct DiscoveredFiles {
     /// The paths that are missing or unreadable, each with the system's error message.
     pub unreadable: Vec<(PathBuf, String)>,
     /// The directories and Fortran files that were skipped, each with the reason.
-    pub passed_over: Vec<(PathBuf, PassedOver)>,
+    pub skipped: Vec<(PathBuf, SkipReason)>,
 }
 
 /// The reason why a directory entry is skipped.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum PassedOver {
+pub enum SkipReason {
     /// The entry's name begins with a dot.
     Hidden,
     /// The entry has the name of a build directory.
@@ -55,14 +55,14 @@ pub enum PassedOver {
     DanglingLink,
 }
 
-impl fmt::Display for PassedOver {
+impl fmt::Display for SkipReason {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str(match self {
-            PassedOver::Hidden => "hidden",
-            PassedOver::BuildDirectory => "a build directory",
-            PassedOver::Excluded => "excluded",
-            PassedOver::Output => "written by this run",
-            PassedOver::DanglingLink => "a symbolic link to a missing file",
+            SkipReason::Hidden => "hidden",
+            SkipReason::BuildDirectory => "a build directory",
+            SkipReason::Excluded => "excluded",
+            SkipReason::Output => "written by this run",
+            SkipReason::DanglingLink => "a symbolic link to a missing file",
         })
     }
 }
@@ -109,11 +109,11 @@ impl Exclusions {
     }
 
     /// Returns the reason for skipping a directory entry, or `None` if the entry is not skipped.
-    fn reason(&self, entry: &DirEntry, root: &Path) -> Option<PassedOver> {
+    fn reason(&self, entry: &DirEntry, root: &Path) -> Option<SkipReason> {
         let is_output = || self.output.is_some() && fs::canonicalize(entry.path()).ok() == self.output;
-        passed_over_name(&entry.file_name().to_string_lossy(), entry.file_type().is_dir())
-            .or_else(|| self.excludes_path(entry.path(), root).then_some(PassedOver::Excluded))
-            .or_else(|| is_output().then_some(PassedOver::Output))
+        skip_reason(&entry.file_name().to_string_lossy(), entry.file_type().is_dir())
+            .or_else(|| self.excludes_path(entry.path(), root).then_some(SkipReason::Excluded))
+            .or_else(|| is_output().then_some(SkipReason::Output))
     }
 
     fn excludes_path(&self, path: &Path, root: &Path) -> bool {
@@ -127,12 +127,12 @@ impl Exclusions {
 
     /// Returns whether a search for source files from `root` would skip a file at the relative path `below`. The file
     /// need not exist.
-    pub fn passes_over(&self, root: &Path, below: &Path) -> bool {
+    pub fn skips(&self, root: &Path, below: &Path) -> bool {
         let mut path = root.to_path_buf();
         let names: Vec<_> = below.iter().collect();
         names.iter().enumerate().any(|(at, name)| {
             path.push(name);
-            passed_over_name(&name.to_string_lossy(), at + 1 < names.len()).is_some() || self.excludes_path(&path, root)
+            skip_reason(&name.to_string_lossy(), at + 1 < names.len()).is_some() || self.excludes_path(&path, root)
         })
     }
 
@@ -140,7 +140,7 @@ impl Exclusions {
     pub fn leave(&self, given: &[PathBuf], file: &Path) -> bool {
         let file = paths::resolved(file);
         let is_below = |path: &PathBuf| match file.strip_prefix(paths::resolved(path)) {
-            Ok(below) => !self.passes_over(path, below),
+            Ok(below) => !self.skips(path, below),
             Err(_) => false,
         };
         given.iter().any(is_below)
@@ -173,8 +173,8 @@ pub fn find(paths: &[PathBuf], exclusions: &Exclusions) -> DiscoveredFiles {
         }
     }
     let (mut seen, mut real) = (HashSet::new(), RealPaths::default());
-    let DiscoveredFiles { files, unreadable, passed_over } = &mut found;
-    passed_over.sort();
+    let DiscoveredFiles { files, unreadable, skipped } = &mut found;
+    skipped.sort();
     let mut candidates = Vec::with_capacity(files.len());
     for path in files.drain(..) {
         let real_path = real.real_path(&path);
@@ -239,11 +239,11 @@ impl RealPaths {
 }
 
 fn search(root: &Path, exclusions: &Exclusions, found: &mut DiscoveredFiles) {
-    let (mut passed_over, mut escaping) = (Vec::new(), Vec::new());
+    let (mut skipped, mut escaping) = (Vec::new(), Vec::new());
     let wanted = |entry: &DirEntry| match exclusions.reason(entry, root).filter(|_| entry.depth() > 0) {
         Some(reason) => {
             if entry.file_type().is_dir() || is_fortran(entry.path()) {
-                passed_over.push((entry.path().to_path_buf(), reason));
+                skipped.push((entry.path().to_path_buf(), reason));
             }
             false
         }
@@ -265,7 +265,7 @@ fn search(root: &Path, exclusions: &Exclusions, found: &mut DiscoveredFiles) {
                     continue;
                 }
                 if path.is_symlink() && error.io_error().is_some_and(|error| error.kind() == io::ErrorKind::NotFound) {
-                    found.passed_over.push((path, PassedOver::DanglingLink));
+                    found.skipped.push((path, SkipReason::DanglingLink));
                 } else {
                     let reason = error.io_error().map_or_else(|| error.to_string(), reason);
                     found.unreadable.push((path, reason));
@@ -273,7 +273,7 @@ fn search(root: &Path, exclusions: &Exclusions, found: &mut DiscoveredFiles) {
             }
         }
     }
-    found.passed_over.append(&mut passed_over);
+    found.skipped.append(&mut skipped);
     // Only the link is reported, so that no name from outside is shown. A link to a directory of data is not an error.
     let is_lost = |entry: DirEntry| is_fortran(entry.path()) && !exclusions.roots.enclose(entry.path());
     escaping.retain(|link| {
@@ -292,11 +292,11 @@ pub fn reason(error: &io::Error) -> String {
     }
 }
 
-fn passed_over_name(name: &str, is_directory: bool) -> Option<PassedOver> {
+fn skip_reason(name: &str, is_directory: bool) -> Option<SkipReason> {
     let is_build = is_directory && BUILD_DIRECTORIES.contains(&name);
     match name.starts_with('.') {
-        true => Some(PassedOver::Hidden),
-        false => is_build.then_some(PassedOver::BuildDirectory),
+        true => Some(SkipReason::Hidden),
+        false => is_build.then_some(SkipReason::BuildDirectory),
     }
 }
 

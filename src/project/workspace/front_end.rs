@@ -32,7 +32,7 @@ pub(super) fn findings(tree: &Tree, resolved: &Resolved, project: &Project) -> V
     for (span, note) in &resolved.notes {
         let (message, cause) = match note {
             NameNote::ModuleNotFound(module) => (format!("Module '{module}' was not found"), module),
-            NameNote::CircularUse(ring) => (format!("Modules use each other: {ring}"), ring),
+            NameNote::CircularUse(cycle) => (format!("Modules use each other: {cycle}"), cycle),
         };
         found.push(UnplacedFinding {
             cause: Some(cause.clone()),

@@ -46,8 +46,8 @@ pub(super) enum GitQuery<'q> {
     IsShallow,
     /// Requests the files of the commit with this id, separated by NUL.
     Tree(&'q str),
-    /// Requests the ids of the objects of a commit, one on each line, without the files of `size_limit` bytes or more. A
-    /// `?` precedes each id that the clone lacks. Asking for the size of such an object would be an error.
+    /// Requests the ids of the objects of a commit, one on each line, without the files of `size_limit` bytes or more.
+    /// A `?` precedes each id that the clone lacks. Asking for the size of such an object would be an error.
     Inventory { commit: &'q str, size_limit: u64 },
     /// Requests the paths in the index, separated by NUL.
     Index,

@@ -255,7 +255,7 @@ mod tests {
 
     #[test]
     fn files_that_include_each_other_end() {
-        let ring = &[("a.F", "#include \"b.h\"\n"), ("b.h", "#include \"c.h\"\n"), ("c.h", "#include \"b.h\"\n")];
-        assert!(!may_be_known(ring, &[]));
+        let cycle = &[("a.F", "#include \"b.h\"\n"), ("b.h", "#include \"c.h\"\n"), ("c.h", "#include \"b.h\"\n")];
+        assert!(!may_be_known(cycle, &[]));
     }
 }

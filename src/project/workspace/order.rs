@@ -40,7 +40,7 @@ struct Exploration<'e> {
 
 impl Order {
     /// Returns the strongly connected component of a file, if the search has completed that component.
-    pub(super) fn ring_of(&self, file: &Path) -> Option<SccId> {
+    pub(super) fn cycle_of(&self, file: &Path) -> Option<SccId> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).get(file).copied()
     }
 
@@ -70,7 +70,7 @@ impl Order {
         if let Some(&number) = way.numbers.get(file) {
             return Some(number);
         }
-        if self.ring_of(file).is_some() {
+        if self.cycle_of(file).is_some() {
             return None;
         }
         let number = way.open.len();
@@ -88,20 +88,20 @@ impl Order {
         let closed: Vec<PathBuf> = way.open.drain(number..).collect();
         way.numbers.retain(|_, open| *open < number);
         let is_alone = closed.len() == 1;
-        let ring = self.close(closed);
-        if let Some((view, ring)) = view.zip(ring).filter(|_| is_alone) {
-            (exploration.alone)(view, ring);
+        let cycle = self.close(closed);
+        if let Some((view, cycle)) = view.zip(cycle).filter(|_| is_alone) {
+            (exploration.alone)(view, cycle);
         }
         None
     }
 
     /// Records `files` as a complete strongly connected component, unless another thread has already done so.
     fn close(&self, files: Vec<PathBuf>) -> Option<SccId> {
-        let mut rings = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let ring = SccId(rings.len());
+        let mut cycles = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let cycle = SccId(cycles.len());
         for file in files {
-            rings.entry(file).or_insert(ring);
+            cycles.entry(file).or_insert(cycle);
         }
-        (rings.len() > ring.0).then_some(ring)
+        (cycles.len() > cycle.0).then_some(cycle)
     }
 }

@@ -287,18 +287,18 @@ fn may_replace(bytes: &[u8], other: &Tree, tree: &Tree) -> bool {
         return true;
     }
     let loops = |tree: &Tree| tree.constructs.iter().filter(|construct| construct.kind == ConstructKind::Do).count();
-    let (allowed, demanded) = may_be_in(form, bytes);
+    let (allowed, is_required) = may_be_in(form, bytes);
     // A complete parse is evidence for free form, but not for fixed form, which ignores blanks and so accepts typing
     // errors.
     let is_complete = form == SourceForm::Free && failures(other) == 0;
-    let demanded = demanded || is_complete && has_statement_in_column_six(bytes);
+    let is_required = is_required || is_complete && has_statement_in_column_six(bytes);
     // Without its blanks, almost anything looks like the use of an undefined macro, so that is not evidence.
     let macros =
         |tree: &Tree| tree.statements.iter().filter(|one| matches!(one.kind, StatementKind::MacroStatement(_))).count();
     let guessed = macros(other).saturating_sub(macros(tree));
     allowed
-        && (demanded || is_complete || failures(tree) >= FAILURES_WITHOUT_EVIDENCE + guessed)
-        && (demanded || form == SourceForm::Fixed || !has_long_lines(bytes))
+        && (is_required || is_complete || failures(tree) >= FAILURES_WITHOUT_EVIDENCE + guessed)
+        && (is_required || form == SourceForm::Fixed || !has_long_lines(bytes))
         && loops(other) >= loops(tree)
         && other.unbalanced.len() <= tree.unbalanced.len()
 }

@@ -53,7 +53,7 @@ impl Revision {
         let is_wanted = |file: &&PathBuf| {
             named.iter().any(|path| match file.strip_prefix(path) {
                 Ok(below) if below.as_os_str().is_empty() => true,
-                Ok(below) => discovery::is_fortran(file) && !exclusions.passes_over(path, below),
+                Ok(below) => discovery::is_fortran(file) && !exclusions.skips(path, below),
                 Err(_) => false,
             })
         };

@@ -105,7 +105,7 @@ pub struct SummaryLookup<'s, S> {
     /// The configuration of the requesting file, or `None` for the primary one.
     configuration: Option<&'s Configuration>,
     /// The requesting file's strongly connected component in the dependency graph, once it is known.
-    ring: Option<SccId>,
+    cycle: Option<SccId>,
     /// The number of further cross-file lookups that may be nested within the requesting file's dependency cycle.
     files: u8,
     /// The lookup depth used so far, or `None` if the limit was reached.
@@ -178,7 +178,7 @@ impl<'s, S> SummaryLookup<'s, S> {
             summarise,
             asks,
             configuration: None,
-            ring: None,
+            cycle: None,
             files: MAX_SUMMARY_DEPTH,
             depth: Cell::new(Some(0)),
             requested: RefCell::default(),
@@ -189,13 +189,13 @@ impl<'s, S> SummaryLookup<'s, S> {
     /// so a file that the configuration [affects](Project::is_affected) has no summary in this lookup.
     #[must_use]
     pub fn in_configuration(&self, configuration: &'s Configuration) -> Self {
-        SummaryLookup { configuration: Some(configuration), ..self.inner(self.ring, self.files) }
+        SummaryLookup { configuration: Some(configuration), ..self.inner(self.cycle, self.files) }
     }
 
-    fn inner(&self, ring: Option<SccId>, files: u8) -> Self {
+    fn inner(&self, cycle: Option<SccId>, files: u8) -> Self {
         SummaryLookup {
             configuration: None,
-            ring,
+            cycle,
             files,
             depth: Cell::new(Some(0)),
             requested: RefCell::default(),
@@ -213,11 +213,15 @@ impl<'s, S> SummaryLookup<'s, S> {
             return None;
         }
         let Some(asks) = self.asks else { return self.limited(file) };
-        if self.ring.is_none() {
+        if self.cycle.is_none() {
             self.explore(asks, file, None);
         }
-        let ring = self.known.order.ring_of(file)?;
-        if self.ring == Some(ring) { self.limited(file) } else { self.whole(file, ring, None).map(|(_, found)| found) }
+        let cycle = self.known.order.cycle_of(file)?;
+        if self.cycle == Some(cycle) {
+            self.limited(file)
+        } else {
+            self.whole(file, cycle, None).map(|(_, found)| found)
+        }
     }
 
     /// Returns the summary of the file under analysis.
@@ -228,12 +232,12 @@ impl<'s, S> SummaryLookup<'s, S> {
             return Arc::new((self.summarise)(view, &others));
         }
         let own = fingerprint(view.bytes());
-        let mut ring = None;
+        let mut cycle = None;
         if let Some(asks) = self.asks {
             self.explore(asks, view.path(), Some(view));
-            ring = self.known.order.ring_of(view.path());
-            if let Some(ring) = ring
-                && let Some((bytes, found)) = self.whole(view.path(), ring, Some(view))
+            cycle = self.known.order.cycle_of(view.path());
+            if let Some(cycle) = cycle
+                && let Some((bytes, found)) = self.whole(view.path(), cycle, Some(view))
                 && bytes == own
             {
                 return found;
@@ -241,25 +245,25 @@ impl<'s, S> SummaryLookup<'s, S> {
             // This text differs from the one that other files see.
             asks(view).iter().for_each(|file| self.explore(asks, file, None));
         }
-        Arc::new((self.summarise)(view, &self.inner(ring, MAX_SUMMARY_DEPTH)))
+        Arc::new((self.summarise)(view, &self.inner(cycle, MAX_SUMMARY_DEPTH)))
     }
 
     /// Finds the direct and indirect dependencies of a file. Summarises each visited file that is not in a dependency
     /// cycle.
     fn explore(&self, asks: FileDependencies<'_>, file: &Path, view: Option<&FileView<'_>>) {
-        self.known.order.explore(self.project, asks, file, view, &|view, ring| {
-            self.whole(view.path(), ring, Some(view));
+        self.known.order.explore(self.project, asks, file, view, &|view, cycle| {
+            self.whole(view.path(), cycle, Some(view));
         });
     }
 
     /// Returns a file's summary, computed without a depth limit.
-    fn whole(&self, file: &Path, ring: SccId, view: Option<&FileView<'_>>) -> StampedSummary<S> {
+    fn whole(&self, file: &Path, cycle: SccId, view: Option<&FileView<'_>>) -> StampedSummary<S> {
         let cell = {
             let mut whole = self.known.whole.lock().unwrap_or_else(PoisonError::into_inner);
             Arc::clone(whole.entry(file.to_path_buf()).or_default())
         };
         let make = |view: &FileView<'_>| {
-            let made = (self.summarise)(view, &self.inner(Some(ring), MAX_SUMMARY_DEPTH));
+            let made = (self.summarise)(view, &self.inner(Some(cycle), MAX_SUMMARY_DEPTH));
             (fingerprint(view.bytes()), Arc::new(made))
         };
         let found = cell.get_or_init(|| match view {
@@ -285,7 +289,7 @@ impl<'s, S> SummaryLookup<'s, S> {
 
     /// Computes the summary of a file with a remaining lookup depth of `files`.
     fn find_out(&self, file: &Path, files: u8) -> Arc<Limited<S>> {
-        let inner = self.inner(self.ring, files);
+        let inner = self.inner(self.cycle, files);
         let summary = self.project.read(file).ok().map(|view| Arc::new((self.summarise)(&view, &inner)));
         let depth = inner.depth.get();
         let found = Arc::new(Limited { summary, depth });

@@ -9,8 +9,8 @@ use oxc_index::{IndexVec, index_vec};
 use super::build::{logical, merge};
 use super::connect::{all, implies, not};
 use super::formula::{Formula, Kind, Type};
-use super::given_back::known_choices;
 use super::propagate::{BackwardAnalysis, Propagation};
+use super::results::known_choices;
 use super::substitute::are_same;
 use super::unit::edge_conditions;
 
@@ -23,7 +23,7 @@ const MAX_FACTS: usize = 12;
 const SMALL: u32 = 12;
 
 /// The facts on each outgoing edge of a block, paired with the edge's target block.
-type FactsOfWays = Vec<(BlockId, Vec<Formula>)>;
+type EdgeFacts = Vec<(BlockId, Vec<Formula>)>;
 
 /// Returns the reachable blocks in topological order, ignoring back edges.
 fn in_order(control: &ControlFlow) -> Vec<BlockId> {
@@ -71,12 +71,12 @@ impl BackwardAnalysis<'_> {
         let control = &self.unit.flow.control;
         let mut found: IndexVec<BlockId, Vec<Formula>> = index_vec![Vec::new(); control.blocks.len()];
         // The facts on the outgoing edges of each visited block.
-        let mut behind: IndexVec<BlockId, FactsOfWays> = index_vec![Vec::new(); control.blocks.len()];
+        let mut after: IndexVec<BlockId, EdgeFacts> = index_vec![Vec::new(); control.blocks.len()];
         for block in in_order(control) {
             let mut common: Option<Vec<Formula>> = (block.index() == 0).then(Vec::new);
             let mut is_come_back_to = false;
             for before in control.predecessors(block) {
-                let of_way = behind[before].iter().find(|(target, _)| *target == block);
+                let of_way = after[before].iter().find(|(target, _)| *target == block);
                 let Some((_, facts)) = of_way else {
                     is_come_back_to = true;
                     continue;
@@ -91,14 +91,14 @@ impl BackwardAnalysis<'_> {
                 facts.retain(|fact| self.loop_keeps(block, fact));
             }
             facts.truncate(MAX_FACTS);
-            behind[block] = self.facts_behind(block, &facts);
+            after[block] = self.facts_after(block, &facts);
             found[block] = facts;
         }
         found
     }
 
     /// Returns the facts on each outgoing edge of a block, given the facts `known` on entry to the block.
-    fn facts_behind(&self, block: BlockId, known: &[Formula]) -> FactsOfWays {
+    fn facts_after(&self, block: BlockId, known: &[Formula]) -> EdgeFacts {
         let kept: Vec<Formula> = known.iter().filter(|fact| self.keeps(block, fact)).cloned().collect();
         let control = &self.unit.flow.control;
         let last = control.blocks[block].last;

@@ -46,7 +46,7 @@ impl Propagation<'_> {
     /// Returns the next statement to visit when walking backward from `position` to `first`, the start of the block.
     pub(super) fn previous_statement(&self, position: FlowPosition, first: FlowPosition) -> Option<FlowPosition> {
         let previous = (position > first).then(|| position - 1)?;
-        let Some((goal, ..)) = self.question.at.as_ref().filter(|_| !self.question.counts_all_ways) else {
+        let Some((goal, ..)) = self.question.at.as_ref().filter(|_| !self.question.covers_all_paths) else {
             return Some(previous);
         };
         let active = self.of.last_active.get_or_init(|| self.of.last_active_positions())[previous].max(first);

@@ -37,7 +37,7 @@ pub(super) struct Goal {
     /// The condition that must hold, or the value that is wanted, when the unit returns.
     pub at_return: Formula,
     /// Whether paths that fail at another statement are considered too. By default they impose no condition.
-    pub counts_all_ways: bool,
+    pub covers_all_paths: bool,
     /// Whether to give up, instead of dropping parts of a condition that has grown too large.
     pub is_all_or_nothing: bool,
 }
@@ -46,7 +46,7 @@ impl Goal {
     /// Creates the goal that a condition holds whenever a statement is executed.
     pub(super) fn condition(position: FlowPosition, is_in_action: bool, condition: Formula) -> Self {
         let at = Some((position, is_in_action, condition));
-        Goal { at, at_return: build::logical(true), counts_all_ways: false, is_all_or_nothing: false }
+        Goal { at, at_return: build::logical(true), covers_all_paths: false, is_all_or_nothing: false }
     }
 
     /// Creates the goal that a failure does not happen.
@@ -56,13 +56,13 @@ impl Goal {
 
     /// Creates the goal of computing the value that an expression has when the unit returns.
     pub(super) fn value(value: Formula) -> Self {
-        Goal { at: None, at_return: value, counts_all_ways: false, is_all_or_nothing: false }
+        Goal { at: None, at_return: value, covers_all_paths: false, is_all_or_nothing: false }
     }
 
     /// Makes the goal consider all paths, including paths that fail elsewhere.
     #[must_use]
-    pub(super) fn counting_all_ways(mut self) -> Self {
-        self.counts_all_ways = true;
+    pub(super) fn on_all_paths(mut self) -> Self {
+        self.covers_all_paths = true;
         self
     }
 }
@@ -245,7 +245,7 @@ impl<'u> BackwardAnalysis<'u> {
             tangled: None,
         };
         let need = way.entering(BlockId::new(0));
-        let need = way.given_back(need);
+        let need = way.results(need);
         self.work_left.set(self.work_left.get().saturating_sub(way.work));
         if way.is_given_up { Err(way.lost.unwrap_or(GivenUp::TooLarge)) } else { Ok((need, way.lost)) }
     }
@@ -320,7 +320,7 @@ impl Propagation<'_> {
     /// Returns the precondition at a point from which the target statement cannot be reached. `fails` is set if the
     /// path fails there.
     fn otherwise(&self, fails: bool) -> Precondition {
-        if !fails || self.question.counts_all_ways {
+        if !fails || self.question.covers_all_paths {
             return Some(self.question.at_return.clone()).filter(|_| self.question.at.is_some() || !fails);
         }
         None
@@ -329,7 +329,7 @@ impl Propagation<'_> {
     fn through(&mut self, block: BlockId) -> Precondition {
         let unit = self.of.unit;
         let of = unit.flow.control.blocks[block];
-        let mut need = self.behind(block);
+        let mut need = self.after(block);
         let mut next = Some(of.last);
         while let Some(position) = next {
             next = self.previous_statement(position, of.first);
@@ -381,7 +381,7 @@ impl Propagation<'_> {
     }
 
     /// Returns the postcondition of the last statement of a block.
-    fn behind(&mut self, block: BlockId) -> Precondition {
+    fn after(&mut self, block: BlockId) -> Precondition {
         let unit = self.of.unit;
         let last = unit.flow.control.blocks[block].last;
         let mut targets: Vec<BlockId> = unit.flow.control.successors(block).collect();

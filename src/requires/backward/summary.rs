@@ -19,10 +19,10 @@ use super::declared::declared_contract;
 use super::designator::base;
 use super::failure::Failures;
 use super::formula::{Formula, Kind, SourceLocation, Type, VariableRoot};
-use super::given_back::{is_known_in_part, known_choices};
 use super::procedure::{Ends, GivenUp, ProcedureContract, Requirement, Undecided};
 use super::propagate::{BackwardAnalysis, Goal, Precondition};
 use super::reporting::{only_reports, only_stops, takes_message};
+use super::results::{is_known_in_part, known_choices};
 use super::unit::{BackwardUnit, on_entry};
 
 /// The result of analysing one unit.
@@ -102,7 +102,7 @@ pub(super) fn summarise(
         // A failure that earlier checks make impossible is not reported.
         let is_exact = condition.unknown().is_none() && !limits::exceeds!(failures.all.len(), MAX_FAILURES);
         let is_dead = || {
-            let goal = Goal { is_all_or_nothing: true, ..Goal::avoiding(failure).counting_all_ways() };
+            let goal = Goal { is_all_or_nothing: true, ..Goal::avoiding(failure).on_all_paths() };
             let strict = backward.on_entry(&goal).flatten();
             strict.is_some_and(|strict| decider.is_impossible(&not(&on_entry(unit.lowering, &strict))))
         };
@@ -139,7 +139,7 @@ pub(super) fn summarise(
     }
     let too_deep = |at| Undecided { at, message: None, via: Vec::new(), reason: GivenUp::TooDeep };
     procedure.undecided.extend(failures.too_deep.iter().cloned().map(too_deep));
-    give_back(unit, &backward, &mut procedure);
+    set_results(unit, &backward, &mut procedure);
     procedure.ends = ends_of(unit, &backward, failures);
     let failing_calls = failing_calls(unit, &backward, failures, &preconditions, decider);
     // Another procedure of the name may be called, which returns.
@@ -225,7 +225,7 @@ fn failing_calls(
             continue;
         }
         let never = Goal::condition(first.position, first.is_in_action, build::logical(false));
-        let Some(Some(unreached)) = backward.on_entry(&never.counting_all_ways()) else { continue };
+        let Some(Some(unreached)) = backward.on_entry(&never.on_all_paths()) else { continue };
         let unreached = on_entry(unit.lowering, &unreached);
         let reached = not(&unreached);
         if unreached.unknown().is_none()
@@ -254,7 +254,7 @@ fn failing_calls(
 pub(super) fn ends_of(unit: &BackwardUnit<'_>, backward: &BackwardAnalysis<'_>, failures: &Failures) -> Ends {
     let mut conditions = Vec::new();
     for end in &failures.ends {
-        let question = Goal::condition(end.position, end.is_in_action, end.passes.clone()).counting_all_ways();
+        let question = Goal::condition(end.position, end.is_in_action, end.passes.clone()).on_all_paths();
         match backward.on_entry(&question) {
             None => return Ends::Perhaps,
             Some(None) => {}
@@ -272,7 +272,7 @@ pub(super) fn ends_of(unit: &BackwardUnit<'_>, backward: &BackwardAnalysis<'_>, 
 }
 
 /// Computes the values that a procedure returns to its callers, and stores them in its contract.
-fn give_back(unit: &BackwardUnit<'_>, backward: &BackwardAnalysis<'_>, procedure: &mut ProcedureContract) {
+fn set_results(unit: &BackwardUnit<'_>, backward: &BackwardAnalysis<'_>, procedure: &mut ProcedureContract) {
     let is_small = !limits::exceeds!(unit.flow.control.blocks.len(), MAX_BLOCKS);
     if !is_small || unit.tree.subprogram(unit.flow.unit).is_none() || procedure.always_fails {
         return;
@@ -290,7 +290,7 @@ fn give_back(unit: &BackwardUnit<'_>, backward: &BackwardAnalysis<'_>, procedure
         procedure.result = at_return(&result);
     }
     let mut values: BTreeMap<Formula, Formula> = BTreeMap::new();
-    for value in given_back(unit, procedure).into_iter().take(MAX_VALUES) {
+    for value in results(unit, procedure).into_iter().take(MAX_VALUES) {
         if let Some(made) = at_return(&value) {
             values.insert(value, made);
         }
@@ -310,7 +310,7 @@ fn result_of(unit: &BackwardUnit<'_>) -> Option<Formula> {
 }
 
 /// Returns the scalar variables and components that a procedure may change and whose values its callers can see.
-fn given_back(unit: &BackwardUnit<'_>, procedure: &ProcedureContract) -> Vec<Formula> {
+fn results(unit: &BackwardUnit<'_>, procedure: &ProcedureContract) -> Vec<Formula> {
     let mut found: BTreeSet<Formula> = BTreeSet::new();
     let is_given = |root: &VariableRoot| match root {
         VariableRoot::Dummy(at) => procedure.dummies.get(*at as usize).is_some_and(|dummy| dummy.is_changed),

@@ -259,10 +259,10 @@ mod tests {
     fn the_branches_of_an_if_join_after_it() {
         let flow = control(4, &[(0, 1), (0, 2), (1, 3), (2, 3)]);
         let dominators = Dominators::new(&flow, &flow.preorder());
-        let [first, left, right, behind] = [0, 1, 2, 3].map(BlockId::new);
-        assert!([left, right, behind].iter().all(|&block| dominators.dominates(first, block)));
-        assert!(!dominators.dominates(left, behind) && !dominators.dominates(right, behind));
-        assert_eq!((dominators.frontier(left), dominators.frontier(right)), (&[behind][..], &[behind][..]));
+        let [first, left, right, rest] = [0, 1, 2, 3].map(BlockId::new);
+        assert!([left, right, rest].iter().all(|&block| dominators.dominates(first, block)));
+        assert!(!dominators.dominates(left, rest) && !dominators.dominates(right, rest));
+        assert_eq!((dominators.frontier(left), dominators.frontier(right)), (&[rest][..], &[rest][..]));
         assert!(dominators.frontier(first).is_empty());
     }
 

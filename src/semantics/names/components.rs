@@ -65,17 +65,17 @@ impl Resolution<'_> {
     /// Records how a reference uses the components of undeclared types, and which of its parts are parent components or
     /// type parameter inquiries.
     pub(super) fn note_components(&mut self, scope: ScopeId, reference: &Reference, access: Access) {
-        let Some((first, behind)) = reference.parts.split_first() else { return };
+        let Some((first, rest)) = reference.parts.split_first() else { return };
         let names = &self.tree.names;
         let mut type_ = self.resolved.find(scope, first.name.name).and_then(|id| self.resolved.symbol(id).type_);
         let mut owner = TypeOwner::Variable(first.name.name);
-        for (part, left) in behind.iter().zip((0..behind.len()).rev()) {
+        for (part, left) in rest.iter().zip((0..rest.len()).rev()) {
             let (name, text) = (part.name.name, names.text(part.name.name));
             let structure = match type_.and_then(|type_| type_.derived()) {
                 Some(id) => id,
                 None if type_.is_some_and(|type_| intrinsic_part_type(type_.base, text).is_some()) => {
                     let is_inquiry = |last: &&Part| matches!(names.text(last.name.name), "kind" | "len");
-                    return self.resolved.inquiry_parts.extend(behind.last().filter(is_inquiry).map(part_key));
+                    return self.resolved.inquiry_parts.extend(rest.last().filter(is_inquiry).map(part_key));
                 }
                 None => self.enter_unseen(owner),
             };

@@ -20,7 +20,7 @@ pub struct Doubt {
 impl Resolved {
     /// Returns the reason why the meaning of a reference is unknown, or `None` if it is known.
     pub fn doubt(&self, tree: &Tree, statement: StatementId, reference: &Reference) -> Option<Doubt> {
-        let (first, behind) = reference.parts.split_first()?;
+        let (first, rest) = reference.parts.split_first()?;
         let name = first.name.name;
         let symbol = self.symbol(self.symbol_at(statement, name)?);
         if let SymbolKind::AssociateName { statement, index, .. } = symbol.kind {
@@ -39,7 +39,7 @@ impl Resolved {
             Some(Doubt { subject: format!("the type of {path}"), modules: modules.unwrap_or_default() })
         };
         let (mut type_, mut owner) = (symbol.type_, TypeOwner::Variable(name));
-        for part in behind {
+        for part in rest {
             let text = tree.names.text(part.name.name);
             let known = type_.and_then(|type_| type_.derived());
             let unseen = || self.unseen.find(owner);
@@ -81,7 +81,7 @@ impl Resolved {
                     UseTarget::External(external) => {
                         external.declares_anything().then(|| tree.names.text(declared.module))
                     }
-                    UseTarget::Module(module) => self.index.missing_behind(*module, tree.names.text(*remote)),
+                    UseTarget::Module(module) => self.index.missing_source_of(*module, tree.names.text(*remote)),
                 };
                 let Some(missing) = missing.map(str::to_owned) else { continue };
                 if declared.remote_of.contains_key(&name) {

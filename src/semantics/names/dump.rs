@@ -27,7 +27,7 @@ impl Resolved {
         for (_, note) in &self.notes {
             let _ = match note {
                 NameNote::ModuleNotFound(name) => writeln!(text, "module not found: {name}"),
-                NameNote::CircularUse(ring) => writeln!(text, "modules use each other: {ring}"),
+                NameNote::CircularUse(cycle) => writeln!(text, "modules use each other: {cycle}"),
             };
         }
         text

@@ -146,7 +146,7 @@ impl Resolution<'_> {
     /// Finds the modules that USE statements name, and the hosts of submodules.
     fn find_modules(&mut self) {
         let mut reported: FxHashSet<Name> = FxHashSet::default();
-        let mut rings: FxHashSet<String> = FxHashSet::default();
+        let mut cycles: FxHashSet<String> = FxHashSet::default();
         let names = &self.tree.names;
         for id in self.resolved.scopes.all.indices() {
             let scope = &self.resolved.scopes.all[id];
@@ -161,10 +161,10 @@ impl Resolution<'_> {
                     self.resolved.notes.push((declared.place.1, NameNote::ModuleNotFound(used.to_owned())));
                 }
                 if let Some((user, _)) = &module
-                    && let Some(ring) = self.resolved.index.ring(user, used)
-                    && rings.insert(ring.to_owned())
+                    && let Some(cycle) = self.resolved.index.cycle(user, used)
+                    && cycles.insert(cycle.to_owned())
                 {
-                    self.resolved.notes.push((declared.place.1, NameNote::CircularUse(ring.to_owned())));
+                    self.resolved.notes.push((declared.place.1, NameNote::CircularUse(cycle.to_owned())));
                 }
             }
             if let Some((_, Some(host))) = &module {

@@ -41,7 +41,7 @@ struct PendingKey<K> {
     /// The lowest index that is reachable from the key (Tarjan's lowlink).
     first: usize,
     /// Whether the key is in a dependency cycle.
-    is_in_ring: bool,
+    is_in_cycle: bool,
 }
 
 impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
@@ -71,7 +71,7 @@ impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
                         let place = open.len();
                         open.push(key);
                         places.insert(key, place);
-                        path.push(PendingKey { key, references, seen: 0, place, first: place, is_in_ring: false });
+                        path.push(PendingKey { key, references, seen: 0, place, first: place, is_in_cycle: false });
                     }
                 }
             }
@@ -80,7 +80,7 @@ impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
                 step.seen += 1;
                 match places.get(&referenced) {
                     Some(&place) => {
-                        step.is_in_ring |= place == step.place;
+                        step.is_in_cycle |= place == step.place;
                         step.first = step.first.min(place);
                     }
                     None if self.known(referenced).is_none() => next = Some(referenced),
@@ -96,12 +96,12 @@ impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
                 continue;
             }
             // All keys that lead back to this key come after it.
-            let ring = open.split_off(done.place);
-            for &key in &ring {
+            let cycle = open.split_off(done.place);
+            for &key in &cycle {
                 places.remove(&key);
                 self.note(key, conservative.clone());
             }
-            if ring.len() == 1 && !done.is_in_ring {
+            if cycle.len() == 1 && !done.is_in_cycle {
                 let summary = summarise(done.key, &done.references);
                 self.note(done.key, summary);
             }

@@ -20,7 +20,7 @@ pub struct ScalarMemo {
     /// The values of each queried scalar.
     pub(super) known: RefCell<FxHashMap<ScalarAtPosition, Option<Rc<[Index]>>>>,
     /// The queries in progress.
-    pub(super) under_way: RefCell<FxHashSet<ScalarAtPosition>>,
+    pub(super) in_progress: RefCell<FxHashSet<ScalarAtPosition>>,
     /// For a loop, a variable and two positions: whether a path within one iteration connects the positions without
     /// certainly defining the variable.
     pub(super) ways: RefCell<FxHashMap<(LoopId, VariableId, FlowPosition, FlowPosition), bool>>,

@@ -100,22 +100,22 @@ impl ValueContext<'_> {
         }
         let asked = self.memo.asked.get() + 1;
         self.memo.asked.set(asked);
-        if limits::exceeds!(asked, QUESTIONS) || limits::exceeds!(self.memo.under_way.borrow().len(), DEPTH) {
-            self.memo.cut.borrow_mut().extend(self.memo.under_way.borrow().iter());
+        if limits::exceeds!(asked, QUESTIONS) || limits::exceeds!(self.memo.in_progress.borrow().len(), DEPTH) {
+            self.memo.cut.borrow_mut().extend(self.memo.in_progress.borrow().iter());
             return None;
         }
-        if !self.memo.under_way.borrow_mut().insert(key) {
+        if !self.memo.in_progress.borrow_mut().insert(key) {
             // The variable depends on itself.
             return None;
         }
         let found =
             if is_associated { self.selected(position, symbol) } else { self.defined(position, symbol, extent) };
-        self.memo.under_way.borrow_mut().remove(&key);
+        self.memo.in_progress.borrow_mut().remove(&key);
         let found: Option<Rc<[Index]>> = found.map(Rc::from);
         // Cache incomplete results too, or a forking chain would use the whole budget. They are valid only for the
         // current query, because a direct query may get further.
         let mut known = self.memo.known.borrow_mut();
-        if self.memo.under_way.borrow().is_empty() {
+        if self.memo.in_progress.borrow().is_empty() {
             self.memo.cut.borrow_mut().drain(..).for_each(|cut| drop(known.remove(&cut)));
         }
         known.insert(key, found.clone());

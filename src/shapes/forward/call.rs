@@ -209,7 +209,7 @@ fn value(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
 ///
 /// The callee's loops, like the caller's, are assumed to run at least once. The callee's branches are not assumed to be
 /// taken: a statement in a branch constrains only the calls that take the branch.
-pub fn callee_demands(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, rule: &'static Rule) -> Vec<Obligation> {
+pub fn callee_obligations(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, rule: &'static Rule) -> Vec<Obligation> {
     let mut found = Vec::new();
     let Some(callee) = call.callee() else { return found };
     let here = &point.unit.code.tree.source.texts.root().path;

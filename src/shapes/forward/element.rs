@@ -28,15 +28,15 @@ impl Point<'_, '_> {
         if let Some(known) = self.unit.entry.elements.get(&element) {
             return Some(known.clone());
         }
-        let mut behind: Vec<SymbolicVariable> = Vec::new();
-        element.values.iter().chain(&element.subscripts).for_each(|term| places_of(term, &mut behind));
-        let region = self.innermost(&behind);
+        let mut sources: Vec<SymbolicVariable> = Vec::new();
+        element.values.iter().chain(&element.subscripts).for_each(|term| places_of(term, &mut sources));
+        let region = self.innermost(&sources);
         let origin = if element.values.is_none() {
             PlaceOrigin::Element
         } else {
             let mut reads = Vec::new();
             element.subscripts.iter().for_each(|term| places_of(term, &mut reads));
-            PlaceOrigin::Opaque(self.unit.store.with_read_behind(reads).into())
+            PlaceOrigin::Opaque(self.unit.store.with_inputs(reads).into())
         };
         let subscripts: Vec<String> = element.subscripts.iter().map(|term| self.unit.store.places.text(term)).collect();
         let subscripts = subscripts.join(",");

@@ -19,13 +19,13 @@ pub(super) struct UnitExits {
     /// The first statement with a call that may end the program under unknown conditions.
     unmodelled_end: Option<StatementId>,
     /// The conditions that hold because calls returned.
-    came_back: FxHashSet<Condition>,
+    has_returned: FxHashSet<Condition>,
 }
 
 impl UnitExits {
     /// Records a condition that holds because a call returned.
     pub(super) fn note_return(&mut self, condition: &Condition) {
-        self.came_back.extend(condition.conjuncts().iter().cloned());
+        self.has_returned.extend(condition.conjuncts().iter().cloned());
     }
 
     /// Records that a statement may end the program under unknown conditions.
@@ -47,7 +47,7 @@ impl UnitExits {
         loops: &[LoopRegionId],
     ) -> Condition {
         let is_of_loop = |part: &Condition| part.any_place(&mut |place| loops.contains(&places.info(place).region));
-        let is_kept = |part: &&Condition| !is_of_loop(part) || !self.came_back.contains(*part);
+        let is_kept = |part: &&Condition| !is_of_loop(part) || !self.has_returned.contains(*part);
         Condition::all(condition.conjuncts().iter().filter(is_kept).cloned())
     }
 }

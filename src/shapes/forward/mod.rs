@@ -1,11 +1,11 @@
 //! The symbolic execution engine behind `shapes`. It checks *obligations*: conditions that must hold whenever a
 //! statement is executed.
 //!
-//! An analysis supplies the obligations of each statement ([`DemandSource`]). The engine visits a unit once (`walk`).
-//! It expresses each variable in terms of the values on entry (`state`, `point`, `step`, `loops`), and computes the
-//! path condition of each block (`edges`, `join`). An obligation is instantiated at the current, first and last
-//! iteration of the enclosing loops. It then either holds for all values, fails whenever the statement is reached, or
-//! is assumed.
+//! An analysis supplies the obligations of each statement ([`ObligationSource`]). The engine visits a unit once
+//! (`walk`). It expresses each variable in terms of the values on entry (`state`, `point`, `step`, `loops`), and
+//! computes the path condition of each block (`edges`, `join`). An obligation is instantiated at the current, first and
+//! last iteration of the enclosing loops. It then either holds for all values, fails whenever the statement is reached,
+//! or is assumed.
 //!
 //! The assumptions of a procedure form its [`ProcedureSummary`], and become obligations at its call sites (`call`).
 //! Conditions that the procedure tests before returning are known after the call (`returns`).
@@ -61,7 +61,7 @@ mod unit;
 mod walk;
 
 pub use call::{
-    CallSubstitution, ExplicitArgument, callee_demands, explicit_arguments, note_provisos, passed_footprint,
+    CallSubstitution, ExplicitArgument, callee_obligations, explicit_arguments, note_provisos, passed_footprint,
     result_shape,
 };
 pub use check::{
@@ -72,7 +72,8 @@ pub use entry::{FactContradiction, ProgramFacts};
 pub use footprint::{DummyAccess, Footprint, LastAccess, is_at_least};
 pub use loops::{concurrent, step_of};
 pub use obligation::{
-    Amount, Anomaly, BoundedSubscript, DemandSource, NamedArray, Obligation, StatementObligations, Subject, Tolerance,
+    Amount, Anomaly, BoundedSubscript, NamedArray, Obligation, ObligationSource, StatementObligations, Subject,
+    Tolerance,
 };
 pub use point::Point;
 pub use region::{Counter, Iteration, LoopRegion, LoopRegionId, LoopRegions, NotAnalysed, regions};

@@ -166,13 +166,13 @@ pub struct NamedArray {
 #[derive(Clone, Debug, Default)]
 pub struct StatementObligations {
     /// The obligations, in order of evaluation.
-    pub demands: Vec<Obligation>,
+    pub obligations: Vec<Obligation>,
     /// The extents of the statement's array operands. Each is assumed to be at least 1 unless that is impossible.
     pub operands: Vec<Term>,
     /// The arrays that the statement names.
     pub arrays: Vec<NamedArray>,
     /// Behaviour that does not make the program fail but is probably unintended.
-    pub oddities: Vec<Anomaly>,
+    pub anomalies: Vec<Anomaly>,
     /// The statement's references to dummy arrays of explicit shape or assumed size.
     pub accesses: Vec<DummyAccess>,
 }
@@ -197,9 +197,9 @@ pub struct Anomaly {
 }
 
 /// An analysis that generates the obligations of statements.
-pub trait DemandSource {
+pub trait ObligationSource {
     /// Returns the obligations of a statement.
-    fn demands(&self, point: &mut Point<'_, '_>) -> StatementObligations;
+    fn obligations(&self, point: &mut Point<'_, '_>) -> StatementObligations;
 
     /// Returns the extents of an expression, if they are known. The list is empty for a scalar.
     fn shape(&self, point: &mut Point<'_, '_>, expression: &camfort_syntax::Expression) -> Option<Vec<Term>>;

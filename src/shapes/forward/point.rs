@@ -182,7 +182,7 @@ impl<'t> Point<'_, 't> {
                 extents.for_each(|extent| places_of(extent, &mut places));
             }
         }
-        self.unit.store.with_read_behind(places)
+        self.unit.store.with_inputs(places)
     }
 
     /// Classifies each part of a reference.

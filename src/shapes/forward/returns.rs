@@ -52,12 +52,12 @@ impl SymbolicUnit<'_> {
             if let StatementKind::If { condition, .. } = kind { Some(point.condition(condition)) } else { None };
         let Returns { condition, is_exact } = returns_of(&mut point, procedure);
         let is_modelled = condition == Condition::False || is_exact && calls.callees().count() == 1;
-        let came_back =
+        let has_returned =
             called.as_ref().map_or(condition.clone(), |called| Condition::implies(called, condition.clone()));
-        self.exits.note_return(&came_back);
-        let behind = Condition::all([reached.clone(), came_back]);
+        self.exits.note_return(&has_returned);
+        let sources = Condition::all([reached.clone(), has_returned]);
         if is_modelled {
-            return behind;
+            return sources;
         }
         if is_known_to_stop {
             self.exits.note_unmodelled_end(id);
@@ -69,11 +69,11 @@ impl SymbolicUnit<'_> {
         };
         // After an unconditional call, the following statements are checked as if it returned.
         if called.is_none() && !constructs.into_iter().any(is_branching) {
-            return behind;
+            return sources;
         }
         let reads = self.read_by_calls(state, id, around, &reached);
         let returns = self.unmodelled_return(reads, around, called.as_ref().unwrap_or(&reached));
-        Condition::all([behind, called.map_or(returns.clone(), |called| Condition::implies(&called, returns))])
+        Condition::all([sources, called.map_or(returns.clone(), |called| Condition::implies(&called, returns))])
     }
 
     /// Returns an unmodelled condition that means "the call returns". It depends on the values that the call reads and

@@ -109,11 +109,11 @@ impl Numbering {
     fn assumptions(
         &mut self,
         unit: &mut SymbolicUnit<'_>,
-        judged: &[CheckedStatement],
+        checked: &[CheckedStatement],
         options: &AssumptionOptions<'_>,
     ) -> Vec<Assumption> {
         let mut assumptions = Vec::new();
-        for statement in judged.iter().filter(|it| matches!(it.verdict, Verdict::Assumed | Verdict::Undecided(_))) {
+        for statement in checked.iter().filter(|it| matches!(it.verdict, Verdict::Assumed | Verdict::Undecided(_))) {
             if limits::reached!(MAX_ASSUMPTIONS, assumptions.len() >= MAX_ASSUMPTIONS) {
                 break;
             }
@@ -125,19 +125,19 @@ impl Numbering {
     fn assumption(
         &mut self,
         unit: &mut SymbolicUnit<'_>,
-        judged: &CheckedStatement,
+        checked: &CheckedStatement,
         options: &AssumptionOptions<'_>,
     ) -> Option<Assumption> {
-        let open: Vec<&Obligation> = judged.open.iter().map(|&number| &judged.demands[number]).collect();
+        let open: Vec<&Obligation> = checked.open.iter().map(|&number| &checked.obligations[number]).collect();
         let (first, others) = open.split_first()?;
-        let guard = Condition::all([judged.reached.clone(), first.guard.clone()]);
+        let guard = Condition::all([checked.reached.clone(), first.guard.clone()]);
         // The obligations of a statement are checked together, so all their instances are exported together.
-        let condition = Condition::all(judged.parts.iter().cloned());
+        let condition = Condition::all(checked.parts.iter().cloned());
         // An earlier call may end the program under conditions that are not exported.
-        let is_exported = matches!(judged.verdict, Verdict::Assumed)
+        let is_exported = matches!(checked.verdict, Verdict::Assumed)
             && !limits::exceeds!(guard.size() + condition.size(), MAX_ASSUMPTION)
-            && !unit.exits.may_end_before(judged.statement)
-            && open.iter().all(|demand| demand.tolerance.is_none());
+            && !unit.exits.may_end_before(checked.statement)
+            && open.iter().all(|obligation| obligation.tolerance.is_none());
         let is_exact = is_exported && unit.store.is_of_entry(&guard);
         let depends_on_data = is_exported
             && !is_exact
@@ -151,10 +151,10 @@ impl Numbering {
         let tree = unit.code.tree;
         Some(Assumption {
             rule: first.rule,
-            line: tree.source.texts.locate(tree.statements[judged.statement].span).1.line,
+            line: tree.source.texts.locate(tree.statements[checked.statement].span).1.line,
             file: options.file.to_path_buf(),
             text: (options.text)(unit, first),
-            others: others.iter().map(|demand| (demand.rule, (options.text)(unit, demand))).collect(),
+            others: others.iter().map(|obligation| (obligation.rule, (options.text)(unit, obligation))).collect(),
             guard,
             condition,
             is_exact,
@@ -174,7 +174,7 @@ impl Numbering {
 pub fn summarise(
     unit: &mut SymbolicUnit<'_>,
     mut parts: SummaryParts,
-    judged: &[CheckedStatement],
+    checked: &[CheckedStatement],
     options: &AssumptionOptions<'_>,
 ) -> ProcedureSummary {
     let mut numbering = Numbering::default();
@@ -206,9 +206,9 @@ pub fn summarise(
     let is_exact = returns.is_exact && condition.is_some();
     let returns = Returns { condition: condition.unwrap_or(Condition::True), is_exact };
 
-    let assumptions = numbering.assumptions(unit, judged, options);
+    let assumptions = numbering.assumptions(unit, checked, options);
     // A proviso that cannot be expressed is not known to hold at any call.
-    let provisos = judged.iter().filter_map(|of| of.proviso.as_ref());
+    let provisos = checked.iter().filter_map(|of| of.proviso.as_ref());
     let provisos = provisos.map(|proviso| numbering.numbered(unit, proviso).unwrap_or(Condition::False)).collect();
     let allocations = unit.allocations().into_iter().filter_map(|it| numbering.allocation(unit, it)).collect();
     let places = numbering.places;

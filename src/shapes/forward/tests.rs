@@ -20,11 +20,11 @@ use super::*;
 
 struct PrintedConditions;
 
-impl DemandSource for PrintedConditions {
-    fn demands(&self, point: &mut Point<'_, '_>) -> StatementObligations {
+impl ObligationSource for PrintedConditions {
+    fn obligations(&self, point: &mut Point<'_, '_>) -> StatementObligations {
         let mut found = StatementObligations::default();
         if let StatementKind::InputOutput(transfer) = &point.unit.code.tree.statements[point.statement].kind {
-            found.demands.extend(transfer.items.iter().map(|item| Obligation {
+            found.obligations.extend(transfer.items.iter().map(|item| Obligation {
                 rule: &STATEMENT_NOT_UNDERSTOOD,
                 span: item.span,
                 guard: Condition::True,
@@ -72,7 +72,7 @@ struct VerdictNames(Vec<&'static str>);
 
 impl PointVisitor for VerdictNames {
     fn statement(&mut self, point: &mut Point<'_, '_>) {
-        let obligations = PrintedConditions.demands(point);
+        let obligations = PrintedConditions.obligations(point);
         self.0.extend(check_statement(point, obligations, false).map(|checked| match checked.verdict {
             Verdict::Holds => "holds",
             Verdict::Fails(..) => "fails",

@@ -9,7 +9,7 @@ use rustc_hash::FxHashMap;
 use super::code::UnitCode;
 use super::entry::{EntryValues, ProgramFacts, StatedInUnit};
 use super::exits::UnitExits;
-use super::obligation::DemandSource;
+use super::obligation::ObligationSource;
 use super::region::LoopRegions;
 use super::state::{Dimensions, SymbolicState};
 use super::store::{Aspect, Facts, ValueStore};
@@ -19,7 +19,7 @@ pub struct SymbolicUnit<'t> {
     /// The statements, variables and calls.
     pub code: &'t UnitCode<'t>,
     /// The analysis that generates the obligations.
-    pub source: &'t dyn DemandSource,
+    pub source: &'t dyn ObligationSource,
     /// The symbolic variables.
     pub store: ValueStore,
     /// The solver for conditions.
@@ -40,7 +40,7 @@ impl<'t> SymbolicUnit<'t> {
     pub fn new(
         code: &'t UnitCode<'t>,
         regions: LoopRegions,
-        source: &'t dyn DemandSource,
+        source: &'t dyn ObligationSource,
         program: ProgramFacts<'t>,
         solver: ConditionSolver,
     ) -> Self {

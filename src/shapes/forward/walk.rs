@@ -220,9 +220,9 @@ impl BlockWalk<'_, '_> {
             };
             let leads_here_only = !region.exits.leaves_unit && region.exits.targets.iter().all(|&exit| exit == block);
             let is_outside = !(region.first <= blocks[block].first && blocks[block].first <= region.end);
-            let all_ways =
+            let all_paths =
                 region.exits.is_left_early() && leads_here_only && is_outside && self.ends_here(region, block);
-            if all_ways && ways.iter().any(is_inside) {
+            if all_paths && ways.iter().any(is_inside) {
                 let mut took = false;
                 for (way, condition) in ways.iter().zip(&mut conditions) {
                     if is_inside(way) {

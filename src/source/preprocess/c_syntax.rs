@@ -13,15 +13,15 @@ use crate::span::Span;
 impl Prescanner<'_> {
     /// Blanks out the end of a C comment that began on an earlier line. Returns `None` if the line contains nothing
     /// else.
-    pub(crate) fn behind_c_comment<'l>(&self, line: &'l [u8], frame: &mut ScanFrame) -> Option<Cow<'l, [u8]>> {
+    pub(crate) fn after_c_comment<'l>(&self, line: &'l [u8], frame: &mut ScanFrame) -> Option<Cow<'l, [u8]>> {
         if !frame.in_c_comment {
             return Some(Cow::Borrowed(line));
         }
-        let behind = memmem::find(line, b"*/")? + 2;
+        let after = memmem::find(line, b"*/")? + 2;
         frame.in_c_comment = false;
-        first_nonblank(&line[behind..])?;
+        first_nonblank(&line[after..])?;
         let mut rest = line.to_vec();
-        rest[..behind].fill(b' ');
+        rest[..after].fill(b' ');
         Some(Cow::Owned(rest))
     }
 

@@ -88,7 +88,7 @@ struct ExpandedUse {
     /// the text after the macro use does not complete those arguments.
     expanded: Expanded,
     /// The index in the original text after the macro's arguments.
-    behind: usize,
+    after: usize,
 }
 
 /// The kind of a token.
@@ -161,15 +161,15 @@ impl MacroTable {
         let expanded = expansion.expand_use(definition, text, name_end);
         let used = limit - expansion.left;
         self.fuel = self.fuel.saturating_sub(used);
-        let ExpandedUse { expanded: Expanded { text: expanded, open }, behind } = expanded?;
+        let ExpandedUse { expanded: Expanded { text: expanded, open }, after } = expanded?;
         if let Some(name) = open.filter(|_| may_go_on) {
             let mut list = ArgumentScan::default();
             let listed = name + word_length(&expanded[name..]);
-            if list.read(&expanded[listed..]) == ListEnd::Further && list.read(&text[behind..]) == ListEnd::Further {
+            if list.read(&expanded[listed..]) == ListEnd::Further && list.read(&text[after..]) == ListEnd::Further {
                 return Err(ExpansionError::Incomplete(list));
             }
         }
-        Ok((without_marks(expanded), behind))
+        Ok((without_marks(expanded), after))
     }
 }
 
@@ -226,7 +226,7 @@ impl MacroExpansion<'_> {
                 Ok(used) => {
                     open = open.or(used.expanded.open.map(|name| out.len() + name));
                     out.extend_from_slice(&used.expanded.text);
-                    at = used.behind;
+                    at = used.after;
                 }
                 Err(ExpansionError::TooLarge) => return Err(ExpansionError::TooLarge),
                 Err(failure) => {
@@ -249,7 +249,7 @@ impl MacroExpansion<'_> {
         text: &[u8],
         name_end: usize,
     ) -> Result<ExpandedUse, ExpansionError> {
-        let (mut replaced, mut behind) = self.replace(definition, text, name_end)?;
+        let (mut replaced, mut after) = self.replace(definition, text, name_end)?;
         let mut definition = Rc::clone(definition);
         let mut out = Vec::new();
         loop {
@@ -259,12 +259,12 @@ impl MacroExpansion<'_> {
             let Expanded { text: mut expanded, open } = expanded?;
             let Some(name) = open else {
                 out.append(&mut expanded);
-                return Ok(ExpandedUse { expanded: Expanded { text: out, open: None }, behind });
+                return Ok(ExpandedUse { expanded: Expanded { text: out, open: None }, after });
             };
             let name_end = name + word_length(&expanded[name..]);
             let mut list = ArgumentScan::default();
             let end = match list.read(&expanded[name_end..]) {
-                ListEnd::Further => list.read(&text[behind..]),
+                ListEnd::Further => list.read(&text[after..]),
                 // The expansion after the name has changed where constants end.
                 ListEnd::Before(_) | ListEnd::Missing => ListEnd::Missing,
             };
@@ -272,7 +272,7 @@ impl MacroExpansion<'_> {
             let next = match (end, function) {
                 (ListEnd::Before(length), Some(function)) => {
                     self.spend(length)?;
-                    let call = [&expanded[name..], &text[behind..behind + length]].concat();
+                    let call = [&expanded[name..], &text[after..after + length]].concat();
                     match self.replace(&function, &call, name_end - name) {
                         Ok((next, _)) => Some((next, function, length)),
                         Err(ExpansionError::TooLarge) => return Err(ExpansionError::TooLarge),
@@ -285,12 +285,12 @@ impl MacroExpansion<'_> {
             let Some((next, function, length)) = next else {
                 let open = (end == ListEnd::Further).then_some(out.len() + name);
                 out.append(&mut expanded);
-                return Ok(ExpandedUse { expanded: Expanded { text: out, open }, behind });
+                return Ok(ExpandedUse { expanded: Expanded { text: out, open }, after });
             };
             expanded.truncate(name);
             out.append(&mut expanded);
             (replaced, definition) = (next, function);
-            behind += length;
+            after += length;
         }
     }
 

@@ -33,10 +33,10 @@ fn replace_defined(text: &[u8], macros: &MacroTable) -> Vec<u8> {
         }
         let skip = first_nonblank(rest).unwrap_or(0);
         let in_brackets = rest.get(skip) == Some(&b'(');
-        let (name, behind) = split_word(&rest[skip + usize::from(in_brackets)..]);
+        let (name, after) = split_word(&rest[skip + usize::from(in_brackets)..]);
         out.extend_from_slice(if macros.is_defined(name) { b" 1 " } else { b" 0 " });
-        at = text.len() - behind.len();
-        if in_brackets && let Some(skip) = first_nonblank(behind).filter(|&skip| behind[skip] == b')') {
+        at = text.len() - after.len();
+        if in_brackets && let Some(skip) = first_nonblank(after).filter(|&skip| after[skip] == b')') {
             at += skip + 1;
         }
     }
@@ -158,13 +158,13 @@ impl ConditionParser<'_> {
             // Some sources compare strings. As in C, a string has no value.
             return Err("Condition contains a character constant".to_owned());
         }
-        let (word, behind) = split_word(rest);
-        let length = rest.len() - behind.len();
+        let (word, after) = split_word(rest);
+        let length = rest.len() - after.len();
         if word.is_empty() {
             return Err("Condition lacks an operand".to_owned());
         }
         let value = if word[0].is_ascii_digit() { integer(word)? } else { macros.example(word).unwrap_or(0) };
-        let is_call = !word[0].is_ascii_digit() && behind.first() == Some(&b'(');
+        let is_call = !word[0].is_ascii_digit() && after.first() == Some(&b'(');
         self.at += length;
         if is_call {
             self.skip_brackets();

@@ -116,16 +116,16 @@ impl Prescanner<'_> {
             };
             let place = Span::new(origin.source_offset(at), origin.source_offset(end - 1) + 1);
             match self.preprocessor.macros.expand_use(&definition, code, end, may_hold) {
-                Ok((expanded, behind)) => {
+                Ok((expanded, after)) => {
                     self.cooker.cook(&code[cooked_to..at], origin.from(cooked_to));
-                    let used = Span::new(place.start, origin.source_offset(behind - 1) + 1);
+                    let used = Span::new(place.start, origin.source_offset(after - 1) + 1);
                     match self.cooker.cook_macro(&expanded, used) {
                         CookingEnd::End => {}
-                        CookingEnd::Ampersand(_) if first_nonblank(&code[behind..]).is_some() => {}
+                        CookingEnd::Ampersand(_) if first_nonblank(&code[after..]).is_some() => {}
                         ended => return ended,
                     }
-                    at = behind;
-                    cooked_to = behind;
+                    at = after;
+                    cooked_to = after;
                 }
                 Err(ExpansionError::Incomplete(list)) if may_hold => {
                     self.cooker.cook(&code[cooked_to..at], origin.from(cooked_to));

@@ -58,10 +58,10 @@ fn source() -> impl Strategy<Value = Vec<u8>> {
 /// Checks the invariants of a prescanned file.
 fn check(prescanned: &Prescanned, size: usize) -> Result<(), TestCaseError> {
     prop_assert_eq!(prescanned.cooked.len(), prescanned.origins.len());
-    let mut behind = 0;
+    let mut after = 0;
     for statement in &prescanned.statements {
-        prop_assert_eq!(statement.start, behind);
-        behind = statement.end;
+        prop_assert_eq!(statement.start, after);
+        after = statement.end;
         prop_assert!(statement.end > statement.start || statement.label.is_some() && statement.end == statement.start);
         prop_assert!(statement.span.start < statement.span.end);
         prop_assert!(statement.span.end as usize <= size);
@@ -69,7 +69,7 @@ fn check(prescanned: &Prescanned, size: usize) -> Result<(), TestCaseError> {
         prop_assert!(origins.iter().all(|&origin| (origin as usize) < size));
         prop_assert!(statement.from_macro || origins.is_sorted());
     }
-    prop_assert_eq!(behind as usize, prescanned.cooked.len());
+    prop_assert_eq!(after as usize, prescanned.cooked.len());
     let count = prescanned.statements.len() as u32;
     prop_assert!(prescanned.comments.iter().all(|one| one.statements_before <= count && one.span.end as usize <= size));
     prop_assert!(prescanned.comments.is_sorted_by_key(|one| one.statements_before));

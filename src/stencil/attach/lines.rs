@@ -35,8 +35,8 @@ impl CommentLines {
         let (path, start, end) = texts.locate(span);
         let own = texts.text_at(span.start);
         let length = span.start.checked_sub(own.base + own.line_start(start.line))?;
-        let behind = (span.end - own.base - own.line_start(end.line)) as usize;
-        let note = own.line(end.line).get(behind..).unwrap_or_default().trim_ascii();
+        let after = (span.end - own.base - own.line_start(end.line)) as usize;
+        let note = own.line(end.line).get(after..).unwrap_or_default().trim_ascii();
         Some(CommentLines {
             path: path.to_path_buf(),
             is_in_root: texts.in_root(span),

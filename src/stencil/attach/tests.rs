@@ -85,8 +85,8 @@ fn unattached_items_are_reported() {
     assert_eq!(before(" b(i) ?= a(i)\n"), (vec![], vec![("S006", said.clone())]));
     // After the last statement, and after a statement on the same line.
     assert_eq!(attached(&format!("program p\nend program\n{SAID}")), (vec![], vec![("S006", said.clone())]));
-    let behind = attached(&format!("program p\n real :: a(1), b(1)\n b(1) = a(1) {SAID} b(1) = a(1)\nend program\n"));
-    assert_eq!(behind, (vec![], vec![("S006", said)]));
+    let after = attached(&format!("program p\n real :: a(1), b(1)\n b(1) = a(1) {SAID} b(1) = a(1)\nend program\n"));
+    assert_eq!(after, (vec![], vec![("S006", said)]));
 }
 
 #[test]

@@ -51,7 +51,7 @@ pub use notation::offsets;
 use attributed::{AttributedFinding, CommentEdit, CommentEdits};
 use claim::{Claim, DenotedClaim};
 use conformance::{ArrayReads, Violation};
-use repair::{Confirmed, Conventions, JudgedGroup, JudgedStatement, Repairs};
+use repair::{CheckedGroup, CheckedStatement, Confirmed, Conventions, Repairs};
 
 /// Checks the specifications of a file. The findings of the front end are included, so that `allow` comments apply to
 /// them.
@@ -62,7 +62,7 @@ pub fn check(
     front_end: Vec<Finding>,
 ) -> Checked {
     let mut checking =
-        Checking { input, solver, found: Vec::new(), judged: BTreeMap::new(), shortened: BTreeSet::new() };
+        Checking { input, solver, found: Vec::new(), checked: BTreeMap::new(), shortened: BTreeSet::new() };
     let mut wrong: BTreeSet<usize> = BTreeSet::new();
     let mut groups: BTreeMap<(StatementId, ArrayKey), Vec<Claim<'_>>> = BTreeMap::new();
     for (number, attached) in input.specifications.attached.iter().enumerate() {
@@ -88,7 +88,7 @@ pub fn check(
         }
     }
     let mut found = checking.found;
-    add_hints(input, checking.judged.values(), &mut found);
+    add_hints(input, checking.checked.values(), &mut found);
     found.extend(front_end.into_iter().map(AttributedFinding::unattached));
     found.extend(comments::findings(input));
     let (inactive, in_inactive_branches) = comments::in_inactive_branches(input.scopes.tree, request);
@@ -113,16 +113,16 @@ pub fn check(
 /// statement.
 fn add_hints<'s, 'j>(
     input: CheckInput<'_>,
-    judged: impl Iterator<Item = &'j JudgedStatement<'s>> + Clone,
+    checked: impl Iterator<Item = &'j CheckedStatement<'s>> + Clone,
     found: &mut [AttributedFinding],
 ) where
     's: 'j,
 {
-    let has_findings = |judged: &&JudgedStatement<'_>| judged.groups.iter().any(|group| group.finding.is_some());
+    let has_findings = |checked: &&CheckedStatement<'_>| checked.groups.iter().any(|group| group.finding.is_some());
     let conventions = LazyCell::new(|| Conventions::new(input));
-    let confirmed = LazyCell::new(|| Confirmed::new(input, judged.clone().filter(|judged| !has_findings(judged))));
-    let repairs = |judged| Repairs::new(input, judged, &conventions, &confirmed);
-    let all: Vec<Repairs<'_, '_>> = judged.clone().filter(has_findings).map(repairs).collect();
+    let confirmed = LazyCell::new(|| Confirmed::new(input, checked.clone().filter(|checked| !has_findings(checked))));
+    let repairs = |checked| Repairs::new(input, checked, &conventions, &confirmed);
+    let all: Vec<Repairs<'_, '_>> = checked.clone().filter(has_findings).map(repairs).collect();
     let cleared = repair::cleared(&all);
     for repairs in &all {
         let hints = repairs.likeliest(&cleared);
@@ -190,7 +190,7 @@ struct Checking<'s, 'c> {
     solver: &'c mut dyn Solver,
     found: Vec<AttributedFinding>,
     /// The claims that have been checked so far, keyed by the assignment that they describe.
-    judged: BTreeMap<StatementId, JudgedStatement<'s>>,
+    checked: BTreeMap<StatementId, CheckedStatement<'s>>,
     /// The specifications that were already reported as overlong (S021).
     shortened: BTreeSet<usize>,
 }
@@ -223,31 +223,31 @@ impl<'s> Checking<'s, '_> {
         let computation = locate::computation_of(self.input, attached.statement);
         if let (Some(computation), true) = (computation, finding.rule == &rules::ARRAY_NOT_READ) {
             let finding = Some(self.found.len());
-            let group = JudgedGroup { array: None, name: &variable.text, claims: vec![attached], finding };
-            self.judge(computation, group);
+            let group = CheckedGroup { array: None, name: &variable.text, claims: vec![attached], finding };
+            self.verify_group(computation, group);
         }
     }
 
     /// Records the verdict for the claims on one array, so that a repair hint can be searched for later. `has_finding`
     /// is whether the most recent finding concerns these claims.
-    fn note_judged(&mut self, claims: &[Claim<'s>], has_finding: bool) {
+    fn record_checked(&mut self, claims: &[Claim<'s>], has_finding: bool) {
         let Some(first) = claims.first() else { return };
         let array = first.computation.arrays.iter().position(|array| match array {
             Ok(access) => access.array == *first.array.key(),
             Err(undescribed) => undescribed.array == *first.array.key(),
         });
-        let group = JudgedGroup {
+        let group = CheckedGroup {
             array,
             name: &first.variable.text,
             claims: claims.iter().map(|claim| claim.attached).collect(),
             finding: if has_finding { self.found.len().checked_sub(1) } else { None },
         };
-        self.judge(first.computation, group);
+        self.verify_group(first.computation, group);
     }
 
-    fn judge(&mut self, computation: &'s Computation, group: JudgedGroup<'s>) {
-        let fresh = JudgedStatement { computation, groups: Vec::new() };
-        self.judged.entry(computation.statement).or_insert(fresh).groups.push(group);
+    fn verify_group(&mut self, computation: &'s Computation, group: CheckedGroup<'s>) {
+        let fresh = CheckedStatement { computation, groups: Vec::new() };
+        self.checked.entry(computation.statement).or_insert(fresh).groups.push(group);
     }
 
     fn report(&mut self, finding: Finding, claim: &Claim<'_>, edits: CommentEdits) {
@@ -264,7 +264,7 @@ impl<'s> Checking<'s, '_> {
             Err(undescribed) => {
                 let finding = finding::not_specifiable(self.input, first, undescribed);
                 self.report(finding, &first, CommentEdits::from([(first.number, CommentEdit::default())]));
-                self.note_judged(&claims, true);
+                self.record_checked(&claims, true);
                 return false;
             }
         };
@@ -277,19 +277,19 @@ impl<'s> Checking<'s, '_> {
             None => {
                 group.standing.iter().for_each(|denoted| self.shorten(denoted));
                 self.tighten(&group, access);
-                self.note_judged(&standing, false);
+                self.record_checked(&standing, false);
                 group.all_stand
             }
             Some((wrong, at)) => {
                 let inferred = specifications_of(access, self.language(&group));
                 let finding = finding::violation_finding(self.input, &group.standing, at, access, &wrong, &inferred);
-                let is_judged = finding.rule != &rules::NOT_CHECKED && finding.rule != &rules::UNDECIDED;
-                let edits = match is_judged {
+                let was_run = finding.rule != &rules::NOT_CHECKED && finding.rule != &rules::UNDECIDED;
+                let edits = match was_run {
                     true => self.replacement(&group, access.into(), &inferred),
                     false => CommentEdits::new(),
                 };
                 self.report(finding, &first.claim, edits);
-                self.note_judged(&standing, wrong.is_of_reads());
+                self.record_checked(&standing, wrong.is_of_reads());
                 false
             }
         }

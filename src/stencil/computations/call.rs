@@ -75,7 +75,7 @@ impl Reader<'_, '_> {
         if *bound.passed != PassedObject::Nowhere {
             self.argument(&object_argument(&bound.object, span).value, &inside);
         }
-        self.handed(None, list, &inside);
+        self.passed(None, list, &inside);
         self.note_nonlocal_reads(reference);
         true
     }
@@ -236,17 +236,17 @@ impl Reader<'_, '_> {
             statement: context.statement,
             subscripts,
             declared: true,
-            is_handed_over: false,
+            is_passed_to_unknown: false,
             is_factor: false,
         };
-        let behind: String = read.components.iter().map(|component| format!("%{component}")).collect();
+        let after: String = read.components.iter().map(|component| format!("%{component}")).collect();
         let dummy = match &read.base {
             FunctionArray::Dummy(dummy) => *dummy,
             FunctionArray::Variable(symbol) => {
                 let symbol = self.seen_as(*symbol)?;
                 let name = context.tree.names.text(context.resolved.symbol(symbol).name);
                 let subscripts = (0..read.subscripts.len()).map(plain).collect();
-                return Some(array(ArrayKey { symbol, components }, format!("{name}{behind}"), subscripts));
+                return Some(array(ArrayKey { symbol, components }, format!("{name}{after}"), subscripts));
             }
         };
         let actual = (*actuals.get(dummy)?)?;
@@ -257,11 +257,11 @@ impl Reader<'_, '_> {
         let symbol = context.resolved.symbol_at(context.statement, reference.parts.first()?.name.name)?;
         let mut key = ArrayKey::new(canonical(context.resolved, symbol), &reference.parts);
         key.components.extend(components);
-        let text = format!("{}{behind}", spelling(context, &reference.parts));
+        let text = format!("{}{after}", spelling(context, &reference.parts));
         let dummy = summary.dummies.get(dummy)?;
         let of_dummy = self.of_actual(reference, dummy, &read.subscripts, span, values);
-        let behind_dummy = (dummy.lower_bounds.len()..read.subscripts.len()).map(plain);
-        let subscripts: Vec<Subscript> = of_dummy.into_iter().chain(behind_dummy).collect();
+        let after_dummy = (dummy.lower_bounds.len()..read.subscripts.len()).map(plain);
+        let subscripts: Vec<Subscript> = of_dummy.into_iter().chain(after_dummy).collect();
         // A component of a structure that is not an array element is a scalar.
         (!subscripts.is_empty()).then(|| array(key, text, subscripts))
     }

@@ -68,7 +68,7 @@ fn function_references<'t>(unit: &UnitContext<'t>, position: FlowPosition) -> Ve
 
 /// Returns the array reads that the procedures called by a statement may make through their arguments. The procedures
 /// are the subroutine of a CALL, or the functions that any other statement references.
-pub(super) fn handed_reads(
+pub(super) fn passed_reads(
     unit: &UnitContext<'_>,
     position: FlowPosition,
     call: Option<&SubroutineCall<'_, '_>>,
@@ -83,7 +83,7 @@ pub(super) fn handed_reads(
     }
     let callees = unit.functions.procedures.callees_at(flow.unit, position);
     reader.nonlocal_arrays(callees, tree.statements[flow.statements[position]].span);
-    reader.found.iter_mut().for_each(|read| read.is_handed_over = true);
+    reader.found.iter_mut().for_each(|read| read.is_passed_to_unknown = true);
     reader.found
 }
 
@@ -226,7 +226,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         });
         for array in arrays.collect::<Vec<_>>() {
             let of_array = reader.found.iter_mut().filter(|read| read.array == array);
-            of_array.for_each(|read| read.is_handed_over = true);
+            of_array.for_each(|read| read.is_passed_to_unknown = true);
         }
         Some(reader.found)
     }

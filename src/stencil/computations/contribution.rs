@@ -18,7 +18,7 @@ pub(super) struct Contribution {
     /// For each loop, the number of iterations by which the read precedes the root.
     pub distance: SharedDistance,
     /// Whether the read, or a value derived from it, is passed to a procedure with unknown behaviour.
-    pub is_handed_over: bool,
+    pub is_passed_to_unknown: bool,
 }
 
 /// The root assignment of a computation, with all array reads whose values flow into it.

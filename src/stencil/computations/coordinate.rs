@@ -381,8 +381,8 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
 fn written_span(tree: &Tree, statement: Span, reference: &ArrayReference, target: &Reference) -> Span {
     let start = target.parts.first().map_or(statement.start, |part| part.name.span.start);
     let last = reference.subscripts.last().map_or(start, |subscript| subscript.span.end);
-    let behind = tree.source.texts.bytes(Span::new(last, statement.end));
-    let bracket = memchr::memchr(b')', behind).map_or(0, |at| at as u32 + 1);
+    let after = tree.source.texts.bytes(Span::new(last, statement.end));
+    let bracket = memchr::memchr(b')', after).map_or(0, |at| at as u32 + 1);
     Span::new(start, last + bracket)
 }
 

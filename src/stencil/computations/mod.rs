@@ -24,7 +24,7 @@ mod dimension;
 mod dump;
 mod forms;
 mod function;
-mod handed;
+mod passed;
 mod reader;
 mod reads;
 mod reason;

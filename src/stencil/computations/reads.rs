@@ -164,7 +164,7 @@ impl Reader<'_, '_> {
                 if class == PartClass::Function && is_function {
                     let function = std::ptr::eq(part, &reference.parts[0]).then_some(part.name.name);
                     let function = function.and_then(|name| context.resolved.symbol_at(context.statement, name));
-                    self.handed(function, list, of_arguments);
+                    self.passed(function, list, of_arguments);
                     self.note_nonlocal_reads(reference);
                 } else {
                     self.arguments(list, of_arguments);
@@ -269,7 +269,7 @@ impl Reader<'_, '_> {
             statement: context.statement,
             subscripts,
             declared,
-            is_handed_over: false,
+            is_passed_to_unknown: false,
             is_factor: false,
         };
         if context.paper {
@@ -310,10 +310,10 @@ impl Reader<'_, '_> {
         let Some(mut element) = self.found.pop() else { return false };
         let classes = context.resolved.classify(context.tree, context.statement, reference);
         element.subscripts.extend(self.subscripts(reference, &classes, alignments));
-        let behind = &reference.parts[1..];
-        element.array.components.extend(behind.iter().map(|part| part.name.name));
-        if !behind.is_empty() {
-            element.spelling += &format!("%{}", spelling(context, behind));
+        let after = &reference.parts[1..];
+        element.array.components.extend(after.iter().map(|part| part.name.name));
+        if !after.is_empty() {
+            element.spelling += &format!("%{}", spelling(context, after));
         }
         self.found.push(element);
         true
@@ -371,7 +371,7 @@ impl Reader<'_, '_> {
                     let before = self.found.len();
                     self.expression(index, &Alignments::scalar());
                     if classes.contains(&PartClass::Unknown) && !self.may_be_index(index) {
-                        self.hand_over(before, index);
+                        self.pass_to_unknown(before, index);
                     }
                     constant_name = self.constant_name(index);
                     SubscriptKind::Index(self.evaluator.evaluate(index))

@@ -65,7 +65,7 @@ pub struct ArrayReference {
     /// Whether the name is known to be an array, and so cannot be a function.
     pub declared: bool,
     /// Whether the array is passed to a procedure that may read any of its elements.
-    pub is_handed_over: bool,
+    pub is_passed_to_unknown: bool,
     /// Whether the array is a factor of a matrix product, whose dimensions correspond to those of the result by
     /// position.
     pub is_factor: bool,

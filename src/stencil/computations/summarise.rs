@@ -232,7 +232,7 @@ impl<'t> Functions<'t> {
         let mut contributions: Vec<Contribution> = Vec::new();
         let mut entered: BTreeSet<VariableId> = BTreeSet::new();
         for root in roots {
-            let is_unclear = |one: &Contribution| !one.read.declared || one.is_handed_over;
+            let is_unclear = |one: &Contribution| !one.read.declared || one.is_passed_to_unknown;
             if root.is_incomplete || root.has_unknown_call || !root.unparsed.is_empty() {
                 return None;
             }

@@ -45,7 +45,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
     }
 
     /// Returns the array declarations in an interface body that were not updated when the procedure itself changed.
-    pub(super) fn interfaces_left_behind(&self, unit: &UnitSnapshot) -> Vec<(&'s ArrayDeclaration, String)> {
+    pub(super) fn stale_interfaces(&self, unit: &UnitSnapshot) -> Vec<(&'s ArrayDeclaration, String)> {
         if unit.kind != INTERFACE_BODY {
             return Vec::new();
         }

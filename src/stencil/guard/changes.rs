@@ -97,7 +97,7 @@ impl<'s> ChangedArrays<'s> {
                 layout,
             };
             if array.is_changed() {
-                array.uses.extend(declared.left_behind(now));
+                array.uses.extend(declared.stale_declarations(now));
             }
             arrays.insert(name.clone(), array);
         }
@@ -127,7 +127,7 @@ impl<'s> DeclarationPair<'s> {
 
     /// Reports the declarations of a COMMON array that still have the old bounds, although the declaration `changed`
     /// has new bounds.
-    fn left_behind(&self, changed: &'s ArrayDeclaration) -> Vec<ComparedUse> {
+    fn stale_declarations(&self, changed: &'s ArrayDeclaration) -> Vec<ComparedUse> {
         let is_old = |now: &&&ArrayDeclaration| {
             now.bounds != changed.bounds && self.before.all.iter().any(|before| before.bounds == now.bounds)
         };

@@ -45,7 +45,7 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
     let mut arrays: BTreeMap<String, ArrayReport> = changes.reported();
     let mut suspicions = Vec::new();
     for (unit, pairs) in new.units.iter().zip(&aligned.statements) {
-        for (declared, why) in calls.interfaces_left_behind(unit) {
+        for (declared, why) in calls.stale_interfaces(unit) {
             let array = arrays.entry(declared.array.clone()).or_insert_with(|| ArrayReport::unknown(&declared.array));
             array.uses.push(ComparedUse::of_declaration(declared, &unit.name, why));
         }
@@ -57,8 +57,8 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
             let concerned = statement.uses.iter().any(is_concerned);
             if concerned {
                 let loops = (&*old_loops, &*loops);
-                let judge = ComparedStatement { changes: &changes, calls: &calls, unit, at, before, loops };
-                suspicions.extend(judge.into_arrays(&mut arrays));
+                let compared = ComparedStatement { changes: &changes, calls: &calls, unit, at, before, loops };
+                suspicions.extend(compared.into_arrays(&mut arrays));
             }
         }
     }

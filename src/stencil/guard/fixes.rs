@@ -39,18 +39,18 @@ impl Comments<'_> {
     /// was updated. `project` contains the recorded files.
     pub fn out_of_date(&self, project: &Project, now: &Snapshot, comparison: &ProgramComparison) -> Vec<Finding> {
         let session = Session::new(project, self.options.clone());
-        let judgement = UseOutcomes::new(comparison);
+        let outcomes = UseOutcomes::new(comparison);
         let mut files = self.described(&session, &self.listed(now, comparison));
         let own = files.len();
-        self.add_sharing(&mut files, &judgement);
-        let renewals = self.driver.install(|| renewals(&files, &judgement));
+        self.add_sharing(&mut files, &outcomes);
+        let renewals = self.driver.install(|| renewals(&files, &outcomes));
         let (made, not_made) = self.verified(&files, renewals);
         let renewed: HashSet<(usize, usize)> = made.iter().flat_map(|renewal| &renewal.comments).copied().collect();
         let mut found: Vec<Finding> = made.iter().flat_map(of_renewal).collect();
         found.extend(not_made.iter().flat_map(vanishing));
         let of_file = |&(number, file): &(usize, &FileComments)| {
             let is_renewed = |comment: usize| renewed.contains(&(number, comment));
-            expanded(&session, file, &judgement, &is_renewed)
+            expanded(&session, file, &outcomes, &is_renewed)
         };
         let numbered: Vec<(usize, &FileComments)> = files[..own].iter().enumerate().collect();
         found.extend(self.driver.map(&numbered, of_file).into_iter().flatten());
@@ -96,11 +96,11 @@ impl Comments<'_> {
 
     /// Adds to `files` the other files that use an exported region variable, if the variable's declaration may have to
     /// change.
-    fn add_sharing(&self, files: &mut Vec<FileComments>, judgement: &UseOutcomes<'_>) {
+    fn add_sharing(&self, files: &mut Vec<FileComments>, outcomes: &UseOutcomes<'_>) {
         let is_old = |file: &FileComments| {
             file.comments.iter().any(|comment| {
                 let is_exported = comment.names.iter().any(|name| name.file.is_none());
-                is_exported && comment.claims.iter().any(|claim| judgement.is_old(comment, claim))
+                is_exported && comment.claims.iter().any(|claim| outcomes.is_old(comment, claim))
             })
         };
         if !files.iter().any(is_old) {
@@ -228,12 +228,12 @@ const OLD: &str = "The specification is out of date: the array and its uses have
 fn expanded(
     session: &Session<'_, Check>,
     file: &FileComments,
-    judgement: &UseOutcomes<'_>,
+    outcomes: &UseOutcomes<'_>,
     is_renewed: &dyn Fn(usize) -> bool,
 ) -> Vec<Finding> {
     let mut old: HashSet<(&Path, LineColumn, &str)> = HashSet::new();
     for (number, comment) in file.comments.iter().enumerate() {
-        for claim in comment.claims.iter().filter(|claim| judgement.is_old(comment, claim)) {
+        for claim in comment.claims.iter().filter(|claim| outcomes.is_old(comment, claim)) {
             if let Some(read) = claim.read.as_ref().filter(|_| !is_renewed(number)) {
                 old.insert((&read.root.path, read.root.start, &read.name));
             }

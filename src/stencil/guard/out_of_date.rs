@@ -59,12 +59,12 @@ pub enum ReadChange {
 impl<'c> UseOutcomes<'c> {
     /// Indexes the array uses of a comparison by their source positions.
     pub fn new(comparison: &'c ProgramComparison) -> Self {
-        let mut judgement = UseOutcomes { statements: HashMap::new(), references: HashMap::new() };
+        let mut outcomes = UseOutcomes { statements: HashMap::new(), references: HashMap::new() };
         for array in &comparison.arrays {
             let shift = array.layout.shift.iter().any(|&shift| shift != 0);
             for used in &array.uses {
                 if let Some(statement) = used.statement.location() {
-                    let outcome = judgement
+                    let outcome = outcomes
                         .statements
                         .entry(position(&statement))
                         .or_insert(StatementOutcome { follow: true, shift: false });
@@ -72,11 +72,11 @@ impl<'c> UseOutcomes<'c> {
                     outcome.shift |= shift;
                 }
                 if let Some(reference) = used.place.location() {
-                    judgement.references.insert(position(&reference), &array.layout);
+                    outcomes.references.insert(position(&reference), &array.layout);
                 }
             }
         }
-        judgement
+        outcomes
     }
 
     /// Returns the effect of the program's change on the reads of one array in a stencil computation.

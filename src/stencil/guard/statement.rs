@@ -155,10 +155,10 @@ impl<'s> ComparedStatement<'_, 's> {
             outcome.may_be_rewritten =
                 !outcome.subscripts.is_empty() && outcome.subscripts.iter().all(|(at, _)| may_be(at));
         }
-        let is_handed_on = matches!(new.role, UseKind::Argument(..)) && outcome.class == UseClass::Follows;
+        let is_passed_on = matches!(new.role, UseKind::Argument(..)) && outcome.class == UseClass::Follows;
         // An element or section that is passed by sequence association also passes the following elements.
-        match is_handed_on && self.calls.is_row(self.unit, new) {
-            true => self.handed_on(new),
+        match is_passed_on && self.calls.is_row(self.unit, new) {
+            true => self.passed_on(new),
             false => outcome,
         }
     }
@@ -192,7 +192,7 @@ impl<'s> ComparedStatement<'_, 's> {
             UseKind::Data => {
                 format!("Whole-array initialisation of '{name}' now fills a different number or order of elements")
             }
-            UseKind::Argument(..) => return self.handed_on(new),
+            UseKind::Argument(..) => return self.passed_on(new),
             UseKind::NotUnderstood => format!("This statement mentions '{name}' but could not be parsed"),
             _ => return UseVerdict::follows(),
         };
@@ -201,7 +201,7 @@ impl<'s> ComparedStatement<'_, 's> {
 
     /// Classifies an actual argument that cannot be compared with its dummy argument, because the dummy argument is
     /// unknown or sequence association is used.
-    fn handed_on(&self, new: &ArrayUse) -> UseVerdict {
+    fn passed_on(&self, new: &ArrayUse) -> UseVerdict {
         let UseKind::Argument(procedure, _) = &new.role else { return UseVerdict::follows() };
         if self.calls.is_indifferent(procedure) || !self.changes.layout(&new.array, 0).moves_dimensions() {
             return UseVerdict::follows();

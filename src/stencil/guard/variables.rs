@@ -40,16 +40,16 @@ pub struct Renewal {
 }
 
 /// Returns an update for each connected group of comments whose region variables may have to change.
-pub fn renewals(files: &[FileComments], judgement: &UseOutcomes<'_>) -> Vec<Renewal> {
+pub fn renewals(files: &[FileComments], outcomes: &UseOutcomes<'_>) -> Vec<Renewal> {
     let network = Network::new(files);
     let mut seen: BTreeSet<usize> = BTreeSet::new();
     let mut found = Vec::new();
     for (number, comment) in network.comments.iter().enumerate() {
-        let is_old = comment.2.claims.iter().any(|claim| judgement.is_old(comment.2, claim));
+        let is_old = comment.2.claims.iter().any(|claim| outcomes.is_old(comment.2, claim));
         if is_old && !comment.2.names.is_empty() && !seen.contains(&number) {
             let connected = network.connected(number);
             seen.extend(&connected.comments);
-            found.extend(network.renewal(&connected, judgement));
+            found.extend(network.renewal(&connected, outcomes));
         }
     }
     found
@@ -126,13 +126,13 @@ impl<'f> Network<'f> {
 
     /// Returns the update for a connected group of comments and region variables, or `None` unless all members change
     /// in the same way.
-    fn renewal(&self, connected: &Connected<'f>, judgement: &UseOutcomes<'_>) -> Option<Renewal> {
+    fn renewal(&self, connected: &Connected<'f>, outcomes: &UseOutcomes<'_>) -> Option<Renewal> {
         let comments: Vec<(usize, usize, &SpecificationComment)> =
             connected.comments.iter().map(|&number| self.comments[number]).collect();
         let mut moved: Option<Renumbering> = None;
         for claim in comments.iter().flat_map(|(_, _, comment)| &comment.claims) {
             let read = claim.read.as_ref()?;
-            let ReadChange::Follows { layout, .. } = judgement.change(read) else { return None };
+            let ReadChange::Follows { layout, .. } = outcomes.change(read) else { return None };
             let this = Renumbering::new(&layout, read)?;
             if *moved.get_or_insert_with(|| this.clone()) != this {
                 return None;

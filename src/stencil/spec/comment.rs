@@ -108,7 +108,7 @@ pub fn is_declaration(text: &[u8]) -> bool {
 /// Returns the marker and the offset of the keyword, if the text after a comment sign starts a specification. This does
 /// not test for `::`, which the whole specification must contain unless the marker is `=`.
 pub fn recognise(comment: &[u8]) -> Option<(Marker, usize)> {
-    let (marker, start) = behind_marker(comment)?;
+    let (marker, start) = after_marker(comment)?;
     let rest = &comment[start..];
     let begins =
         |keyword: &&str| rest.get(..keyword.len()).is_some_and(|it| it.eq_ignore_ascii_case(keyword.as_bytes()));
@@ -125,7 +125,7 @@ pub fn recognise(comment: &[u8]) -> Option<(Marker, usize)> {
 /// Finds a misspelt keyword after the marker `=`, and returns its range in the comment and the correct keyword.
 pub fn misspelt_keyword(comment: &[u8]) -> Option<(Range<usize>, &'static str)> {
     comment.get(blanks(comment)).filter(|&&sign| Marker::from_sign(sign) == Some(Marker::Equals))?;
-    let (_, start) = behind_marker(comment)?;
+    let (_, start) = after_marker(comment)?;
     let length = comment[start..].iter().take_while(|byte| is_word_byte(**byte)).count();
     let word = std::str::from_utf8(&comment[start..start + length]).ok().filter(|word| !word.is_empty())?;
     let word = word.to_ascii_lowercase();
@@ -135,7 +135,7 @@ pub fn misspelt_keyword(comment: &[u8]) -> Option<(Range<usize>, &'static str)> 
 }
 
 /// Returns the marker at the start of a comment, and the offset of the first non-blank text after it.
-fn behind_marker(comment: &[u8]) -> Option<(Marker, usize)> {
+fn after_marker(comment: &[u8]) -> Option<(Marker, usize)> {
     let at = blanks(comment);
     let marker = Marker::from_sign(*comment.get(at)?)?;
     Some((marker, at + 1 + blanks(&comment[at + 1..])))
@@ -148,7 +148,7 @@ fn joined(comments: &[CommentText<'_>], first: usize, marker: Marker, start: usi
     let mut end = first + 1;
     while let Some(content) = text.trim_ascii_end().strip_suffix(b"&").map(<[u8]>::len) {
         let Some(next) = comments.get(end).filter(|next| continues(head, next)) else { break };
-        let Some((_, from)) = behind_marker(next.text).filter(|(its, _)| *its == marker) else { break };
+        let Some((_, from)) = after_marker(next.text).filter(|(its, _)| *its == marker) else { break };
         if next.text.get(from) != Some(&b'&') {
             break;
         }

@@ -185,7 +185,7 @@ fn guess(tree: &Tree, id: StatementId) -> BlockRole {
     let Some(logical) = tree.source.statements.get(id.index()) else { return BlockRole::Stray };
     let cx = ParseContext::new(&tree.source, ParsedStatements::All);
     cx.begin_logical_statement(logical);
-    let text = behind_construct_name(tree.source.text(logical));
+    let text = after_construct_name(tree.source.text(logical));
     if let Some((_, of)) = end_ahead(&cx, text) {
         return BlockRole::Ends(of);
     }
@@ -239,7 +239,7 @@ fn guess_loop(rest: Input<'_>) -> BlockRole {
 }
 
 /// Skips a leading construct name, such as `outer:`.
-fn behind_construct_name(text: Input<'_>) -> Input<'_> {
+fn after_construct_name(text: Input<'_>) -> Input<'_> {
     let length = word_length(text);
     match &text[length..] {
         [b':', next, ..] if length > 0 && *next != b':' => &text[length + 1..],

@@ -14,8 +14,8 @@ use crate::ast::statement::{ConcurrentControl, ConcurrentHeader, Statement, Stat
 /// assignment.
 pub(super) fn assignment<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, target) = reference(cx, input)?;
-    if let Some(behind) = rest.strip_prefix(b"=>") {
-        let (rest, value) = expression(cx, behind)?;
+    if let Some(after) = rest.strip_prefix(b"=>") {
+        let (rest, value) = expression(cx, after)?;
         return Ok((rest, StatementKind::PointerAssignment { target, value }));
     }
     let (rest, ()) = symbol("=", rest)?;
@@ -27,8 +27,8 @@ pub(super) fn assignment<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<
 fn governed_assignment<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Box<Statement>> {
     let (rest, kind) = if is_assignment(input) {
         assignment(cx, input)?
-    } else if let Some(behind) = input.strip_prefix(b"where") {
-        cx.nested(behind, |inner| where_statement(cx, inner))?
+    } else if let Some(after) = input.strip_prefix(b"where") {
+        cx.nested(after, |inner| where_statement(cx, inner))?
     } else {
         return fail(input, "an assignment");
     };
@@ -87,14 +87,14 @@ pub(super) fn concurrent_header<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> 
         loop {
             let (next, control) = concurrent_control(cx, rest)?;
             controls.push(control);
-            let Some(behind) = next.strip_prefix(b",") else {
+            let Some(after) = next.strip_prefix(b",") else {
                 return Ok((next, ConcurrentHeader { type_spec, controls, mask: None, locality: Vec::new() }));
             };
-            if keyword_length(behind).is_none() {
-                let (rest, mask) = expression(cx, behind)?;
+            if keyword_length(after).is_none() {
+                let (rest, mask) = expression(cx, after)?;
                 return Ok((rest, ConcurrentHeader { type_spec, controls, mask: Some(mask), locality: Vec::new() }));
             }
-            rest = behind;
+            rest = after;
         }
     })
 }
@@ -136,8 +136,8 @@ pub(super) fn optional_expression<'i>(
     separator: &[u8],
 ) -> Parsed<'i, Option<Expression>> {
     match input.strip_prefix(separator) {
-        Some(behind) => {
-            let (rest, value) = expression(cx, behind)?;
+        Some(after) => {
+            let (rest, value) = expression(cx, after)?;
             Ok((rest, Some(value)))
         }
         None => Ok((input, None)),

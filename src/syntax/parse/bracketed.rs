@@ -29,11 +29,11 @@ fn inside<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ExpressionK
 fn several<'i>(cx: &ParseContext<'_>, input: Input<'i>, first: Expression) -> Parsed<'i, ExpressionKind> {
     let mut items = vec![first];
     let mut rest = input;
-    while let Some(behind) = rest.strip_prefix(b",") {
-        if control_ahead(behind) {
-            return implied_do_control(cx, behind, items);
+    while let Some(after) = rest.strip_prefix(b",") {
+        if control_ahead(after) {
+            return implied_do_control(cx, after, items);
         }
-        let (next, item) = expression(cx, behind)?;
+        let (next, item) = expression(cx, after)?;
         items.push(item);
         rest = next;
     }
@@ -74,8 +74,8 @@ fn implied_do_control<'i>(
 fn conditional<'i>(cx: &ParseContext<'_>, input: Input<'i>, first: Expression) -> Parsed<'i, ExpressionKind> {
     let (mut rest, mut test) = (input, first);
     let mut branches = Vec::new();
-    while let Some(behind) = rest.strip_prefix(b"?") {
-        let (next, value) = expression(cx, behind)?;
+    while let Some(after) = rest.strip_prefix(b"?") {
+        let (next, value) = expression(cx, after)?;
         let (next, ()) = symbol(":", next)?;
         let (next, otherwise) = expression(cx, next)?;
         branches.push((test, value));

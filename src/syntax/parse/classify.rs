@@ -31,7 +31,7 @@ pub fn calls_or_transfers(text: &[u8]) -> bool {
         return false;
     }
     // An IF cannot be the action of another IF (C1143).
-    let action = text.starts_with(b"if(").then(|| behind_brackets(text, 2)).flatten();
+    let action = text.starts_with(b"if(").then(|| after_brackets(text, 2)).flatten();
     let action = action.map_or(text, |end| &text[end..]);
     BEGINNINGS.iter().any(|beginning| action.starts_with(beginning)) && !is_assignment(action)
 }
@@ -45,7 +45,7 @@ fn designator_end(text: &[u8]) -> Option<usize> {
     loop {
         at += text[at..].iter().position(|&byte| !is_name_byte(byte))?;
         while let Some(b'(' | b'[') = text.get(at) {
-            at = behind_brackets(text, at)?;
+            at = after_brackets(text, at)?;
         }
         match (text.get(at), text.get(at + 1)) {
             (Some(b'%' | b'.'), Some(next)) if next.is_ascii_alphabetic() || *next == b'_' => at += 1,
@@ -56,7 +56,7 @@ fn designator_end(text: &[u8]) -> Option<usize> {
 }
 
 /// Returns the offset after the parenthesis that closes the one at `at`.
-pub(crate) fn behind_brackets(text: &[u8], at: usize) -> Option<usize> {
+pub(crate) fn after_brackets(text: &[u8], at: usize) -> Option<usize> {
     let mut depth = 0usize;
     // Everything before this offset has been scanned.
     let mut from = at;
@@ -127,22 +127,22 @@ fn first_at_top_level(text: &[u8], holds: impl Fn(&[u8]) -> bool) -> Option<usiz
 fn next_position(text: &[u8], at: usize) -> usize {
     match text[at] {
         quote @ (b'\'' | b'"') => at + quoted_length(&text[at..], quote).unwrap_or(1),
-        b'0'..=b'9' if at == 0 || !is_name_byte(text[at - 1]) => behind_number(text, at),
+        b'0'..=b'9' if at == 0 || !is_name_byte(text[at - 1]) => after_number(text, at),
         _ => at + 1,
     }
 }
 
 /// Returns the offset after the Hollerith constant that begins at `at`, or else after the digits there.
-fn behind_number(text: &[u8], at: usize) -> usize {
+fn after_number(text: &[u8], at: usize) -> usize {
     let digits = text[at..].iter().position(|byte| !byte.is_ascii_digit()).unwrap_or(text.len() - at);
-    let behind = at + digits;
-    if !matches!(text.get(behind), Some(b'h' | b'H')) {
-        return behind;
+    let rest = at + digits;
+    if !matches!(text.get(rest), Some(b'h' | b'H')) {
+        return rest;
     }
-    let length = std::str::from_utf8(&text[at..behind]).ok().and_then(|digits| digits.parse::<usize>().ok());
+    let length = std::str::from_utf8(&text[at..rest]).ok().and_then(|digits| digits.parse::<usize>().ok());
     match length {
-        Some(length) if length < text.len() - behind => behind + 1 + length,
-        _ => behind,
+        Some(length) if length < text.len() - rest => rest + 1 + length,
+        _ => rest,
     }
 }
 

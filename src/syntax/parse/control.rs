@@ -17,11 +17,11 @@ use crate::ast::statement::StatementKind;
 /// Parses R1135 if-then-stmt, R1139 if-stmt, or Fortran 77's arithmetic IF.
 pub(super) fn if_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, condition) = parenthesised(cx, input, |inner| expression(cx, inner))?;
-    if let Some(behind) = rest.strip_prefix(b"then") {
+    if let Some(after) = rest.strip_prefix(b"then") {
         // A label after THEN is an old mistake that compilers accept.
-        let behind = digits(super::lexical::blank(behind)).map_or(behind, |(rest, _)| rest);
-        if behind.is_empty() {
-            return Ok((behind, StatementKind::IfThen(condition)));
+        let after = digits(super::lexical::blank(after)).map_or(after, |(rest, _)| rest);
+        if after.is_empty() {
+            return Ok((after, StatementKind::IfThen(condition)));
         }
     }
     if rest.first().is_some_and(u8::is_ascii_digit) {
@@ -214,14 +214,14 @@ pub(super) fn change_team<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed
     parenthesised(cx, input, |inner| {
         let (mut rest, team) = expression(cx, inner)?;
         let (mut associations, mut options) = (Vec::new(), Vec::new());
-        while let Some(behind) = rest.strip_prefix(b",") {
-            rest = if let Some(length) = super::reference::keyword_length(behind) {
-                let (_, name) = identifier(cx, behind)?;
-                let (next, value) = expression(cx, &behind[length + 1..])?;
+        while let Some(after) = rest.strip_prefix(b",") {
+            rest = if let Some(length) = super::reference::keyword_length(after) {
+                let (_, name) = identifier(cx, after)?;
+                let (next, value) = expression(cx, &after[length + 1..])?;
                 options.push((name, value));
                 next
             } else {
-                let (next, association) = association(cx, behind)?;
+                let (next, association) = association(cx, after)?;
                 associations.push(association);
                 next
             };

@@ -140,7 +140,7 @@ fn is_leading_keyword(word: &[u8]) -> bool {
 /// with its type.
 fn type_declaration<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, type_spec) = type_spec(cx, input)?;
-    if unit::header_behind_type(cx, rest) {
+    if unit::header_after_type(cx, rest) {
         return unit::header(cx, input);
     }
     let (rest, attributes) = attributes_and_colons(cx, rest)?;
@@ -159,7 +159,7 @@ fn record<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKi
         let (next, entities) = records(cx, next)?;
         declarations.push(TypeDeclaration { type_spec, attributes: Vec::new(), entities });
         rest = match next.strip_prefix(b",") {
-            Some(behind) => behind,
+            Some(after) => after,
             None if declarations.len() == 1 => {
                 let only = declarations.swap_remove(0);
                 return Ok((next, StatementKind::TypeDeclaration(Box::new(only))));
@@ -173,8 +173,8 @@ fn record<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKi
 fn records<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Entity>> {
     let (mut rest, first) = plain_entity(cx, input)?;
     let mut entities = vec![first];
-    while let Some(behind) = rest.strip_prefix(b",").filter(|behind| behind.first() != Some(&b'/')) {
-        let (next, entity) = plain_entity(cx, behind)?;
+    while let Some(after) = rest.strip_prefix(b",").filter(|after| after.first() != Some(&b'/')) {
+        let (next, entity) = plain_entity(cx, after)?;
         entities.push(entity);
         rest = next;
     }
@@ -236,8 +236,8 @@ fn entities_and_blocks<'i>(cx: &ParseContext<'_>, input: Input<'i>, attribute: A
     let bare = matches!(attribute, Attribute::Save | Attribute::Static | Attribute::Automatic) && !colons;
     if !(bare && rest.is_empty()) {
         (rest, ()) = block_or_entity(cx, rest, &mut entities, &mut blocks)?;
-        while let Some(behind) = rest.strip_prefix(b",") {
-            (rest, ()) = block_or_entity(cx, behind, &mut entities, &mut blocks)?;
+        while let Some(after) = rest.strip_prefix(b",") {
+            (rest, ()) = block_or_entity(cx, after, &mut entities, &mut blocks)?;
         }
     }
     Ok((rest, StatementKind::AttributeStatement { attribute, entities, blocks, generics: ThinVec::new() }))
@@ -250,8 +250,8 @@ fn block_or_entity<'i>(
     entities: &mut Vec<Entity>,
     blocks: &mut ThinVec<Identifier>,
 ) -> Parsed<'i, ()> {
-    if let Some(behind) = input.strip_prefix(b"/") {
-        let (rest, name) = identifier(cx, behind)?;
+    if let Some(after) = input.strip_prefix(b"/") {
+        let (rest, name) = identifier(cx, after)?;
         let (rest, ()) = symbol("/", rest)?;
         blocks.push(name);
         return Ok((rest, ()));

@@ -80,8 +80,8 @@ fn procedure_interface<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i
 /// Parses R750 type-bound-proc-decl.
 fn binding<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Binding> {
     let (rest, name) = identifier(cx, input)?;
-    let Some(behind) = rest.strip_prefix(b"=>") else { return Ok((rest, Binding { name, target: None })) };
-    let (rest, target) = identifier(cx, behind)?;
+    let Some(after) = rest.strip_prefix(b"=>") else { return Ok((rest, Binding { name, target: None })) };
+    let (rest, target) = identifier(cx, after)?;
     Ok((rest, Binding { name, target: Some(target) }))
 }
 
@@ -107,8 +107,8 @@ pub(super) fn finaliser<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
 pub(super) fn enumeration<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "enum", input)?;
     let (mut rest, mut attributes) = (rest, Vec::new());
-    while let Some(behind) = rest.strip_prefix(b",") {
-        let (next, attribute) = super::entity::attribute(cx, behind)?;
+    while let Some(after) = rest.strip_prefix(b",") {
+        let (next, attribute) = super::entity::attribute(cx, after)?;
         attributes.push(attribute);
         rest = next;
     }
@@ -131,8 +131,8 @@ pub(super) fn enumerator<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<
 /// Parses R762 enumerator.
 fn enumerator_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Identifier, Option<Expression>)> {
     let (rest, name) = identifier(cx, input)?;
-    let Some(behind) = rest.strip_prefix(b"=") else { return Ok((rest, (name, None))) };
-    let (rest, value) = expression(cx, behind)?;
+    let Some(after) = rest.strip_prefix(b"=") else { return Ok((rest, (name, None))) };
+    let (rest, value) = expression(cx, after)?;
     Ok((rest, (name, Some(value))))
 }
 
@@ -149,8 +149,8 @@ pub(super) fn enumeration_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> P
 pub(super) fn structure<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "structure", input)?;
     let (rest, name) = match rest.strip_prefix(b"/") {
-        Some(behind) => {
-            let (rest, name) = identifier(cx, behind)?;
+        Some(after) => {
+            let (rest, name) = identifier(cx, after)?;
             let (rest, ()) = symbol("/", rest)?;
             (rest, Some(name))
         }

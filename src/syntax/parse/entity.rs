@@ -40,10 +40,10 @@ fn skip_initializer_macro<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option
 /// compilers also allow the length before the shape (`name*8(3)`).
 pub(crate) fn plain_entity<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Entity> {
     let (rest, name) = entity_name(cx, input)?;
-    let (rest, leading) = length_behind(cx, rest)?;
+    let (rest, leading) = optional_length(cx, rest)?;
     let (rest, shape) = optional_shape(cx, rest)?;
     let (rest, coshape) = optional_coshape(cx, rest)?;
-    let (rest, trailing) = length_behind(cx, rest)?;
+    let (rest, trailing) = optional_length(cx, rest)?;
     let length = trailing.or(leading);
     Ok((rest, Entity { name, shape, coshape, length, initial: None, span: cx.span(input, rest) }))
 }
@@ -59,10 +59,10 @@ fn entity_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Identi
 }
 
 /// Parses an optional `*length` after an entity's name (R723 char-length).
-fn length_behind<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Length>> {
+fn optional_length<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Length>> {
     match input.strip_prefix(b"*") {
-        Some(behind) => {
-            let (rest, length) = char_length(cx, behind)?;
+        Some(after) => {
+            let (rest, length) = char_length(cx, after)?;
             Ok((rest, Some(length)))
         }
         None => Ok((input, None)),
@@ -71,11 +71,11 @@ fn length_behind<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Opti
 
 /// Parses R805 initialization, or `/ values /`.
 fn initializer<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Initializer>> {
-    let (rest, initial) = if let Some(behind) = input.strip_prefix(b"=>") {
-        let (rest, target) = expression(cx, behind)?;
+    let (rest, initial) = if let Some(after) = input.strip_prefix(b"=>") {
+        let (rest, target) = expression(cx, after)?;
         (rest, Initializer::Pointer(target))
-    } else if let Some(behind) = input.strip_prefix(b"=") {
-        let (rest, value) = expression(cx, behind)?;
+    } else if let Some(after) = input.strip_prefix(b"=") {
+        let (rest, value) = expression(cx, after)?;
         (rest, Initializer::Value(value))
     } else if input.first() == Some(&b'/') {
         let (rest, values) = slashed_values(cx, input)?;
@@ -97,8 +97,8 @@ pub(crate) fn slashed_values<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Par
 /// Parses R843 data-stmt-value: `[count *] constant`.
 fn data_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     let (rest, first) = operand(cx, input)?;
-    let Some(behind) = rest.strip_prefix(b"*") else { return Ok((rest, first)) };
-    let (rest, value) = operand(cx, behind)?;
+    let Some(after) = rest.strip_prefix(b"*") else { return Ok((rest, first)) };
+    let (rest, value) = operand(cx, after)?;
     let kind = ExpressionKind::Repeat(Box::new(first), Box::new(value));
     Ok((rest, Expression { kind, span: cx.span(input, rest) }))
 }
@@ -289,13 +289,13 @@ pub(crate) fn has_double_colon(input: Input<'_>) -> bool {
 
 /// Parses R1508 generic-spec.
 pub(crate) fn generic_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, GenericSpec> {
-    if let Some(behind) = input.strip_prefix(b"operator(") {
-        let length = behind.iter().position(|&byte| byte == b')').unwrap_or(0);
+    if let Some(after) = input.strip_prefix(b"operator(") {
+        let length = after.iter().position(|&byte| byte == b')').unwrap_or(0);
         if length == 0 {
-            return fail(behind, "an operator");
+            return fail(after, "an operator");
         }
-        let rest = &behind[length..];
-        let operator = Identifier { name: cx.intern_between(behind, rest), span: cx.span(behind, rest) };
+        let rest = &after[length..];
+        let operator = Identifier { name: cx.intern_between(after, rest), span: cx.span(after, rest) };
         return Ok((blank(&rest[1..]), GenericSpec::Operator(operator)));
     }
     if let Some(rest) = input.strip_prefix(b"assignment(=)") {

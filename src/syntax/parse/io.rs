@@ -3,7 +3,7 @@
 //! A control list stores its items as written. The positions of the unit and the format depend on the statement: see
 //! [`IoControl`].
 
-use super::classify::behind_brackets;
+use super::classify::after_brackets;
 use super::expression::expression;
 use super::lexical::{Input, ParseContext, Parsed, comma_list, digits, fail, identifier, parenthesised, word_length};
 use super::literal::number;
@@ -96,7 +96,7 @@ fn list_only<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation
 fn list_with_items<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
     let (rest, control) = control_list(cx, input, operation)?;
     let rest = match rest {
-        [b',', behind @ ..] if !behind.is_empty() => behind,
+        [b',', after @ ..] if !after.is_empty() => after,
         _ => rest,
     };
     let (rest, items) = items(cx, rest)?;
@@ -113,7 +113,7 @@ fn list_with_range<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOpe
 /// Parses `(control list) items` or `format [, items]`. A leading parenthesised group that is followed by `//` is part
 /// of a format expression, and not a control list.
 fn list_or_format<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
-    let begins_format = || behind_brackets(input, 0).is_some_and(|at| input[at..].starts_with(b"//"));
+    let begins_format = || after_brackets(input, 0).is_some_and(|at| input[at..].starts_with(b"//"));
     if input.first() == Some(&b'(') && !begins_format() {
         list_with_items(cx, input, operation)
     } else {
@@ -127,7 +127,7 @@ fn format_with_items<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoO
     let (rest, items) = match rest {
         // A comma without items is a mistake that compilers accept.
         [b','] => (&rest[1..], Vec::new()),
-        [b',', behind @ ..] => items(cx, behind)?,
+        [b',', after @ ..] => items(cx, after)?,
         _ => (rest, Vec::new()),
     };
     Ok((rest, bare_statement(operation, format, items)))
@@ -165,7 +165,7 @@ fn control_list<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperat
         loop {
             rest = control(cx, rest, operation, &mut controls)?.0;
             match rest.strip_prefix(b",") {
-                Some(behind) => rest = behind,
+                Some(after) => rest = after,
                 None => return Ok((rest, controls)),
             }
         }
@@ -193,9 +193,9 @@ fn control<'i>(
     }
     let (rest, value) = star_or_expression(cx, input)?;
     controls.push(IoControl { keyword: None, value: Some(value) });
-    let Some(behind) = rest.strip_prefix(b"'") else { return Ok((rest, ())) };
-    let (next, record) = expression(cx, behind)?;
-    let keyword = Identifier { name: cx.intern(b"rec"), span: cx.span(rest, behind) };
+    let Some(after) = rest.strip_prefix(b"'") else { return Ok((rest, ())) };
+    let (next, record) = expression(cx, after)?;
+    let keyword = Identifier { name: cx.intern(b"rec"), span: cx.span(rest, after) };
     controls.push(IoControl { keyword: Some(keyword), value: Some(record) });
     Ok((next, ()))
 }

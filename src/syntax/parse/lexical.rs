@@ -161,7 +161,7 @@ impl<'a> ParseContext<'a> {
         {
             return name;
         }
-        let name = self.intern_anew(bytes);
+        let name = self.intern_again(bytes);
         recent.set(Some(name));
         name
     }
@@ -174,14 +174,14 @@ impl<'a> ParseContext<'a> {
         match name {
             Some(name) if known == text && usize::from(length) == bytes.len() => name,
             _ => {
-                let name = self.intern_anew(bytes);
+                let name = self.intern_again(bytes);
                 recent.set(ShortName { text, length: bytes.len() as u8, name: Some(name) });
                 name
             }
         }
     }
 
-    fn intern_anew(&self, bytes: &[u8]) -> Name {
+    fn intern_again(&self, bytes: &[u8]) -> Name {
         match std::str::from_utf8(bytes) {
             Ok(text) => self.names.borrow_mut().intern(text),
             Err(_) => self.names.borrow_mut().intern(&bytes.iter().map(|&byte| char::from(byte)).collect::<String>()),
@@ -331,8 +331,8 @@ pub fn comma_list<'i, T>(input: Input<'i>, mut item: impl FnMut(Input<'i>) -> Pa
     }
     let mut items = Vec::with_capacity(2);
     items.push(first);
-    while let Some(behind) = rest.strip_prefix(b",") {
-        let (next, value) = item(behind)?;
+    while let Some(after) = rest.strip_prefix(b",") {
+        let (next, value) = item(after)?;
         items.push(value);
         rest = next;
     }

@@ -35,20 +35,20 @@ fn kind_suffix(input: Input<'_>) -> Input<'_> {
 /// kind is a number. `input` begins with a digit, or with a point and a digit.
 pub(super) fn number<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     let count = digit_count(input);
-    let behind = &input[count..];
-    match behind {
+    let after = &input[count..];
+    match after {
         [b'h' | b'H', text @ ..] if count > 0 => return hollerith(cx, input, count, text),
         // Cray's octal constants, `777b`.
         [b'b', rest @ ..] if count > 0 && !rest.first().is_some_and(|&byte| is_name_byte(byte)) => {
             return literal(cx, input, rest, LiteralKind::Boz);
         }
-        [b'_', quote @ (b'\'' | b'"'), ..] => return character_behind(cx, input, &behind[1..], *quote),
+        [b'_', quote @ (b'\'' | b'"'), ..] => return character_after(cx, input, &after[1..], *quote),
         _ => {}
     }
-    let fraction = fraction(behind);
+    let fraction = fraction(after);
     let exponent = exponent(fraction);
     let rest = kind_suffix(exponent);
-    if exponent.len() < behind.len() {
+    if exponent.len() < after.len() {
         return literal(cx, input, rest, LiteralKind::Real);
     }
     let value = std::str::from_utf8(&input[..count]).ok().and_then(|digits| digits.parse().ok());
@@ -58,29 +58,29 @@ pub(super) fn number<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
 /// Skips the decimal point and its digits, and returns the remaining input. A point that begins an operator is not
 /// skipped: in `1.eq.i` the number is 1, but in `1.e5` and `1..eq.x` the point belongs to the number.
 fn fraction(input: Input<'_>) -> Input<'_> {
-    let [b'.', behind @ ..] = input else { return input };
-    let starts_exponent = exponent(behind).len() < behind.len();
+    let [b'.', rest @ ..] = input else { return input };
+    let starts_exponent = exponent(rest).len() < rest.len();
     if !starts_exponent && dotted_name(input).is_some() {
         return input;
     }
-    &behind[digit_count(behind)..]
+    &rest[digit_count(rest)..]
 }
 
 /// Skips an exponent such as `e5`, `d+01` or `q0` (R717), if there is one, and returns the remaining input. DEC allows
 /// the letter alone for an exponent of 0: `8e`.
 fn exponent(input: Input<'_>) -> Input<'_> {
-    let [b'e' | b'd' | b'q', behind @ ..] = input else { return input };
-    let (signed, digits) = match behind {
+    let [b'e' | b'd' | b'q', after @ ..] = input else { return input };
+    let (signed, digits) = match after {
         [b'+' | b'-', digits @ ..] => (true, digits),
-        _ => (false, behind),
+        _ => (false, after),
     };
     let rest = &digits[digit_count(digits)..];
     // In `8e+48e` the sign is an operator.
     let is_operator = signed && rest.first().is_some_and(u8::is_ascii_alphabetic);
     match rest.len() < digits.len() && !is_operator {
         true => rest,
-        false if behind.first().is_some_and(|&byte| is_name_byte(byte) || byte == b'.') => input,
-        false => behind,
+        false if after.first().is_some_and(|&byte| is_name_byte(byte) || byte == b'.') => input,
+        false => after,
     }
 }
 
@@ -96,14 +96,14 @@ fn hollerith<'i>(cx: &ParseContext<'_>, input: Input<'i>, digits: usize, text: I
 /// Parses R724 char-literal-constant without a kind prefix. It also accepts the suffixed forms `'0101'b` and `'text'c`.
 pub(super) fn character<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
     match input.first() {
-        Some(&quote @ (b'\'' | b'"')) => character_behind(cx, input, input, quote),
+        Some(&quote @ (b'\'' | b'"')) => character_after(cx, input, input, quote),
         _ => fail(input, "a character constant"),
     }
 }
 
 /// Parses a character constant. `input` starts at the kind prefix, if there is one, and `quoted` starts at the opening
 /// quote.
-fn character_behind<'i>(
+fn character_after<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
     quoted: Input<'i>,
@@ -115,12 +115,12 @@ fn character_behind<'i>(
     let (text, rest) = quoted.split_at(length);
     let ends = |rest: &[u8]| !rest.first().is_some_and(|&byte| is_name_byte(byte));
     match rest {
-        [b'b' | b'o' | b'z' | b'x', behind @ ..]
-            if ends(behind) && text[1..length - 1].iter().all(u8::is_ascii_hexdigit) && input.len() == quoted.len() =>
+        [b'b' | b'o' | b'z' | b'x', after @ ..]
+            if ends(after) && text[1..length - 1].iter().all(u8::is_ascii_hexdigit) && input.len() == quoted.len() =>
         {
-            literal(cx, input, behind, LiteralKind::Boz)
+            literal(cx, input, after, LiteralKind::Boz)
         }
-        [b'c', behind @ ..] if ends(behind) => literal(cx, input, behind, LiteralKind::Character),
+        [b'c', after @ ..] if ends(after) => literal(cx, input, after, LiteralKind::Character),
         _ => literal(cx, input, rest, LiteralKind::Character),
     }
 }
@@ -149,7 +149,7 @@ pub(super) fn named_constant_prefix<'i>(cx: &ParseContext<'_>, input: Input<'i>)
             Some(end) => literal(cx, input, &quoted[end..], LiteralKind::Boz),
             None => fail(quoted, "a closing quote"),
         }),
-        [.., b'_'] => Some(character_behind(cx, input, quoted, quote)),
+        [.., b'_'] => Some(character_after(cx, input, quoted, quote)),
         _ => None,
     }
 }

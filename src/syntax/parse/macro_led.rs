@@ -30,17 +30,17 @@ pub(super) fn macro_led<'i>(
     if has_double_colon(input) {
         return Some(declaration_with_colons(cx, input));
     }
-    let Some((word, behind)) = macro_word(cx, input) else { return declaration_with_arguments(cx, input) };
+    let Some((word, after)) = macro_word(cx, input) else { return declaration_with_arguments(cx, input) };
     if is_keyword(cx.names.borrow().text(word.name).as_bytes()) {
         return None;
     }
-    if is_written_as_macro(cx, word) && keyword(cx, "interface", behind).is_ok_and(|(rest, ())| rest.is_empty()) {
-        return Some(unit::interface(cx, behind));
+    if is_written_as_macro(cx, word) && keyword(cx, "interface", after).is_ok_and(|(rest, ())| rest.is_empty()) {
+        return Some(unit::interface(cx, after));
     }
-    if unit::header_behind_prefix(cx, behind_length(behind)) {
+    if unit::header_after_prefix(cx, after_length(after)) {
         return Some(unit::header(cx, input));
     }
-    may_be_type(cx, word, behind).then(|| declaration(cx, word, behind))
+    may_be_type(cx, word, after).then(|| declaration(cx, word, after))
 }
 
 /// Parses a declaration whose type is a macro that the user has configured as a type.
@@ -58,12 +58,12 @@ pub(super) fn declaration_of_named_type<'i>(
     if has_double_colon(input) {
         return Some(declaration_with_colons(cx, input));
     }
-    let behind = &input[name.len()..];
-    let word = Identifier { name: cx.intern(name), span: cx.span(input, behind) };
-    let behind = blank(behind);
-    match unit::header_behind_prefix(cx, behind_length(behind)) {
+    let rest = &input[name.len()..];
+    let word = Identifier { name: cx.intern(name), span: cx.span(input, rest) };
+    let rest = blank(rest);
+    match unit::header_after_prefix(cx, after_length(rest)) {
         true => Some(unit::header(cx, input)),
-        false => Some(declaration(cx, word, behind)),
+        false => Some(declaration(cx, word, rest)),
     }
 }
 
@@ -77,21 +77,21 @@ pub(super) fn macro_led_by_keyword<'i>(
     if !cx.fixed_form() || !input[..word_length(input)].contains(&b'_') {
         return None;
     }
-    let (_, behind) = macro_word(cx, input)?;
-    let text = &input[..input.len() - behind.len()];
+    let (_, rest) = macro_word(cx, input)?;
+    let text = &input[..input.len() - rest.len()];
     let is_marked = text.contains(&b'_') && text != b"non_recursive";
     macro_led(cx, input, is_keyword).filter(|parsed| is_marked && parsed.is_ok())
 }
 
 /// Skips a leading length such as `*8`.
-fn behind_length(input: Input<'_>) -> Input<'_> {
+fn after_length(input: Input<'_>) -> Input<'_> {
     input.strip_prefix(b"*").and_then(|length| digits(length).ok()).map_or(input, |(rest, _)| rest)
 }
 
 /// Returns whether a word that is not a keyword may be a macro for a type, given the text after the word.
-fn may_be_type(cx: &ParseContext<'_>, word: Identifier, behind: Input<'_>) -> bool {
+fn may_be_type(cx: &ParseContext<'_>, word: Identifier, rest: Input<'_>) -> bool {
     let written = cx.source.texts.bytes(word.span);
-    let entities = behind_length(behind);
+    let entities = after_length(rest);
     let names_follow = entities.first().is_some_and(u8::is_ascii_alphabetic);
     // `integer4` is not a typing error, because a digit is typed on purpose.
     let is_deliberate = written.iter().any(u8::is_ascii_digit) || cx.preprocessed() && is_prefixed_type(written);
@@ -135,11 +135,11 @@ fn has_capitals(cx: &ParseContext<'_>, word: Identifier) -> bool {
 }
 
 /// Parses a declaration whose type is the macro `word`, such as `KPP_REAL t, u(3)` or `MYREAL*8 q`.
-fn declaration<'i>(cx: &ParseContext<'_>, word: Identifier, behind: Input<'i>) -> Parsed<'i, StatementKind> {
+fn declaration<'i>(cx: &ParseContext<'_>, word: Identifier, after: Input<'i>) -> Parsed<'i, StatementKind> {
     let type_spec = TypeSpec { kind: TypeSpecKind::Macro(word, None), span: word.span };
-    let (rest, length): (_, Option<Length>) = match behind.strip_prefix(b"*") {
+    let (rest, length): (_, Option<Length>) = match after.strip_prefix(b"*") {
         Some(length) => char_length(cx, length).map(|(rest, length)| (rest, Some(length)))?,
-        None => (behind, None),
+        None => (after, None),
     };
     let (rest, mut entities) = comma_list(rest, |item| entity(cx, item))?;
     let (rest, ()) = end_of_statement(rest)?;

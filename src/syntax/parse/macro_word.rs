@@ -12,10 +12,10 @@ pub(super) fn macro_word<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<
         Some(b' ') => length,
         _ => gap_in_name(cx, input, length)?,
     };
-    let behind = &input[end..];
+    let rest = &input[end..];
     identifier(cx, input).ok()?;
     let name = cx.intern(&input[..end]);
-    Some((Identifier { name, span: cx.span(input, behind) }, blank(behind)))
+    Some((Identifier { name, span: cx.span(input, rest) }, blank(rest)))
 }
 
 /// Returns the offset at which the source has a blank inside the first name of a fixed-form statement. The cooked text

@@ -20,12 +20,12 @@ pub(crate) fn reference<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
     let (mut rest, first) = part(cx, input)?;
     let mut parts = smallvec![first];
     loop {
-        let behind = match rest {
-            [b'%', behind @ ..] => behind,
-            [b'.', behind @ ..] if component_behind_point(cx, rest) => behind,
+        let after = match rest {
+            [b'%', after @ ..] => after,
+            [b'.', after @ ..] if component_after_point(cx, rest) => after,
             _ => return Ok((rest, Reference { parts })),
         };
-        let (next, component) = part(cx, behind)?;
+        let (next, component) = part(cx, after)?;
         parts.push(component);
         rest = next;
     }
@@ -34,10 +34,10 @@ pub(crate) fn reference<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
 /// Parses R912 part-ref: a name, followed by optional parenthesised lists and an image selector.
 fn part<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Part> {
     let (mut rest, mut name) = identifier(cx, input)?;
-    if let Some(behind) = behind_instantiation(cx, rest) {
+    if let Some(after) = after_instantiation(cx, rest) {
         // Each instance is a separate, unknown procedure, so the braces are part of its name.
-        name = Identifier { name: cx.intern_between(input, behind), span: cx.span(input, behind) };
-        rest = behind;
+        name = Identifier { name: cx.intern_between(input, after), span: cx.span(input, after) };
+        rest = after;
     }
     let mut lists = ThinVec::new();
     while rest.first() == Some(&b'(') {
@@ -59,11 +59,11 @@ fn part<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Part> {
 }
 
 /// Skips the braces that instantiate a template procedure (F202Y), such as `{real, operator(+)}`, and returns the rest.
-fn behind_instantiation<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Input<'i>> {
+fn after_instantiation<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Input<'i>> {
     let inside = input.strip_prefix(b"{").filter(|_| !cx.fixed_form())?;
     let length = inside.iter().position(|&byte| !is_name_byte(byte) && !b" (),.:=<>+-*/".contains(&byte))?;
     // Without arguments it is more likely a slip: `b{i+1}`.
-    inside[length..].strip_prefix(b"}").filter(|behind| behind.starts_with(b"("))
+    inside[length..].strip_prefix(b"}").filter(|rest| rest.starts_with(b"("))
 }
 
 /// Returns whether the `.` at the start of `input` selects a record component (a DEC extension) rather than opening an
@@ -72,14 +72,14 @@ fn behind_instantiation<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<I
 /// `.name` without a second dot is a component. `.name.` is an operator if it is intrinsic or if no name follows. It is
 /// a component if an intrinsic operator follows (`s.x.eq.y`). The remaining case (`a.b.c`) is a chain of components in
 /// files that declare records, and a defined operator in all other files.
-fn component_behind_point(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
-    let Some((name, behind)) = dotted_name(input) else {
+fn component_after_point(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
+    let Some((name, rest)) = dotted_name(input) else {
         return input.get(1).is_some_and(u8::is_ascii_alphabetic);
     };
     if matches!(name, b"not" | b"true" | b"false") || intrinsic_operator(name).is_some() {
         return false;
     }
-    if !behind.first().is_some_and(u8::is_ascii_alphabetic) {
+    if !rest.first().is_some_and(u8::is_ascii_alphabetic) {
         return false;
     }
     let closing_point = &input[name.len() + 1..];
@@ -122,8 +122,8 @@ fn arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ThinVec<
         return Ok((rest, thin_vec![first]));
     }
     let mut items: SmallVec<[Argument; 4]> = smallvec![first];
-    while let Some(behind) = rest.strip_prefix(b",") {
-        let (next, item) = argument(cx, behind)?;
+    while let Some(after) = rest.strip_prefix(b",") {
+        let (next, item) = argument(cx, after)?;
         items.push(item);
         rest = next;
     }
@@ -184,7 +184,7 @@ fn argument_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Arg
             if rest.first() != Some(&b':') {
                 return Ok((rest, ArgumentValue::Expression(value)));
             }
-            let (rest, section) = section_behind(cx, rest, Some(Box::new(value)))?;
+            let (rest, section) = section_after(cx, rest, Some(Box::new(value)))?;
             Ok((rest, ArgumentValue::Section(section)))
         }
     }
@@ -204,15 +204,15 @@ pub(crate) fn star<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Ex
 /// Parses R921 subscript-triplet or R910 substring-range. Everything except the first colon is optional.
 pub(crate) fn section<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Section> {
     let (rest, lower) = bound(cx, input)?;
-    section_behind(cx, rest, lower)
+    section_after(cx, rest, lower)
 }
 
 /// Parses the rest of a subscript triplet or substring range, starting at its first colon.
-fn section_behind<'i>(cx: &ParseContext<'_>, input: Input<'i>, lower: Option<Box<Expression>>) -> Parsed<'i, Section> {
+fn section_after<'i>(cx: &ParseContext<'_>, input: Input<'i>, lower: Option<Box<Expression>>) -> Parsed<'i, Section> {
     let (rest, ()) = symbol(":", input)?;
     let (rest, upper) = bound(cx, rest)?;
     let (rest, stride) = match rest.strip_prefix(b":") {
-        Some(behind) => bound(cx, behind)?,
+        Some(after) => bound(cx, after)?,
         None => (rest, None),
     };
     Ok((rest, Section { lower, upper, stride }))

@@ -30,16 +30,16 @@ pub(super) fn case<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, St
 
 /// Parses R1146 case-value-range.
 fn case_range<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, CaseRange> {
-    if let Some(behind) = input.strip_prefix(b":") {
-        let (rest, upper) = expression(cx, behind)?;
+    if let Some(after) = input.strip_prefix(b":") {
+        let (rest, upper) = expression(cx, after)?;
         return Ok((rest, CaseRange::Range(None, Some(upper))));
     }
     let (rest, lower) = expression(cx, input)?;
-    let Some(behind) = rest.strip_prefix(b":") else { return Ok((rest, CaseRange::Value(lower))) };
-    if matches!(behind.first(), Some(b',' | b')')) {
-        return Ok((behind, CaseRange::Range(Some(lower), None)));
+    let Some(after) = rest.strip_prefix(b":") else { return Ok((rest, CaseRange::Value(lower))) };
+    if matches!(after.first(), Some(b',' | b')')) {
+        return Ok((after, CaseRange::Range(Some(lower), None)));
     }
-    let (rest, upper) = expression(cx, behind)?;
+    let (rest, upper) = expression(cx, after)?;
     Ok((rest, CaseRange::Range(Some(lower), Some(upper))))
 }
 

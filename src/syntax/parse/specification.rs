@@ -78,12 +78,12 @@ fn named_groups<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<N
         let (next, first) = plain_entity(cx, next)?;
         let mut entities = vec![first];
         rest = next;
-        while let Some(behind) = rest.strip_prefix(b",") {
-            if behind.first() == Some(&b'/') {
-                rest = behind;
+        while let Some(after) = rest.strip_prefix(b",") {
+            if after.first() == Some(&b'/') {
+                rest = after;
                 break;
             }
-            let (next, entity) = plain_entity(cx, behind)?;
+            let (next, entity) = plain_entity(cx, after)?;
             entities.push(entity);
             rest = next;
         }
@@ -98,8 +98,8 @@ fn group_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<
     if let Some(rest) = input.strip_prefix(b"//") {
         return Ok((rest, None));
     }
-    let Some(behind) = input.strip_prefix(b"/") else { return Ok((input, None)) };
-    let (rest, name) = identifier(cx, behind)?;
+    let Some(after) = input.strip_prefix(b"/") else { return Ok((input, None)) };
+    let (rest, name) = identifier(cx, after)?;
     let (rest, ()) = symbol("/", rest)?;
     Ok((rest, Some(name)))
 }
@@ -160,8 +160,8 @@ fn letter_range(input: Input<'_>) -> Parsed<'_, (u8, u8)> {
 pub(super) fn use_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "use", input)?;
     let (rest, nature) = match rest.strip_prefix(b",") {
-        Some(behind) => {
-            let (rest, nature) = identifier(cx, behind)?;
+        Some(after) => {
+            let (rest, nature) = identifier(cx, after)?;
             let (rest, ()) = symbol("::", rest)?;
             (rest, Some(nature))
         }
@@ -183,15 +183,15 @@ pub(super) fn use_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Pars
 /// Parses R1411 rename, R1412 only.
 fn use_item<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, UseItem> {
     let (rest, local) = generic_spec(cx, input)?;
-    let Some(behind) = rest.strip_prefix(b"=>") else { return Ok((rest, UseItem { local, remote: None })) };
-    let (rest, remote): (_, GenericSpec) = generic_spec(cx, behind)?;
+    let Some(after) = rest.strip_prefix(b"=>") else { return Ok((rest, UseItem { local, remote: None })) };
+    let (rest, remote): (_, GenericSpec) = generic_spec(cx, after)?;
     Ok((rest, UseItem { local, remote: Some(remote) }))
 }
 
 /// Parses R867 import-stmt.
 pub(super) fn import<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "import", input)?;
-    let Some(behind) = rest.strip_prefix(b",") else {
+    let Some(after) = rest.strip_prefix(b",") else {
         let (rest, _) = optional("::", rest);
         let (rest, names) = match rest.is_empty() {
             true => (rest, Vec::new()),
@@ -199,9 +199,9 @@ pub(super) fn import<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
         };
         return Ok((rest, StatementKind::Import { mode: None, names }));
     };
-    let (rest, mode) = identifier(cx, behind)?;
+    let (rest, mode) = identifier(cx, after)?;
     let (rest, names) = match rest.strip_prefix(b":") {
-        Some(behind) => comma_list(behind, |item| identifier(cx, item))?,
+        Some(after) => comma_list(after, |item| identifier(cx, item))?,
         None => (rest, Vec::new()),
     };
     Ok((rest, StatementKind::Import { mode: Some(mode), names }))

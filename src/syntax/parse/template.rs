@@ -18,26 +18,26 @@ pub(super) fn template_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) ->
     if cx.fixed_form() || !matches!(input.first(), Some(b't' | b'r' | b'i' | b'd' | b'g')) {
         return None;
     }
-    let behind = |words| keyword(cx, words, input).ok().map(|(rest, ())| rest);
-    if let Some(rest) = behind("template").filter(|rest| begins_name(rest)) {
+    let after = |words| keyword(cx, words, input).ok().map(|(rest, ())| rest);
+    if let Some(rest) = after("template").filter(|rest| begins_name(rest)) {
         return Some(template(cx, rest, false));
     }
-    if let Some(rest) = behind("requirement").filter(|rest| begins_name(rest)) {
+    if let Some(rest) = after("requirement").filter(|rest| begins_name(rest)) {
         return Some(template(cx, rest, true));
     }
-    if let Some(rest) = behind("require").map(|rest| optional("::", rest).0).filter(|rest| begins_name(rest)) {
+    if let Some(rest) = after("require").map(|rest| optional("::", rest).0).filter(|rest| begins_name(rest)) {
         return Some(kept(cx, rest, StatementKind::Require));
     }
-    if let Some(rest) = behind("instantiate").map(|rest| optional("::", rest).0).filter(|rest| begins_name(rest)) {
+    if let Some(rest) = after("instantiate").map(|rest| optional("::", rest).0).filter(|rest| begins_name(rest)) {
         return Some(kept(cx, rest, StatementKind::Instantiate));
     }
-    if let Some(rest) = behind("deferred").filter(|rest| begins_name(rest)) {
+    if let Some(rest) = after("deferred").filter(|rest| begins_name(rest)) {
         return Some(kept(cx, rest, StatementKind::Deferred));
     }
     if input.starts_with(b"type,") && is_deferred_type(cx, input) {
         return Some(kept(cx, input, StatementKind::Deferred));
     }
-    let generic = behind("generic").filter(|rest| unit::header_behind_prefix(cx, rest));
+    let generic = after("generic").filter(|rest| unit::header_after_prefix(cx, rest));
     generic.map(|_| unit::header(cx, input))
 }
 

@@ -5,7 +5,7 @@
 
 use camfort_source::is_name_byte;
 
-use super::classify::behind_brackets;
+use super::classify::after_brackets;
 use super::expression::expression;
 use super::lexical::{Input, ParseContext, Parsed, blank, digits, fail, identifier, keyword, parenthesised, symbol};
 use super::reference::argument_list;
@@ -31,7 +31,7 @@ pub(crate) fn type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
         return Ok(generic);
     }
     let (rest, kind) = match intrinsic_keyword(cx, input) {
-        Some((rest, base)) => intrinsic_behind(cx, rest, base)?,
+        Some((rest, base)) => intrinsic_after(cx, rest, base)?,
         None => derived(cx, input)?,
     };
     Ok((rest, TypeSpec { kind, span: cx.span(input, rest) }))
@@ -41,7 +41,7 @@ pub(crate) fn type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
 /// `(a-h)` in `real (a-h)` is not taken for a kind.
 pub(crate) fn implicit_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
     match intrinsic_keyword(cx, input) {
-        Some((rest, base)) if rest.first() == Some(&b'(') && !bracket_behind_bracket(rest) => {
+        Some((rest, base)) if rest.first() == Some(&b'(') && !bracket_after_bracket(rest) => {
             let kind = TypeSpecKind::Intrinsic { base, kind: None, length: None };
             Ok((rest, TypeSpec { kind, span: cx.span(input, rest) }))
         }
@@ -101,7 +101,7 @@ fn intrinsic_keyword<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Inp
 }
 
 /// Returns whether the parenthesised group that starts here is followed by a second group.
-fn bracket_behind_bracket(input: Input<'_>) -> bool {
+fn bracket_after_bracket(input: Input<'_>) -> bool {
     let mut depth = 0usize;
     for (at, byte) in input.iter().enumerate() {
         match byte {
@@ -115,7 +115,7 @@ fn bracket_behind_bracket(input: Input<'_>) -> bool {
 }
 
 /// Parses R704 intrinsic-type-spec after its keyword.
-fn intrinsic_behind<'i>(cx: &ParseContext<'_>, input: Input<'i>, base: IntrinsicType) -> Parsed<'i, TypeSpecKind> {
+fn intrinsic_after<'i>(cx: &ParseContext<'_>, input: Input<'i>, base: IntrinsicType) -> Parsed<'i, TypeSpecKind> {
     if base == IntrinsicType::Character {
         let (rest, (length, kind)) = char_selector(cx, input)?;
         return Ok((rest, TypeSpecKind::Intrinsic { base, kind, length }));
@@ -181,7 +181,7 @@ fn char_selector_items<'i>(
             return fail(rest, "one length and one kind");
         }
         match rest.strip_prefix(b",") {
-            Some(behind) => rest = behind,
+            Some(after) => rest = after,
             None => return Ok((rest, (length, kind))),
         }
     }
@@ -282,9 +282,9 @@ fn generic_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Input<'i
     if !(matches!(&input[..open], b"type" | b"class") || several_kinds()) {
         return None;
     }
-    let behind = behind_brackets(input, open)?;
+    let after = after_brackets(input, open)?;
     let mut depth = 0usize;
-    let is_list = input[open..behind].iter().any(|byte| {
+    let is_list = input[open..after].iter().any(|byte| {
         match byte {
             b'(' | b'[' => depth += 1,
             b')' | b']' => depth = depth.saturating_sub(1),
@@ -292,7 +292,7 @@ fn generic_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Input<'i
         }
         depth == 1 && *byte == b','
     });
-    let rest = &input[behind..];
-    let kind = TypeSpecKind::Generic(cx.intern(&input[..behind]));
+    let rest = &input[after..];
+    let kind = TypeSpecKind::Generic(cx.intern(&input[..after]));
     (is_list && matches!(rest, [b',' | b':', ..])).then(|| (rest, TypeSpec { kind, span: cx.span(input, rest) }))
 }

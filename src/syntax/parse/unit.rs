@@ -1,7 +1,7 @@
 //! The headers of program units and their parts (clauses 14 and 15): PROGRAM, MODULE, SUBMODULE, BLOCK DATA,
 //! SUBROUTINE, FUNCTION, ENTRY, INTERFACE and CONTAINS.
 //!
-//! Each parser starts at its keyword and returns the unconsumed text. [`header_behind_prefix`] distinguishes a FUNCTION
+//! Each parser starts at its keyword and returns the unconsumed text. [`header_after_prefix`] distinguishes a FUNCTION
 //! statement from a declaration of variables whose names begin with a keyword.
 
 use camfort_source::is_name_byte;
@@ -45,16 +45,16 @@ pub(super) fn program<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i,
 /// that prefix.
 pub(super) fn module<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, ()) = keyword(cx, "module", input)?;
-    if let Ok((behind, ())) = keyword(cx, "procedure", rest) {
-        let (behind, _) = optional("::", behind);
-        if !behind.is_empty() {
-            let (rest, names) = comma_list(behind, |item| identifier(cx, item))?;
+    if let Ok((after, ())) = keyword(cx, "procedure", rest) {
+        let (after, _) = optional("::", after);
+        if !after.is_empty() {
+            let (rest, names) = comma_list(after, |item| identifier(cx, item))?;
             return Ok((rest, StatementKind::ModuleProcedure { module: true, names }));
         }
     }
     // `module KPP_REAL function f(x)`; in fixed form no blank shows where the name of a module would end.
-    let is_behind_macro = || macro_word(cx, rest).is_some_and(|(_, behind)| header_behind_prefix(cx, behind));
-    if header_behind_prefix(cx, rest) || !cx.fixed_form() && is_behind_macro() {
+    let is_after_macro = || macro_word(cx, rest).is_some_and(|(_, after)| header_after_prefix(cx, after));
+    if header_after_prefix(cx, rest) || !cx.fixed_form() && is_after_macro() {
         return header(cx, input);
     }
     let (rest, name) = identifier(cx, rest)?;
@@ -66,8 +66,8 @@ pub(super) fn submodule<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
     let (rest, ()) = keyword(cx, "submodule", input)?;
     let (rest, (ancestor, parent)) = parenthesised(cx, rest, |inner| {
         let (rest, ancestor) = identifier(cx, inner)?;
-        let Some(behind) = rest.strip_prefix(b":") else { return Ok((rest, (ancestor, None))) };
-        let (rest, parent) = identifier(cx, behind)?;
+        let Some(after) = rest.strip_prefix(b":") else { return Ok((rest, (ancestor, None))) };
+        let (rest, parent) = identifier(cx, after)?;
         Ok((rest, (ancestor, Some(parent))))
     })?;
     let (rest, name) = identifier(cx, rest)?;
@@ -123,7 +123,7 @@ pub(super) fn header<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
     let (rest, name) = identifier(cx, rest)?;
     let (rest, deferred) = deferred_arguments(cx, rest)?;
     let (rest, length): (_, Option<Length>) = match rest.strip_prefix(b"*") {
-        Some(behind) => char_length(cx, behind).map(|(rest, length)| (rest, Some(length)))?,
+        Some(after) => char_length(cx, after).map(|(rest, length)| (rest, Some(length)))?,
         None => (rest, None),
     };
     let (rest, dummies) = dummy_arguments(cx, rest)?;
@@ -148,26 +148,26 @@ fn prefixes<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Vec<Pref
     while keyword(cx, "function", rest).is_err() && keyword(cx, "subroutine", rest).is_err() {
         let known = PREFIXES
             .iter()
-            .find_map(|(words, prefix)| keyword(cx, words, rest).ok().map(|(behind, ())| (behind, prefix.clone())));
-        if let Some((behind, prefix)) = known {
+            .find_map(|(words, prefix)| keyword(cx, words, rest).ok().map(|(after, ())| (after, prefix.clone())));
+        if let Some((after, prefix)) = known {
             prefixes.push(prefix);
-            rest = behind;
-        } else if let Ok((behind, spec)) = type_spec(cx, rest) {
+            rest = after;
+        } else if let Ok((after, spec)) = type_spec(cx, rest) {
             // A second type is not a macro.
             if result_type.replace(spec).is_some() {
                 return fail(rest, "FUNCTION or SUBROUTINE");
             }
-            rest = behind;
-        } else if let Some((name, behind)) = macro_word(cx, rest) {
+            rest = after;
+        } else if let Some((name, after)) = macro_word(cx, rest) {
             prefixes.push(Prefix::Other(name, None));
-            rest = match behind.strip_prefix(b"*") {
+            rest = match after.strip_prefix(b"*") {
                 Some(length) => char_length(cx, length)?.0,
-                None => behind,
+                None => after,
             };
         } else {
-            let (behind, (name, arguments)) = name_with_arguments(cx, rest)?;
+            let (after, (name, arguments)) = name_with_arguments(cx, rest)?;
             prefixes.push(Prefix::Other(name, arguments));
-            rest = behind;
+            rest = after;
         }
     }
     Ok((rest, (prefixes, result_type)))
@@ -175,23 +175,23 @@ fn prefixes<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Vec<Pref
 
 /// Returns whether the text after a prefix such as PURE is the rest of a subprogram header: further prefixes, perhaps a
 /// type, and FUNCTION or SUBROUTINE with a name.
-pub(super) fn header_behind_prefix(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
-    let rest = behind_prefixes(cx, input);
+pub(super) fn header_after_prefix(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
+    let rest = after_prefixes(cx, input);
     // A module's name is a plain name, so there is no need to look for a type in it.
     let name_only = rest.iter().all(|&byte| is_name_byte(byte));
-    subprogram_ahead(cx, rest) || !name_only && type_spec(cx, rest).is_ok_and(|(rest, _)| header_behind_type(cx, rest))
+    subprogram_ahead(cx, rest) || !name_only && type_spec(cx, rest).is_ok_and(|(rest, _)| header_after_type(cx, rest))
 }
 
 /// Returns whether the text after a type is the rest of a FUNCTION statement.
-pub(super) fn header_behind_type(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
-    subprogram_ahead(cx, behind_prefixes(cx, input))
+pub(super) fn header_after_type(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
+    subprogram_ahead(cx, after_prefixes(cx, input))
 }
 
-fn behind_prefixes<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Input<'i> {
+fn after_prefixes<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Input<'i> {
     let mut rest = input;
     let prefix = |rest| PREFIXES.iter().find_map(|(words, _)| keyword(cx, words, rest).ok());
-    while let Some((behind, ())) = prefix(rest) {
-        rest = behind;
+    while let Some((after, ())) = prefix(rest) {
+        rest = after;
     }
     rest
 }
@@ -201,26 +201,26 @@ fn behind_prefixes<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Input<'i> {
 /// In free form, the keyword followed by a blank and a name is unambiguous. In fixed form, `function` begins a
 /// variable's name unless a list of dummy arguments follows (`realfunctionf(x)`).
 fn subprogram_ahead(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
-    let behind = match (keyword(cx, "function", input), keyword(cx, "subroutine", input)) {
-        (Ok((behind, ())), _) | (_, Ok((behind, ()))) => behind,
+    let rest = match (keyword(cx, "function", input), keyword(cx, "subroutine", input)) {
+        (Ok((rest, ())), _) | (_, Ok((rest, ()))) => rest,
         _ => return false,
     };
-    let length = word_length(behind);
-    let named = length > 0 && !behind[0].is_ascii_digit();
-    named && (!cx.fixed_form() || dummies_ahead(&behind[length..]))
+    let length = word_length(rest);
+    let named = length > 0 && !rest[0].is_ascii_digit();
+    named && (!cx.fixed_form() || dummies_ahead(&rest[length..]))
 }
 
 /// Returns whether the text is a dummy argument list of names and `*`, with an optional `*length` before it and an
 /// optional suffix after it.
 fn dummies_ahead(input: Input<'_>) -> bool {
     let rest = match input.strip_prefix(b"*") {
-        Some(behind) => &behind[behind.iter().take_while(|byte| byte.is_ascii_digit()).count()..],
+        Some(after) => &after[after.iter().take_while(|byte| byte.is_ascii_digit()).count()..],
         None => input,
     };
-    let Some(behind) = rest.strip_prefix(b"(") else { return false };
-    let Some(close) = behind.iter().position(|&byte| byte == b')') else { return false };
-    let suffix = &behind[close + 1..];
-    let mut items = behind[..close].split(|&byte| byte == b',');
+    let Some(after) = rest.strip_prefix(b"(") else { return false };
+    let Some(close) = after.iter().position(|&byte| byte == b')') else { return false };
+    let suffix = &after[close + 1..];
+    let mut items = after[..close].split(|&byte| byte == b',');
     let is_dummy = |item: &[u8]| match item {
         [] | [b'*'] => true,
         [first, ..] => !first.is_ascii_digit() && item.iter().all(|&byte| is_name_byte(byte)),
@@ -250,13 +250,13 @@ fn suffix<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Suffix> {
     let mut suffix = Suffix::default();
     let mut rest = input;
     loop {
-        if let Some(behind) = rest.strip_prefix(b"result(") {
-            let (next, name) = identifier(cx, behind)?;
+        if let Some(after) = rest.strip_prefix(b"result(") {
+            let (next, name) = identifier(cx, after)?;
             let (next, ()) = symbol(")", next)?;
             suffix.result = Some(name);
             rest = blank(next);
-        } else if let Some(behind) = rest.strip_prefix(b"bind") {
-            let (next, list) = argument_list(cx, behind)?;
+        } else if let Some(after) = rest.strip_prefix(b"bind") {
+            let (next, list) = argument_list(cx, after)?;
             suffix.bind = Some(list);
             rest = next;
         } else {

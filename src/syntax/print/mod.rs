@@ -103,10 +103,10 @@ fn depths(tree: &Tree) -> Vec<usize> {
     let count = tree.statements.len();
     let mut changes = index_vec![0_isize; count + 1];
     let mut outdented = index_vec![0_isize; count];
-    let mut nest = |first: StatementId, behind: StatementId, headers: &[StatementId]| {
-        if first + 1 < behind {
+    let mut nest = |first: StatementId, rest: StatementId, headers: &[StatementId]| {
+        if first + 1 < rest {
             changes[first + 1] += 1;
-            changes[behind] -= 1;
+            changes[rest] -= 1;
             headers.iter().filter(|&&header| header > first).for_each(|&header| outdented[header] += 1);
         }
     };

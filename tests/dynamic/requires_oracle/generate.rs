@@ -198,7 +198,7 @@ impl Generator {
             let declared = local.declared("");
             self.program.line(if short { declared.replace("(8)", "(3)") } else { declared });
         }
-        let given_back: Vec<Variable> = self
+        let results: Vec<Variable> = self
             .scope
             .variables
             .iter()
@@ -210,7 +210,7 @@ impl Generator {
             self.program.line("integer :: table(4)");
         }
         self.program.traced_as(opening, "i = 0");
-        for variable in given_back {
+        for variable in results {
             let value = self.constant(variable.kind);
             self.program.line(format!("{} = {value}", variable.name));
         }

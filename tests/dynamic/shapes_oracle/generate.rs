@@ -80,7 +80,7 @@ pub fn program(seed: u64, name: &str) -> Program {
 impl Generator {
     fn module(&mut self, name: &str) {
         self.program.plain(format!("module {name}_module"));
-        self.program.behind("use oracle_trace; ", "implicit none");
+        self.program.after("use oracle_trace; ", "implicit none");
         self.program.plain("integer :: shared_size = 3");
         self.program.plain("integer :: held(3) = [3, 4, 2]");
         self.program.plain("contains");
@@ -112,7 +112,7 @@ impl Generator {
             self.local_array();
         }
         self.body(9, None);
-        self.program.behind("call oracle_leave(); ", format!("end subroutine {name}"));
+        self.program.after("call oracle_leave(); ", format!("end subroutine {name}"));
     }
 
     /// Chooses the size variables of a program, usually two.
@@ -163,7 +163,7 @@ impl Generator {
             self.helpers.clone_from(&helpers);
         }
         self.body(3, is_function.then_some(name));
-        self.program.behind("call oracle_leave(); ", format!("end {kind} {name}"));
+        self.program.after("call oracle_leave(); ", format!("end {kind} {name}"));
         self.helpers = helpers;
         self.helpers.push(Helper { name: name.to_owned(), arrays, is_explicit, is_function });
     }
@@ -247,7 +247,7 @@ impl Generator {
         if self.helpers.iter().any(|helper| helper.arrays.iter().any(|array| !array.is_whole())) {
             self.program.plain(format!("real :: store({STORE})"));
         }
-        self.program.behind("call oracle_enter(); ", "x = real(t)");
+        self.program.after("call oracle_enter(); ", "x = real(t)");
         if let Some(function) = function {
             self.program.statement(format!("{function} = 1.0"), Watch::default());
         }

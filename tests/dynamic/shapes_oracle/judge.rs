@@ -79,15 +79,15 @@ fn disagreements(verdicts: &Verdicts, joined: &BTreeSet<usize>, run: &Run) -> Ve
     }
     if let Some((line, said)) = &run.aborted {
         let lines = *line..=line + usize::from(joined.contains(line));
-        let demands: Vec<&Obligation> =
-            lines.filter_map(|line| verdicts.of.get(&line)).flat_map(|verdict| &verdict.demands).collect();
+        let obligations: Vec<&Obligation> =
+            lines.filter_map(|line| verdicts.of.get(&line)).flat_map(|verdict| &verdict.obligations).collect();
         let word = verdicts.of.get(line).map(|verdict| verdict.word);
-        if !demands.iter().any(|demand| demand.is_open) {
+        if !obligations.iter().any(|obligation| obligation.is_open) {
             wrong.push(format!("line {line}: {word:?}, but it fails: {said}"));
         } else if let Some((dimension, array)) = subscript(said) {
             let own = [format!("subscript {dimension} of '{array}("), format!("subscript {dimension} of '{array}'")];
-            let mut of_it = demands.iter().filter(|one| own.iter().any(|own| one.text.contains(own)));
-            if !of_it.any(|demand| demand.is_open) {
+            let mut of_it = obligations.iter().filter(|one| own.iter().any(|own| one.text.contains(own)));
+            if !of_it.any(|obligation| obligation.is_open) {
                 wrong.push(format!("line {line}: that subscript holds, but it fails: {said}"));
             }
         }

@@ -75,7 +75,7 @@ impl Program {
     }
 
     /// Adds a line that is preceded by `before` in the executed version.
-    pub fn behind(&mut self, before: &str, text: impl Into<String>) {
+    pub fn after(&mut self, before: &str, text: impl Into<String>) {
         self.push(text, Probe::Plain(before.to_owned()));
     }
 
@@ -147,15 +147,15 @@ impl Program {
         let mut out = String::new();
         for (line, number) in self.lines.iter().zip(1..) {
             let probes = |watch: &Watch| probes(watch, number, [of_line(number), of_line(number + 1)]);
-            let behind = of_line(number).lines.iter().fold(String::new(), |mut behind, line| {
-                let _ = write!(behind, "; call oracle_called({number}, {line})");
-                behind
+            let after = of_line(number).lines.iter().fold(String::new(), |mut after, line| {
+                let _ = write!(after, "; call oracle_called({number}, {line})");
+                after
             });
             let _ = match &line.probe {
                 Probe::Plain(before) => write!(out, "{before}{}", line.text),
-                Probe::Statement(watch) => write!(out, "{}; {}{behind}", probes(watch), line.text),
+                Probe::Statement(watch) => write!(out, "{}; {}{after}", probes(watch), line.text),
                 Probe::If(condition, action, watch) => {
-                    write!(out, "if ({condition}) then; {}; {action}{behind}; end if", probes(watch))
+                    write!(out, "if ({condition}) then; {}; {action}{after}; end if", probes(watch))
                 }
             };
             if let Some((first, last)) = line.ends {

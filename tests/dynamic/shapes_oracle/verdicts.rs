@@ -39,7 +39,7 @@ pub struct Verdict {
     pub word: Word,
     /// The index of the failing check, if a single one fails.
     failing: Option<usize>,
-    pub demands: Vec<Obligation>,
+    pub obligations: Vec<Obligation>,
 }
 
 impl Obligation {
@@ -55,9 +55,9 @@ impl Verdict {
     /// Returns the checks that make the statement certain to fail.
     fn guilty(&self) -> impl Iterator<Item = &Obligation> {
         let is_certain = matches!(self.word, Word::Fails | Word::Contradicts | Word::OnlyIf);
-        let numbered = self.demands.iter().enumerate().filter(move |_| is_certain);
+        let numbered = self.obligations.iter().enumerate().filter(move |_| is_certain);
         let is_guilty = |number: usize| self.failing.is_none_or(|failing| failing == number);
-        numbered.filter(move |(number, one)| one.is_open && is_guilty(*number)).map(|(_, demand)| demand)
+        numbered.filter(move |(number, one)| one.is_open && is_guilty(*number)).map(|(_, obligation)| obligation)
     }
 }
 
@@ -93,7 +93,7 @@ pub fn verdicts(text: &str, name: &str) -> Verdicts {
     let dump = session.ask(|shapes, context| shapes.dump(&view, &context.summaries, DecisionProcedure::Z3));
     let mut found = Verdicts { of: of_dump(&dump), ..Verdicts::default() };
     for (line, verdict) in &found.of {
-        let lines = verdict.guilty().filter_map(|demand| demand.of_procedure()).collect();
+        let lines = verdict.guilty().filter_map(|obligation| obligation.of_procedure()).collect();
         found.counting.insert(*line, Counting { condition: None, lines });
     }
     for finding in analyse::<Shapes>(&view, options).findings {
@@ -124,12 +124,12 @@ fn of_dump(dump: &str) -> BTreeMap<usize, Verdict> {
                 Some("undecided") => Word::Undecided,
                 other => panic!("{other:?} is no verdict"),
             };
-            let failing = verdict.strip_prefix("fails (demand ").and_then(|text| text.strip_suffix(')'));
+            let failing = verdict.strip_prefix("fails (obligation ").and_then(|text| text.strip_suffix(')'));
             let failing = failing.and_then(|number| number.parse::<usize>().ok()).map(|number| number - 1);
-            found.insert(line, Verdict { word, failing, demands: Vec::new() });
+            found.insert(line, Verdict { word, failing, obligations: Vec::new() });
         } else if let (Some(text), Some(of)) = (text.strip_prefix("  "), found.get_mut(&line)) {
             let is_open = text.ends_with("[open]");
-            of.demands.push(Obligation { text: text.to_owned(), is_open });
+            of.obligations.push(Obligation { text: text.to_owned(), is_open });
         }
     }
     found

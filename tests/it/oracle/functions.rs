@@ -242,14 +242,14 @@ impl Maker<'_> {
         let mut terms = Vec::new();
         if depth > 0 && reads.iter().any(|read| read.iter().any(|index| matches!(index, Index::Relative(..)))) {
             let count = self.random.between(1, reads.len() as i64) as usize;
-            let handed: Vec<Read> = reads.drain(..count).map(|read| shifted(read, &moved)).collect();
+            let passed: Vec<Read> = reads.drain(..count).map(|read| shifted(read, &moved)).collect();
             let own: Vec<i64> = match dummy {
                 Dummy::Shape | Dummy::Explicit => lower.iter().map(|_| self.random.between(0, 2)).collect(),
                 Dummy::Allocatable | Dummy::Host(_) => lower.to_vec(),
             };
-            let handed = rebased(handed, &lower, &own);
+            let passed = rebased(passed, &lower, &own);
             let (depth, result) = (depth - 1, Result::Function);
-            let inner = Wanted { home, dummy, lower: own, reads: handed, depth, is_recursive: false, result };
+            let inner = Wanted { home, dummy, lower: own, reads: passed, depth, is_recursive: false, result };
             let inner = self.define(program, inner);
             terms.push(self.reference(&inner, "v", home, &|variable| format!("x{variable}")));
         }

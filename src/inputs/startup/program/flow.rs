@@ -84,8 +84,8 @@ impl FlowTable {
 
     /// Returns whether a procedure certainly ends the program with a failure.
     pub(crate) fn always_fails(&mut self, program: &LinkedProgram<'_>, procedure: ProcedureNumber) -> bool {
-        let is_under_way = matches!(self.known.get(&procedure), Some(None));
-        if is_under_way || limits::reached!(MAX_DEPTH, self.depth >= MAX_DEPTH) {
+        let is_in_progress = matches!(self.known.get(&procedure), Some(None));
+        if is_in_progress || limits::reached!(MAX_DEPTH, self.depth >= MAX_DEPTH) {
             return false;
         }
         self.depth += 1;

@@ -193,8 +193,8 @@ fn enter(layer: &mut Layer, summary: &mut ModuleSummary) -> ModuleEntry {
         symbols,
         by_name,
         is_open: summary.is_open,
-        ring: None,
-        ring_members: Vec::new(),
+        cycle: None,
+        cycle_members: Vec::new(),
         types_from,
     }
 }
@@ -219,14 +219,14 @@ fn dependency_order(layer: &mut Layer) -> Vec<usize> {
     for component in kosaraju_scc(&graph) {
         let mut members: Vec<usize> = component.into_iter().map(NodeIndex::index).collect();
         members.sort_by(|&left, &right| layer.modules[left].name.cmp(&layer.modules[right].name));
-        note_ring(layer, &members);
+        record_cycle(layer, &members);
         order.extend(members);
     }
     order
 }
 
 /// Records a shortest cycle of USE statements through the first module of a strongly connected component.
-fn note_ring(layer: &mut Layer, members: &[usize]) {
+fn record_cycle(layer: &mut Layer, members: &[usize]) {
     let Some(&first) = members.first() else { return };
     let inside: FxHashSet<usize> = members.iter().copied().collect();
     let mut came_from: FxHashMap<usize, usize> = FxHashMap::default();
@@ -247,22 +247,22 @@ fn note_ring(layer: &mut Layer, members: &[usize]) {
         }
     }
     let Some(mut at) = closing else { return };
-    let mut ring = vec![first];
+    let mut cycle = vec![first];
     while at != first {
-        ring.push(at);
+        cycle.push(at);
         match came_from.get(&at) {
             Some(&before) => at = before,
             None => break,
         }
     }
-    ring.push(first);
-    ring.reverse();
-    let text: Vec<&str> = ring.iter().map(|&member| layer.modules[member].name.as_str()).collect();
+    cycle.push(first);
+    cycle.reverse();
+    let text: Vec<&str> = cycle.iter().map(|&member| layer.modules[member].name.as_str()).collect();
     let text = text.join(" -> ");
     let ids = members.iter().map(|&member| layer.first_module + member as u32).collect();
     let entry = &mut layer.modules[first];
-    entry.ring = Some(text);
-    entry.ring_members = ids;
+    entry.cycle = Some(text);
+    entry.cycle_members = ids;
 }
 
 /// Resolves the symbols and types of a module. The modules that it uses must already be resolved.

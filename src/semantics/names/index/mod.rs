@@ -70,9 +70,9 @@ struct ModuleEntry {
     by_name: FxHashMap<String, u32>,
     is_open: bool,
     /// The USE cycle as text (`a -> b -> a`), if this module is the first in a cycle.
-    ring: Option<String>,
+    cycle: Option<String>,
     /// The modules in the same USE cycle as this module, if there is such a cycle.
-    ring_members: Vec<u32>,
+    cycle_members: Vec<u32>,
     types_from: u32,
 }
 
@@ -260,7 +260,7 @@ impl ModuleIndex {
     }
 
     /// Returns the missing module, if any, from which `module` may import `name`.
-    pub(super) fn missing_behind<'a>(&'a self, module: u32, name: &'a str) -> Option<&'a str> {
+    pub(super) fn missing_source_of<'a>(&'a self, module: u32, name: &'a str) -> Option<&'a str> {
         let found = self.tables().visit_sources(module, name, false, |source| match source {
             NameSource::Missing(module) => ControlFlow::Break(module),
             NameSource::External(known, _, module) if known.declares_anything() => ControlFlow::Break(module),
@@ -310,11 +310,11 @@ impl ModuleIndex {
 
     /// Returns the cycle of USE statements as text (`a -> b -> a`), if it contains the module `used` and `user` is its
     /// alphabetically first module. The cycle may pass through modules of other files.
-    pub(super) fn ring(&self, user: &str, used: &str) -> Option<&str> {
+    pub(super) fn cycle(&self, user: &str, used: &str) -> Option<&str> {
         [Some(&self.own), self.base.as_ref()].into_iter().flatten().find_map(|layer| {
             let at = |name: &str| layer.names.find(name, &self.user);
             let entry = layer.modules.get((at(user)? - layer.first_module) as usize)?;
-            entry.ring.as_deref().filter(|_| at(used).is_some_and(|used| entry.ring_members.contains(&used)))
+            entry.cycle.as_deref().filter(|_| at(used).is_some_and(|used| entry.cycle_members.contains(&used)))
         })
     }
 

@@ -85,8 +85,8 @@ fn module_cycles_are_cut_and_recorded_once() {
     assert_eq!((case.value("k1"), case.value("k2")), (None, None));
     assert_eq!((case.value("k3"), case.value("k4")), (Some(5), Some(6)));
     assert!(case.notes().is_empty());
-    let ring = NameNote::CircularUse("ring_one -> ring_two -> ring_one".into());
-    assert_eq!(among(&[one, two], one).notes(), [&ring]);
+    let cycle = NameNote::CircularUse("ring_one -> ring_two -> ring_one".into());
+    assert_eq!(among(&[one, two], one).notes(), [&cycle]);
     assert!(among(&[one, two], two).notes().is_empty());
     let itself = "module me; use me; end module";
     assert_eq!(among(&[itself], itself).notes(), [&NameNote::CircularUse("me -> me".into())]);

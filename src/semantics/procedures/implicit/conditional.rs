@@ -128,7 +128,8 @@ impl ConditionalLines<'_, '_> {
     /// Returns the symbol of a name of the fragment.
     fn symbol(&self, name: Name) -> Option<SymbolId> {
         let name = self.file.tree.names.get(self.fragment.names.text(name))?;
-        // The header of a scope belongs to the enclosing scope, so either neighbour may be outside the scope of the lines.
+        // The header of a scope belongs to the enclosing scope, so either neighbour may be outside the scope of the
+        // lines.
         [self.next, self.next - 1].into_iter().find_map(|id| self.file.resolved.symbol_at(id, name))
     }
 }

@@ -46,7 +46,8 @@ fn saved_variables(file: &FileProcedures<'_>, unit: UnitId) -> FxHashSet<SymbolI
     saved
 }
 
-/// Returns the statement before which the effects of the calls in a statement are visible, or `None` if it has no calls.
+/// Returns the statement before which the effects of the calls in a statement are visible, or `None` if it has no
+/// calls.
 fn place_of_calls(file: &FileProcedures<'_>, id: StatementId) -> Option<StatementId> {
     let (tree, resolved, statement) = (file.tree, file.resolved, &file.tree.statements[id]);
     let mut has_call = false;

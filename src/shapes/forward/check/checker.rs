@@ -57,11 +57,11 @@ impl ObligationChecker<'_> {
     }
 
     /// Returns values for which an unproved obligation fails, preferring small ones.
-    pub(super) fn counterexample(&mut self, judged: &CheckedStatement) -> Option<(usize, Model)> {
-        for &number in &judged.open {
-            let demand = &judged.demands[number];
-            let broken = demand.condition.not();
-            let parts = [judged.reached.clone(), demand.guard.clone(), broken];
+    pub(super) fn counterexample(&mut self, checked: &CheckedStatement) -> Option<(usize, Model)> {
+        for &number in &checked.open {
+            let obligation = &checked.obligations[number];
+            let broken = obligation.condition.not();
+            let parts = [checked.reached.clone(), obligation.guard.clone(), broken];
             let question = Condition::all(self.with_known(parts, true));
             let mut places = Vec::new();
             question.places(&mut places);

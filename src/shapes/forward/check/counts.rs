@@ -9,7 +9,7 @@ use super::verdict::{CheckedStatement, Verdict};
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct VerdictCounts {
     /// The total number of obligations.
-    pub demands: usize,
+    pub obligations: usize,
     /// The number of obligations that hold for all values.
     pub hold: usize,
     /// The number of obligations that fail whenever their statement is reached.
@@ -25,7 +25,7 @@ pub struct VerdictCounts {
 
 impl Additive for VerdictCounts {
     fn add(&mut self, other: &VerdictCounts) {
-        self.demands += other.demands;
+        self.obligations += other.obligations;
         self.hold += other.hold;
         self.fail += other.fail;
         self.degenerate += other.degenerate;
@@ -36,11 +36,11 @@ impl Additive for VerdictCounts {
 
 impl VerdictCounts {
     /// Counts the obligations of a statement.
-    pub fn note(&mut self, judged: &CheckedStatement) {
-        let (all, open) = (judged.demands.len(), judged.open.len());
-        self.demands += all;
+    pub fn note(&mut self, checked: &CheckedStatement) {
+        let (all, open) = (checked.obligations.len(), checked.open.len());
+        self.obligations += all;
         self.hold += all - open;
-        match judged.verdict {
+        match checked.verdict {
             Verdict::Holds | Verdict::Unreachable => {}
             Verdict::Fails(..) | Verdict::Contradicts(_) => self.fail += open,
             Verdict::OnlyIf(_) => self.degenerate += open,
@@ -60,7 +60,7 @@ impl VerdictCounts {
         ];
         let parts: Vec<String> =
             named.iter().filter(|(count, _)| *count > 0).map(|(count, word)| format!("{count} {word}")).collect();
-        let all = camfort_diagnostics::counts::counted(self.demands, "check");
+        let all = camfort_diagnostics::counts::counted(self.obligations, "check");
         if parts.is_empty() { all } else { format!("{all}: {}", parts.join(", ")) }
     }
 }

@@ -12,7 +12,7 @@ use crate::forward::region::LoopRegionId;
 use crate::forward::store::{CalleeStops, Implication, Instance};
 
 /// An obligation with its instances: copies of its condition for the first and last iterations of the enclosing loops.
-struct InstantiatedDemand {
+struct InstantiatedObligation {
     number: usize,
     guard: Condition,
     /// The obligation's condition in an arbitrary iteration.
@@ -20,7 +20,7 @@ struct InstantiatedDemand {
     instances: Vec<Instance>,
 }
 
-impl InstantiatedDemand {
+impl InstantiatedObligation {
     /// Returns the facts that hold after the statement has been executed.
     fn facts<'a>(&'a self, reached: &'a Condition) -> impl Iterator<Item = Implication> + 'a {
         let instances = self.instances.iter().map(|one| (&one.reached, &one.condition));
@@ -30,7 +30,7 @@ impl InstantiatedDemand {
 
 /// Returns the conditions of several obligations and of their instances in loop iterations, up to a size limit. The
 /// flag is `true` if no instance was omitted.
-fn together(asked: &[InstantiatedDemand]) -> (Vec<Condition>, bool) {
+fn together(asked: &[InstantiatedObligation]) -> (Vec<Condition>, bool) {
     let mut parts: Vec<Condition> = asked.iter().map(|one| one.here.clone()).collect();
     let mut size: usize = parts.iter().map(Condition::size).sum();
     let most = asked.iter().map(|one| one.instances.len()).max().unwrap_or(0);
@@ -61,21 +61,21 @@ const MAX_COMPARISONS: usize = 200;
 /// searches for a counterexample.
 pub fn check_statement(
     point: &mut Point<'_, '_>,
-    obligations: StatementObligations,
+    collected: StatementObligations,
     wants_examples: bool,
 ) -> Option<CheckedStatement> {
-    let StatementObligations { demands, operands, arrays: mut named, oddities, .. } = obligations;
-    if demands.is_empty() && oddities.is_empty() {
+    let StatementObligations { obligations, operands, arrays: mut named, anomalies, .. } = collected;
+    if obligations.is_empty() && anomalies.is_empty() {
         return None;
     }
-    let mut judged = CheckedStatement {
+    let mut checked = CheckedStatement {
         statement: point.statement,
         chain: point.chain.clone(),
         reached: point.reached.clone(),
-        demands,
+        obligations,
         open: Vec::new(),
         parts: Vec::new(),
-        oddities: Vec::new(),
+        anomalies: Vec::new(),
         verdict: Verdict::Holds,
         counterexample: None,
         arrays: Vec::new(),
@@ -83,86 +83,89 @@ pub fn check_statement(
     };
     let mut checker = point.unit.checker();
     if checker.solver.is_exhausted() {
-        judged.open = (0..judged.demands.len()).collect();
-        judged.verdict = Verdict::Undecided(Gap::Limit);
-        return Some(judged);
+        checked.open = (0..checked.obligations.len()).collect();
+        checked.verdict = Verdict::Undecided(Gap::Limit);
+        return Some(checked);
     }
-    checker.find_open(&mut judged);
-    judged.oddities = checker.certain_oddities(&judged.reached, oddities);
-    if !judged.open.is_empty() {
+    checker.find_open(&mut checked);
+    checked.anomalies = checker.certain_anomalies(&checked.reached, anomalies);
+    if !checked.open.is_empty() {
         // An equality is reported for the array with the most open obligations.
-        named.sort_by_key(|array| std::cmp::Reverse(judged.open_subscripts_of(&array.name)));
+        named.sort_by_key(|array| std::cmp::Reverse(checked.open_subscripts_of(&array.name)));
         let arrays = CandidateArrays { named, dummies: point.unit.shaped_dummies() };
-        point.unit.checker().conclude(&mut judged, &operands, arrays, wants_examples);
+        point.unit.checker().conclude(&mut checked, &operands, arrays, wants_examples);
     }
-    Some(judged)
+    Some(checked)
 }
 
 impl ObligationChecker<'_> {
     /// Sets the verdict of a statement with unproved obligations, and records them as facts for later statements.
     fn conclude(
         &mut self,
-        judged: &mut CheckedStatement,
+        checked: &mut CheckedStatement,
         operands: &[Term],
         arrays: CandidateArrays,
         wants_examples: bool,
     ) {
-        let facts = self.decide(judged, operands, &arrays);
-        if is_reported(&judged.verdict) && self.rests_on_empty_loop(judged) {
-            judged.verdict = Verdict::Assumed;
+        let facts = self.decide(checked, operands, &arrays);
+        if is_reported(&checked.verdict) && self.rests_on_empty_loop(checked) {
+            checked.verdict = Verdict::Assumed;
         }
-        self.blame_harmful(judged);
+        self.blame_harmful(checked);
         // In unreachable code every claim is vacuously certain.
-        if is_reported(&judged.verdict) {
-            let guard = if let Verdict::Fails(number, _) = judged.verdict {
-                judged.demands[number].guard.clone()
+        if is_reported(&checked.verdict) {
+            let guard = if let Verdict::Fails(number, _) = checked.verdict {
+                checked.obligations[number].guard.clone()
             } else {
                 Condition::True
             };
-            let known = self.store.with_definitions(Condition::all([judged.reached.clone(), guard]));
+            let known = self.store.with_definitions(Condition::all([checked.reached.clone(), guard]));
             match self.solver.can_hold(&[known]) {
-                Some(true) => judged.arrays = arrays.named,
+                Some(true) => checked.arrays = arrays.named,
                 Some(false) => {
-                    judged.verdict = Verdict::Unreachable;
-                    judged.open.clear();
+                    checked.verdict = Verdict::Unreachable;
+                    checked.open.clear();
                     return;
                 }
-                None => judged.verdict = Verdict::Undecided(Gap::Unreached),
+                None => checked.verdict = Verdict::Undecided(Gap::Unreached),
             }
         }
-        if wants_examples && matches!(judged.verdict, Verdict::Assumed) {
-            judged.counterexample = self.counterexample(judged);
+        if wants_examples && matches!(checked.verdict, Verdict::Assumed) {
+            checked.counterexample = self.counterexample(checked);
         }
         facts.into_iter().for_each(|(reached, what)| self.facts.add(reached, what));
     }
 
     /// Finds the statement's obligations that do not always hold, and stores their indices in `judged.open`.
-    fn find_open(&mut self, judged: &mut CheckedStatement) {
-        for (number, demand) in judged.demands.iter().enumerate() {
-            if demand.guard == Condition::False || judged.reached.evidently_implies(&demand.condition) {
+    fn find_open(&mut self, checked: &mut CheckedStatement) {
+        for (number, obligation) in checked.obligations.iter().enumerate() {
+            if obligation.guard == Condition::False || checked.reached.evidently_implies(&obligation.condition) {
                 continue;
             }
-            let broken = demand.condition.not();
-            if self.facts.contains(&judged.reached, &Condition::implies(&demand.guard, demand.condition.clone())) {
+            let broken = obligation.condition.not();
+            if self
+                .facts
+                .contains(&checked.reached, &Condition::implies(&obligation.guard, obligation.condition.clone()))
+            {
                 continue;
             }
-            let reached = self.store.relevant(&judged.reached, &[demand.guard.clone(), broken.clone()]);
-            let question = self.with_known([reached, demand.guard.clone(), broken], false);
+            let reached = self.store.relevant(&checked.reached, &[obligation.guard.clone(), broken.clone()]);
+            let question = self.with_known([reached, obligation.guard.clone(), broken], false);
             if !self.solver.is_impossible(&question) {
-                judged.open.push(number);
+                checked.open.push(number);
             }
         }
     }
 
-    fn certain_oddities(&mut self, reached: &Condition, oddities: Vec<Anomaly>) -> Vec<Anomaly> {
+    fn certain_anomalies(&mut self, reached: &Condition, anomalies: Vec<Anomaly>) -> Vec<Anomaly> {
         let mut certain = Vec::new();
-        for oddity in oddities {
-            let reached = Condition::all([reached.clone(), oddity.guard.clone()]);
+        for anomaly in anomalies {
+            let reached = Condition::all([reached.clone(), anomaly.guard.clone()]);
             let there = self.with_known([reached.clone()], true);
-            let meant = self.with_known([reached.clone(), oddity.meant.clone()], true);
+            let meant = self.with_known([reached.clone(), anomaly.meant.clone()], true);
             let is_certain = self.solver.is_impossible(&meant) && !self.solver.is_impossible(&there);
-            if is_certain && self.gap(&reached, std::slice::from_ref(&oddity.meant)).is_none() {
-                certain.push(oddity);
+            if is_certain && self.gap(&reached, std::slice::from_ref(&anomaly.meant)).is_none() {
+                certain.push(anomaly);
             }
         }
         certain
@@ -203,22 +206,26 @@ impl ObligationChecker<'_> {
     /// Sets the verdict and returns the facts that hold after the statement.
     fn decide(
         &mut self,
-        judged: &mut CheckedStatement,
+        checked: &mut CheckedStatement,
         operands: &[Term],
         arrays: &CandidateArrays,
     ) -> Vec<Implication> {
-        judged.verdict = Verdict::Assumed;
-        let open = judged.open.clone();
-        let asked: Vec<InstantiatedDemand> =
-            open.into_iter().map(|number| self.asked(judged, &judged.reached, number, CalleeStops::Possible)).collect();
-        let spoken_of: Vec<Condition> =
-            asked.iter().flat_map(|one| [one.guard.clone(), judged.demands[one.number].condition.clone()]).collect();
-        let context = self.store.relevant(&judged.reached, &spoken_of);
-        let binding = asked.iter().filter(|one| judged.demands[one.number].tolerance.is_none());
-        let facts = binding.flat_map(|one| one.facts(&judged.reached)).collect();
+        checked.verdict = Verdict::Assumed;
+        let open = checked.open.clone();
+        let asked: Vec<InstantiatedObligation> = open
+            .into_iter()
+            .map(|number| self.asked(checked, &checked.reached, number, CalleeStops::Possible))
+            .collect();
+        let spoken_of: Vec<Condition> = asked
+            .iter()
+            .flat_map(|one| [one.guard.clone(), checked.obligations[one.number].condition.clone()])
+            .collect();
+        let context = self.store.relevant(&checked.reached, &spoken_of);
+        let binding = asked.iter().filter(|one| checked.obligations[one.number].tolerance.is_none());
+        let facts = binding.flat_map(|one| one.facts(&checked.reached)).collect();
         let guards: Vec<Condition> = asked.iter().map(|one| one.guard.clone()).collect();
         let (parts, has_all) = together(&asked);
-        judged.parts = parts.clone();
+        checked.parts = parts.clone();
         let mut premises: Vec<Condition> = std::iter::once(context.clone()).chain(wanted(operands, &guards)).collect();
         // If some values satisfy all obligations, only an equality can still be reported.
         let everything = self.with_known(premises.iter().chain(&parts).cloned(), true);
@@ -227,33 +234,34 @@ impl ObligationChecker<'_> {
         let needs_no_equality = self.solver.is_possible(&[everything.as_slice(), &unequal].concat());
         let can_hold = needs_no_equality || !unequal.is_empty() && self.solver.is_possible(&everything);
         // One call need not reach all statements of the callee.
-        let is_own = |one: &&InstantiatedDemand| !matches!(judged.demands[one.number].subject, Subject::Callee { .. });
+        let is_own =
+            |one: &&InstantiatedObligation| !matches!(checked.obligations[one.number].subject, Subject::Callee { .. });
         let own: Vec<Condition> =
             asked.iter().filter(|one| !can_hold && is_own(one)).map(|one| one.guard.clone()).collect();
         let is_empty = !(can_hold && has_all) && self.has_empty(&context, operands);
         let (operands, guards, own) =
             if is_empty { (&[][..], Vec::new(), Vec::new()) } else { (operands, guards, own) };
         if !(can_hold && has_all)
-            && let Some(verdict) = self.failing(judged, &context, operands, asked)
+            && let Some(verdict) = self.failing(checked, &context, operands, asked)
         {
-            judged.verdict = verdict;
+            checked.verdict = verdict;
             return Vec::new();
         }
-        let guarded = Condition::all([judged.reached.clone()].into_iter().chain(guards.iter().cloned()));
+        let guarded = Condition::all([checked.reached.clone()].into_iter().chain(guards.iter().cloned()));
         if !can_hold {
             let together = self.premises(&context, operands, &own);
             if let Some(verdict) = self.contradicting(&together, &parts, &guarded) {
-                judged.verdict = verdict;
+                checked.verdict = verdict;
                 return Vec::new();
             }
             premises = self.premises(&context, operands, &guards);
         }
         let forced =
-            if needs_no_equality { None } else { self.forced_equality(&judged.reached, &premises, &parts, arrays) };
-        let equality = forced.or_else(|| self.equality_at_last(judged, &premises, arrays));
+            if needs_no_equality { None } else { self.forced_equality(&checked.reached, &premises, &parts, arrays) };
+        let equality = forced.or_else(|| self.equality_at_last(checked, &premises, arrays));
         if let Some(equality) = equality {
             let gap = self.gap_of_equality(&guarded, &parts, &equality.condition());
-            judged.verdict = gap.map_or(Verdict::OnlyIf(equality), Verdict::Undecided);
+            checked.verdict = gap.map_or(Verdict::OnlyIf(equality), Verdict::Undecided);
         }
         facts
     }
@@ -262,27 +270,27 @@ impl ObligationChecker<'_> {
     /// that assumption, a loop might not reach its last iteration.
     fn equality_at_last(
         &mut self,
-        judged: &CheckedStatement,
+        checked: &CheckedStatement,
         premises: &[Condition],
         arrays: &CandidateArrays,
     ) -> Option<Equality> {
         let may_stop = |&region: &LoopRegionId| {
             self.store.may_stop_in(region) && !self.store.regions[region].exits.is_left_early()
         };
-        if arrays.named.is_empty() || !judged.chain.iter().any(may_stop) {
+        if arrays.named.is_empty() || !checked.chain.iter().any(may_stop) {
             return None;
         }
-        let reached = self.exits.in_each_iteration(&self.store.places, &judged.reached, &judged.chain);
-        let asked: Vec<InstantiatedDemand> =
-            judged.open.iter().map(|&number| self.asked(judged, &reached, number, CalleeStops::Ignored)).collect();
+        let reached = self.exits.in_each_iteration(&self.store.places, &checked.reached, &checked.chain);
+        let asked: Vec<InstantiatedObligation> =
+            checked.open.iter().map(|&number| self.asked(checked, &reached, number, CalleeStops::Ignored)).collect();
         let (parts, _) = together(&asked);
         // The same instances cannot force anything new.
-        if parts == judged.parts {
+        if parts == checked.parts {
             return None;
         }
         let premises: Vec<Condition> = premises
             .iter()
-            .map(|premise| self.exits.in_each_iteration(&self.store.places, premise, &judged.chain))
+            .map(|premise| self.exits.in_each_iteration(&self.store.places, premise, &checked.chain))
             .collect();
         self.forced_equality(&reached, &premises, &parts, arrays)
     }
@@ -290,33 +298,33 @@ impl ObligationChecker<'_> {
     /// Instantiates an obligation for the first and last iterations of its loops, under the path condition `reached`.
     fn asked(
         &mut self,
-        judged: &CheckedStatement,
+        checked: &CheckedStatement,
         reached: &Condition,
         number: usize,
         stops: CalleeStops,
-    ) -> InstantiatedDemand {
-        let demand = &judged.demands[number];
-        let chain: Vec<LoopRegionId> = judged.chain.iter().chain(&demand.regions).copied().collect();
-        let reached = Condition::all([reached.clone(), demand.guard.clone()]);
-        let mut instances = self.store.instances(&chain, &reached, &demand.condition, stops);
+    ) -> InstantiatedObligation {
+        let obligation = &checked.obligations[number];
+        let chain: Vec<LoopRegionId> = checked.chain.iter().chain(&obligation.regions).copied().collect();
+        let reached = Condition::all([reached.clone(), obligation.guard.clone()]);
+        let mut instances = self.store.instances(&chain, &reached, &obligation.condition, stops);
         // The instances apply only under the guard, which other parts of the statement need not share.
         for instance in &mut instances {
-            instance.condition = Condition::implies(&demand.guard, instance.condition.clone());
+            instance.condition = Condition::implies(&obligation.guard, instance.condition.clone());
         }
-        let here = Condition::implies(&demand.guard, demand.condition.clone());
-        InstantiatedDemand { number, guard: demand.guard.clone(), here, instances }
+        let here = Condition::implies(&obligation.guard, obligation.condition.clone());
+        InstantiatedObligation { number, guard: obligation.guard.clone(), here, instances }
     }
 
     /// Returns a failing verdict for the first obligation that fails without regard to the statement's other
     /// obligations.
     fn failing(
         &mut self,
-        judged: &CheckedStatement,
+        checked: &CheckedStatement,
         context: &Condition,
         operands: &[Term],
-        asked: Vec<InstantiatedDemand>,
+        asked: Vec<InstantiatedObligation>,
     ) -> Option<Verdict> {
-        for InstantiatedDemand { number, guard, here, instances } in asked {
+        for InstantiatedObligation { number, guard, here, instances } in asked {
             let premises = self.premises(context, operands, std::slice::from_ref(&guard));
             let parts: Vec<Condition> =
                 instances.iter().map(|instance| instance.condition.clone()).chain([here]).collect();
@@ -325,14 +333,14 @@ impl ObligationChecker<'_> {
                 continue;
             }
             // A loop-invariant failure is not attributed to an iteration.
-            let varies = judged.demands[number]
+            let varies = checked.obligations[number]
                 .condition
                 .any_place(&mut |place| self.store.places.info(place).region != LoopRegionId::default());
             let guilty = instances.into_iter().filter(|_| varies).find(|instance| {
                 let question = self.with_known(premises.iter().cloned().chain([instance.condition.clone()]), false);
                 self.solver.is_impossible(&question)
             });
-            let reached = Condition::all([judged.reached.clone(), guard]);
+            let reached = Condition::all([checked.reached.clone(), guard]);
             let gap = self.gap(&reached, &parts);
             return Some(gap.map_or(Verdict::Fails(number, guilty), Verdict::Undecided));
         }

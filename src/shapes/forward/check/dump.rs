@@ -10,15 +10,15 @@ use super::verdict::{CheckedStatement, Verdict};
 /// Prints the obligations of each statement with their rule, condition, guard and verdict.
 pub fn dump(
     unit: &SymbolicUnit<'_>,
-    judged: &[CheckedStatement],
+    checked: &[CheckedStatement],
     text: &dyn Fn(&SymbolicUnit<'_>, &Obligation) -> String,
 ) -> String {
     let mut out = String::new();
-    for of in judged {
+    for of in checked {
         let line = unit.code.tree.source.texts.locate(unit.code.tree.statements[of.statement].span).1.line;
         let verdict = match &of.verdict {
             Verdict::Holds => "holds".to_owned(),
-            Verdict::Fails(number, _) => format!("fails (demand {})", number + 1),
+            Verdict::Fails(number, _) => format!("fails (obligation {})", number + 1),
             Verdict::Contradicts(_) => "contradicts".to_owned(),
             Verdict::OnlyIf(equality) => format!("only if '{}' is degenerate", equality.array),
             Verdict::Assumed => "assumed".to_owned(),
@@ -26,9 +26,9 @@ pub fn dump(
             Verdict::Undecided(gap) => format!("undecided ({})", gap.text(&unit.store.places)),
         };
         let _ = writeln!(out, "line {line}: {verdict}");
-        for (number, demand) in of.demands.iter().enumerate() {
+        for (number, obligation) in of.obligations.iter().enumerate() {
             let mark = if of.open.contains(&number) { "open" } else { "holds" };
-            let _ = writeln!(out, "  {} {}: {} [{mark}]", number + 1, demand.rule.code, text(unit, demand));
+            let _ = writeln!(out, "  {} {}: {} [{mark}]", number + 1, obligation.rule.code, text(unit, obligation));
         }
     }
     out

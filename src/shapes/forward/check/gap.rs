@@ -19,12 +19,12 @@ impl ObligationChecker<'_> {
             let mut places = Vec::new();
             part.places(&mut places);
             let depends = self.store.closure(std::slice::from_ref(part));
-            let behind = self.truths_behind(part);
-            let opaque = behind.iter().copied().find(|&place| self.store.is_opaque(place));
+            let sources = self.booleans_in(part);
+            let opaque = sources.iter().copied().find(|&place| self.store.is_opaque(place));
             let is_truth = opaque.is_some();
             // An unmodelled number also has inputs.
             let read: Vec<SymbolicVariable> =
-                places.iter().flat_map(|&place| self.store.read_behind(place)).copied().collect();
+                places.iter().flat_map(|&place| self.store.inputs_of(place)).copied().collect();
             if !is_truth && !read.is_empty() {
                 let wanted = wanted.get_or_insert_with(|| self.store.closure(parts));
                 if read.iter().any(|place| wanted.contains(place)) {
@@ -33,7 +33,7 @@ impl ObligationChecker<'_> {
             }
             if is_truth {
                 let wanted = wanted.get_or_insert_with(|| self.store.closure(parts));
-                let others = depends.iter().filter(|&&place| !self.store.is_opaque(place) || !behind.contains(&place));
+                let others = depends.iter().filter(|&&place| !self.store.is_opaque(place) || !sources.contains(&place));
                 if others.into_iter().any(|place| wanted.contains(place)) {
                     return opaque.map(Gap::Opaque);
                 }
@@ -43,7 +43,7 @@ impl ObligationChecker<'_> {
     }
 
     /// Returns the Boolean variables that occur in a condition or in the definitions of the condition's variables.
-    fn truths_behind(&mut self, condition: &Condition) -> BTreeSet<SymbolicVariable> {
+    fn booleans_in(&mut self, condition: &Condition) -> BTreeSet<SymbolicVariable> {
         self.store.defined_by(truths(condition))
     }
 
@@ -78,10 +78,10 @@ impl ObligationChecker<'_> {
             Condition::Logical(..) | Condition::Compare(..) => {
                 let mut places = Vec::new();
                 condition.places(&mut places);
-                let behind = self.store.defined_by(places);
+                let sources = self.store.defined_by(places);
                 let is_truth = matches!(condition, Condition::Logical(..));
                 let depends = |place: &SymbolicVariable| {
-                    let reads = self.store.read_behind(*place);
+                    let reads = self.store.inputs_of(*place);
                     match &self.store.places.info(*place).origin {
                         PlaceOrigin::Data(_) => reads.iter().any(|read| wanted.contains(read)),
                         PlaceOrigin::Opaque(_) => is_truth || reads.iter().any(|read| wanted.contains(read)),
@@ -90,8 +90,8 @@ impl ObligationChecker<'_> {
                     }
                 };
                 let leading: Vec<_> =
-                    behind.iter().filter_map(|it| self.exits.leading_to_calls.get(it)).cloned().collect();
-                let may_depend = behind.iter().any(depends) || !self.store.closure(&leading).is_disjoint(wanted);
+                    sources.iter().filter_map(|it| self.exits.leading_to_calls.get(it)).cloned().collect();
+                let may_depend = sources.iter().any(depends) || !self.store.closure(&leading).is_disjoint(wanted);
                 if may_depend { Condition::False } else { condition.clone() }
             }
             Condition::True | Condition::False => condition.clone(),

@@ -10,10 +10,10 @@ use crate::forward::store::{CalleeStops, PlaceOrigin, truths};
 impl ObligationChecker<'_> {
     /// Returns whether a callee certainly accesses elements of a dummy array that lie beyond the end of the actual
     /// argument.
-    pub fn exceeds_tolerance(&mut self, judged: &CheckedStatement, demand: &Obligation) -> bool {
-        let Some(Tolerance::UnusedSurplus(fits)) = &demand.tolerance else { return false };
-        let reached = Condition::all([judged.reached.clone(), demand.guard.clone()]);
-        let chain = [judged.chain.as_slice(), &demand.regions].concat();
+    pub fn exceeds_tolerance(&mut self, checked: &CheckedStatement, obligation: &Obligation) -> bool {
+        let Some(Tolerance::UnusedSurplus(fits)) = &obligation.tolerance else { return false };
+        let reached = Condition::all([checked.reached.clone(), obligation.guard.clone()]);
+        let chain = [checked.chain.as_slice(), &obligation.regions].concat();
         let instances = self
             .store
             .instances(&chain, &reached, fits, CalleeStops::Possible)
@@ -26,26 +26,27 @@ impl ObligationChecker<'_> {
 
     /// If the verdict blames an obligation whose violation may be harmless, blames a harmful obligation of the same
     /// statement instead, if there is one.
-    pub(super) fn blame_harmful(&mut self, judged: &mut CheckedStatement) {
-        let Verdict::Fails(blamed, _) = judged.verdict else { return };
-        if judged.demands[blamed].tolerance.is_none() {
+    pub(super) fn blame_harmful(&mut self, checked: &mut CheckedStatement) {
+        let Verdict::Fails(blamed, _) = checked.verdict else { return };
+        if checked.obligations[blamed].tolerance.is_none() {
             return;
         }
-        let harmful = judged.open.iter().copied().find(|&at| self.exceeds_tolerance(judged, &judged.demands[at]));
+        let harmful =
+            checked.open.iter().copied().find(|&at| self.exceeds_tolerance(checked, &checked.obligations[at]));
         if let Some(harmful) = harmful.filter(|&harmful| harmful != blamed) {
-            judged.verdict = Verdict::Fails(harmful, None);
+            checked.verdict = Verdict::Fails(harmful, None);
         }
     }
 
     /// Returns whether a verdict assumes that a loop in a callee runs, although the loop would run only if a size were
     /// zero or negative. For example, `do k = have + 1, want` is meant to be empty in a call that passes 1 for `want`.
-    pub(super) fn rests_on_empty_loop(&mut self, judged: &CheckedStatement) -> bool {
+    pub(super) fn rests_on_empty_loop(&mut self, checked: &CheckedStatement) -> bool {
         let blamed =
-            if let Verdict::Fails(number, _) = &judged.verdict { std::slice::from_ref(number) } else { &judged.open };
-        let mut demands = blamed.iter().map(|&at| &judged.demands[at]);
-        demands.any(|demand| {
-            matches!(demand.subject, Subject::Callee { .. })
-                && self.needs_size_below_one(&judged.reached, &demand.guard)
+            if let Verdict::Fails(number, _) = &checked.verdict { std::slice::from_ref(number) } else { &checked.open };
+        let mut obligations = blamed.iter().map(|&at| &checked.obligations[at]);
+        obligations.any(|obligation| {
+            matches!(obligation.subject, Subject::Callee { .. })
+                && self.needs_size_below_one(&checked.reached, &obligation.guard)
         })
     }
 

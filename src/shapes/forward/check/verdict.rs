@@ -70,13 +70,13 @@ pub struct CheckedStatement {
     /// The path condition.
     pub reached: Condition,
     /// All the statement's obligations.
-    pub demands: Vec<Obligation>,
+    pub obligations: Vec<Obligation>,
     /// The indices of the obligations that do not always hold.
     pub open: Vec<usize>,
     /// The conditions of the `open` obligations, instantiated for the examined loop iterations.
     pub parts: Vec<Condition>,
     /// The statement's valid but probably unintended behaviours that certainly occur.
-    pub oddities: Vec<Anomaly>,
+    pub anomalies: Vec<Anomaly>,
     /// The verdict.
     pub verdict: Verdict,
     /// The index of an unproved obligation, and values for which it fails.
@@ -92,7 +92,7 @@ impl CheckedStatement {
     /// Returns the array that the statement certainly accesses out of bounds.
     pub fn leaves_bounds_of(&self) -> Option<&str> {
         let Verdict::Fails(number, _) = &self.verdict else { return None };
-        match &self.demands[*number].subject {
+        match &self.obligations[*number].subject {
             Subject::Subscript(of) => Some(&of.array),
             Subject::Shapes { .. } | Subject::Sizes { .. } | Subject::Callee { .. } => None,
         }
@@ -101,14 +101,14 @@ impl CheckedStatement {
     /// Counts the subscripts of an array that are not always within its bounds.
     pub fn open_subscripts_of(&self, name: &str) -> usize {
         let is_of_array =
-            |&&number: &&usize| matches!(&self.demands[number].subject, Subject::Subscript(of) if of.array == name);
+            |&&number: &&usize| matches!(&self.obligations[number].subject, Subject::Subscript(of) if of.array == name);
         self.open.iter().filter(is_of_array).count()
     }
 }
 
 /// Returns whether all unproved obligations of a statement belong to `rule`.
-pub fn is_of_callee(judged: &CheckedStatement, rule: &'static Rule) -> bool {
-    judged.open.iter().all(|&number| judged.demands[number].rule == rule)
+pub fn is_of_callee(checked: &CheckedStatement, rule: &'static Rule) -> bool {
+    checked.open.iter().all(|&number| checked.obligations[number].rule == rule)
 }
 
 /// The reason why a failure cannot be shown to be certain.

@@ -212,11 +212,11 @@ impl ValueStore {
         if there.unreached == Condition::True {
             return None;
         }
-        let demanded = self.replaced(replacement, condition)?;
-        if there.unknown.iter().any(|&place| !demanded.mentions(place)) {
+        let required = self.replaced(replacement, condition)?;
+        if there.unknown.iter().any(|&place| !required.mentions(place)) {
             return None;
         }
-        let condition = Condition::any([there.unreached.clone(), demanded]);
+        let condition = Condition::any([there.unreached.clone(), required]);
         (condition != Condition::True).then(|| Instance { iterations, condition, reached: there.around.clone() })
     }
 

@@ -110,7 +110,7 @@ impl ValueStore {
                 if let Some(definition) = self.definition(place) {
                     definition.places(&mut pending);
                 }
-                pending.extend(self.read_behind(place));
+                pending.extend(self.inputs_of(place));
             }
         }
         met.into_iter().collect()

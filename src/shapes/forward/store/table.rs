@@ -40,7 +40,7 @@ impl ValueStore {
     }
 
     /// Returns the variables from which the value of an unmodelled variable is computed.
-    pub fn read_behind(&self, place: SymbolicVariable) -> &[SymbolicVariable] {
+    pub fn inputs_of(&self, place: SymbolicVariable) -> &[SymbolicVariable] {
         match &self.places.info(place).origin {
             PlaceOrigin::Opaque(reads) | PlaceOrigin::Data(reads) => reads,
             PlaceOrigin::Entry(_) | PlaceOrigin::Element | PlaceOrigin::Counted | PlaceOrigin::Joined => &[],
@@ -48,9 +48,9 @@ impl ValueStore {
     }
 
     /// Returns a sorted list of the given variables and of the inputs of each unmodelled variable among them.
-    pub fn with_read_behind(&self, mut places: Vec<SymbolicVariable>) -> Vec<SymbolicVariable> {
-        let behind: Vec<SymbolicVariable> = places.iter().flat_map(|&place| self.read_behind(place)).copied().collect();
-        places.extend(behind);
+    pub fn with_inputs(&self, mut places: Vec<SymbolicVariable>) -> Vec<SymbolicVariable> {
+        let sources: Vec<SymbolicVariable> = places.iter().flat_map(|&place| self.inputs_of(place)).copied().collect();
+        places.extend(sources);
         places.sort_unstable();
         places.dedup();
         places

@@ -8,7 +8,7 @@ use camfort_syntax::ExpressionKind;
 use camfort_syntax::visit::walk_subexpressions;
 
 use super::bounds::SectionText;
-use super::world::{ArrayId, ChangedComputation, JudgedStatement};
+use super::world::{ArrayId, ChangedComputation, CheckedStatement};
 use crate::check::input::CheckInput;
 use crate::check::notation;
 use crate::computations::{AbsoluteIndex, Axis, ClassifiedRead, Coordinate, LeftSide, WrittenForm, WrittenSubscript};
@@ -105,20 +105,20 @@ impl CoordinateEdit {
 /// Generates the candidate changes to the subscripts of one reference.
 pub(super) fn of_reference(
     input: CheckInput<'_>,
-    judged: &JudgedStatement<'_>,
+    checked: &CheckedStatement<'_>,
     array: ArrayId,
     span: Span,
 ) -> Vec<Change> {
-    let all = judged.reads(array);
+    let all = checked.reads(array);
     // A read that is not written at this span cannot be changed here.
     let Some(pattern) = all.iter().find(|read| read.span == span && read.ordinal == 0) else { return Vec::new() };
     let Some(texts) = texts_of(input, &pattern.subscripts) else { return Vec::new() };
     let mut found = Vec::new();
-    let variables = judged.variables_at(pattern.statement);
+    let variables = checked.variables_at(pattern.statement);
     for new in subscripts(input, &pattern.subscripts, &pattern.coordinates, &texts, &variables, &|axis| {
-        sections(input, judged, axis, span)
+        sections(input, checked, axis, span)
     }) {
-        if moves_lower_bound(input, judged.key(array), &texts, &new.texts) {
+        if moves_lower_bound(input, checked.key(array), &texts, &new.texts) {
             continue;
         }
         let mut reads = all.to_vec();
@@ -159,8 +159,8 @@ pub(super) fn is_movable(input: CheckInput<'_>, read: &ClassifiedRead) -> bool {
 }
 
 /// Generates the candidate changes to the subscripts of the left side.
-pub(super) fn of_left_side(input: CheckInput<'_>, judged: &JudgedStatement<'_>) -> Vec<Change> {
-    let left = &judged.computation.left;
+pub(super) fn of_left_side(input: CheckInput<'_>, checked: &CheckedStatement<'_>) -> Vec<Change> {
+    let left = &checked.computation.left;
     let (Some(pattern), Some(coordinates)) = (&left.written, coordinates_of(left)) else { return Vec::new() };
     let Some(texts) = texts_of(input, &pattern.subscripts) else { return Vec::new() };
     let mut found = Vec::new();
@@ -169,9 +169,9 @@ pub(super) fn of_left_side(input: CheckInput<'_>, judged: &JudgedStatement<'_>) 
     for (one, axis) in written.iter_mut().zip(&left.subscripts).filter(|(one, _)| one.form != WrittenForm::Several) {
         one.form = if axis.is_some() { WrittenForm::Direct } else { WrittenForm::Computed };
     }
-    let variables = judged.variables_at(judged.computation.statement);
+    let variables = checked.variables_at(checked.computation.statement);
     for new in subscripts(input, &written, &coordinates, &texts, &variables, &|axis| {
-        sections(input, judged, axis, pattern.span)
+        sections(input, checked, axis, pattern.span)
     }) {
         if moves_lower_bound(input, left.array.as_ref(), &texts, &new.texts) {
             continue;
@@ -223,10 +223,10 @@ fn texts_of(input: CheckInput<'_>, written: &[WrittenSubscript]) -> Option<Vec<S
 
 /// Returns the texts of the array sections in an assignment that correspond to the section `axis` of the left side. The
 /// sections in the reference at the span `reference` are omitted.
-fn sections(input: CheckInput<'_>, judged: &JudgedStatement<'_>, axis: Axis, reference: Span) -> Vec<String> {
+fn sections(input: CheckInput<'_>, checked: &CheckedStatement<'_>, axis: Axis, reference: Span) -> Vec<String> {
     // A section in an array constructor is only part of the conforming operand.
     let mut has_constructor = false;
-    if let Some((_, value, _)) = assignment_of(&input.scopes.tree.statements[judged.computation.statement].kind) {
+    if let Some((_, value, _)) = assignment_of(&input.scopes.tree.statements[checked.computation.statement].kind) {
         walk_subexpressions(value, &mut |part| {
             has_constructor |= matches!(part.kind, ExpressionKind::ArrayConstructor { .. })
         });
@@ -234,9 +234,9 @@ fn sections(input: CheckInput<'_>, judged: &JudgedStatement<'_>, axis: Axis, ref
     if has_constructor {
         return Vec::new();
     }
-    let left = &judged.computation.left;
+    let left = &checked.computation.left;
     let on_left = left.written.iter().flat_map(|one| one.subscripts.iter().zip(left.subscripts.iter().copied()));
-    let reads = judged.all_reads().filter(|read| read.statement == judged.computation.statement && read.ordinal == 0);
+    let reads = checked.all_reads().filter(|read| read.statement == checked.computation.statement && read.ordinal == 0);
     let on_right = reads.flat_map(|read| read.subscripts.iter().zip(read.coordinates.iter().map(Coordinate::axis)));
     let others = on_left.chain(on_right).filter(|(one, of)| *of == Some(axis) && !reference.encloses(one.span));
     others.filter_map(|(one, _)| notation::compact(input.scopes.tree, one.span)).collect()
@@ -384,19 +384,19 @@ fn moves_lower_bound(input: CheckInput<'_>, array: Option<&ArrayKey>, before: &[
 /// cannot be transferred to the other array, as with a read inside a function.
 pub(super) fn renamed(
     input: CheckInput<'_>,
-    judged: &JudgedStatement<'_>,
+    checked: &CheckedStatement<'_>,
     from: ArrayId,
     to: ArrayId,
     span: Span,
 ) -> Option<Change> {
     let (moved, kept): (Vec<ClassifiedRead>, Vec<ClassifiedRead>) =
-        judged.reads(from).iter().cloned().partition(|read| read.span == span);
-    if judged.is_open(from) || moved.iter().any(|read| read.ordinal != 0) {
+        checked.reads(from).iter().cloned().partition(|read| read.span == span);
+    if checked.is_open(from) || moved.iter().any(|read| read.ordinal != 0) {
         return None;
     }
-    let mut reads = judged.reads(to).to_vec();
+    let mut reads = checked.reads(to).to_vec();
     reads.extend(moved);
-    let replacement = with_name(input, span, judged.spelling(from), judged.spelling(to))?;
+    let replacement = with_name(input, span, checked.spelling(from), checked.spelling(to))?;
     let changed = ChangedComputation { left: None, reads: [(from, kept), (to, reads)].into() };
     Some(Change {
         slip: Slip::Name,

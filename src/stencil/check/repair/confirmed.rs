@@ -8,7 +8,7 @@ use camfort_source::Span;
 use camfort_syntax::UnitId;
 
 use super::definition::scalars;
-use super::world::JudgedStatement;
+use super::world::CheckedStatement;
 use crate::check::input::CheckInput;
 use crate::spec::Approximation;
 
@@ -25,16 +25,16 @@ impl Confirmed {
     /// Collects the confirmed reads of the statements in `conforming`, which must have no findings.
     pub(crate) fn new<'j, 's: 'j>(
         input: CheckInput<'_>,
-        conforming: impl Iterator<Item = &'j JudgedStatement<'s>>,
+        conforming: impl Iterator<Item = &'j CheckedStatement<'s>>,
     ) -> Self {
         let mut confirmed = Confirmed::default();
-        for judged in conforming {
+        for checked in conforming {
             let is_exact = |&group: &usize| {
-                judged.groups[group].claims.iter().any(|one| one.specification.approximation == Approximation::Exact)
+                checked.groups[group].claims.iter().any(|one| one.specification.approximation == Approximation::Exact)
             };
-            for read in (0..judged.groups.len()).filter(is_exact).flat_map(|at| judged.reads(judged.array_of(at))) {
+            for read in (0..checked.groups.len()).filter(is_exact).flat_map(|at| checked.reads(checked.array_of(at))) {
                 confirmed.references.insert(read.span);
-                confirmed.indices.extend(scalars(input, read).map(|name| (judged.computation.unit, name)));
+                confirmed.indices.extend(scalars(input, read).map(|name| (checked.computation.unit, name)));
             }
         }
         confirmed

@@ -10,7 +10,7 @@ use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
 
 use super::change::{Change, ChangeSite};
-use super::world::JudgedStatement;
+use super::world::CheckedStatement;
 use crate::check::input::CheckInput;
 
 /// The references in a file's computations, keyed by array, dimension, and the first name in that subscript.
@@ -38,10 +38,10 @@ impl<'s> Conventions<'s> {
 
     /// Returns by how much a repair increases the number of unconventional subscripts. A subscript is unconventional if
     /// no other reference to the array uses its variable in that dimension, or if its reference repeats the variable.
-    pub(crate) fn deviation(&self, judged: &JudgedStatement<'s>, change: &Change) -> isize {
+    pub(crate) fn deviation(&self, checked: &CheckedStatement<'s>, change: &Change) -> isize {
         let array = match change.site {
-            ChangeSite::Reference(array) => judged.key(array),
-            ChangeSite::LeftSide => judged.computation.left.array.as_ref(),
+            ChangeSite::Reference(array) => checked.key(array),
+            ChangeSite::LeftSide => checked.computation.left.array.as_ref(),
             ChangeSite::Definition => None,
         };
         let Some(array) = array else { return 0 };

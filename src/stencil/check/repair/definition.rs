@@ -7,7 +7,7 @@ use camfort_source::Span;
 
 use super::bounds::{moved_bound, split_number};
 use super::change::{Change, ChangeSite, Slip, distances, slip_of};
-use super::world::{ArrayId, ChangedComputation, JudgedStatement};
+use super::world::{ArrayId, ChangedComputation, CheckedStatement};
 use crate::check::input::CheckInput;
 use crate::check::notation;
 use crate::computations::{ClassifiedRead, Coordinate};
@@ -16,14 +16,14 @@ use crate::computations::{ClassifiedRead, Coordinate};
 /// is skipped if a statement that satisfies its specification also uses it.
 pub(super) fn changes(
     input: CheckInput<'_>,
-    judged: &JudgedStatement<'_>,
+    checked: &CheckedStatement<'_>,
     arrays: &[ArrayId],
     is_confirmed: impl Fn(&str) -> bool,
 ) -> Vec<Change> {
-    let reads = arrays.iter().flat_map(|&array| judged.reads(array));
+    let reads = arrays.iter().flat_map(|&array| checked.reads(array));
     let mut names: BTreeSet<String> = reads.flat_map(|read| scalars(input, read)).collect();
     names.retain(|name| !is_confirmed(name));
-    names.iter().flat_map(|name| of_name(input, judged, arrays, name)).collect()
+    names.iter().flat_map(|name| of_name(input, checked, arrays, name)).collect()
 }
 
 /// Returns the lower-case names of the scalars that form a whole subscript of a read and are computed from a loop
@@ -41,13 +41,13 @@ fn scalar(input: CheckInput<'_>, read: &ClassifiedRead, dimension: usize) -> Opt
     is_name.then(|| text.to_ascii_lowercase())
 }
 
-fn of_name(input: CheckInput<'_>, judged: &JudgedStatement<'_>, arrays: &[ArrayId], name: &str) -> Vec<Change> {
-    let Some(span) = definition(input, judged, name) else { return Vec::new() };
+fn of_name(input: CheckInput<'_>, checked: &CheckedStatement<'_>, arrays: &[ArrayId], name: &str) -> Vec<Change> {
+    let Some(span) = definition(input, checked, name) else { return Vec::new() };
     let Some(text) = notation::compact(input.scopes.tree, span) else { return Vec::new() };
     let moved = |by: i64| {
         let mut changed = ChangedComputation::default();
         for &array in arrays {
-            let mut reads = judged.reads(array).to_vec();
+            let mut reads = checked.reads(array).to_vec();
             let mut moves = false;
             for read in &mut reads {
                 for dimension in 0..read.subscripts.len() {
@@ -78,12 +78,12 @@ fn of_name(input: CheckInput<'_>, judged: &JudgedStatement<'_>, arrays: &[ArrayI
 
 /// Returns the right side of the only assignment to a scalar in the unit of a computation, or `None` if there are
 /// several assignments or none.
-fn definition(input: CheckInput<'_>, judged: &JudgedStatement<'_>, name: &str) -> Option<Span> {
+fn definition(input: CheckInput<'_>, checked: &CheckedStatement<'_>, name: &str) -> Option<Span> {
     let tree = input.scopes.tree;
     let name = tree.names.get(name)?;
     let mut found = tree.statements.iter_enumerated().filter_map(|(id, statement)| {
         let (target, value, _) = assignment_of(&statement.kind)?;
-        let is_meant = target.as_name()?.name == name && tree.unit_of[id] == Some(judged.computation.unit);
+        let is_meant = target.as_name()?.name == name && tree.unit_of[id] == Some(checked.computation.unit);
         is_meant.then_some(value.span)
     });
     let first = found.next()?;

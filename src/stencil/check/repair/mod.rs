@@ -31,7 +31,7 @@ use world::{ArrayId, conforms};
 
 pub(super) use confirmed::Confirmed;
 pub(super) use convention::Conventions;
-pub(super) use world::{JudgedGroup, JudgedStatement};
+pub(super) use world::{CheckedGroup, CheckedStatement};
 
 /// The maximum number of equally likely repairs that are reported as hints.
 const MAX_HINTS: usize = 3;
@@ -41,7 +41,7 @@ const MAX_READS: usize = 200;
 
 /// The candidate changes that make one statement satisfy its specifications.
 pub(super) struct Repairs<'j, 's> {
-    judged: &'j JudgedStatement<'s>,
+    checked: &'j CheckedStatement<'s>,
     candidates: Vec<(Likelihood, Change)>,
 }
 
@@ -61,31 +61,32 @@ impl<'j, 's> Repairs<'j, 's> {
     /// Finds the repairs for a statement with findings.
     pub(super) fn new(
         input: CheckInput<'_>,
-        judged: &'j JudgedStatement<'s>,
+        checked: &'j CheckedStatement<'s>,
         conventions: &Conventions<'s>,
         confirmed: &Confirmed,
     ) -> Self {
         let mut candidates: Vec<(Likelihood, Change)> = Vec::new();
-        let possible = if limits::exceeds!(judged.all_reads().count(), MAX_READS) {
+        let possible = if limits::exceeds!(checked.all_reads().count(), MAX_READS) {
             Vec::new()
         } else {
-            changes(input, judged, confirmed)
+            changes(input, checked, confirmed)
         };
         for change in possible {
             let is_new = |(_, other): &(Likelihood, Change)| {
                 (other.span, &other.replacement) != (change.span, &change.replacement)
             };
-            if conforms(input, judged, &change.changed) && candidates.iter().all(is_new) {
-                let (deviation, disorder) = (conventions.deviation(judged, &change), order::disorder(judged, &change));
+            if conforms(input, checked, &change.changed) && candidates.iter().all(is_new) {
+                let (deviation, disorder) =
+                    (conventions.deviation(checked, &change), order::disorder(checked, &change));
                 candidates.push((Likelihood { deviation, slip: change.slip, disorder }, change));
             }
         }
-        Repairs { judged, candidates }
+        Repairs { checked, candidates }
     }
 
     /// Returns the indices of the statement's findings.
     pub(super) fn findings(&self) -> impl Iterator<Item = usize> {
-        self.judged.groups.iter().filter_map(|group| group.finding)
+        self.checked.groups.iter().filter_map(|group| group.finding)
     }
 
     /// Returns the most likely changes: first by the number of statements that they repair, then by the kind of
@@ -172,35 +173,36 @@ struct Likelihood {
 }
 
 /// Returns all candidate changes that might remove every finding of a statement.
-fn changes(input: CheckInput<'_>, judged: &JudgedStatement<'_>, confirmed: &Confirmed) -> Vec<Change> {
-    let failing = judged.failing();
-    let spans = |array: ArrayId| judged.reads(array).iter().map(|read| read.span).collect::<BTreeSet<Span>>();
+fn changes(input: CheckInput<'_>, checked: &CheckedStatement<'_>, confirmed: &Confirmed) -> Vec<Change> {
+    let failing = checked.failing();
+    let spans = |array: ArrayId| checked.reads(array).iter().map(|read| read.span).collect::<BTreeSet<Span>>();
     let mut found = Vec::new();
     if let [array] = failing.as_slice() {
-        for span in world::suspects(input, judged, *array) {
-            found.extend(change::of_reference(input, judged, *array, span));
+        for span in world::suspects(input, checked, *array) {
+            found.extend(change::of_reference(input, checked, *array, span));
         }
     }
-    let read = (0..judged.computation.arrays.len()).map(ArrayId::Read);
+    let read = (0..checked.computation.arrays.len()).map(ArrayId::Read);
     let all: Vec<ArrayId> =
         read.chain(failing.iter().copied().filter(|array| matches!(array, ArrayId::Missing(_)))).collect();
     for &from in &all {
         for &to in all.iter().filter(|to| **to != from) {
             if failing.iter().all(|array| [from, to].contains(array)) {
-                found.extend(spans(from).into_iter().filter_map(|span| change::renamed(input, judged, from, to, span)));
+                found
+                    .extend(spans(from).into_iter().filter_map(|span| change::renamed(input, checked, from, to, span)));
             }
         }
     }
     // Specifications often do not determine the variable of a subscript.
     let is_open = |change: &Change| matches!(change.slip, Slip::Variable | Slip::Swap);
     found.retain(|change| is_open(change) || !confirmed.references.contains(&change.span));
-    let is_confirmed = |name: &str| confirmed.indices.contains(&(judged.computation.unit, name.to_owned()));
-    found.extend(definition::changes(input, judged, &all, is_confirmed));
+    let is_confirmed = |name: &str| confirmed.indices.contains(&(checked.computation.unit, name.to_owned()));
+    found.extend(definition::changes(input, checked, &all, is_confirmed));
     // One finding is no evidence against the left side if the cause may be a read for which no change is tried.
     let is_tried =
         |read: &ClassifiedRead| change::is_movable(input, read) && !confirmed.references.contains(&read.span);
-    if !matches!(failing.as_slice(), [array] if !judged.reads(*array).iter().all(is_tried)) {
-        found.extend(change::of_left_side(input, judged));
+    if !matches!(failing.as_slice(), [array] if !checked.reads(*array).iter().all(is_tried)) {
+        found.extend(change::of_left_side(input, checked));
     }
     found
 }

@@ -3,7 +3,7 @@
 use camfort_source::Span;
 
 use super::change::{Change, ChangeSite, Slip};
-use super::world::{ArrayId, JudgedStatement};
+use super::world::{ArrayId, CheckedStatement};
 use crate::computations::{Axis, ClassifiedRead, Coordinate};
 
 /// A measure of how unusual the order of an array's reads is in the source. The number counts the pairs of reads that
@@ -14,13 +14,13 @@ pub(super) type Disorder = (usize, bool);
 /// Measures how much the order of the reads after a change differs from the rest of the computation. If two references
 /// are identical by mistake, either may be wrong. But programmers write the offsets of a statement in one direction, as
 /// in `a(i+1) - a(i-1)` next to `b(i+1) - b(i-1)`, and more often upwards than downwards.
-pub(super) fn disorder(judged: &JudgedStatement<'_>, change: &Change) -> Disorder {
+pub(super) fn disorder(checked: &CheckedStatement<'_>, change: &Change) -> Disorder {
     let ChangeSite::Reference(array) = change.site else { return Disorder::default() };
     let Some(after) = change.changed.reads.get(&array) else { return Disorder::default() };
     if matches!(change.slip, Slip::Swap | Slip::Variable) {
-        return (unusual_axes(judged, array, change.span, after), false);
+        return (unusual_axes(checked, array, change.span, after), false);
     }
-    let before = judged.reads(array);
+    let before = checked.reads(array);
     let is_twin = |read: &ClassifiedRead| {
         let is_same = |own: &ClassifiedRead| own.span == change.span && own.coordinates == read.coordinates;
         read.span != change.span && before.iter().any(is_same)
@@ -30,8 +30,8 @@ pub(super) fn disorder(judged: &JudgedStatement<'_>, change: &Change) -> Disorde
     }
     let (upwards, downwards) = count_directions(after);
     let (mut up_in_others, mut down_in_others) = (0, 0);
-    for other in others(judged, array) {
-        let (up, down) = count_directions(judged.reads(other));
+    for other in others(checked, array) {
+        let (up, down) = count_directions(checked.reads(other));
         up_in_others += up;
         down_in_others += down;
     }
@@ -40,21 +40,21 @@ pub(super) fn disorder(judged: &JudgedStatement<'_>, change: &Change) -> Disorde
 }
 
 /// Returns the arrays of a computation other than `array`.
-fn others<'j>(judged: &'j JudgedStatement<'_>, array: ArrayId) -> impl Iterator<Item = ArrayId> + 'j {
-    (0..judged.computation.arrays.len()).map(ArrayId::Read).filter(move |other| *other != array)
+fn others<'j>(checked: &'j CheckedStatement<'_>, array: ArrayId) -> impl Iterator<Item = ArrayId> + 'j {
+    (0..checked.computation.arrays.len()).map(ArrayId::Read).filter(move |other| *other != array)
 }
 
 /// Counts how often a subscript of the reference at `span` uses a different loop variable from the corresponding
 /// subscript of the left side or of another reference.
-fn unusual_axes(judged: &JudgedStatement<'_>, array: ArrayId, span: Span, after: &[ClassifiedRead]) -> usize {
+fn unusual_axes(checked: &CheckedStatement<'_>, array: ArrayId, span: Span, after: &[ClassifiedRead]) -> usize {
     let Some(changed) = after.iter().find(|read| read.span == span) else { return 0 };
     let own = axes_of(changed);
     let differing = |other: &[Option<Axis>]| {
         own.iter().zip(other).filter(|(one, other)| one.is_some() && other.is_some() && one != other).count()
     };
-    let other_reads = others(judged, array).flat_map(|other| judged.reads(other));
+    let other_reads = others(checked, array).flat_map(|other| checked.reads(other));
     let of_reads = other_reads.chain(after.iter().filter(|read| read.span != span));
-    of_reads.map(|read| differing(&axes_of(read))).sum::<usize>() + differing(&judged.computation.left.subscripts)
+    of_reads.map(|read| differing(&axes_of(read))).sum::<usize>() + differing(&checked.computation.left.subscripts)
 }
 
 fn axes_of(read: &ClassifiedRead) -> Vec<Option<Axis>> {

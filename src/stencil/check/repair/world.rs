@@ -30,7 +30,7 @@ pub(crate) enum ArrayId {
 
 /// The claims on one array of a computation.
 #[derive(Clone, Debug)]
-pub(crate) struct JudgedGroup<'s> {
+pub(crate) struct CheckedGroup<'s> {
     /// The index of the array in the computation, or `None` if the array is not read.
     pub array: Option<usize>,
     /// The array's name as spelt in the specification.
@@ -43,14 +43,14 @@ pub(crate) struct JudgedGroup<'s> {
 
 /// An array computation with all the claims that its specifications make.
 #[derive(Clone, Debug)]
-pub(crate) struct JudgedStatement<'s> {
+pub(crate) struct CheckedStatement<'s> {
     /// The computation.
     pub computation: &'s Computation,
     /// The claims, grouped by array.
-    pub groups: Vec<JudgedGroup<'s>>,
+    pub groups: Vec<CheckedGroup<'s>>,
 }
 
-impl<'s> JudgedStatement<'s> {
+impl<'s> CheckedStatement<'s> {
     /// Returns the array that a group of claims describes.
     pub(crate) fn array_of(&self, group: usize) -> ArrayId {
         self.groups[group].array.map_or(ArrayId::Missing(group), ArrayId::Read)
@@ -128,17 +128,17 @@ pub(crate) struct ChangedComputation {
 }
 
 /// Returns whether all claims on a computation hold after a change.
-pub(super) fn conforms(input: CheckInput<'_>, judged: &JudgedStatement<'_>, changed: &ChangedComputation) -> bool {
-    let left = changed.left.as_ref().unwrap_or(&judged.computation.left);
-    (0..judged.groups.len()).all(|number| {
-        let group = &judged.groups[number];
-        let array = judged.array_of(number);
+pub(super) fn conforms(input: CheckInput<'_>, checked: &CheckedStatement<'_>, changed: &ChangedComputation) -> bool {
+    let left = changed.left.as_ref().unwrap_or(&checked.computation.left);
+    (0..checked.groups.len()).all(|number| {
+        let group = &checked.groups[number];
+        let array = checked.array_of(number);
         let reads = match changed.reads.get(&array) {
             Some(reads) => reads,
-            None if changed.left.is_some() => judged.reads(array),
+            None if changed.left.is_some() => checked.reads(array),
             None => return group.finding.is_none(),
         };
-        let stays_open = judged.is_open(array) && reads.iter().any(has_any_index);
+        let stays_open = checked.is_open(array) && reads.iter().any(has_any_index);
         !stays_open && holds(input, left, &group.claims, reads)
     })
 }
@@ -150,13 +150,13 @@ fn has_any_index(read: &ClassifiedRead) -> bool {
 /// Returns the spans of the references to an array at which a single repair is worth trying. The candidates are a read
 /// that the specification disallows, or two identical reads that must differ, or all reads if the only fault is a
 /// missing read. The set is empty if one change cannot be enough.
-pub(super) fn suspects(input: CheckInput<'_>, judged: &JudgedStatement<'_>, array: ArrayId) -> BTreeSet<Span> {
-    let reads = judged.reads(array);
-    if judged.is_open(array) {
+pub(super) fn suspects(input: CheckInput<'_>, checked: &CheckedStatement<'_>, array: ArrayId) -> BTreeSet<Span> {
+    let reads = checked.reads(array);
+    if checked.is_open(array) {
         return reads.iter().filter(|read| has_any_index(read)).map(|read| read.span).collect();
     }
     let mut suspects: BTreeSet<Span> = reads.iter().map(|read| read.span).collect();
-    let Ok(relation) = relate(&judged.computation.left, reads, input.paper) else { return suspects };
+    let Ok(relation) = relate(&checked.computation.left, reads, input.paper) else { return suspects };
     // The default loop variable of a dimension depends on all reads, so one mistake can make the others look wrong.
     let axes = |read: &ClassifiedRead| read.coordinates.iter().map(Coordinate::axis).collect::<Vec<_>>();
     let have_same_axes = reads.windows(2).all(|pair| axes(&pair[0]) == axes(&pair[1]));
@@ -164,8 +164,8 @@ pub(super) fn suspects(input: CheckInput<'_>, judged: &JudgedStatement<'_>, arra
         return suspects;
     }
     let mut must_be_among = |spans: &BTreeSet<Span>| suspects.retain(|span| spans.contains(span));
-    let groups = (0..judged.groups.len()).filter(|&group| judged.array_of(group) == array);
-    for attached in groups.flat_map(|group| &judged.groups[group].claims) {
+    let groups = (0..checked.groups.len()).filter(|&group| checked.array_of(group) == array);
+    for attached in groups.flat_map(|group| &checked.groups[group].claims) {
         let said = &attached.specification;
         if said.approximation != Approximation::AtLeast
             && let Ok(meaning) = claim::meaning(input, attached, relation.usual.len(), &relation.usual)

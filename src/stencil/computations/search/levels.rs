@@ -15,7 +15,7 @@ pub(super) struct LeftOut {
     /// The path levels of the ancestors whose variable had an earlier value that the search skipped.
     pub(super) history: PathLevels,
     /// The path levels of the ancestors to which a data-flow cycle leads back.
-    pub(super) rings: PathLevels,
+    pub(super) cycles: PathLevels,
 }
 
 impl LeftOut {
@@ -23,13 +23,13 @@ impl LeftOut {
     /// search is complete.
     pub(super) fn deepest(&self) -> Option<usize> {
         let deepest = |levels: &PathLevels| levels.as_ref().and_then(|levels| levels.maximum());
-        deepest(&self.history).max(deepest(&self.rings))
+        deepest(&self.history).max(deepest(&self.cycles))
     }
 
     /// Adds the reasons why the search below another statement is incomplete.
     pub(super) fn join(&mut self, other: &LeftOut) {
         join(&mut self.history, &other.history);
-        join(&mut self.rings, &other.rings);
+        join(&mut self.cycles, &other.cycles);
     }
 }
 

@@ -21,9 +21,9 @@
 //! is [plain](FlowSearch::is_plain). The path does not matter for it, so its reads are gathered in any order.
 
 mod distances;
-mod handed_over;
 mod levels;
 mod node;
+mod passed_to_unknown;
 mod reaching;
 mod state;
 #[cfg(test)]
@@ -40,7 +40,7 @@ use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 use rustc_hash::FxHashMap;
 
-use super::called::{SubroutineCall, handed_reads};
+use super::called::{SubroutineCall, passed_reads};
 use super::contribution::{Contribution, Root, SharedDistance};
 use super::reads::references;
 use super::subscript::ArrayReference;
@@ -74,8 +74,8 @@ pub(super) struct FlowSearch<'a, 't> {
     reaching: IndexVec<FlowNodeId, Option<Rc<Inflow>>>,
     /// A cache of the reads that flow into a set of unknown calls, keyed by the root's loop and the calls. Most roots
     /// in a loop reach the same calls.
-    handed_over: FxHashMap<(Option<LoopId>, Vec<FlowNodeId>), Vec<Contribution>>,
-    /// The total number of definitions, calls and reads in the caches `reaching` and `handed_over`.
+    passed_to_unknown: FxHashMap<(Option<LoopId>, Vec<FlowNodeId>), Vec<Contribution>>,
+    /// The total number of definitions, calls and reads in the caches `reaching` and `passed_to_unknown`.
     remembered: usize,
     /// The reads that may be missing from a root whose search was abandoned. They are computed when the first search is
     /// abandoned.
@@ -115,7 +115,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
             own: index_vec![None; count],
             unknown_calls: FxHashMap::default(),
             reaching: index_vec![None; count],
-            handed_over: FxHashMap::default(),
+            passed_to_unknown: FxHashMap::default(),
             remembered: 0,
             missed: None,
             plain: index_vec![None; count],
@@ -172,9 +172,9 @@ impl<'a, 't> FlowSearch<'a, 't> {
         }
         self.found = found_before;
         let mut ordered = Vec::with_capacity(assignments.len());
-        for mut ring in kosaraju_scc(&graph) {
-            ring.sort_unstable();
-            ordered.extend(ring.iter().rev().filter_map(|node| assignments.get(node.index())));
+        for mut cycle in kosaraju_scc(&graph) {
+            cycle.sort_unstable();
+            ordered.extend(cycle.iter().rev().filter_map(|node| assignments.get(node.index())));
         }
         ordered
     }
@@ -201,7 +201,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
                 None => self.state.leave(),
             }
         }
-        self.hand_over(&mut root);
+        self.pass_to_unknown(&mut root);
         if root.is_incomplete && (self.visits > VISITS || self.hops > HOPS || self.found > FOUND) {
             root.contributions.extend_from_slice(self.perhaps_missed());
         }
@@ -358,7 +358,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
             read: Rc::clone(read),
             position,
             distance: Rc::clone(&shared),
-            is_handed_over: read.is_handed_over,
+            is_passed_to_unknown: read.is_passed_to_unknown,
         };
         let at = root.position;
         let belonging = own.reads.iter().filter(|read| belongs(self.unit, at, position, read));
@@ -406,7 +406,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         call: Option<&SubroutineCall<'_, '_>>,
     ) -> Rc<Own> {
         let own = self.unknown_calls.entry(position).or_insert_with(|| {
-            let reads = shared(handed_reads(self.unit, position, call));
+            let reads = shared(passed_reads(self.unit, position, call));
             Rc::new(Own { reads, unknown_call: Some(node), ..Own::default() })
         });
         Rc::clone(self.own[node].insert(Rc::clone(own)))
@@ -450,7 +450,7 @@ fn shared(references: Vec<ArrayReference>) -> Vec<Rc<ArrayReference>> {
 
 /// Returns the key for sorting and deduplicating the reads that flow to a root.
 fn key(of: &Contribution) -> (FlowPosition, Span, u32, &ArrayKey, bool, &SharedDistance) {
-    (of.position, of.read.span, of.read.ordinal, &of.read.array, of.is_handed_over, &of.distance)
+    (of.position, of.read.span, of.read.ordinal, &of.read.array, of.is_passed_to_unknown, &of.distance)
 }
 
 /// Returns whether a read that flows to a root counts as part of the root's computation. The read must be in the root's

@@ -117,7 +117,7 @@ impl SearchState {
     pub(super) fn is_known(&mut self, node: FlowNodeId, distance: DistanceId) -> bool {
         let on_path = self.level[node].filter(|&level| self.path[level].distance == distance);
         if let Some(level) = on_path {
-            self.leave_out(|left_out| insert(&mut left_out.rings, level));
+            self.leave_out(|left_out| insert(&mut left_out.cycles, level));
             return true;
         }
         let met = self.met[node].iter().find(|met| met.distance == distance);
@@ -153,7 +153,7 @@ impl SearchState {
         }
         // The step's own level is irrelevant to the steps above it.
         remove(&mut step.left_out.history, height);
-        remove(&mut step.left_out.rings, height);
+        remove(&mut step.left_out.cycles, height);
         for (node, distance) in std::mem::take(&mut step.waiting) {
             self.released(node, distance, height, &step.left_out);
         }
@@ -170,7 +170,7 @@ impl SearchState {
         if remove(&mut below.history, height) {
             return;
         }
-        remove(&mut below.rings, height);
+        remove(&mut below.cycles, height);
         below.join(left);
         self.wait(node, distance, below);
     }

@@ -30,7 +30,7 @@ struct Program {
     scalars: usize,
     before: Vec<Assigned>,
     body: Body,
-    behind: Vec<Assigned>,
+    after: Vec<Assigned>,
     /// The number of the scalar that is assigned to an array element at the end of the loop body.
     result: usize,
 }
@@ -113,7 +113,7 @@ fn program() -> impl Strategy<Value = Program> {
     // With few scalars, more values come from earlier iterations.
     let scalars = prop_oneof![3 => 2..=5_usize, 1 => 6..=8_usize];
     (scalars, assignments(2), body(3..9, 1), assignments(1), 0..8_usize)
-        .prop_map(|(scalars, before, body, behind, result)| Program { scalars, before, body, behind, result })
+        .prop_map(|(scalars, before, body, after, result)| Program { scalars, before, body, after, result })
 }
 
 /// Writes the Fortran source of a generated program. Each assignment reads a different element of the array `a`.
@@ -209,7 +209,7 @@ impl Program {
         writer.line(format_args!("real :: a(n), b(n), {}", names.join(", ")));
         writer.all_assigned(&self.before);
         writer.body(&self.body, Some(self.result));
-        writer.all_assigned(&self.behind);
+        writer.all_assigned(&self.after);
         writer.line(format_args!("end"));
         writer.line(format_args!("subroutine pick(u, v, w, r)\nreal :: u, v, w, r\nr = u + v\nend"));
         writer.text
@@ -230,7 +230,7 @@ struct AllPaths<'a, 't> {
     path: Vec<(FlowNodeId, Option<VariableId>)>,
     flowing: Flowing,
     /// The nodes that flow into unknown calls.
-    handed_over: BTreeSet<FlowNodeId>,
+    passed_to_unknown: BTreeSet<FlowNodeId>,
     steps: usize,
 }
 
@@ -243,14 +243,15 @@ impl<'a, 't> AllPaths<'a, 't> {
             nodes: Nodes::new(unit),
             path: Vec::new(),
             flowing: BTreeSet::new(),
-            handed_over: BTreeSet::new(),
+            passed_to_unknown: BTreeSet::new(),
             steps: 0,
         }
     }
 
     /// Returns the nodes that flow to the root at a position, or `None` if there are too many paths.
     fn flowing(&mut self, root: FlowPosition, variable: Option<VariableId>) -> Option<Flowing> {
-        (self.path, self.flowing, self.handed_over, self.steps) = (Vec::new(), BTreeSet::new(), BTreeSet::new(), 0);
+        (self.path, self.flowing, self.passed_to_unknown, self.steps) =
+            (Vec::new(), BTreeSet::new(), BTreeSet::new(), 0);
         self.follow(self.nodes.statement(root), variable, &Distance::new())?;
         Some(std::mem::take(&mut self.flowing))
     }
@@ -290,7 +291,7 @@ impl<'a, 't> AllPaths<'a, 't> {
         let position = self.nodes.get(node).position();
         match self.nodes.get(node) {
             FlowNode::Called(_, variable) if self.is_unknown_call(node) => {
-                handed_reads(self.unit, position, SubroutineCall::at_position(self.unit, position, variable).as_ref())
+                passed_reads(self.unit, position, SubroutineCall::at_position(self.unit, position, variable).as_ref())
             }
             FlowNode::Called(..) => self.known(node).unwrap_or_default().reads,
             FlowNode::Statement(_) | FlowNode::Returned(..) => {
@@ -310,10 +311,10 @@ impl<'a, 't> AllPaths<'a, 't> {
     }
 
     /// Records all nodes from which a path leads into an unknown call.
-    fn hand_over(&mut self, call: FlowNodeId) {
+    fn pass_to_unknown(&mut self, call: FlowNodeId) {
         let mut pending = vec![call];
         while let Some(node) = pending.pop() {
-            if self.handed_over.insert(node) {
+            if self.passed_to_unknown.insert(node) {
                 pending.extend(self.reaching(node).hops.iter().map(|hop| hop.node));
             }
         }
@@ -326,7 +327,7 @@ impl<'a, 't> AllPaths<'a, 't> {
             return None;
         }
         if self.is_unknown_call(node) {
-            self.hand_over(node);
+            self.pass_to_unknown(node);
             return Some(());
         }
         self.flowing.insert((node, distance.clone()));
@@ -390,14 +391,15 @@ fn compare(text: &str, paper: bool, tally: &Tally) -> Result<(), String> {
                 let expected_through: BTreeSet<FlowPosition> = parts.collect();
                 expected.retain(|&(at, _)| all_paths.belonging(position, at).0);
                 let position_of = |node: FlowNodeId| all_paths.nodes.get(node).position();
-                let handed_over = all_paths.handed_over.iter().filter(|&&at| all_paths.belonging(position, at).0);
-                let handed_over = handed_over.map(|&node| (position_of(node), Distance::new(), true));
+                let passed_to_unknown =
+                    all_paths.passed_to_unknown.iter().filter(|&&at| all_paths.belonging(position, at).0);
+                let passed_to_unknown = passed_to_unknown.map(|&node| (position_of(node), Distance::new(), true));
                 let expected = expected.iter().map(|(node, distance)| (position_of(*node), distance.clone(), false));
-                let expected: BTreeSet<_> = expected.chain(handed_over).collect();
+                let expected: BTreeSet<_> = expected.chain(passed_to_unknown).collect();
                 let found: BTreeSet<_> = root
                     .contributions
                     .iter()
-                    .map(|one| (one.position, Distance::from_slice(&one.distance), one.is_handed_over))
+                    .map(|one| (one.position, Distance::from_slice(&one.distance), one.is_passed_to_unknown))
                     .collect();
                 if found != expected || !through.iter().eq(&expected_through) {
                     result = Err(format!(

@@ -43,7 +43,7 @@ fn rules() -> BTreeMap<String, Expression> {
     tokens.reverse();
     let mut rules = BTreeMap::new();
     while let Some(name) = tokens.pop() {
-        assert_eq!(tokens.pop().as_deref(), Some("="), "behind {name}");
+        assert_eq!(tokens.pop().as_deref(), Some("="), "after {name}");
         let rule = choice(&mut tokens);
         assert_eq!(tokens.pop().as_deref(), Some(";"), "at the end of {name}");
         assert!(rules.insert(name, rule).is_none());

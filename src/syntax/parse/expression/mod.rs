@@ -91,10 +91,10 @@ fn operation<'i>(
         let (rest, value) = match known.take() {
             Some(known) => known,
             None => {
-                if let Some((operator, floor, behind)) = prefix_operator(cx, start, inner_floor) {
+                if let Some((operator, floor, after)) = prefix_operator(cx, start, inner_floor) {
                     cx.descend(start)?;
                     waiting.push(PendingOperator::Unary { start, operator, floor });
-                    start = behind;
+                    start = after;
                     continue;
                 }
                 primary(cx, start)?
@@ -104,13 +104,13 @@ fn operation<'i>(
         let level = next.as_ref().map_or(0, |&(level, ..)| level);
         let (left, begin) = reduce(cx, &mut waiting, Operand { value, start, rest }, level);
         match next {
-            Some((level, operator, behind)) if level >= floor || !waiting.is_empty() => {
+            Some((level, operator, after)) if level >= floor || !waiting.is_empty() => {
                 let operations = match left {
                     Left::Operand(first) => Box::new(Operations { first, rest: SmallVec::new() }),
                     Left::Operations(operations) => operations,
                 };
                 waiting.push(PendingOperator::Binary { start: begin, operations, operator, level });
-                start = behind;
+                start = after;
             }
             _ => {
                 let value = match left {
@@ -209,12 +209,10 @@ fn primary<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression
         Some(b'[') => array_constructor(cx, input, "[", "]"),
         Some(b'0'..=b'9') => substring(cx, input, number(cx, input)),
         Some(b'.') => match dotted_name(input) {
-            Some((name @ (b"true" | b"false" | b"t" | b"f"), behind)) => {
-                logical(cx, input, behind, matches!(name, b"true" | b"t"))
+            Some((name @ (b"true" | b"false" | b"t" | b"f"), rest)) => {
+                logical(cx, input, rest, matches!(name, b"true" | b"t"))
             }
-            Some((b"nil", behind)) => {
-                Ok((behind, Expression { kind: ExpressionKind::Nil, span: cx.span(input, behind) }))
-            }
+            Some((b"nil", rest)) => Ok((rest, Expression { kind: ExpressionKind::Nil, span: cx.span(input, rest) })),
             _ if input.get(1).is_some_and(u8::is_ascii_digit) => number(cx, input),
             _ => fail(input, "an expression"),
         },

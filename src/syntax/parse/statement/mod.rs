@@ -110,7 +110,7 @@ fn leads(first_letter: u8) -> &'static [StatementKeyword] {
 
 /// Returns the text after a keyword at the start of `input`. A blank in `words` is optional in the text. In free form
 /// the keyword must end there, but a number may follow directly (`goto10`), as compilers allow.
-fn behind_keyword<'i>(cx: &ParseContext<'_>, words: &str, input: Input<'i>) -> Option<Input<'i>> {
+fn after_keyword<'i>(cx: &ParseContext<'_>, words: &str, input: Input<'i>) -> Option<Input<'i>> {
     let mut rest = input;
     for byte in words.bytes() {
         rest = if byte == b' ' { blank(rest) } else { rest.strip_prefix(&[byte])? };
@@ -122,7 +122,7 @@ fn behind_keyword<'i>(cx: &ParseContext<'_>, words: &str, input: Input<'i>) -> O
 /// Parses a statement if its leading keyword begins an executable statement or a construct.
 fn keyword_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
     leads(*input.first()?).iter().find_map(|(words, fits, parser)| {
-        let rest = behind_keyword(cx, words, input)?;
+        let rest = after_keyword(cx, words, input)?;
         fits(rest).then(|| if cx.leaves_out_actions() && *words != "block" { left_out(rest) } else { parser(cx, rest) })
     })
 }

@@ -24,14 +24,14 @@ enum Taken {
 
 impl Reader<'_, '_> {
     /// Collects the reads in the arguments of a function that has no summary.
-    pub(super) fn handed(&mut self, function: Option<SymbolId>, list: &ArgumentList, alignments: &Alignments) {
+    pub(super) fn passed(&mut self, function: Option<SymbolId>, list: &ArgumentList, alignments: &Alignments) {
         for (position, item) in list.items.iter().enumerate() {
             let before = self.found.len();
             self.argument(&item.value, alignments);
             if let Some(argument) = item.expression()
                 && self.may_read_any(function, position, item)
             {
-                self.hand_over(before, argument);
+                self.pass_to_unknown(before, argument);
             }
         }
     }
@@ -59,7 +59,7 @@ impl Reader<'_, '_> {
                 statement: context.statement,
                 subscripts: vec![Subscript::new(SubscriptKind::Other(Reason::ProcedureInFlow), span)],
                 declared: true,
-                is_handed_over: true,
+                is_passed_to_unknown: true,
                 is_factor: false,
             });
         }
@@ -67,10 +67,10 @@ impl Reader<'_, '_> {
 
     /// Marks the read of an actual argument as passed to a procedure with unknown reads. Only `self.found[from..]` is
     /// searched for the read.
-    pub(super) fn hand_over(&mut self, from: usize, argument: &Expression) {
-        let Some(handed) = self.array_handed(argument) else { return };
-        let of_argument = self.found[from..].iter_mut().filter(|read| read.span == handed.span);
-        of_argument.for_each(|read| read.is_handed_over = true);
+    pub(super) fn pass_to_unknown(&mut self, from: usize, argument: &Expression) {
+        let Some(passed) = self.array_passed(argument) else { return };
+        let of_argument = self.found[from..].iter_mut().filter(|read| read.span == passed.span);
+        of_argument.for_each(|read| read.is_passed_to_unknown = true);
     }
 
     /// Returns whether `x` in `name(x)` may be an integer, in which case `name` may be an array.
@@ -84,7 +84,7 @@ impl Reader<'_, '_> {
     /// Returns whether a function may read any element of the array that is passed at this position.
     fn may_read_any(&self, function: Option<SymbolId>, position: usize, item: &Argument) -> bool {
         let context = self.context();
-        let Some(handed) = item.expression().and_then(|expression| self.array_handed(expression)) else { return false };
+        let Some(passed) = item.expression().and_then(|expression| self.array_passed(expression)) else { return false };
         let Some(function) = function else { return true };
         let procedures = self.unit.functions.procedures;
         match self.taken(function, position, item) {
@@ -92,7 +92,7 @@ impl Reader<'_, '_> {
             Taken::Scalar => false,
             // A pure function reads only part of the section, and the alignment says which part.
             Taken::Array => {
-                let is_element = context.resolved.rank(context.tree, context.statement, handed) == Some(0);
+                let is_element = context.resolved.rank(context.tree, context.statement, passed) == Some(0);
                 is_element || !procedures.is_pure(function)
             }
         }
@@ -125,10 +125,10 @@ impl Reader<'_, '_> {
 
     /// Returns the array, array element or section that an actual argument denotes, or `None` if the argument is a
     /// computed value.
-    fn array_handed<'e>(&self, expression: &'e Expression) -> Option<&'e Expression> {
+    fn array_passed<'e>(&self, expression: &'e Expression) -> Option<&'e Expression> {
         let context = self.context();
         match &expression.kind {
-            ExpressionKind::PercentFunction(_, inner) => self.array_handed(inner),
+            ExpressionKind::PercentFunction(_, inner) => self.array_passed(inner),
             ExpressionKind::Reference(reference) => {
                 let classes = context.resolved.classify(context.tree, context.statement, reference);
                 let last: Option<(&Part, &PartClass)> = reference.parts.last().zip(classes.last());

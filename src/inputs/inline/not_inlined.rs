@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use rustc_hash::FxHashSet;
 
-use super::program::{Assembly, Unfollowed};
+use super::program::{Assembly, NotInlined};
 use super::targets::{CallTarget, SideEffects, is_known_outside, reached, targets_in};
 use crate::code::{
     CallKind, CodeNodeId, FileCode, Invocation, NodeKind, Owner, Positioning, ReadForm, changed_variables,
@@ -44,7 +44,7 @@ impl Assembly<'_> {
     }
 
     /// Models a call of an unknown procedure.
-    pub(super) fn forget(&mut self, call: Unfollowed, changes_shared: bool) -> NodeKind {
+    pub(super) fn forget(&mut self, call: NotInlined, changes_shared: bool) -> NodeKind {
         if !changes_shared && call.changes.is_empty() {
             return NodeKind::Pass(call.next);
         }
@@ -56,7 +56,7 @@ impl Assembly<'_> {
     }
 
     /// Models a call that has several possible callees or cannot be inlined.
-    pub(super) fn unfollowed(&mut self, targets: &[CallTarget], kind: CallKind, mut call: Unfollowed) -> NodeKind {
+    pub(super) fn not_inlined(&mut self, targets: &[CallTarget], kind: CallKind, mut call: NotInlined) -> NodeKind {
         if kind == CallKind::Passed {
             for target in targets {
                 if self.passed.iter().all(|known| known.key() != target.key()) {
@@ -64,27 +64,27 @@ impl Assembly<'_> {
                 }
             }
         }
-        let mut deeds = SideEffects::default();
+        let mut effects = SideEffects::default();
         for target in targets {
-            deeds.add(&self.deeds(target));
+            effects.add(&self.effects(target));
         }
-        if deeds.reads {
+        if effects.reads {
             return NodeKind::Lost;
         }
-        if !deeds.changes_arguments && targets.iter().all(|target| !target.is_entry) {
+        if !effects.changes_arguments && targets.iter().all(|target| !target.is_entry) {
             call.changes.clear();
         }
-        call.changes.extend(deeds.changed.iter().copied());
-        if deeds.is_indirect {
+        call.changes.extend(effects.changed.iter().copied());
+        if effects.is_indirect {
             let node = self.add(call.site, NodeKind::Lost);
             let rest = self.indirect(call);
             self.program.nodes[node].kind = rest;
-            return self.perhaps_stop(deeds.stops, node);
+            return self.perhaps_stop(effects.stops, node);
         }
         let site = call.site;
-        let rest = self.forget(call, deeds.is_unknown);
+        let rest = self.forget(call, effects.is_unknown);
         let node = self.add(site, rest);
-        self.perhaps_stop(deeds.stops, node)
+        self.perhaps_stop(effects.stops, node)
     }
 
     /// Models a call that continues at `next`, and that may instead end the program if `stops` is set.
@@ -98,7 +98,7 @@ impl Assembly<'_> {
 
     /// Records a call through a dummy procedure or a procedure pointer. The possible callees are known only after the
     /// whole program has been inlined.
-    pub(super) fn indirect(&mut self, call: Unfollowed) -> NodeKind {
+    pub(super) fn indirect(&mut self, call: NotInlined) -> NodeKind {
         let node = self.add(call.site, NodeKind::Pass(call.next));
         self.indirect.push((node, call));
         NodeKind::Pass(node)
@@ -107,58 +107,58 @@ impl Assembly<'_> {
     /// Gives each indirect call the combined side effects of all procedures that are passed as arguments or assigned to
     /// pointers.
     pub(super) fn call_passed(&mut self) {
-        let mut deeds = SideEffects::default();
+        let mut effects = SideEffects::default();
         let mut index = 0;
         while let Some(target) = self.passed.get(index).cloned() {
-            deeds.add(&self.deeds(&target));
+            effects.add(&self.effects(&target));
             index += 1;
         }
         for (node, mut call) in std::mem::take(&mut self.indirect) {
-            if deeds.reads {
+            if effects.reads {
                 self.program.nodes[node].kind = NodeKind::Lost;
                 continue;
             }
-            call.changes.extend(deeds.changed.iter().copied());
+            call.changes.extend(effects.changed.iter().copied());
             let rest = self.forget(call, true);
             let site = self.program.nodes[node].site;
             let rest = self.add(site, rest);
-            self.program.nodes[node].kind = self.perhaps_stop(deeds.stops, rest);
+            self.program.nodes[node].kind = self.perhaps_stop(effects.stops, rest);
         }
     }
 
     /// Returns the side effects of a procedure and its callees.
-    pub(super) fn deeds(&mut self, target: &CallTarget) -> Rc<SideEffects> {
+    pub(super) fn effects(&mut self, target: &CallTarget) -> Rc<SideEffects> {
         let key = target.key();
-        if let Some(known) = self.deeds.get(&key) {
+        if let Some(known) = self.effects.get(&key) {
             return Rc::clone(known);
         }
-        let mut deeds = SideEffects::default();
+        let mut effects = SideEffects::default();
         let mut met = FxHashSet::from_iter([key]);
         let mut pending = vec![target.clone()];
         // Once a procedure is known to read, nothing else matters.
-        while !deeds.reads
+        while !effects.reads
             && let Some(target) = pending.pop()
         {
-            if let Some(known) = self.deeds.get(&target.key()) {
-                deeds.add(known);
+            if let Some(known) = self.effects.get(&target.key()) {
+                effects.add(known);
                 continue;
             }
-            let (own, called) = &*self.own_deeds(&target);
-            deeds.add(own);
+            let (own, called) = &*self.own_effects(&target);
+            effects.add(own);
             pending.extend(called.iter().filter(|called| met.insert(called.key())).cloned());
         }
-        deeds.changes_arguments = self.own_deeds(target).0.changes_arguments;
-        let deeds = Rc::new(deeds);
-        self.deeds.insert(key, Rc::clone(&deeds));
-        deeds
+        effects.changes_arguments = self.own_effects(target).0.changes_arguments;
+        let effects = Rc::new(effects);
+        self.effects.insert(key, Rc::clone(&effects));
+        effects
     }
 
     /// Returns the direct side effects of a procedure, and its callees.
-    fn own_deeds(&mut self, target: &CallTarget) -> Rc<(SideEffects, Vec<CallTarget>)> {
-        if let Some(known) = self.own_deeds.get(&target.key()) {
+    fn own_effects(&mut self, target: &CallTarget) -> Rc<(SideEffects, Vec<CallTarget>)> {
+        if let Some(known) = self.own_effects.get(&target.key()) {
             return Rc::clone(known);
         }
-        let mut deeds = SideEffects::default();
+        let mut effects = SideEffects::default();
         let of = target.procedure();
         for (block, layout) in &of.blocks {
             self.layouts.entry(block.clone()).or_default().insert(layout.clone());
@@ -168,19 +168,19 @@ impl Assembly<'_> {
         for node in reached(of, target.is_entry) {
             match &of.nodes[node].kind {
                 kind @ NodeKind::Read(read) if read.is_internal => {
-                    deeds.is_unknown |= matches!(read.form, ReadForm::UsedNamelist(_));
+                    effects.is_unknown |= matches!(read.form, ReadForm::UsedNamelist(_));
                     changed.extend(changed_variables(kind));
                 }
-                NodeKind::Read(_) | NodeKind::Open(_) | NodeKind::Lost => deeds.reads = true,
-                NodeKind::Position(_, positioning, _) => deeds.reads |= *positioning != Positioning::Unknown,
-                NodeKind::Stop => deeds.stops = true,
+                NodeKind::Read(_) | NodeKind::Open(_) | NodeKind::Lost => effects.reads = true,
+                NodeKind::Position(_, positioning, _) => effects.reads |= *positioning != Positioning::Unknown,
+                NodeKind::Stop => effects.stops = true,
                 NodeKind::Call(call) => {
                     changed.extend(&call.changes);
                     let targets = self.targets(call);
                     match call.kind {
-                        CallKind::Indirect => deeds.is_indirect = true,
-                        _ if self.is_separate(call) => deeds.reads = true,
-                        CallKind::Call | CallKind::Reference => deeds.is_unknown |= targets.is_empty(),
+                        CallKind::Indirect => effects.is_indirect = true,
+                        _ if self.is_separate(call) => effects.reads = true,
+                        CallKind::Call | CallKind::Reference => effects.is_unknown |= targets.is_empty(),
                         CallKind::Passed => {
                             let is_new = |it: &&CallTarget| self.passed.iter().all(|known| known.key() != it.key());
                             let new: Vec<CallTarget> = targets.iter().filter(is_new).cloned().collect();
@@ -194,12 +194,12 @@ impl Assembly<'_> {
         }
         for (variable, code) in (0..).map(DataVariableId).zip(&of.variables) {
             let is_changed = changed.contains(&variable);
-            deeds.changes_arguments |= is_changed && matches!(code.owner, Owner::Dummy(_));
+            effects.changes_arguments |= is_changed && matches!(code.owner, Owner::Dummy(_));
             if is_changed && is_known_outside(of, code) {
-                deeds.changed.insert(self.variable(of, code, &[]));
+                effects.changed.insert(self.variable(of, code, &[]));
             }
         }
-        Rc::clone(self.own_deeds.entry(target.key()).or_insert(Rc::new((deeds, called))))
+        Rc::clone(self.own_effects.entry(target.key()).or_insert(Rc::new((effects, called))))
     }
 
     /// Extends each `NodeKind::Forget` that lists a structure with the components of that structure, and sorts the
@@ -209,9 +209,9 @@ impl Assembly<'_> {
         let is_structure = |id: &DataVariableId| self.program.variables[id.index()].data_type.is_none();
         let mut components: BTreeMap<DataVariableId, Vec<DataVariableId>> = BTreeMap::new();
         for (&key, id) in by_key.iter().filter(|(_, id)| is_structure(id)) {
-            let behind = by_key.range::<String, _>(key..).skip(1).take_while(|(other, _)| other.starts_with(key));
+            let after = by_key.range::<String, _>(key..).skip(1).take_while(|(other, _)| other.starts_with(key));
             let is_part = |other: &str| other[key.len()..].starts_with(['%', '(']);
-            let parts = behind.filter(|(other, _)| is_part(other)).map(|(_, &id)| id);
+            let parts = after.filter(|(other, _)| is_part(other)).map(|(_, &id)| id);
             components.insert(*id, parts.collect());
         }
         for node in &mut self.program.nodes {

@@ -18,7 +18,7 @@ const MISSED: usize = 64;
 impl FlowSearch<'_, '_> {
     /// Marks as undescribable every array read that flows into a visited call whose own reads are unknown, and adds
     /// those reads to `root`.
-    pub(super) fn hand_over(&mut self, root: &mut Root) {
+    pub(super) fn pass_to_unknown(&mut self, root: &mut Root) {
         let mut calls = std::mem::take(&mut self.state.unknown_calls);
         root.has_unknown_call = !calls.is_empty();
         // The procedure gets no summary in that case, so the reads do not matter.
@@ -28,7 +28,7 @@ impl FlowSearch<'_, '_> {
         calls.sort_unstable();
         calls.dedup();
         let key = (self.unit.values.flow.loops.innermost(root.position), calls);
-        if let Some(known) = self.handed_over.get(&key) {
+        if let Some(known) = self.passed_to_unknown.get(&key) {
             self.visits += known.len();
             if self.visits > VISITS {
                 root.is_incomplete = true;
@@ -47,13 +47,13 @@ impl FlowSearch<'_, '_> {
                 read: Rc::clone(read),
                 position,
                 distance: Rc::clone(&none),
-                is_handed_over: true,
+                is_passed_to_unknown: true,
             }));
         }
         let found = &root.contributions[before..];
         if !root.is_incomplete && self.remembered < REMEMBERED {
             self.remembered += key.1.len() + found.len();
-            self.handed_over.insert(key, found.to_vec());
+            self.passed_to_unknown.insert(key, found.to_vec());
         }
     }
 
@@ -69,7 +69,7 @@ impl FlowSearch<'_, '_> {
                         && found.iter().all(|other| other.read.array != read.array)
                     {
                         let (read, distance) = (Rc::clone(read), self.distances.get(0));
-                        found.push(Contribution { read, position, distance, is_handed_over: false });
+                        found.push(Contribution { read, position, distance, is_passed_to_unknown: false });
                     }
                 }
             }

@@ -52,7 +52,7 @@ impl Propagation<'_> {
 
     /// Removes the placeholders for failing paths from a returned value. The value becomes unknown if a placeholder
     /// remains.
-    pub(super) fn given_back(&self, need: Precondition) -> Precondition {
+    pub(super) fn results(&self, need: Precondition) -> Precondition {
         let Some(arbitrary) = self.arbitrary.get() else { return need };
         let made = self.without_arbitrary(&need?);
         let is_left = made.any_node(&mut |node| node == arbitrary);
