@@ -96,7 +96,7 @@ fn the_project_and_the_named_paths_are_read() {
     assert!(sees(&["--config", "pkg/camfort.toml", "pkg/by_configuration.f90"], "secret.inc:1:1"));
     assert!(sees(&["pkg/relative.f90", "other"], "outside the input paths"));
     assert!(sees(&["pkg/relative.f90", "secret.f90"], "secret.inc:1:1"));
-    assert!(sees(&["pkg/linked.f90"], "pkg/linked.f90:2:1"), "it was named itself");
+    assert!(sees(&["pkg/linked.f90"], "symbolic link"), "naming a link does not name its target");
     std::fs::remove_file(folder.path("pkg/camfort.toml")).unwrap();
     std::fs::create_dir(folder.path(".git")).unwrap();
     assert!(sees(&["pkg/relative.f90"], "secret.inc:1:1"));

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::fs;
+use std::io::Read;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
 
@@ -218,4 +219,44 @@ fn a_run_with_a_baseline_is_never_repeated() {
             fs::remove_file(folder.path("code/known.txt")).expect("every run writes the baseline");
         }
     }
+}
+
+#[test]
+fn an_include_that_a_macro_names_is_noticed_when_it_appears() {
+    let source = "#define H \"h.h\"\nsubroutine s(x)\ninclude H\nreal x(3)\nx(n) = 0\nend\n";
+    let folder = Folder::with(&[("code/camfort.toml", ""), ("code/a.F90", source)]);
+    assert_eq!(lint(&folder), Some(0));
+    write(&folder, "code/h.h", "parameter (n=4)\n");
+    assert_eq!(lint(&folder), Some(1));
+}
+
+#[test]
+#[cfg(unix)]
+fn a_refused_link_that_becomes_a_file_is_noticed() {
+    let folder = project();
+    let (header, outside) = (folder.path("code/far/away/size.h"), folder.path("size.h"));
+    fs::rename(&header, &outside).unwrap();
+    std::os::unix::fs::symlink(&outside, &header).unwrap();
+    assert_eq!(lint(&folder), Some(0));
+    fs::remove_file(&header).unwrap();
+    fs::copy(&outside, &header).unwrap();
+    assert_eq!(lint(&folder), Some(1));
+}
+
+#[test]
+fn a_file_that_changes_during_a_run_and_is_restored_gets_its_own_findings() {
+    let last = "subroutine z(y)\nreal :: y(3)\ny(9) = 0\nend\n";
+    let folder = Folder::with(&[("code/camfort.toml", ""), ("code/z.f90", last)]);
+    for number in 0..300 {
+        let text = format!("subroutine s{number}(x)\nreal :: x(3)\nx(4) = 0\nx(5) = 0\nx(6) = 0\nend\n");
+        write(&folder, &format!("code/a{number}.f90"), &text);
+    }
+    // The first output follows the indexing, and the full pipe then holds the run back before the last file.
+    let arguments = ["lint", "--jobs", "1"];
+    let mut run = command(&folder, &arguments).stdout(Stdio::piped()).stderr(Stdio::null()).spawn().unwrap();
+    run.stdout.as_mut().unwrap().read_exact(&mut [0]).unwrap();
+    write(&folder, "code/z.f90", &last.replace('9', "1"));
+    run.wait_with_output().unwrap();
+    write(&folder, "code/z.f90", last);
+    assert!(outcome(command(&folder, &arguments)).1.contains("y(9)"));
 }

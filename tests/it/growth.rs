@@ -144,3 +144,20 @@ fn lint_passes_a_deep_nest_of_loops() {
     let ran = run(&["lint", "--no-cache"], &format!("{text}{}{stale}\nend\n", "end do\n".repeat(4_000)));
     assert!(ran.output.contains("L001"), "{}{}", ran.output, ran.notes);
 }
+
+#[test]
+fn lint_passes_many_preprocessor_branches_with_findings() {
+    let branches = each(1_500, |n| format!("#ifdef M{n}\na({}) = 1\n#endif", n + 4));
+    let text = format!("subroutine s(a, last)\nreal :: a(3), last(3)\n{branches}last(4) = 0\nend\n");
+    let ran = Folder::with(&[("a.F90", &text)]).run(&["lint", "--no-cache"]);
+    assert!(ran.output.contains("last(4)"), "{}{}", ran.output, ran.notes);
+}
+
+#[test]
+fn lint_passes_continued_strings_with_a_huge_line_length() {
+    let string = format!("      print *, 'a\n{}     &c'\n", "     &b\n".repeat(20));
+    let text = format!("      real last(3)\n{string}      last(4) = 0\n      end\n");
+    let commands = r#"[{"directory": ".", "file": "a.f", "command": "gfortran -ffixed-line-length-2000000000"}]"#;
+    let ran = Folder::with(&[("a.f", &text), ("compile_commands.json", commands)]).run(&["lint"]);
+    assert!(ran.output.contains("last(4)"), "{}{}", ran.output, ran.notes);
+}

@@ -232,3 +232,23 @@ fn the_page_aligns_twins_and_draws_both_stencils() {
         assert_eq!(["marked", "read", "unread"].map(count), [1, 1, 7], "{figure}");
     }
 }
+
+#[test]
+fn a_file_gets_the_same_findings_alone_as_in_its_project() {
+    let put = "subroutine put(x, k)\nreal :: x(3)\nx(k) = 0\nend subroutine\n";
+    for (callee, uses) in [(put.to_owned(), ""), (format!("module m\ncontains\n{put}end\n"), "use m\n")] {
+        let main = format!("program p\n{uses}real :: y(3)\ncall put(y, 4)\nend\n");
+        let folder = Folder::with(&[("camfort.toml", ""), ("lib/put.f90", &callee), ("p.f90", &main)]);
+        let [whole, alone] = [".", "p.f90"].map(|path| folder.run(&["lint", "--format", "concise", path]).output);
+        assert!(alone.contains("lib/put.f90"), "{alone}");
+        assert_eq!(whole.replace("./", ""), alone);
+    }
+}
+
+#[test]
+fn a_file_may_begin_inside_a_construct() {
+    for first in ["case (1)", "case default", "else", "else if (l) then", "type is (real)", "rank (1)", "elsewhere"] {
+        let ran = Folder::with(&[("a.f90", &format!("{first}\nx = 1.0\n"))]).run(&["lint"]);
+        assert!(ran.status < 2 && !ran.notes.contains("internal error"), "{first}: {}", ran.notes);
+    }
+}

@@ -36,6 +36,7 @@ mod inputs_fixtures;
 mod inputs_namelists;
 mod inputs_programs;
 mod large_inputs;
+mod leaks;
 mod lint_command;
 mod log;
 mod matches;

@@ -102,3 +102,16 @@ fn a_path_through_a_link_is_compared_with_its_old_version() {
     edit(&folder, "src/grid.f90", "= 1", "= 2");
     assert_eq!(new_findings(&folder, "check", "link"), ["link/a.f90:10 S010"]);
 }
+
+#[test]
+fn a_partial_clone_may_lack_files_that_are_not_read() {
+    let folder = committed(&[("src/grid.f90", GRID), ("pictures/grid.png", "an image")]);
+    git(&folder, ".", &["config", "uploadpack.allowFilter", "true"], "");
+    let origin = format!("file://{}", folder.path(".").display());
+    git(&folder, ".", &["clone", "--quiet", "--filter=blob:none", "--sparse", &origin, "clone"], "");
+    git(&folder, "clone", &["sparse-checkout", "set", "src"], "");
+    for arguments in [["lint", "--since", "HEAD", "src"], ["guard", "--base", "HEAD", "src"]] {
+        let ran = folder.run_in("clone", &arguments);
+        assert_eq!(ran.status, 0, "{arguments:?}: {}", ran.notes);
+    }
+}
