@@ -1,8 +1,7 @@
-//! The points that each piece of evidence (clue) adds to the score of a suspect token. corpus/fit_twins prints the
-//! rows; do not edit them by hand.
+//! The points that each piece of evidence (clue) adds to the score of a suspect token. Do not edit the rows by
+//! hand. corpus/found.md gives their origin, and compares them with the rows that corpus/fit_twins prints.
 //!
-//! The points are a logistic regression that separates real mistakes from the suspicions in correct code. A table of
-//! fitted weights replaced weights that were chosen by hand, which found far fewer slips.
+//! The points are a logistic regression that separates real mistakes from the suspicions in correct code.
 
 use super::clue::Clue::*;
 use super::clue::ClueTest::{self, AtLeast, Below};
