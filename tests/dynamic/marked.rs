@@ -26,10 +26,9 @@ pub fn trials() -> Vec<Trial> {
     cases.chain([own, Trial::test("marked::every_reason_is_required_by_a_case", unasserted_reasons)]).collect()
 }
 
-/// Fails with the reasons that no case requires.
+/// Fails with the reasons that no case requires. `tests/it/syntax_faults.rs` requires those of the F rules.
 fn unasserted_reasons() -> Result<(), Failed> {
     let families = [
-        ("", camfort_project::workspace::REASONS),
         ("A", camfort_shapes::REASONS),
         ("I", camfort_inputs::REASONS),
         ("L", camfort_lints::loops::REASONS),

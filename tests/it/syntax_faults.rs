@@ -1,15 +1,20 @@
 //! Syntax errors: which of them are warnings, which are notes, and which texts have none.
 
+use serde_json::Value;
+
 use crate::common::Folder;
 
-/// Returns the F001, F006 and F008 findings of `lint` as `file:line code severity`.
+/// Returns the F001, F006 and F008 findings of `lint` as `file:line code severity`. A note also has its first reason.
 fn faults(files: &[(&str, &str)]) -> Vec<String> {
-    let ran = Folder::with(files).run(&["lint", "--select", "F001,F006,F008", "--pedantic", "--format", "concise"]);
-    let describe = |line: &str| {
-        let parts: Vec<&str> = line.trim_start_matches("./").split(':').collect();
-        format!("{}:{}{}", parts[0], parts[1], parts[3])
+    let ran = Folder::with(files).run(&["lint", "--select", "F001,F006,F008", "--format", "json"]);
+    let document: Value = serde_json::from_str(&ran.output).unwrap();
+    let describe = |finding: &Value| {
+        let (path, line) = (finding["path"].as_str().unwrap(), &finding["span"]["start"]["line"]);
+        let reason = finding["reasons"][0].as_str().filter(|_| finding["severity"] == "note");
+        let words = [finding["code"].as_str(), finding["severity"].as_str(), reason];
+        format!("{}:{line} {}", path.trim_start_matches("./"), Vec::from_iter(words.into_iter().flatten()).join(" "))
     };
-    ran.output.lines().map(describe).collect()
+    document["findings"].as_array().unwrap().iter().map(describe).collect()
 }
 
 /// Returns the findings of a subroutine whose body begins in line 2.
@@ -20,35 +25,44 @@ fn faults_of_body(body: &str) -> Vec<String> {
 #[test]
 fn a_mistake_in_a_branch_is_a_warning_and_a_message_for_the_user_is_a_note() {
     assert_eq!(faults_of_body("#ifdef A\nx = (1\n#endif"), ["a.F90:3 F001 warning"]);
-    assert_eq!(faults_of_body("#ifdef A\nx = ???\n#endif"), ["a.F90:3 F001 note"]);
-    assert_eq!(faults_of_body("#ifndef A\na.F90: no values provided for x.\n#endif"), ["a.F90:3 F001 note"]);
+    assert_eq!(faults_of_body("#ifdef A\nx = ???\n#endif"), ["a.F90:3 F001 note deliberate"]);
+    assert_eq!(faults_of_body("#ifndef A\na.F90: no values provided for x.\n#endif"), ["a.F90:3 F001 note deliberate"]);
     assert_eq!(faults_of_body("#ifdef A\n#endif\nthis comment lost its sign."), ["a.F90:4 F001 warning"]);
     assert_eq!(faults_of_body("#ifdef A\ncall t('four words in quotes'\n#endif"), ["a.F90:3 F001 warning"]);
 }
 
 #[test]
 fn a_line_that_is_valid_with_other_macros_is_a_note() {
-    assert_eq!(faults_of_body("#ifdef MPI\nif (x > 0) then\n#endif\nx = 1\nend if"), ["a.F90:6 F006 note"]);
+    assert_eq!(
+        faults_of_body("#ifdef MPI\nif (x > 0) then\n#endif\nx = 1\nend if"),
+        ["a.F90:6 F006 note valid-elsewhere"]
+    );
     assert_eq!(faults_of_body("#ifdef MPI\nx = 2\n#endif\nx = 1\nend if"), ["a.F90:6 F006 warning"]);
 }
 
 #[test]
 fn one_mistake_gives_one_warning() {
-    assert_eq!(faults_of_body("x = 1 +\n(2 + x)"), ["a.F90:2 F001 warning", "a.F90:3 F001 note"]);
+    assert_eq!(faults_of_body("x = 1 +\n(2 + x)"), ["a.F90:2 F001 warning", "a.F90:3 F001 note consequence"]);
     assert_eq!(faults_of_body("x = 1 +\nx = 2\nx = (3"), ["a.F90:2 F001 warning", "a.F90:4 F001 warning"]);
-    assert_eq!(faults_of_body("case (1)\nx = 1\nend select"), ["a.F90:2 F006 warning", "a.F90:4 F006 note"]);
+    assert_eq!(
+        faults_of_body("case (1)\nx = 1\nend select"),
+        ["a.F90:2 F006 warning", "a.F90:4 F006 note consequence"]
+    );
 }
 
 #[test]
 fn incomplete_and_foreign_text_gives_notes() {
-    assert_eq!(faults_of_body("if ( &\n#include \"generated.inc\"\n) x = 1"), ["a.F90:2 F001 note"]);
-    assert_eq!(faults_of_body("#include \"generated.inc\"\nend do"), ["a.F90:3 F006 note"]);
-    assert_eq!(faults_of_body("call kernel<<<1, 32>>>(x)"), ["a.F90:2 F001 note"]);
-    assert_eq!(faults(&[("a.f90", "module m\ncontains\nsubroutine s\nend subroutine\n")]), ["a.f90:1 F006 note"]);
+    assert_eq!(faults_of_body("if ( &\n#include \"generated.inc\"\n) x = 1"), ["a.F90:2 F001 note missing-include"]);
+    assert_eq!(faults_of_body("#include \"generated.inc\"\nend do"), ["a.F90:3 F006 note missing-include"]);
+    assert_eq!(faults_of_body("call kernel<<<1, 32>>>(x)"), ["a.F90:2 F001 note kernel-launch"]);
+    assert_eq!(
+        faults(&[("a.f90", "module m\ncontains\nsubroutine s\nend subroutine\n")]),
+        ["a.f90:1 F006 note open-module"]
+    );
     let makefile = faults(&[("Makefile.f90", &"FC = fc\nall: $(OBJECTS)\n".repeat(10))]);
-    assert!(makefile.len() == 10 && makefile.iter().all(|fault| fault.ends_with("note")), "{makefile:?}");
+    assert!(makefile.len() == 10 && makefile.iter().all(|fault| fault.ends_with("not-fortran")), "{makefile:?}");
     let main = "subroutine s\ndo i = 1, 2\n#include \"tail.F90\"\nend subroutine\n";
-    assert_eq!(faults(&[("a.F90", main), ("tail.F90", "x = i\nend do\n")]), ["tail.F90:2 F006 note"]);
+    assert_eq!(faults(&[("a.F90", main), ("tail.F90", "x = i\nend do\n")]), ["tail.F90:2 F006 note included"]);
 }
 
 #[test]
@@ -94,7 +108,7 @@ fn shapes_counts_syntax_errors_unless_they_are_selected() {
 
 #[test]
 fn several_versions_of_many_headers_are_a_convention() {
-    for (count, expected) in [(10, "one/h0.h:1 F008 warning"), (11, "one/h0.h:1 F008 note")] {
+    for (count, expected) in [(10, "one/h0.h:1 F008 warning"), (11, "one/h0.h:1 F008 note many-versions")] {
         let version = |number| [(format!("one/h{number}.h"), "! one\n"), (format!("two/h{number}.h"), "! two\n")];
         let headers: Vec<(String, &str)> = (0..count).flat_map(version).collect();
         let mut files: Vec<(&str, &str)> = headers.iter().map(|(path, text)| (path.as_str(), *text)).collect();

@@ -218,7 +218,8 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
         let (file, mut found) = (self.nest.file, false);
         for &id in file.accesses.procedures.statements(self.nest.id) {
             let kind = &file.tree.statements[id].kind;
-            let is_function = matches!(kind, StatementKind::Assignment { target, .. } if is_statement_function(file.resolved, id, target));
+            let is_function = matches!(kind, StatementKind::Assignment { target, .. }
+                if is_statement_function(file.resolved, id, target));
             walk_references(&file.tree.names, kind, &mut |reference, access| {
                 found |= (is_function || access == Access::Selector)
                     && file.symbol(id, reference.parts[0].name) == Some(symbol);

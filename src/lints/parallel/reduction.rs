@@ -39,7 +39,8 @@ pub(super) fn is_exact_reduction(nest: &ConstructNest<'_, '_>, access: &DataAcce
     let is_intrinsic_operation = if let ExpressionKind::Reference(function) = &value.kind {
         file.resolved.classify(file.tree, id, function).last() == Some(&PartClass::Intrinsic)
     } else {
-        matches!(&value.kind, ExpressionKind::Binary(chain) if chain.rest.iter().all(|(one, _)| identifier(one).is_some()))
+        matches!(&value.kind, ExpressionKind::Binary(chain)
+            if chain.rest.iter().all(|(one, _)| identifier(one).is_some()))
     };
     let type_ = file.resolved.symbol(access.variable.symbol).type_;
     reduction_operator(nest, access) == Some(operator)
@@ -67,6 +68,7 @@ fn identifier(operator: &BinaryOperator) -> Option<&'static str> {
 }
 
 /// Tests whether a numeric expression certainly has type INTEGER.
+#[expect(clippy::wildcard_enum_match_arm, reason = "any other expression has an unknown type")]
 fn is_integer(file: &ParallelFile<'_>, id: StatementId, expression: &Expression) -> bool {
     let is_integer = |operand| is_integer(file, id, operand);
     match &unparenthesised(expression).kind {

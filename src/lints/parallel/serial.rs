@@ -66,6 +66,7 @@ struct ConstantScope<'a> {
 
 impl ConstantScope<'_> {
     /// Returns the value of a logical expression, if constants determine it.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "any other expression has an unknown value")]
     fn truth(self, expression: &Expression) -> Option<bool> {
         match &expression.kind {
             ExpressionKind::Literal(literal) => {

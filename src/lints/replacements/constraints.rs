@@ -50,6 +50,7 @@ impl<'v> ResolvedStatement<'v> {
         Some(self.resolved.symbol(canonical(self.resolved, symbol)))
     }
 
+    #[expect(clippy::wildcard_enum_match_arm, reason = "only these statements constrain their operands further")]
     fn violations(&self) -> Vec<String> {
         let mut violations = Vec::new();
         let rank = |expression| self.resolved.rank(self.tree, self.id, expression);
@@ -83,7 +84,8 @@ impl<'v> ResolvedStatement<'v> {
     fn fault_of_use(&self, reference: &Reference, access: Access) -> Option<String> {
         let classes = self.resolved.classify(self.tree, self.id, reference);
         let has_wrong_rank = reference.parts.iter().zip(&classes).any(|(part, class)| {
-            matches!((class, part.lists.first()), (PartClass::Array { rank }, Some(list)) if list.items.len() != *rank as usize)
+            matches!((class, part.lists.first()), (PartClass::Array { rank }, Some(list))
+                if list.items.len() != *rank as usize)
         });
         let has_attribute = match access {
             Access::Allocated | Access::Deallocated => self.has(reference, |it| it.is_allocatable || it.is_pointer),
@@ -130,6 +132,7 @@ impl<'v> ResolvedStatement<'v> {
     }
 
     /// Tests whether a reference is the variable of an enclosing DO loop.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "only DO loops have counters")]
     fn is_active_counter(&self, reference: &Reference) -> bool {
         let (tree, name) = (self.tree, reference.parts[0].name.name);
         let around = std::iter::successors(tree.construct_of[self.id], |&inner| tree.constructs[inner].parent);

@@ -1,7 +1,8 @@
 //! Decides whether a correction is offered as a replacement, which editors and `--fix-code` apply, or only as advice.
+//! The constraints of the language are checked later, for all families, in [`crate::replacements`].
 
 use camfort_semantics::names::{Shape, Symbol, SymbolKind};
-use camfort_syntax::{Intent, Name, StatementKind};
+use camfort_syntax::{Name, StatementKind};
 
 use super::context::TwinContext;
 use super::correction::nearest_first;
@@ -65,18 +66,9 @@ fn is_declared_alike(context: &TwinContext<'_, '_>, site: &TwinSite<'_>, (old, n
     let Some((old, new)) = symbol(old).zip(symbol(new)) else { return false };
     let is_known =
         |symbol: &Symbol| matches!(symbol.kind, SymbolKind::Variable | SymbolKind::Parameter(_)) && !symbol.is_doubtful;
-    let attributes = |symbol: &Symbol| {
-        let is_constant = matches!(symbol.kind, SymbolKind::Parameter(_));
-        let is_input = symbol.intent == Some(Intent::In);
-        [is_constant, is_input, symbol.is_pointer, symbol.is_allocatable, symbol.is_target, symbol.is_optional]
-    };
-    // An integer scalar may be the variable of an enclosing loop, and a variable of another scope may be protected.
-    let may_be_read_only = new.scope != old.scope
-        || new.use_associated != old.use_associated
-        || new.is_scalar_variable() && new.type_.is_some_and(|type_| type_.is_integer());
+    let attributes = |it: &Symbol| [it.is_pointer, it.is_allocatable, it.is_target, it.is_optional];
     is_known(old)
         && is_known(new)
         && (old.type_, attributes(old)) == (new.type_, attributes(new))
         && conforms(&old.shape, &new.shape)
-        && !(site.reference.is_target && may_be_read_only)
 }

@@ -60,6 +60,3 @@ pub use reading::parse;
 pub use roots::SourceRoots;
 pub use summaries::{FileSummaries, PerFile, StoredSummary, SummaryCache, SummaryLookup};
 pub use view::FileView;
-
-/// The identifiers of the reasons for which the way that a file was read can lower a finding.
-pub const REASONS: &[&str] = reasons::ReadingReason::IDENTIFIERS;

@@ -7,6 +7,7 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
+use camfort_syntax::forms::as_reference;
 use camfort_syntax::visit::{Access, walk_expressions, walk_references, walk_subexpressions};
 use camfort_syntax::{Expression, ExpressionKind, Intent, Reference, StatementId, StatementKind, Tree, UnitKind, jump};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -89,7 +90,8 @@ impl<'t> CallFinder<'t> {
     fn has_call(&mut self, id: StatementId) -> bool {
         let (tree, resolved) = (self.tree, self.resolved);
         let (types, kind) = (OperandTypes { tree, resolved, statement: id }, &tree.statements[id].kind);
-        let mut has_call = matches!(kind.executed(), StatementKind::Assignment { target, value } if self.assignment_calls(types, target, value));
+        let mut has_call = matches!(kind.executed(), StatementKind::Assignment { target, value }
+            if self.assignment_calls(types, target, value));
         walk_expressions(&tree.names, kind, &mut |expression| has_call |= self.operation_calls(types, expression));
         walk_references(&tree.names, kind, &mut |reference, access| {
             has_call |= self.access_calls(id, reference, access)
@@ -149,8 +151,8 @@ impl<'t> CallFinder<'t> {
             return !items.is_empty() && names.any(|name| self.has_impure_overload(id, &name, &items));
         }
         if access == Access::Called && tree.names.text(first) == "move_alloc" {
-            let mut arguments = reference.arguments().filter_map(|argument| argument.expression());
-            return arguments.any(|argument| matches!(&argument.kind, ExpressionKind::Reference(moved) if self.is_finalised(resolved.type_of(tree, id, moved))));
+            let mut moved = reference.arguments().filter_map(|argument| as_reference(argument.expression()?));
+            return moved.any(|variable| self.is_finalised(resolved.type_of(tree, id, variable)));
         }
         access == Access::Deallocated && self.is_finalised(type_())
     }

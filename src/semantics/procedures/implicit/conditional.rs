@@ -83,7 +83,8 @@ impl ConditionalLines<'_, '_> {
             }
         }
         // These procedures of the OpenMP library only read their arguments.
-        if matches!(kind, Kind::Call { procedure } if fragment.names.text(procedure.parts[0].name.name).starts_with("omp_set_"))
+        if let Kind::Call { procedure } = kind
+            && fragment.names.text(procedure.parts[0].name.name).starts_with("omp_set_")
         {
             return;
         }
