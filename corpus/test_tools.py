@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Tests of corpus/diff, corpus/history/run, corpus/inject and corpus/inject_namelists, with a real camfort-rs.
+"""Tests of corpus/diff, corpus/bench, corpus/history/run and the injection tools, with a real camfort-rs.
 
     corpus/test_tools.py target/debug/camfort-rs
 """
@@ -164,6 +164,25 @@ end subroutine
     def test_a_twin_slip_takes_one_token_from_the_sibling(self):
         command = self.inject("twin-name", "--rounds", "8", "--command", "lint --select L007", "--show", "missed")
         self.expect(command, 0, "sibling  sx(i) =", "edited   sy(j) = (h(1,j+1) - h(1,j))/dx")
+
+
+class Bench(ToolTest):
+    MODULE = "module m\n  implicit none\ncontains\n" + FAULTY + "end module\n"
+
+    def test_each_edit_is_measured_alone_in_a_copy(self):
+        source, log = self.write("code/m.f90", self.MODULE), self.folder / "log"
+        changes = "git diff | sed -n 's/^+  *//p'"
+        new = self.variant("new", f'echo "$*:" $({changes}) >>{shlex.quote(str(log))}; exec "$real" "$@"')
+        command = [HERE / "bench", self.binary, new, f"demo={source.parent}"]
+        self.expect(command, 0, "| demo | 12 | ", "| geometric mean | **")
+        edits = ["a(11) = 0.1", "integer :: bench_variable", "call bench_callee subroutine bench_callee end subroutine"]
+        after_edits = [f"{command} .: {edit}" for edit in edits for command in ("lint", "lint --since HEAD")]
+        self.assertEqual(log.read_text().splitlines(), ["lint .:", "infer --report .:", *after_edits])
+        self.assertEqual(source.read_text(), self.MODULE)
+
+    def test_a_run_that_fails_gives_no_table(self):
+        source, broken = self.write("code/m.f90", self.MODULE), self.variant("broken", "exit 101")
+        self.expect([HERE / "bench", self.binary, broken, source.parent], 1, "lint' ended with status 101")
 
 
 class InjectNamelists(ToolTest):
