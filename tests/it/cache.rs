@@ -167,7 +167,7 @@ fn every_kind_of_change_is_noticed() {
 }
 
 #[test]
-fn damaged_entries_are_ignored() {
+fn a_damaged_store_is_replaced() {
     let folder = project();
     assert_eq!(lint(&folder), Some(1));
     for damage in [|bytes: &mut Vec<u8>| bytes.reverse(), |bytes: &mut Vec<u8>| bytes.truncate(bytes.len() / 2)] {
@@ -177,6 +177,7 @@ fn damaged_entries_are_ignored() {
             fs::write(&entry, bytes).expect("an entry can be written");
         }
         assert_eq!(lint(&folder), Some(1));
+        assert!(log(&folder).contains(REPEATED));
     }
 }
 
@@ -202,12 +203,14 @@ fn an_unusable_cache_gives_one_note() {
 }
 
 #[test]
-fn clean_removes_all_entries() {
+fn clean_removes_all_entries_and_no_other_file() {
     let folder = project();
     lint(&folder);
     assert!(!entries(&folder).is_empty());
+    write(&folder, "cache/0123.camfort-cache", "an entry of an earlier version");
+    write(&folder, "cache/notes.txt", "not an entry");
     assert_eq!(outcome(command(&folder, &["clean"])).0, Some(0));
-    assert!(entries(&folder).is_empty());
+    assert_eq!(entries(&folder), [folder.path("cache/notes.txt")]);
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! The cache that persists between runs: the on-disk store, the record of a run's inputs, and per-file results.
 
+mod database;
 mod file_results;
 mod inputs;
 mod store;

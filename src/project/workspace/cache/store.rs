@@ -1,41 +1,38 @@
 //! A store for results that outlive a run, in the user's cache directory.
 //!
-//! Each entry is a file whose name is a hash of everything that the result depends on, so an entry is never out of
-//! date: it just stops being looked up. Entries are written under a temporary name and then renamed, so several runs
-//! can share the store. An entry begins with a checksum, and a damaged entry counts as absent. No failure of the store
-//! stops a run.
+//! The key of an entry is a hash of everything that the result depends on, so an entry is never out of date: it just
+//! stops being looked up. An entry begins with a checksum, and a damaged entry counts as absent. New entries are
+//! collected in memory, and written to the [database](super::database) in batches. No failure of the store stops a run.
 
 use std::ffi::OsStr;
-use std::fs::{self, DirBuilder};
 use std::hash::Hash;
-use std::io::{self, Write};
 use std::path::{Path, PathBuf};
-use std::sync::OnceLock;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::SystemTime;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::{fs, io, mem};
 
 use etcetera::BaseStrategy;
+use rustc_hash::FxHashMap;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
+use super::database::{Database, DatabaseError, StoredValue, remove_file};
 use crate::workspace::digest::digest;
-use crate::workspace::files;
 
 /// The environment variable that overrides the cache directory.
 const DIRECTORY_VARIABLE: &str = "CAMFORT_CACHE_DIR";
-/// The file extension of cache entries. Files with other extensions are never removed.
-const EXTENSION: &str = "camfort-cache";
-/// The maximum total size of the entries at the end of a run, in bytes.
-const MAX_BYTES: u64 = 512 << 20;
+/// The extension of the files in which earlier versions stored one entry each.
+const OLD_EXTENSION: &str = "camfort-cache";
+/// The maximum size of the store on disk, in bytes.
+const MAX_BYTES: i64 = 512 << 20;
+/// The total size of the new entries at which they are written, in bytes.
+const BATCH_BYTES: usize = 4 << 20;
 
 /// The on-disk cache, as seen by this executable with one set of settings.
 #[derive(Debug)]
 pub struct Cache {
-    directory: PathBuf,
     /// A hash of the executable and the settings. It is part of every key.
     scope: u128,
-    has_grown: AtomicBool,
-    first_failure: OnceLock<io::Error>,
+    store: Mutex<EntryStore>,
 }
 
 impl Cache {
@@ -45,8 +42,8 @@ impl Cache {
         named.map(PathBuf::from).or_else(|| Some(etcetera::choose_base_strategy().ok()?.cache_dir().join("camfort-rs")))
     }
 
-    /// Opens the store in a directory, which is created when the first entry is written. `settings` must determine
-    /// all options that affect a stored result.
+    /// Opens the store in a directory, which is created on first use. `settings` must determine all
+    /// options that affect a stored result.
     ///
     /// # Errors
     ///
@@ -56,114 +53,147 @@ impl Cache {
         let executable = fs::metadata(std::env::current_exe()?)?;
         let build = (env!("CARGO_PKG_VERSION"), executable.len(), executable.modified()?);
         let scope = digest(&(build, std::env::current_dir()?, settings));
-        Ok(Cache { directory, scope, has_grown: AtomicBool::new(false), first_failure: OnceLock::new() })
+        Ok(Cache { scope, store: Mutex::new(EntryStore { directory, limit: MAX_BYTES, ..EntryStore::default() }) })
     }
 
     /// Returns the value that was stored under a key, if it is intact.
     pub fn get<T: DeserializeOwned>(&self, key: u128) -> Option<T> {
-        postcard::from_bytes(&self.read(key)?).ok()
+        let key = digest(&(self.scope, key));
+        let entry = self.store().get(key)?;
+        let (checksum, payload) = entry.split_first_chunk()?;
+        (u128::from_le_bytes(*checksum) == digest(&(key, payload))).then(|| postcard::from_bytes(payload).ok())?
     }
 
     /// Stores a value under a key. A value that cannot be encoded, such as a path that is not Unicode, is not stored.
+    /// Other runs may not see the value before this cache is closed or dropped.
     pub fn put<T: Serialize>(&self, key: u128, value: &T) {
-        if let Ok(bytes) = postcard::to_stdvec(value)
-            && let Err(error) = self.write(key, &bytes)
-        {
-            self.first_failure.get_or_init(|| error);
+        let key = digest(&(self.scope, key));
+        if let Ok(payload) = postcard::to_stdvec(value) {
+            let entry = [&digest(&(key, &payload[..])).to_le_bytes(), &payload[..]].concat();
+            self.store().put(key, entry);
         }
     }
 
-    /// Ends a run: removes the oldest entries if the store has become too large. Returns a note for the user if the
-    /// store could not be used.
+    /// Ends a run: writes the remaining entries. Returns a note for the user if the store could not be used.
     pub fn close(&self) -> Option<String> {
-        if self.has_grown.load(Ordering::Relaxed)
-            && let Err(error) = shrink(&self.directory, MAX_BYTES)
-        {
-            self.first_failure.get_or_init(|| error);
-        }
-        let error = self.first_failure.get()?;
-        Some(format!("the cache in '{}' cannot be used: {error}", self.directory.display()))
+        let mut store = self.store();
+        store.write_batch();
+        let error = store.first_failure.as_ref()?;
+        Some(format!("the cache in '{}' cannot be used: {error}", store.directory.display()))
     }
 
-    /// Removes all entries in a directory. Returns their total size in bytes.
+    /// Removes all entries in a directory, and leaves other files. Returns the number of bytes removed.
     ///
     /// # Errors
     ///
-    /// If the directory exists but cannot be listed, or an entry cannot be removed.
+    /// If the directory exists but cannot be listed, or a file of the store cannot be removed.
     pub fn clear(directory: &Path) -> io::Result<u64> {
-        shrink(directory, 0)
+        let listing = match fs::read_dir(directory) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(0),
+            listing => listing?,
+        };
+        let mut removed = Database::remove(directory)?;
+        for path in listing.flatten().map(|entry| entry.path()) {
+            if path.extension() == Some(OsStr::new(OLD_EXTENSION)) {
+                removed += remove_file(&path)?;
+            }
+        }
+        Ok(removed)
     }
 
-    fn path(&self, key: u128) -> PathBuf {
-        self.directory.join(format!("{:032x}.{EXTENSION}", digest(&(self.scope, key))))
-    }
-
-    fn read(&self, key: u128) -> Option<Vec<u8>> {
-        let entry = files::read(&self.path(key)).ok()?;
-        let (checksum, payload) = entry.split_first_chunk()?;
-        (u128::from_le_bytes(*checksum) == digest(&(key, payload))).then(|| payload.to_vec())
-    }
-
-    fn write(&self, key: u128, payload: &[u8]) -> io::Result<()> {
-        create_private_directory(&self.directory)?;
-        // The temporary file has the extension of an entry, so eviction removes it if the run is interrupted.
-        let mut file = tempfile::Builder::new().suffix(&format!(".{EXTENSION}")).tempfile_in(&self.directory)?;
-        file.write_all(&digest(&(key, payload)).to_le_bytes())?;
-        file.write_all(payload)?;
-        self.has_grown.store(true, Ordering::Relaxed);
-        ignore_missing(file.persist(self.path(key)).map(drop).map_err(io::Error::from))
+    fn store(&self) -> MutexGuard<'_, EntryStore> {
+        self.store.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-/// Creates a directory that only the user can read, because entries quote source code.
-fn create_private_directory(directory: &Path) -> io::Result<()> {
-    let mut builder = DirBuilder::new();
-    #[cfg(unix)]
-    std::os::unix::fs::DirBuilderExt::mode(&mut builder, 0o700);
-    builder.recursive(true).create(directory)
+impl Drop for Cache {
+    /// Keeps the results of a run that ends early, for example because its output is closed.
+    fn drop(&mut self) {
+        self.store().write_batch();
+    }
 }
 
-/// Removes the oldest entries until the remaining entries take at most `limit` bytes. Returns the number of bytes
-/// removed.
-fn shrink(directory: &Path, limit: u64) -> io::Result<u64> {
-    let listing = match fs::read_dir(directory) {
-        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(0),
-        listing => listing?,
-    };
-    let mut entries: Vec<(SystemTime, u64, PathBuf)> = Vec::new();
-    for path in listing.flatten().map(|entry| entry.path()) {
-        if path.extension() == Some(OsStr::new(EXTENSION))
-            && let Ok(metadata) = fs::symlink_metadata(&path)
-        {
-            entries.push((metadata.modified()?, metadata.len(), path));
+/// The encoded entries: the database, and the batch that has not been written to it yet.
+#[derive(Debug, Default)]
+struct EntryStore {
+    directory: PathBuf,
+    /// The maximum size of the database, in bytes.
+    limit: i64,
+    /// The database, once it has been opened.
+    database: Option<Database>,
+    batch: FxHashMap<u128, Vec<u8>>,
+    batch_bytes: usize,
+    /// Whether another process has kept the database locked. The run then continues without the database.
+    is_locked_out: bool,
+    first_failure: Option<io::Error>,
+}
+
+impl EntryStore {
+    fn get(&mut self, key: u128) -> Option<Vec<u8>> {
+        if let Some(entry) = self.batch.get(&key) {
+            return Some(entry.clone());
+        }
+        let StoredValue { bytes, needs_renewal } = self.with_database(|database| database.get(key))??;
+        if needs_renewal {
+            self.put(key, bytes.clone());
+        }
+        Some(bytes)
+    }
+
+    fn put(&mut self, key: u128, entry: Vec<u8>) {
+        self.batch_bytes += entry.len();
+        self.batch.insert(key, entry);
+        if self.batch_bytes >= BATCH_BYTES {
+            self.write_batch();
         }
     }
-    entries.sort_unstable();
-    let (mut kept, mut removed) = (0, 0);
-    for (_, size, path) in entries.iter().rev() {
-        if removed == 0 && kept + size < limit {
-            kept += size;
-        } else {
-            ignore_missing(fs::remove_file(path))?;
-            removed += size;
+
+    fn write_batch(&mut self) {
+        let batch = mem::take(&mut self.batch);
+        self.batch_bytes = 0;
+        if !batch.is_empty() {
+            self.with_database(|database| database.put_all(batch));
         }
     }
-    Ok(removed)
-}
 
-/// Treats a missing file as success: another run may have removed it.
-fn ignore_missing(result: io::Result<()>) -> io::Result<()> {
-    result.or_else(|error| if error.kind() == io::ErrorKind::NotFound { Ok(()) } else { Err(error) })
+    /// Applies an operation to the database, and returns `None` if that fails. A damaged database is removed, so that
+    /// the next operation creates a new one.
+    fn with_database<R>(&mut self, operation: impl FnOnce(&mut Database) -> Result<R, DatabaseError>) -> Option<R> {
+        if self.is_locked_out {
+            return None;
+        }
+        let database = self.database.take().map_or_else(|| Database::open(&self.directory, self.limit), Ok);
+        let failure = match database.and_then(|database| operation(self.database.insert(database))) {
+            Ok(result) => return Some(result),
+            Err(DatabaseError::Damaged) => {
+                self.database = None;
+                Database::remove(&self.directory).err()
+            }
+            Err(DatabaseError::Locked) => {
+                tracing::info!("another process keeps the cache locked: continuing without it");
+                self.is_locked_out = true;
+                None
+            }
+            Err(DatabaseError::Unusable(error)) => Some(error),
+        };
+        self.first_failure = self.first_failure.take().or(failure);
+        None
+    }
 }
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
     use super::*;
 
     fn open(directory: &Path, settings: &str) -> Cache {
         Cache::open(directory.to_path_buf(), &settings).expect("the test program can be examined")
+    }
+
+    /// Returns the only file in a directory.
+    fn database_file(directory: &Path) -> PathBuf {
+        let files: Vec<_> = fs::read_dir(directory).expect("the directory exists").flatten().collect();
+        assert_eq!(files.len(), 1);
+        files[0].path()
     }
 
     #[test]
@@ -176,30 +206,74 @@ mod tests {
     }
 
     #[test]
-    fn a_changed_byte_makes_an_entry_absent() {
+    fn two_open_caches_share_their_full_batches() {
         let directory = tempfile::tempdir().expect("a temporary directory");
-        let cache = open(directory.path(), "");
-        cache.put(1, &7u8);
-        let mut bytes = fs::read(cache.path(1)).expect("the entry was written");
-        *bytes.last_mut().expect("the entry is not empty") = 8;
-        fs::write(cache.path(1), bytes).expect("the entry can be written");
-        assert_eq!(cache.get::<u8>(1), None);
+        let (first, second) = (open(directory.path(), ""), open(directory.path(), ""));
+        first.put(1, &"small");
+        assert_eq!([&first, &second].map(|cache| cache.get::<String>(1).is_some()), [true, false]);
+        first.put(2, &"x".repeat(BATCH_BYTES));
+        assert_eq!(second.get::<String>(1).as_deref(), Some("small"));
+        second.put(1, &"replaced");
+        assert_eq!(second.close(), None);
+        assert_eq!(first.get::<String>(1).as_deref(), Some("replaced"));
     }
 
     #[test]
-    fn the_oldest_entries_are_removed_first_and_other_files_never() {
+    fn a_lock_that_is_never_released_makes_entries_absent() {
         let directory = tempfile::tempdir().expect("a temporary directory");
-        let (cache, other) = (open(directory.path(), ""), directory.path().join("notes.txt"));
-        fs::write(&other, "not an entry").expect("the directory can be written");
-        for key in 0..3u8 {
-            cache.put(key.into(), &vec![key; 100]);
-            let entry = fs::File::open(cache.path(key.into())).expect("the entry was written");
-            entry.set_modified(SystemTime::UNIX_EPOCH + Duration::from_secs(key.into())).expect("the user owns it");
+        open(directory.path(), "").put(1, &7u8);
+        let other = rusqlite::Connection::open(database_file(directory.path())).expect("the database is intact");
+        other.execute_batch("BEGIN EXCLUSIVE").expect("the database is not locked");
+        let cache = open(directory.path(), "");
+        assert!((0..1000).all(|_| cache.get::<u8>(1).is_none()));
+        assert_eq!(cache.close(), None);
+        drop(other);
+        assert_eq!(open(directory.path(), "").get::<u8>(1), Some(7));
+    }
+
+    #[test]
+    fn a_changed_byte_makes_an_entry_absent() {
+        let directory = tempfile::tempdir().expect("a temporary directory");
+        open(directory.path(), "").put(1, &"value of the entry");
+        let path = database_file(directory.path());
+        let mut bytes = fs::read(&path).expect("the database was written");
+        let at = memchr::memmem::find(&bytes, b"value of the entry").expect("the value is stored as it is");
+        bytes[at] = b'V';
+        fs::write(path, bytes).expect("the database can be written");
+        assert_eq!(open(directory.path(), "").get::<String>(1), None);
+    }
+
+    #[test]
+    fn the_file_stays_within_its_limit_and_keeps_the_entries_in_use() {
+        const LIMIT: i64 = 400_000;
+        let directory = tempfile::tempdir().expect("a temporary directory");
+        let is_stored = |cache: &Cache, key| cache.get::<String>(key).is_some();
+        for run in 0..40 {
+            let cache = open(directory.path(), "");
+            cache.store().limit = LIMIT;
+            assert_eq!(is_stored(&cache, 0), run > 0);
+            (100 * run..100 * (run + 1)).for_each(|key| cache.put(key, &"x".repeat(300)));
+            assert_eq!(cache.close(), None);
+            let size = fs::metadata(database_file(directory.path())).expect("the database exists").len();
+            assert!(size <= LIMIT.cast_unsigned(), "{size}");
         }
-        shrink(directory.path(), 300).expect("entries can be removed");
-        assert_eq!([0, 1, 2].map(|key| cache.get::<Vec<u8>>(key).is_some()), [false, true, true]);
-        Cache::clear(directory.path()).expect("entries can be removed");
-        assert_eq!(cache.get::<Vec<u8>>(2), None);
-        assert!(other.exists());
+        let cache = open(directory.path(), "");
+        assert_eq!([1, 2000, 3500, 3999].map(|key| is_stored(&cache, key)), [false, false, true, true]);
+    }
+
+    #[test]
+    #[cfg(unix)]
+    fn only_the_user_can_read_the_store_and_a_link_is_not_followed() {
+        use std::os::unix::fs::{PermissionsExt, symlink};
+        let parent = tempfile::tempdir().expect("a temporary directory");
+        let (directory, target) = (parent.path().join("cache"), parent.path().join("target"));
+        open(&directory, "").put(1, &7u8);
+        let file = database_file(&directory);
+        let mode = |path| fs::metadata(path).expect("it was created").permissions().mode() & 0o777;
+        assert_eq!([&directory, &file].map(mode), [0o700, 0o600]);
+        fs::write(&target, "").and_then(|()| fs::remove_file(&file)).expect("the directory can be written");
+        symlink(&target, &file).expect("the directory can be written");
+        open(&directory, "").put(1, &7u8);
+        assert_eq!(fs::read(target).expect("the target remains"), b"");
     }
 }
