@@ -18,7 +18,7 @@ use crate::lint::{Lint, LintOptions, LintOutcome, compare_twins, flood};
 /// The examples at the end of `camfort-rs lint --help`.
 pub(super) const LINT_EXAMPLES: &str = "\
 Examples:
-  camfort-rs lint                          run every rule on the current directory
+  camfort-rs lint                          run the default rules on the current directory
   camfort-rs lint --since main             report only the findings that this branch introduced
   camfort-rs lint --select A,S src/        run some rule families
   camfort-rs lint --pedantic               also show the less certain findings (notes)

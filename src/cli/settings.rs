@@ -7,15 +7,15 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use anyhow::Context;
-use camfort_diagnostics::Format;
 use camfort_diagnostics::edit::refuse_escaping_links;
+use camfort_diagnostics::{Format, Level};
 use camfort_inputs::InputOptions;
 use camfort_lints::axes::StatedAxes;
 use camfort_project::program::FailureOptions;
 use camfort_project::program::data::StatedFact;
 use camfort_project::workspace::discovery::Exclusions;
 use camfort_project::workspace::{Files, HeaderSearch, SourceOptions};
-use camfort_requires::RequireOptions;
+use camfort_requires::{CALL_ALWAYS_FAILS, RequireOptions};
 use camfort_shapes::ShapeOptions;
 use camfort_solve::DecisionProcedure;
 use camfort_stencil::check::Require;
@@ -63,6 +63,8 @@ pub(super) struct Settings {
     pub format: Format,
     /// The settings for the exit status.
     pub exit: ExitSettings,
+    /// Whether `--select` names the rules to run.
+    has_selection: bool,
     /// Warnings about the configuration file's commands that are not run, and about skipped parts of the build
     /// description.
     refused: Vec<String>,
@@ -169,6 +171,7 @@ impl Settings {
             data,
             format,
             exit: ExitSettings { error_on_warning, exit_zero: flags.exit_zero },
+            has_selection: !flags.select.is_empty(),
             refused: merge.refused,
             lines: merge.lines,
         })
@@ -210,11 +213,16 @@ impl Settings {
         RequireOptions { solver, failures: self.failures.clone(), rules, levels, schema_entry: None }
     }
 
-    /// Returns the options of `lint`.
+    /// Returns the options of `lint`. R001 is off unless it is selected or has a configured level, because it needs a
+    /// whole analysis of its own and rarely finds anything.
     pub(super) fn lint_options(&self) -> LintOptions {
+        let mut levels = self.stencils.levels.clone();
+        if !self.has_selection {
+            levels.ask(&CALL_ALWAYS_FAILS, Level::Off);
+        }
         LintOptions {
             rules: self.stencils.rules,
-            levels: self.stencils.levels.clone(),
+            levels,
             check: self.check_options(),
             shapes: self.shape_options(),
             requires: self.require_options(),

@@ -27,6 +27,9 @@ The rule does not report calls that are meant to stop:
 The finding is a note if the call is conditional and the procedure takes a message, because the procedure may be an
 error handler.
 
+`requires` always reports this rule. `lint` and the language server report it only if it is selected, as in
+`lint --select R`, or if the configuration gives it a level.
+
 **Why it matters.** The program cannot get past this call. If the branch is rarely taken, tests may never show the
 failure.",
     bad_example: Example::File(

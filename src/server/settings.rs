@@ -2,12 +2,12 @@
 
 use std::path::PathBuf;
 
-use camfort_diagnostics::Levels;
+use camfort_diagnostics::{Level, Levels};
 use camfort_inputs::InputOptions;
 use camfort_project::program::FailureOptions;
 use camfort_project::workspace::SourceOptions;
 use camfort_project::workspace::discovery::Exclusions;
-use camfort_requires::RequireOptions;
+use camfort_requires::{CALL_ALWAYS_FAILS, RequireOptions};
 use camfort_shapes::ShapeOptions;
 use camfort_stencil::infer::describe_reads;
 use camfort_stencil::{AssistOptions, CheckOptions, StencilOptions};
@@ -60,7 +60,8 @@ pub struct GuardSettings {
 
 impl Default for ServerSettings {
     fn default() -> Self {
-        let StencilOptions { solver, rules, levels, .. } = StencilOptions::default();
+        let StencilOptions { solver, rules, mut levels, .. } = StencilOptions::default();
+        levels.set(&CALL_ALWAYS_FAILS, Level::Off);
         let requires = RequireOptions {
             solver,
             failures: FailureOptions::default(),

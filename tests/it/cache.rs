@@ -107,7 +107,7 @@ fn an_edited_statement_leaves_the_facts_of_other_files_valid() {
 /// A caller whose error depends on the summaries of two other files, and a file that is unrelated to them.
 fn chain_of_calls() -> Folder {
     Folder::with(&[
-        ("code/camfort.toml", ""),
+        ("code/camfort.toml", "rules.R001 = \"error\"\n"),
         ("code/top.f90", "subroutine top\nreal :: a(3)\na = 0\ncall middle(a, 3)\nend\n"),
         ("code/middle.f90", "subroutine middle(a, n)\nreal :: a(n)\ncall bottom(a, n)\nend\n"),
         ("code/bottom.f90", BOTTOM),

@@ -43,14 +43,22 @@ fn families_are_selected_and_ignored_by_their_letter() {
 }
 
 #[test]
+fn failing_calls_are_reported_only_on_request() {
+    let folder = Folder::with(&[("a.f90", ALL_FAMILIES)]);
+    assert_eq!(findings(&folder, &[]), ["A004:23 error", "S010:34 error"]);
+    assert_eq!(findings(&folder, &["--select", "R001"]), ["R001:16 error"]);
+    assert_eq!(findings(&folder, &["--ignore", "A,S", "--config", "rules.R001=\"warning\""]), ["R001:16 warning"]);
+}
+
+#[test]
 fn calls_are_followed_into_other_files() {
     let callee = "module memory\ncontains\nsubroutine reserve(a, n)\n  integer, intent(in) :: n\n  real :: a(5)\n  \
         if (n < 1) error stop 'n'\n  a(5) = 0\nend subroutine\nend module\n";
     let caller = "program p\n  use memory\n  real :: small(2), large(5)\n  call reserve(small, 1)\n  \
         call reserve(large, 0)\nend program\n";
     let folder = Folder::with(&[("camfort.toml", ""), ("main.f90", caller), ("memory.f90", callee)]);
-    assert_eq!(findings(&folder, &[]), ["A003:4 error", "R001:5 error"]);
-    assert_eq!(findings(&folder, &["main.f90"]), ["A003:4 error", "R001:5 error"]);
+    assert_eq!(findings(&folder, &["--select", "A,R"]), ["A003:4 error", "R001:5 error"]);
+    assert_eq!(findings(&folder, &["--select", "A,R", "main.f90"]), ["A003:4 error", "R001:5 error"]);
 }
 
 #[test]
