@@ -125,8 +125,12 @@ fn walk_fits(
     let last = point.unit.store.largest_in_loops(&point.chain, value).filter(|last| last != value)?;
     let (length, column) = (difference(&last, &own.lower)?.checked_add_constant(1)?, own.distance()?);
     let columns = column_count(&length, &column);
-    let whole_rank = (2..=dimensions.len()).find(|&rank| element_count(&dimensions[..rank]).as_ref() == Some(&length));
-    let is_partial = element_count(&dimensions[..2]).is_some_and(|plane| nearly_fills(&length, &plane));
+    // A linear length cannot equal or nearly fill a product of two variable extents.
+    let is_product = column.as_constant().is_none() && next.distance().is_some_and(|it| it.as_constant().is_none());
+    let ranks = if is_product && is_linear(&length) { 0..0 } else { 2..dimensions.len() + 1 };
+    let counts: Vec<Term> = ranks.map_while(|rank| element_count(&dimensions[..rank])).collect();
+    let whole_rank = counts.iter().position(|count| *count == length).map(|at| at + 2);
+    let is_partial = counts.first().is_some_and(|plane| nearly_fills(&length, plane));
     let has_whole_columns = is_variable_multiple(&length, &column);
     if columns.is_none() && whole_rank.is_none() && !is_partial && !has_whole_columns {
         return None;
@@ -153,9 +157,12 @@ fn walk_fits(
     Some(next.upper.as_ref().is_none_or(|upper| is_at_least(upper, &last_column)))
 }
 
+fn is_linear(term: &Term) -> bool {
+    term.atoms().all(|atom| matches!(atom, Atom::SymbolicVariable(_)))
+}
+
 /// Returns whether `length` is the size of a plane minus a few columns or elements, as `nx*(ny-1) + 1` is for `nx*ny`.
 fn nearly_fills(length: &Term, plane: &Term) -> bool {
-    let is_linear = |term: &Term| term.atoms().all(|atom| matches!(atom, Atom::SymbolicVariable(_)));
     let is_positive =
         |room: &Term| room.as_constant().map_or_else(|| room.terms().all(|(_, factor)| factor > 0), |room| room > 0);
     !is_linear(plane) && difference(plane, length).is_some_and(|room| is_linear(&room) && is_positive(&room))

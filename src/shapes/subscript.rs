@@ -125,7 +125,10 @@ impl ObligationCollector {
             && point.is_integer(index)
         {
             let value = point.integer(index);
-            let within = within(&value, lower, upper.as_ref());
+            let within = point.unit.store.within(&value, lower, upper.as_ref());
+            if within == Some(Condition::True) {
+                return;
+            }
             let walks = about.rest.is_some_and(|(dimensions, following)| is_walk(point, &value, dimensions, following));
             let subject = about.subject(point, value, dimension, Condition::True);
             self.require_tolerantly(
@@ -171,7 +174,7 @@ impl ObligationCollector {
             let reached = if stride.abs() == 1 { Some(last.clone()) } else { last_reached(&first, &last, stride) };
             for (value, is_given) in [(Some(first.clone()), lower.is_some()), (reached, true)] {
                 let Some(value) = value.filter(|_| is_given) else { continue };
-                let within = within(&value, least, most.as_ref());
+                let within = point.unit.store.within(&value, least, most.as_ref());
                 let subject = about.subject(point, value, dimension, is_not_empty.clone());
                 let guard = is_not_empty.clone();
                 self.under(guard, |collector| {
@@ -266,13 +269,6 @@ pub(super) fn array_name(point: &Point<'_, '_>, array: &Reference) -> String {
     let names: SmallVec<[&str; 4]> =
         array.parts.iter().map(|part| point.unit.code.tree.names.text(part.name.name)).collect();
     names.join("%")
-}
-
-/// Returns the condition that a value lies between two bounds.
-pub(super) fn within(value: &Term, lower: &Term, upper: Option<&Term>) -> Option<Condition> {
-    let from = Condition::at_most(lower, value)?;
-    let to = upper.map_or(Some(Condition::True), |upper| Condition::at_most(value, upper))?;
-    Some(Condition::all([from, to]))
 }
 
 /// Returns the last index of a section that is not empty.

@@ -7,7 +7,7 @@ use camfort_syntax::{ArgumentValue, Reference};
 
 use super::collect::ObligationCollector;
 use super::rules;
-use super::subscript::{array_name, within};
+use super::subscript::array_name;
 use crate::forward::{BoundedSubscript, Point, Subject};
 
 impl ObligationCollector {
@@ -37,7 +37,7 @@ impl ObligationCollector {
         let is_not_empty = Condition::at_most(&first, &last)?;
         self.under(is_not_empty.clone(), |collector| {
             for (value, upper) in [(first.clone(), None), (last.clone(), length.as_ref())] {
-                let condition = within(&value, &constant(1), upper);
+                let condition = point.unit.store.within(&value, &constant(1), upper);
                 let subject = Subject::Subscript(BoundedSubscript {
                     reference: point.text(span),
                     array: array_name(point, reference),

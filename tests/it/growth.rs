@@ -36,6 +36,22 @@ fn shapes_passes_many_calls_that_may_stop() {
 }
 
 #[test]
+fn shapes_passes_many_calls_that_may_change_many_arrays() {
+    let arrays = each(2_500, |k| format!("real, allocatable :: v{k}(:, :, :, :)"));
+    let calls = each(2_500, |k| format!("call unknown(v{k})"));
+    let text = format!("module d\n{arrays}end module\nsubroutine s\nuse d\nreal :: a(3)\n{calls}a(4) = 0\nend\n");
+    let ran = run(&["shapes"], &text);
+    assert!(ran.output.contains("a(4)"), "{}{}", ran.output, ran.notes);
+}
+
+#[test]
+fn shapes_reads_a_variable_after_a_long_chain_of_joins() {
+    let joins = each(30_000, |k| format!("if (m == {k}) k = {k}"));
+    let ran = run(&["shapes"], &format!("subroutine s(k, m)\nreal :: a(3)\n{joins}m = k\na(4) = 0\nend\n"));
+    assert!(ran.output.contains("a(4)"), "{}{}", ran.output, ran.notes);
+}
+
+#[test]
 fn requires_lists_each_of_many_checks() {
     let ran = run(&["requires"], &checked_namelist(4000));
     assert_eq!(ran.output.matches(" exact ").count(), 4000, "{}", ran.notes);

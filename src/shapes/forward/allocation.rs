@@ -18,17 +18,25 @@ impl SymbolicUnit<'_> {
         let exits = self.exits.paths.clone();
         let Some(((_, first), others)) = exits.split_first() else { return Vec::new() };
         let mut found = Vec::new();
-        for (key, dimensions) in first.arrays.iter() {
-            let is_agreed = others.iter().all(|(_, other)| other.arrays.get(key) == Some(dimensions));
-            let root = self.code.root(key.symbol);
-            let Some(dimensions) = dimensions.as_ref().filter(|_| is_agreed && root != EntryVariable::Local) else {
+        for key in &self.code.mentioned.keys {
+            let variable = self.code.resolved.symbol(key.symbol);
+            if !variable.is_dummy && !self.code.is_shared(key.symbol) {
                 continue;
-            };
+            }
+            let Some(Some(dimensions)) = self.changed_shape(first, key) else { continue };
             let bounds = dimensions.iter().map(|it| Some((it.lower.clone(), it.upper.clone()?)));
             let Some(bounds) = bounds.collect::<Option<Vec<_>>>() else { continue };
             let mut is_of_entry =
                 |term: &Term| self.store.is_of_entry(&Condition::compare(Relation::NotNegative, term.clone()));
-            if bounds.iter().all(|(lower, upper)| is_of_entry(lower) && is_of_entry(upper)) {
+            if !bounds.iter().all(|(lower, upper)| is_of_entry(lower) && is_of_entry(upper)) {
+                continue;
+            }
+            let root = self.code.root(key.symbol);
+            if root != EntryVariable::Local
+                && others
+                    .iter()
+                    .all(|(_, other)| self.changed_shape(other, key).flatten().as_ref() == Some(&dimensions))
+            {
                 let components =
                     key.components.iter().map(|&name| self.code.tree.names.text(name).to_owned()).collect();
                 found.push(CalleeAllocation { root, components, bounds });
@@ -66,14 +74,14 @@ impl SymbolicUnit<'_> {
             let (Some(mut key), Some(components)) = (object, components) else { continue };
             key.components.extend(components);
             // Later changes are tracked only for the arrays that the unit names.
-            if !point.unit.code.mentioned.get(&key.symbol).is_some_and(|keys| keys.contains(&key)) {
+            if !point.unit.code.mentioned.contains(&key) {
                 continue;
             }
             let mut dimension = |(lower, upper): &(Term, Term)| -> Option<DimensionBounds> {
                 explicit_dimension(binding.term(&mut point, lower)?, binding.term(&mut point, upper)?)
             };
             if let Some(dimensions) = bounds.iter().map(&mut dimension).collect::<Option<Dimensions>>() {
-                state.set_array(key, Some(dimensions));
+                point.unit.history.set_array(state, &key, Some(dimensions));
             }
         }
         Some(())

@@ -1,10 +1,14 @@
 //! The bounds of arrays: from their declarations, from the symbolic state, or from whole-program facts.
 
-use camfort_math::symbolic::{Condition, constant, place_term};
+use std::rc::Rc;
+
+use camfort_math::symbolic::{Condition, Term, constant, place_term};
+use camfort_project::program::data::SizeOperand;
 use camfort_semantics::names::{ScopeKind, SymbolId};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::{ArraySpec, DimensionSpec, Expression, Reference, StatementId};
 
+use super::entry::sum_term;
 use super::obligation::NamedArray;
 use super::point::Point;
 use super::state::{DimensionBounds, Dimensions, SymbolicState, explicit_dimension, from_extent};
@@ -14,8 +18,8 @@ use super::unit::SymbolicUnit;
 impl<'t> SymbolicUnit<'t> {
     /// Returns the dimensions of an array or component, if they have been evaluated or changed already.
     pub fn known_dimensions(&mut self, state: &SymbolicState, key: &ArrayKey) -> Option<Dimensions> {
-        match state.arrays.get(key) {
-            Some(known) => known.clone(),
+        match self.changed_shape(state, key) {
+            Some(known) => known,
             None if key.components.is_empty() => self.entry_dimensions(key),
             None => self.entry_arrays.get(key).cloned().flatten(),
         }
@@ -32,8 +36,8 @@ impl<'t> SymbolicUnit<'t> {
         let key = ArrayKey::canonical(self.code.resolved, symbol, &reference.parts);
         let (_, before) = reference.parts.split_last()?;
         let is_one_array = before.iter().all(|part| part.lists.is_empty());
-        if is_one_array && let Some(known) = state.arrays.get(&key) {
-            return known.clone().or_else(|| self.entry.dimensions_from_facts(&mut self.store.places, &key, state));
+        if is_one_array && let Some(known) = self.changed_shape(state, &key) {
+            return known.or_else(|| self.dimensions_from_facts(&key, state));
         }
         if reference.parts.len() == 1 {
             return self.entry_dimensions(&key);
@@ -148,7 +152,47 @@ impl<'t> SymbolicUnit<'t> {
             from_extent(lower, place_term(self.entry_place(key, Aspect::Extent(at))))
         });
         let unknown = unknown.collect::<Option<Dimensions>>()?;
-        Some(self.entry.with_allocation_bounds(&mut self.store.places, key, unknown, None))
+        Some(self.with_allocation_bounds(key, unknown, None))
+    }
+
+    /// Returns the lower and upper bounds that every allocation gives a deferred-shape array. If `state` is `None`, the
+    /// bounds are in terms of entry values.
+    fn allocation_bounds(&mut self, key: &ArrayKey, state: Option<&SymbolicState>) -> Option<Vec<Option<Term>>> {
+        let sums = self.entry.allocation_sums(key)?;
+        let mut value = |operand: &SizeOperand| match (operand, state) {
+            (SizeOperand::Variable(name), Some(_)) => self.entry.fixed_value(&mut self.store.places, name),
+            (SizeOperand::Sibling(name), Some(state)) => self.value(state, &self.code.sibling(key, name)?),
+            _ => self.entry.operand(&mut self.store.places, operand, Some(key)),
+        };
+        Some(sums.iter().map(|sum| sum_term(sum.as_ref()?, &mut value)).collect())
+    }
+
+    /// Replaces the unknown bounds of a deferred-shape array with the bounds that every allocation gives it. If `state`
+    /// is `None`, the bounds are in terms of entry values.
+    pub(super) fn with_allocation_bounds(
+        &mut self,
+        key: &ArrayKey,
+        unknown: Dimensions,
+        state: Option<&SymbolicState>,
+    ) -> Dimensions {
+        let bounds = self.allocation_bounds(key, state).filter(|bounds| bounds.len() == 2 * unknown.len());
+        let Some(bounds) = bounds else { return unknown };
+        let known = |(unknown, bounds): (&DimensionBounds, &[Option<Term>])| {
+            let dimension = match (bounds[0].clone(), bounds[1].clone()) {
+                (lower, Some(upper)) => explicit_dimension(lower.unwrap_or_else(|| unknown.lower.clone()), upper),
+                (Some(lower), None) => unknown.extent.clone().and_then(|extent| from_extent(lower, extent)),
+                (None, None) => None,
+            };
+            dimension.unwrap_or_else(|| unknown.clone())
+        };
+        unknown.iter().zip(bounds.chunks(2)).map(known).collect()
+    }
+
+    /// Returns the dimensions of an array component after its parent object has changed, if whole-program facts
+    /// determine all its bounds.
+    fn dimensions_from_facts(&mut self, key: &ArrayKey, state: &SymbolicState) -> Option<Dimensions> {
+        let bounds = self.allocation_bounds(key, Some(state))?;
+        bounds.chunks(2).map(|pair| explicit_dimension(pair[0].clone()?, pair[1].clone()?)).collect()
     }
 
     /// Creates a program point at the entry of the unit, for evaluating the expressions in declarations.
@@ -157,7 +201,10 @@ impl<'t> SymbolicUnit<'t> {
     }
 
     /// Returns the dummy arrays of rank 2 or more whose declarations specify their shape.
-    pub fn shaped_dummies(&mut self) -> Vec<NamedArray> {
+    pub fn shaped_dummies(&mut self) -> Rc<[NamedArray]> {
+        if let Some(known) = &self.shaped_dummies {
+            return Rc::clone(known);
+        }
         let mut found = Vec::new();
         for symbol in self.code.dummies.clone().into_iter().flatten() {
             let of = self.code.resolved.symbol(symbol);
@@ -177,7 +224,7 @@ impl<'t> SymbolicUnit<'t> {
                 });
             }
         }
-        found
+        Rc::clone(self.shaped_dummies.insert(found.into()))
     }
 }
 

@@ -8,11 +8,19 @@ use camfort_source::limits;
 use camfort_syntax::{Expression, Reference};
 
 use super::point::Point;
-use super::state::ArrayElement;
 use super::store::PlaceOrigin;
 
 /// The maximum length of the subscripts in the name of an element. Each `k = next(k, k)` would double that length.
 const MAX_SUBSCRIPTS_TEXT: usize = 200;
+
+/// An element of one version of an array. Any change to the array creates a new version.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) struct ArrayElement {
+    pub array: ArrayKey,
+    /// The term that identifies the version, or `None` for the values on entry.
+    pub values: Option<Term>,
+    pub subscripts: Vec<Term>,
+}
 
 impl Point<'_, '_> {
     /// Returns the value of an element of an integer array, unless the array may change under another name.
@@ -23,7 +31,7 @@ impl Point<'_, '_> {
             return None;
         }
         let subscripts: Vec<Term> = subscripts.into_iter().map(|subscript| self.integer(subscript)).collect();
-        let values = self.state.scalars.get(&array).cloned();
+        let values = self.unit.changed_value(self.state, &array);
         let element = ArrayElement { array, values, subscripts };
         if let Some(known) = self.unit.entry.elements.get(&element) {
             return Some(known.clone());

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use camfort_project::program::variable_name;
 use camfort_semantics::flow::ImplicitEffect;
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::ArrayKey;
@@ -23,22 +22,24 @@ impl SymbolicUnit<'_> {
         let code = self.code;
         for effect in code.flow.effects.implicit_in(at.position..=at.position).filter(|&effect| applied.insert(effect))
         {
-            let may_be_changed = |&symbol: &SymbolId| {
-                let name = || variable_name(code.tree, code.resolved, symbol);
-                code.is_shared(symbol) && name().is_none_or(|name| code.callees.may_change_implicitly(&name))
-            };
+            let may_change = |name: &str| code.callees.may_change_implicitly(name);
             let mut changed: Vec<SymbolId> = match effect.variable() {
                 Some(symbol) => vec![symbol],
-                None => code.mentioned.keys().copied().filter(may_be_changed).collect(),
+                None => {
+                    let shared = code.shared_variables().iter();
+                    shared.filter(|it| it.name.as_deref().is_none_or(may_change)).map(|it| it.symbol).collect()
+                }
             };
-            changed.retain(|&symbol| !self.is_constant_in(symbol, at));
+            let (counters, renewal) = (self.counters_at(at), self.history.renewal(at.chain));
+            changed.retain(|&symbol| !self.is_constant(symbol, &counters));
+            let before = state.clone();
             for symbol in changed {
                 let key = ArrayKey { symbol, components: Vec::new() };
                 for name in code.associated_with(&key).iter().chain([&key]) {
-                    self.havoc_variable(state, name, at);
+                    self.history.renew_value(state, name, renewal);
                 }
                 if !matches!(effect, ImplicitEffect::Value(_)) {
-                    self.havoc_arrays(&state.clone(), state, symbol, at);
+                    self.history.renew_shapes(&before, state, symbol, renewal);
                 }
             }
         }

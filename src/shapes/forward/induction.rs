@@ -29,10 +29,10 @@ impl SymbolicUnit<'_> {
         for (key, increment) in self.code.increments(&self.store.regions[region]) {
             let Some(start) = self.value(before, &key) else { continue };
             if let Some(value) = start.clone().checked_add_multiple(&completed, increment) {
-                inside.set_scalar(key.clone(), value);
+                self.history.set_scalar(inside, &key, value);
             }
             if let Some(value) = trips.as_ref().and_then(|trips| start.checked_add_multiple(trips, increment)) {
-                after.set_scalar(key, value);
+                self.history.set_scalar(after, &key, value);
             }
         }
     }

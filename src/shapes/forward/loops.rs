@@ -1,6 +1,6 @@
 //! The effect of a loop on the symbolic state: the values in an arbitrary iteration, and those after the last.
 
-use camfort_math::symbolic::{Atom, Condition, maximum, minimum, place_term};
+use camfort_math::symbolic::{Condition, maximum, minimum};
 use camfort_semantics::flow::{BlockId, FlowPosition, UnitFlow};
 use camfort_syntax::{ConcurrentHeader, DoControl, Expression, Reference, StatementId, StatementKind};
 use rustc_hash::FxHashSet;
@@ -10,7 +10,7 @@ use super::point::Point;
 use super::region::{LoopRegion, LoopRegionId};
 use super::state::SymbolicState;
 use super::step::Execution;
-use super::store::{Aspect, PlaceInfo, PlaceOrigin};
+use super::store::{PlaceInfo, PlaceOrigin};
 use super::unit::SymbolicUnit;
 
 /// The two paths from the header of a counted loop: into the body, and past the loop.
@@ -70,32 +70,7 @@ impl SymbolicUnit<'_> {
     pub(super) fn begin_region(&mut self, state: &mut SymbolicState, region: LoopRegionId, around: &[LoopRegionId]) {
         let before = state.clone();
         self.havoc_changed(&before, state, region, around);
-        let mut first_values = Vec::new();
-        for (key, term) in state.scalars.iter() {
-            let entry = match before.scalars.get(key) {
-                Some(entry) => entry.clone(),
-                None => place_term(self.entry_place(key, Aspect::Value)),
-            };
-            if *term != entry
-                && let Some((Atom::SymbolicVariable(place), 1)) = term.single_term()
-            {
-                first_values.push((*place, entry));
-            }
-        }
-        for (key, dimensions) in state.arrays.iter() {
-            let (Some(new), Some(old)) = (dimensions, before.arrays.get(key).cloned().flatten()) else { continue };
-            for (new, old) in new.iter().zip(old.iter()) {
-                let pairs = [(Some(&new.lower), Some(&old.lower)), (new.extent.as_ref(), old.extent.as_ref())];
-                for (new, old) in pairs.into_iter().filter_map(|(new, old)| Some((new?, old?))) {
-                    if new != old
-                        && let Some((Atom::SymbolicVariable(place), 1)) = new.single_term()
-                    {
-                        first_values.push((*place, old.clone()));
-                    }
-                }
-            }
-        }
-        self.store.regions[region].first_values = first_values;
+        self.history.repeat(&before, state, region);
     }
 
     /// Assigns fresh symbolic values to everything that one iteration of a loop may change before the next iteration
@@ -155,14 +130,14 @@ fn count(
         return Condition::True;
     }
     if let Some(key) = point.scalar_key(variable) {
-        inside.set_scalar(key.clone(), value);
+        point.unit.history.set_scalar(inside, &key, value);
         let left_with = match step {
             Some(1) => upper.checked_add_constant(1).and_then(|next| maximum(vec![next, lower])),
             Some(-1) => upper.checked_add_constant(-1).and_then(|next| minimum(vec![next, lower])),
             _ => None,
         };
         if let Some(value) = left_with {
-            after.set_scalar(key, value);
+            point.unit.history.set_scalar(after, &key, value);
         }
     }
     point.unit.advance_counters(region, point.state, inside, after);

@@ -3,7 +3,7 @@
 //!
 //! An analysis supplies the obligations of each statement ([`ObligationSource`]). The engine visits a unit once
 //! (`walk`). It expresses each variable in terms of the values on entry (`state`, `point`, `step`, `loops`), and
-//! computes the path condition of each block (`edges`, `join`). An obligation is instantiated at the current, first and
+//! computes the path condition of each block (`edges`). An obligation is instantiated at the current, first and
 //! last iteration of the enclosing loops. It then either holds for all values, fails whenever the statement is reached,
 //! or is assumed.
 //!
@@ -15,6 +15,7 @@
 //! | folder | type | responsibility |
 //! |---|---|---|
 //! | `code` | [`UnitCode`] | the declarations, calls and side effects, which are known before execution |
+//! | `state` | `StateHistory` | the changes to variables, whose values are created when they are read |
 //! | `store` | [`ValueStore`] | the symbolic variables, their definitions, and their instances in loops |
 //! | `entry` | `EntryValues` | the values on entry, with the facts of the whole program |
 //! | `check` | [`ObligationChecker`] | the verdicts, from the store, the solver and the earlier obligations |
@@ -40,7 +41,6 @@ mod footprint;
 mod implicit;
 mod induction;
 mod inquiry;
-mod join;
 mod logical;
 mod loops;
 mod obligation;

@@ -40,7 +40,8 @@ pub struct LoopRegion {
     pub counters: Vec<Counter>,
     /// The index names that are local to this loop (DO CONCURRENT, FORALL, implied DO), with their values.
     pub names: Vec<(Name, Term)>,
-    /// The values that symbolic variables other than counters have in the first iteration.
+    /// The values that symbolic variables other than counters have in the first iteration. A variable is added when
+    /// it is first read.
     pub first_values: Vec<(SymbolicVariable, Term)>,
     /// The condition under which the loop is reached.
     pub entered: Option<Condition>,

@@ -82,7 +82,7 @@ impl<'t> SymbolicUnit<'t> {
         if old.as_ref().is_some_and(has_shape) {
             return old;
         }
-        let region = at.chain.last().copied().unwrap_or_default();
+        let region = at.region();
         let made = extents.into_iter().enumerate().map(|(dimension, extent)| {
             let new_lower = whole.as_ref().and_then(|whole| whole.get(dimension)).map(|of| of.lower.clone());
             let new_lower = new_lower.unwrap_or_else(|| constant(1));
@@ -124,8 +124,8 @@ impl<'t> SymbolicUnit<'t> {
         let rank = self.code.rank_of(&key);
         let made = made.filter(|dimensions| rank.is_none_or(|rank| usize::from(rank) == dimensions.len()));
         // The shapes recorded for its components predate this allocation.
-        self.code.forget_components(state, &key);
-        state.set_array(key, made);
+        self.history.forget_components(state, &key);
+        self.history.set_array(state, &key, made);
     }
 
     pub(super) fn point_to(
@@ -152,8 +152,8 @@ impl<'t> SymbolicUnit<'t> {
             },
             Some(list) => pointer_bounds(&mut point, &list.items, extents),
         };
-        self.code.forget_components(state, &key);
-        state.set_array(key, made);
+        self.history.forget_components(state, &key);
+        self.history.set_array(state, &key, made);
     }
 
     pub(super) fn associate(
@@ -179,10 +179,10 @@ impl<'t> SymbolicUnit<'t> {
                     Some(whole) => Some(whole),
                     None => point.shape(selector).and_then(dimensions_of_extents),
                 };
-                state.set_array(key, made);
+                self.history.set_array(state, &key, made);
             } else if point.is_integer(selector) {
                 let value = point.integer(selector);
-                state.set_scalar(key, value);
+                self.history.set_scalar(state, &key, value);
             }
         }
     }
@@ -204,7 +204,7 @@ impl<'t> SymbolicUnit<'t> {
             }
             let key = ArrayKey { symbol, components: Vec::new() };
             let made = self.declared_dimensions(before, statement, spec, &key, false);
-            state.set_array(key, made);
+            self.history.set_array(state, &key, made);
         }
     }
 
@@ -227,8 +227,8 @@ impl<'t> SymbolicUnit<'t> {
         let Some(symbol) = self.code.resolved.symbol_at(id, from.parts[0].name.name) else { return };
         let symbol = canonical(self.code.resolved, symbol);
         let moved = self.dimensions(before, id, symbol, from);
-        state.set_array(to_key, moved);
-        state.set_array(from_key, None);
+        self.history.set_array(state, &to_key, moved);
+        self.history.set_array(state, &from_key, None);
     }
 }
 

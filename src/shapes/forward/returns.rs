@@ -105,14 +105,13 @@ impl SymbolicUnit<'_> {
             self.code.is_shared(*symbol)
                 && self.code.resolved.symbol(*symbol).type_.is_none_or(|type_| !type_.base.is_data())
         };
-        let shared = self.code.mentioned.iter().filter(|(symbol, _)| is_read(symbol));
-        let shared: Vec<ArrayKey> = shared.flat_map(|(_, keys)| keys.iter().cloned()).collect();
+        let shared: Vec<&ArrayKey> = self.code.mentioned.keys.iter().filter(|key| is_read(&key.symbol)).collect();
         let mut point = self.point_at(state, id, around, reached);
         let mut reads: Vec<_> = arguments.into_iter().flat_map(|argument| point.reads(argument)).collect();
         for key in shared {
-            let extents = match self.known_dimensions(state, &key) {
+            let extents = match self.known_dimensions(state, key) {
                 Some(dimensions) => dimensions.iter().filter_map(|dimension| dimension.extent.clone()).collect(),
-                None => self.value(state, &key).into_iter().collect::<Vec<_>>(),
+                None => self.value(state, key).into_iter().collect::<Vec<_>>(),
             };
             extents.iter().for_each(|term| places_of(term, &mut reads));
         }

@@ -179,12 +179,12 @@ impl SharedChanges {
         !self.any && !self.of_host && !self.in_common && self.of_modules.is_empty()
     }
 
-    /// Returns whether a variable may change. The closure `root` supplies the variable's program-wide identity.
-    pub fn has(&self, is_in_common: bool, root: impl FnOnce() -> EntryVariable) -> bool {
+    /// Returns whether a variable may change. `root` is the variable's program-wide identity.
+    pub fn has(&self, is_in_common: bool, root: &EntryVariable) -> bool {
         if self.any || is_in_common {
             return self.any || self.in_common;
         }
-        match root() {
+        match root {
             EntryVariable::Global(name) => self.of_modules.contains(name.as_str()),
             // Its name in other units is unknown.
             EntryVariable::Dummy(_) | EntryVariable::Local => !self.is_empty(),

@@ -1,5 +1,7 @@
 //! A unit under symbolic execution.
 
+use std::rc::Rc;
+
 use camfort_math::symbolic::{Condition, SymbolicVariable, Term};
 use camfort_semantics::values::ArrayKey;
 use camfort_solve::conditions::ConditionSolver;
@@ -9,9 +11,9 @@ use rustc_hash::FxHashMap;
 use super::code::UnitCode;
 use super::entry::{EntryValues, ProgramFacts, StatedInUnit};
 use super::exits::UnitExits;
-use super::obligation::ObligationSource;
+use super::obligation::{NamedArray, ObligationSource};
 use super::region::LoopRegions;
-use super::state::{Dimensions, SymbolicState};
+use super::state::{Dimensions, StateHistory, SymbolicState};
 use super::store::{Aspect, Facts, ValueStore};
 
 /// A unit under symbolic execution. Its methods execute statements, and its fields hold the results.
@@ -26,9 +28,12 @@ pub struct SymbolicUnit<'t> {
     pub solver: ConditionSolver,
     /// The obligations of earlier statements.
     pub(super) facts: Facts,
+    pub(super) history: StateHistory<'t>,
     pub(super) entry: EntryValues<'t>,
     /// The dimensions on entry of the arrays that have been evaluated so far.
     pub(super) entry_arrays: FxHashMap<ArrayKey, Option<Dimensions>>,
+    /// The result of [`Self::shaped_dummies`], once it has been requested.
+    pub(super) shaped_dummies: Option<Rc<[NamedArray]>>,
     pub(super) exits: UnitExits,
     pub(super) stated: StatedInUnit<'t>,
     /// The number of shapes that have been requested since the outermost request began, or 0 outside a request.
@@ -50,8 +55,10 @@ impl<'t> SymbolicUnit<'t> {
             store: ValueStore::new(regions, code.stopping_calls.clone()),
             solver,
             facts: Facts::default(),
+            history: StateHistory::new(code),
             entry: EntryValues::new(code, program),
             entry_arrays: FxHashMap::default(),
+            shaped_dummies: None,
             exits: UnitExits::default(),
             stated: StatedInUnit::default(),
             shape_requests: 0,
@@ -61,7 +68,22 @@ impl<'t> SymbolicUnit<'t> {
     /// Returns the value of a scalar in a state, or `None` if the scalar may change under another name, as a pointer
     /// target may.
     pub fn value(&mut self, state: &SymbolicState, key: &ArrayKey) -> Option<Term> {
-        self.entry.value(&mut self.store.places, state, key)
+        if !self.code.has_own_values(key.symbol) {
+            return None;
+        }
+        if let Some(value) = self.changed_value(state, key) {
+            return Some(value);
+        }
+        // A component that only callees name has changed whenever its parent has.
+        let parent = |length: usize| ArrayKey { symbol: key.symbol, components: key.components[..length].to_vec() };
+        let has_changed = |length: usize| self.history.has_changed(state, &parent(length));
+        if !key.components.is_empty()
+            && !self.code.mentioned.contains(key)
+            && (0..key.components.len()).any(has_changed)
+        {
+            return None;
+        }
+        self.entry.value(&mut self.store.places, key)
     }
 
     /// Returns the symbolic variable for an entry value.

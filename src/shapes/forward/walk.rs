@@ -52,16 +52,18 @@ impl<'t> SymbolicUnit<'t> {
     /// assignment would set. Local scalars that never change have their initial values.
     fn state_on_entry(&mut self) -> SymbolicState {
         let mut state = SymbolicState::default();
-        self.code.assign_unchanged_locals(&mut state);
-        let keys: Vec<ArrayKey> = self.code.mentioned.values().flatten().cloned().collect();
-        for key in keys.into_iter().filter(|key| key.components.is_empty()) {
+        let code = self.code;
+        for (key, value) in code.unchanged_locals() {
+            self.history.set_scalar(&mut state, &key, value);
+        }
+        for key in code.mentioned.symbols().map(|symbol| ArrayKey::new(symbol, &[])) {
             let of = self.code.resolved.symbol(key.symbol);
             if of.is_allocatable && !of.is_dummy && !of.is_saved && !self.code.is_shared(key.symbol) {
                 let made = self.entry_dimensions(&key);
                 let made = made.and_then(|dimensions| {
                     dimensions.iter().map(|dimension| from_extent(constant(1), dimension.extent.clone()?)).collect()
                 });
-                state.set_array(key, made);
+                self.history.set_array(&mut state, &key, made);
             }
         }
         state
@@ -109,6 +111,9 @@ impl BlockWalk<'_, '_> {
                 &Execution { position, chain: outer, reached: &reached },
                 &mut BTreeSet::new(),
             );
+            if code.is_inert(position) {
+                continue;
+            }
             if code.flow.effects.calls.binary_search(&position).is_ok() && code.changes_in_condition(id) {
                 unit.havoc_at(&state.clone(), &mut state, &[Execution { position, chain: outer, reached: &reached }]);
             }
@@ -200,7 +205,7 @@ impl BlockWalk<'_, '_> {
         let reached = self.reached(block, &ways);
         let reached = self.unit.store.named_if_long(reached, joined_in);
         let pairs: Vec<(Condition, SymbolicState)> = ways.into_iter().map(|way| (way.condition, way.state)).collect();
-        let state = self.unit.join(&pairs, joined_in);
+        let state = self.unit.history.join(&pairs, joined_in);
         (reached, state)
     }
 
@@ -261,8 +266,8 @@ impl BlockWalk<'_, '_> {
         self.unit.havoc_changed(before, &mut state, region, around);
         // The condition may depend on any variable.
         let mut reads = Vec::new();
-        for key in self.unit.code.mentioned.values().flatten().cloned().collect::<Vec<_>>() {
-            self.unit.value(&state, &key).iter().for_each(|value| places_of(value, &mut reads));
+        for key in &self.unit.code.mentioned.keys {
+            self.unit.value(&state, key).iter().for_each(|value| places_of(value, &mut reads));
         }
         let info = PlaceInfo {
             text: "a jump back".into(),
@@ -321,6 +326,8 @@ impl BlockWalk<'_, '_> {
 /// A loop without other exits is assumed to end. An unmodelled loop condition is then omitted from the exit edge,
 /// because it would only make the later statements look conditional.
 fn while_edges(point: &mut Point<'_, '_>, test: &Expression) -> Vec<Condition> {
+    // The values of variables are created when they are read, and must not count as new.
+    point.reads(test);
     let first_new = point.unit.store.places.next_variable();
     let continues = point.condition(test);
     let (store, ends) = (&point.unit.store, continues.not());

@@ -2,16 +2,18 @@
 
 use camfort_math::symbolic::{Condition, Term, constant};
 use camfort_source::limits;
+use rustc_hash::FxHashMap;
 
 use super::checker::ObligationChecker;
 use super::equality::CandidateArrays;
 use super::verdict::{CheckedStatement, Equality, Gap, Verdict};
-use crate::forward::obligation::{Anomaly, StatementObligations, Subject};
+use crate::forward::obligation::{Anomaly, Obligation, StatementObligations, Subject};
 use crate::forward::point::Point;
 use crate::forward::region::LoopRegionId;
 use crate::forward::store::{CalleeStops, Implication, Instance};
 
 /// An obligation with its instances: copies of its condition for the first and last iterations of the enclosing loops.
+#[derive(Clone)]
 struct InstantiatedObligation {
     number: usize,
     guard: Condition,
@@ -138,23 +140,28 @@ impl ObligationChecker<'_> {
 
     /// Finds the statement's obligations that do not always hold, and stores their indices in `judged.open`.
     fn find_open(&mut self, checked: &mut CheckedStatement) {
+        // The arrays of a statement often have the same bounds and subscripts.
+        let mut known = FxHashMap::default();
         for (number, obligation) in checked.obligations.iter().enumerate() {
-            if obligation.guard == Condition::False || checked.reached.evidently_implies(&obligation.condition) {
-                continue;
-            }
-            let broken = obligation.condition.not();
-            if self
-                .facts
-                .contains(&checked.reached, &Condition::implies(&obligation.guard, obligation.condition.clone()))
-            {
-                continue;
-            }
-            let reached = self.store.relevant(&checked.reached, &[obligation.guard.clone(), broken.clone()]);
-            let question = self.with_known([reached, obligation.guard.clone(), broken], false);
-            if !self.solver.is_impossible(&question) {
+            let entry = known.entry((&obligation.guard, &obligation.condition));
+            if !*entry.or_insert_with(|| self.always_holds(&checked.reached, obligation)) {
                 checked.open.push(number);
             }
         }
+    }
+
+    fn always_holds(&mut self, reached: &Condition, obligation: &Obligation) -> bool {
+        let Obligation { guard, condition, .. } = obligation;
+        if *guard == Condition::False
+            || reached.evidently_implies(condition)
+            || self.facts.contains(reached, &Condition::implies(guard, condition.clone()))
+        {
+            return true;
+        }
+        let broken = condition.not();
+        let reached = self.store.relevant(reached, &[guard.clone(), broken.clone()]);
+        let question = self.with_known([reached, guard.clone(), broken], false);
+        self.solver.is_impossible(&question)
     }
 
     fn certain_anomalies(&mut self, reached: &Condition, anomalies: Vec<Anomaly>) -> Vec<Anomaly> {
@@ -211,11 +218,7 @@ impl ObligationChecker<'_> {
         arrays: &CandidateArrays,
     ) -> Vec<Implication> {
         checked.verdict = Verdict::Assumed;
-        let open = checked.open.clone();
-        let asked: Vec<InstantiatedObligation> = open
-            .into_iter()
-            .map(|number| self.asked(checked, &checked.reached, number, CalleeStops::Possible))
-            .collect();
+        let asked = self.instantiate_open(checked, &checked.reached, CalleeStops::Possible);
         let spoken_of: Vec<Condition> = asked
             .iter()
             .flat_map(|one| [one.guard.clone(), checked.obligations[one.number].condition.clone()])
@@ -281,8 +284,7 @@ impl ObligationChecker<'_> {
             return None;
         }
         let reached = self.exits.in_each_iteration(&self.store.places, &checked.reached, &checked.chain);
-        let asked: Vec<InstantiatedObligation> =
-            checked.open.iter().map(|&number| self.asked(checked, &reached, number, CalleeStops::Ignored)).collect();
+        let asked = self.instantiate_open(checked, &reached, CalleeStops::Ignored);
         let (parts, _) = together(&asked);
         // The same instances cannot force anything new.
         if parts == checked.parts {
@@ -295,8 +297,26 @@ impl ObligationChecker<'_> {
         self.forced_equality(&reached, &premises, &parts, arrays)
     }
 
+    /// Instantiates the open obligations of a statement. Equal obligations share their instances.
+    fn instantiate_open(
+        &mut self,
+        checked: &CheckedStatement,
+        reached: &Condition,
+        stops: CalleeStops,
+    ) -> Vec<InstantiatedObligation> {
+        let mut all: Vec<InstantiatedObligation> = Vec::with_capacity(checked.open.len());
+        let mut firsts = FxHashMap::default();
+        for &number in &checked.open {
+            let Obligation { guard, condition, regions, .. } = &checked.obligations[number];
+            let first = *firsts.entry((guard, condition, regions)).or_insert(all.len());
+            let equal = all.get(first).map(|equal| InstantiatedObligation { number, ..equal.clone() });
+            all.push(equal.unwrap_or_else(|| self.instantiate(checked, reached, number, stops)));
+        }
+        all
+    }
+
     /// Instantiates an obligation for the first and last iterations of its loops, under the path condition `reached`.
-    fn asked(
+    fn instantiate(
         &mut self,
         checked: &CheckedStatement,
         reached: &Condition,

@@ -2,6 +2,7 @@
 //! has an extent of 1.
 
 use std::collections::BTreeSet;
+use std::rc::Rc;
 
 use camfort_math::symbolic::{
     Atom, Condition, Relation, SymbolicVariable, Term, any_place, constant, place_term, places_of,
@@ -26,7 +27,7 @@ pub(super) struct CandidateArrays {
     /// The arrays that the statement names.
     pub(super) named: Vec<NamedArray>,
     /// The dummy arrays of the unit that have an explicit shape and a rank of 2 or more.
-    pub(super) dummies: Vec<NamedArray>,
+    pub(super) dummies: Rc<[NamedArray]>,
 }
 
 /// An equality that a statement may require between two extents of an array, or between an extent and 1.
@@ -119,7 +120,7 @@ impl ObligationChecker<'_> {
         let CandidateArrays { named, dummies } = arrays;
         let arrays = || named.iter().filter(|array| !array.is_contract);
         let mut pairs = Vec::new();
-        for array in arrays().chain(dummies) {
+        for array in arrays().chain(dummies.iter()) {
             for (at, left) in known_extents(array).enumerate() {
                 pairs.extend(known_extents(array).skip(at + 1).map(|right| (array, left, Some(right))));
             }
@@ -139,8 +140,8 @@ impl ObligationChecker<'_> {
             let is_made_so = || self.is_made_unseen(left) && self.is_made_unseen(other);
             let is_given_so =
                 || self.is_given(left) && self.is_given(other) && are_both_equal_to_another(parts, left, other);
-            (is_spoken_of(left) || is_spoken_of(other))
-                && met.insert((left.min(other), left.max(other)))
+            met.insert((left.min(other), left.max(other)))
+                && (is_spoken_of(left) || is_spoken_of(other))
                 && !is_made_so()
                 && !is_given_so()
                 && !self.is_contract(left, other, named)

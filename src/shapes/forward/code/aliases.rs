@@ -5,7 +5,6 @@ use camfort_semantics::values::ArrayKey;
 use camfort_syntax::{Expression, Reference, StatementId, StatementKind, declarative};
 
 use super::unit::UnitCode;
-use crate::forward::state::SymbolicState;
 
 impl<'t> UnitCode<'t> {
     /// Returns whether a reference denotes an allocatable variable or component.
@@ -113,33 +112,18 @@ impl<'t> UnitCode<'t> {
         others.collect()
     }
 
-    /// Forgets the shapes of the components that may alias the reshaped variable `symbol`. Aliasing is possible if
-    /// either variable is an associate name, a pointer or a target.
-    pub fn forget_aliases(&self, state: &mut SymbolicState, symbol: SymbolId) {
-        for alias in self.associated_with(&ArrayKey { symbol, components: Vec::new() }) {
-            self.forget_components(state, &alias);
-        }
+    /// Returns the variables and components that may alias a variable. Aliasing is possible if either variable is an
+    /// associate name, or if each is a pointer or a target.
+    pub fn aliases(&self, symbol: SymbolId) -> Vec<ArrayKey> {
+        let mut aliases = self.associated_with(&ArrayKey::new(symbol, &[]));
         let is_seen_twice = |symbol: SymbolId| {
             let of = self.resolved.symbol(symbol);
             of.is_pointer || of.is_target
         };
-        if !is_seen_twice(symbol) {
-            return;
+        if is_seen_twice(symbol) {
+            let others = self.mentioned.symbols().filter(|&other| other != symbol && is_seen_twice(other));
+            aliases.extend(others.map(|other| ArrayKey::new(other, &[])));
         }
-        let others: Vec<SymbolId> =
-            self.mentioned.keys().copied().filter(|&other| other != symbol && is_seen_twice(other)).collect();
-        for symbol in others {
-            self.forget_components(state, &ArrayKey { symbol, components: Vec::new() });
-        }
-    }
-
-    /// Forgets the shapes of all components of `key`, because `key` itself is reshaped.
-    pub fn forget_components(&self, state: &mut SymbolicState, key: &ArrayKey) {
-        let mentioned = self.mentioned.get(&key.symbol).into_iter().flatten();
-        for other in mentioned {
-            if other.components.len() > key.components.len() && other.components.starts_with(&key.components) {
-                state.set_array(other.clone(), None);
-            }
-        }
+        aliases
     }
 }

@@ -3,20 +3,25 @@
 use std::collections::BTreeSet;
 
 use camfort_project::program::calls::{CallForm, CallResolution, CallSite};
-use camfort_semantics::flow::canonical;
+use camfort_semantics::flow::{FlowPosition, canonical};
 use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::intrinsics::{LibraryProcedure, library_procedure};
 use camfort_syntax::{DoControl, Intent, StatementId, StatementKind, declarative};
+use fixedbitset::FixedBitSet;
 
 use super::called::{ProcedureCall, StatementCalls};
 use super::unit::UnitCode;
 use crate::forward::summary::{ProcedureSummary, SharedChanges};
 
 impl<'t> UnitCode<'t> {
-    /// Collects the calls of a statement.
-    pub(super) fn found_calls(&self, id: StatementId) -> StatementCalls<'t> {
-        let callees = self.callees;
+    /// Collects the calls of a statement. Returns `None` if it has none.
+    pub(super) fn found_calls(&self, position: FlowPosition) -> Option<StatementCalls<'t>> {
+        let (callees, id) = (self.callees, self.flow.statements[position]);
+        let has_effects = self.flow.effects.calls.binary_search(&position).is_ok();
+        if !has_effects && callees.sites(id).is_empty() {
+            return None;
+        }
         let sites = callees.sites(id).iter().filter(|site| site.form != CallForm::Undeclared);
         let calls = sites.map(|site| ProcedureCall { site, callees: callees.summaries(site) });
         let (all, operations): (Vec<_>, Vec<_>) = calls.partition(|call| call.site.reference.is_some());
@@ -35,8 +40,7 @@ impl<'t> UnitCode<'t> {
         }
         kept.retain(|key| !changed.contains(key));
         // An unparsed statement or a namelist group of a module has the effects of a call.
-        if all.is_empty() && self.flow.position(id).is_some_and(|at| self.flow.effects.calls.binary_search(&at).is_ok())
-        {
+        if all.is_empty() && has_effects {
             shared_changes = SharedChanges::any();
         }
         let objects = all.iter().filter_map(|call| {
@@ -51,9 +55,27 @@ impl<'t> UnitCode<'t> {
             objects.filter(|key| self.resolved.symbol(key.symbol).intent != Some(Intent::In)).collect();
         let mut reshaped = self.reshaped_by_calls(id, &all, &kept);
         reshaped.extend(objects.iter().map(|key| key.symbol));
-        let changing = all.iter().filter(|_| !shared_changes.is_empty());
-        let program_changes = changing.map(|call| callees.changes(call.site)).collect();
-        StatementCalls { reshaped, objects, all, operations, kept, shared_changes, program_changes }
+        let changed_shared = self.changed_shared(&all, &shared_changes);
+        Some(StatementCalls { reshaped, objects, all, operations, kept, shared_changes, changed_shared })
+    }
+
+    /// Returns the shared variables that calls may change. `summarised` holds the changes in their callees' summaries.
+    fn changed_shared(&self, calls: &[ProcedureCall<'_>], summarised: &SharedChanges) -> FixedBitSet {
+        if summarised.is_empty() {
+            return FixedBitSet::new();
+        }
+        let changes: Vec<_> = calls.iter().map(|call| self.callees.changes(call.site)).collect();
+        let may_reach = |name: &str| changes.is_empty() || changes.iter().any(|changes| changes.may_change(name));
+        let shared = self.shared_variables();
+        let mut changed = FixedBitSet::with_capacity(shared.len());
+        for (index, variable) in shared.iter().enumerate() {
+            let in_common = self.resolved.symbol(variable.symbol).in_common;
+            changed.set(
+                index,
+                summarised.has(in_common, &variable.root) && variable.name.as_deref().is_none_or(may_reach),
+            );
+        }
+        changed
     }
 
     /// Returns whether a function in the condition of a logical IF, or in the bounds of a loop, may change a variable

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use camfort_project::program::CallChanges;
 use camfort_project::program::calls::CallSite;
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::{Argument, Expression, Reference};
+use fixedbitset::FixedBitSet;
 
 use crate::forward::summary::{ProcedureSummary, SharedChanges};
 
@@ -38,9 +38,9 @@ pub struct StatementCalls<'t> {
     pub kept: BTreeSet<ArrayKey>,
     /// The non-local variables that the calls may change.
     pub shared_changes: SharedChanges,
-    /// The side effects that whole-program analysis found for the calls in `all`. They are recorded only if
-    /// `shared_changes` is not empty.
-    pub program_changes: Vec<CallChanges<'t>>,
+    /// The [shared variables](super::UnitCode::shared_variables) that the calls may change, according to both
+    /// `shared_changes` and whole-program analysis.
+    pub changed_shared: FixedBitSet,
     /// The objects whose type-bound procedures are called.
     pub objects: Vec<ArrayKey>,
     /// The variables that the calls may reshape.
@@ -56,12 +56,6 @@ impl<'t> StatementCalls<'t> {
     /// Returns the call of the defined operation or assignment whose last operand is `operand`.
     pub fn ending_with(&self, operand: &Expression) -> Option<&ProcedureCall<'t>> {
         self.operations.iter().find(|call| call.site.arguments.last().and_then(|it| it.expression()) == Some(operand))
-    }
-
-    /// Returns whether, according to whole-program analysis, the calls may change a variable that is not one of their
-    /// arguments. The variable is given by its program-wide name.
-    pub fn may_reach(&self, variable: &str) -> bool {
-        self.program_changes.is_empty() || self.program_changes.iter().any(|changes| changes.may_change(variable))
     }
 
     /// Returns the possible callees of all calls.

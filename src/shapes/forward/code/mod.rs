@@ -11,5 +11,6 @@ mod unit;
 
 pub use called::ProcedureCall;
 pub(super) use called::StatementCalls;
+pub(super) use mentioned::{KeyId, KeyRange};
 pub(super) use unit::argument_reference;
 pub use unit::{UnitCode, UnitParts};

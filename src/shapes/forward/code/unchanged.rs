@@ -8,7 +8,6 @@ use camfort_syntax::{ExpressionKind, LiteralKind, StatementId};
 use rustc_hash::FxHashSet;
 
 use super::unit::UnitCode;
-use crate::forward::state::SymbolicState;
 
 impl UnitCode<'_> {
     /// Returns whether the unit, or a procedure that it calls, may change a dummy argument or a local variable.
@@ -41,18 +40,20 @@ impl UnitCode<'_> {
         })
     }
 
-    /// Assigns its initial value to each local scalar that is initialised and never changes.
-    pub fn assign_unchanged_locals(&self, state: &mut SymbolicState) {
-        for &symbol in self.mentioned.keys() {
+    /// Returns each local scalar that is initialised and never changes, with its value.
+    pub fn unchanged_locals(&self) -> Vec<(ArrayKey, Term)> {
+        let mut found = Vec::new();
+        for symbol in self.mentioned.symbols() {
             if self.resolved.symbol(symbol).is_scalar_variable()
                 && let Some(value) = self.initial_value(symbol)
                 && self.has_own_values(symbol)
                 && !self.is_shared(symbol)
                 && !self.may_change(symbol)
             {
-                state.set_scalar(ArrayKey { symbol, components: Vec::new() }, value);
+                found.push((ArrayKey::new(symbol, &[]), value));
             }
         }
+        found
     }
 
     /// Returns the value that this file declares for an integer or logical scalar; a logical value is 0 or 1.

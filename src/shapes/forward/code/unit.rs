@@ -1,19 +1,18 @@
 //! The properties of a unit that are known before it is executed.
 
 use std::cell::OnceCell;
-use std::collections::{BTreeMap, BTreeSet};
-use std::rc::Rc;
+use std::collections::BTreeSet;
 
-use camfort_project::program::{DeclaredArrays, InitialValues};
+use camfort_project::program::{DeclaredArrays, InitialValues, variable_name};
 use camfort_semantics::flow::{FlowPosition, UnitFlow, canonical, ends_program, selector_of};
-use camfort_semantics::names::{BaseType, Resolved, ScopeKind, SymbolId};
+use camfort_semantics::names::{BaseType, Resolved, ScopeKind, SymbolId, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::visit::{Access, walk_references};
-use camfort_syntax::{Argument, ExpressionKind, Reference, StatementId, StatementKind, Tree};
+use camfort_syntax::{Argument, ExpressionKind, Reference, StatementId, StatementKind, Tree, declarative};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::called::StatementCalls;
-use super::mentioned::Mentioned;
+use super::mentioned::{KeyRange, Mentioned};
 use crate::forward::store::EntryVariable;
 use crate::forward::summary::Callees;
 
@@ -51,10 +50,8 @@ pub struct UnitCode<'t> {
     pub callees: &'t dyn Callees,
     /// The unit's dummy arguments in order.
     pub dummies: Vec<Option<SymbolId>>,
-    /// The scalars and arrays that the unit mentions, keyed by the symbol of the first name: `a` for `a%b`.
-    pub mentioned: BTreeMap<SymbolId, BTreeSet<ArrayKey>>,
-    /// The integer arrays whose elements are referenced, keyed by the positions at which they may change.
-    pub changed_arrays: FxHashMap<FlowPosition, Vec<ArrayKey>>,
+    /// The scalars and arrays that the unit mentions.
+    pub mentioned: Mentioned,
     /// The sorted positions of calls that may end the program, according to the known summaries.
     pub stopping_calls: Vec<FlowPosition>,
     pub(super) initial: &'t InitialValues<'t>,
@@ -63,14 +60,30 @@ pub struct UnitCode<'t> {
     pub(super) associations: Vec<(SymbolId, ArrayKey)>,
     /// The variables that may be arguments of functions whose declarations are missing.
     pub(super) passed_to_undeclared: OnceCell<FxHashSet<SymbolId>>,
-    calls: FxHashMap<StatementId, Rc<StatementCalls<'t>>>,
+    /// The calls of each statement that has any.
+    calls: FxHashMap<StatementId, StatementCalls<'t>>,
+    no_calls: StatementCalls<'t>,
+    shared: OnceCell<Vec<SharedVariable>>,
+    /// The mentioned variables that have a program-wide name.
+    globals: OnceCell<FxHashMap<String, SymbolId>>,
+}
+
+/// A variable that the unit mentions and that other procedures may change.
+pub struct SharedVariable {
+    /// The variable's symbol.
+    pub symbol: SymbolId,
+    /// The keys of the variable and of its components.
+    pub parts: KeyRange,
+    /// The name `module::name`, if the variable belongs to a module.
+    pub name: Option<String>,
+    /// The identity of the variable in the summaries of procedures.
+    pub(super) root: EntryVariable,
 }
 
 impl<'t> UnitCode<'t> {
     /// Collects the variables and the calls of a unit.
     pub fn new(parts: UnitParts<'t>) -> Self {
         let UnitParts { tree, resolved, flow, declared, initial, callees, dummies, changed_by_internal } = parts;
-        let Mentioned { variables: mentioned, changed_arrays } = Mentioned::new(tree, resolved, flow);
         let mut code = UnitCode {
             tree,
             resolved,
@@ -78,34 +91,67 @@ impl<'t> UnitCode<'t> {
             declared,
             callees,
             dummies,
-            mentioned,
-            changed_arrays,
+            mentioned: Mentioned::new(tree, resolved, flow),
             stopping_calls: Vec::new(),
             initial,
             changed_by_internal,
             associations: Vec::new(),
             passed_to_undeclared: OnceCell::new(),
             calls: FxHashMap::default(),
+            no_calls: StatementCalls::default(),
+            shared: OnceCell::new(),
+            globals: OnceCell::new(),
         };
-        let associations = code.mentioned.keys().filter_map(|&name| {
+        let associations = code.mentioned.symbols().filter_map(|name| {
             let (id, selector) = selector_of(tree, resolved, name)?;
             let ExpressionKind::Reference(reference) = &selector.kind else { return None };
             Some((name, code.key_of(id, reference)?))
         });
         code.associations = associations.collect();
         for (position, &id) in flow.statements.iter_enumerated() {
-            let calls = code.found_calls(id);
+            let Some(calls) = code.found_calls(position) else { continue };
             if calls.has_stop() {
                 code.stopping_calls.push(position);
             }
-            code.calls.insert(id, Rc::new(calls));
+            code.calls.insert(id, calls);
         }
         code
     }
 
     /// Returns the calls of a statement.
-    pub fn calls(&self, id: StatementId) -> Rc<StatementCalls<'t>> {
-        self.calls.get(&id).cloned().unwrap_or_default()
+    pub fn calls(&self, id: StatementId) -> &StatementCalls<'t> {
+        self.calls.get(&id).unwrap_or(&self.no_calls)
+    }
+
+    /// Returns whether a statement is a declaration that neither calls nor defines anything.
+    pub fn is_inert(&self, position: FlowPosition) -> bool {
+        let id = self.flow.statements[position];
+        let kind = &self.tree.statements[id].kind;
+        matches!(kind, declarative!())
+            && !matches!(kind, StatementKind::Entry { .. })
+            && !self.calls.contains_key(&id)
+            && !self.mentioned.with_doubtful_names.contains(&id)
+            && self.flow.effects.definitions_at(position).is_empty()
+    }
+
+    /// Returns the mentioned variables that other procedures may change.
+    pub fn shared_variables(&self) -> &[SharedVariable] {
+        self.shared.get_or_init(|| {
+            let is_variable =
+                |&symbol: &SymbolId| !matches!(self.resolved.symbol(symbol).kind, SymbolKind::Parameter(_));
+            let variable = |symbol: SymbolId| SharedVariable {
+                symbol,
+                parts: self.mentioned.parts(&ArrayKey::new(symbol, &[])),
+                name: variable_name(self.tree, self.resolved, symbol),
+                root: self.root(symbol),
+            };
+            self.mentioned
+                .symbols()
+                .filter(|&symbol| self.is_shared(symbol))
+                .filter(is_variable)
+                .map(variable)
+                .collect()
+        })
     }
 
     /// Returns whether a variable cannot change under another name: it is not VOLATILE, equivalenced, a pointer or a
@@ -133,8 +179,16 @@ impl<'t> UnitCode<'t> {
 
     /// Returns the symbol of the variable with a program-wide name, if this unit mentions the variable.
     pub fn global_symbol(&self, name: &str) -> Option<SymbolId> {
-        let is_this = |root: EntryVariable| matches!(root, EntryVariable::Global(global) if global == name);
-        self.mentioned.keys().copied().find(|&symbol| is_this(self.root(symbol)))
+        let globals = self.globals.get_or_init(|| {
+            let mut globals = FxHashMap::default();
+            for symbol in self.mentioned.symbols() {
+                if let EntryVariable::Global(name) = self.root(symbol) {
+                    globals.entry(name).or_insert(symbol);
+                }
+            }
+            globals
+        });
+        globals.get(name).copied()
     }
 
     /// Returns whether a variable is non-local or may be changed by an internal procedure.
@@ -150,7 +204,7 @@ impl<'t> UnitCode<'t> {
     pub fn name_of(&self, key: &ArrayKey) -> String {
         let names = &self.tree.names;
         let mut text = names.text(self.resolved.symbol(key.symbol).name).to_owned();
-        key.components.iter().for_each(|&component| text += &format!("%{}", names.text(component)));
+        text.extend(key.components.iter().flat_map(|&component| ["%", names.text(component)]));
         text
     }
 
@@ -160,6 +214,14 @@ impl<'t> UnitCode<'t> {
         let (_, before) = reference.parts.split_last()?;
         let is_one = before.iter().all(|part| part.lists.is_empty());
         is_one.then(|| ArrayKey::canonical(self.resolved, canonical(self.resolved, symbol), &reference.parts))
+    }
+
+    /// Returns another component of the object that has the component `key`. `name` is a data name such as
+    /// `grid::field%nx`.
+    pub fn sibling(&self, key: &ArrayKey, name: &str) -> Option<ArrayKey> {
+        let mut sibling = key.clone();
+        *sibling.components.last_mut()? = self.tree.names.get(name.rsplit('%').next()?)?;
+        Some(sibling)
     }
 
     /// Returns whether a reference is a structure or has an unknown type.
@@ -188,6 +250,9 @@ impl<'t> UnitCode<'t> {
     /// missing.
     pub fn arguments_of_undeclared(&self, id: StatementId, kind: &StatementKind) -> Vec<ArrayKey> {
         let mut found: Vec<ArrayKey> = Vec::new();
+        if !self.mentioned.with_doubtful_names.contains(&id) {
+            return found;
+        }
         walk_references(&self.tree.names, kind, &mut |reference, access| {
             let [part] = reference.parts.as_slice() else { return };
             let symbol = self.resolved.symbol_at(id, part.name.name);

@@ -44,7 +44,7 @@ impl<'t> AppliedFacts<'t> {
             let class = data_class(code.tree, code.resolved, symbol, &[]);
             matches!(class, DataClass::Size(name) if program.effects.is_fixed_in(&name, procedure))
         };
-        let fixed = code.mentioned.keys().copied().filter(is_fixed).collect();
+        let fixed = code.mentioned.symbols().filter(is_fixed).collect();
         let (variables, value_sources, array_sources) = Default::default();
         AppliedFacts { program, procedure, variables, fixed, value_sources, array_sources }
     }

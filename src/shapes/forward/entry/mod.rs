@@ -6,4 +6,5 @@ mod values;
 
 pub(super) use applied::StatedInUnit;
 pub use applied::{FactContradiction, ProgramFacts};
+pub(super) use program_facts::sum_term;
 pub(super) use values::EntryValues;

@@ -10,13 +10,11 @@ use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 
 use super::values::EntryValues;
+use crate::forward::element::ArrayElement;
 use crate::forward::region::LoopRegionId;
-use crate::forward::state::{
-    ArrayElement, DimensionBounds, Dimensions, SymbolicState, explicit_dimension, from_extent,
-};
 use crate::forward::store::{Aspect, EntryValue, EntryVariable, PlaceInfo, PlaceOrigin, Places};
 
-impl EntryValues<'_> {
+impl<'t> EntryValues<'t> {
     /// Returns the entry value of a variable if it is a module-level size variable.
     pub(super) fn module_size(&mut self, places: &mut Places, key: &ArrayKey, text: &str) -> Option<SymbolicVariable> {
         let class = key.components.is_empty().then(|| data_class(self.code.tree, self.code.resolved, key.symbol, &[]));
@@ -87,7 +85,7 @@ impl EntryValues<'_> {
                 (Condition::all(limits), format!("'{name}' is only ever set to {values}, as at {origin}"))
             }
             DataFactKind::Relation(sum) => {
-                let term = self.sum_term(places, sum, component, None)?;
+                let term = sum_term(sum, |operand| self.operand(places, operand, component))?;
                 (Condition::equal(&value, &term)?, format!("'{name}' is set to {} at {origin}", places.text(&term)))
             }
             DataFactKind::Bounds(_) => return None,
@@ -106,7 +104,7 @@ impl EntryValues<'_> {
         let name = self.code.name_of(dummy);
         let facts = self.applied.program.derived.caller_facts(self.applied.procedure);
         let fact = facts.iter().find(|fact| fact.dummy == name && fact.dimension == dimension)?;
-        let extent = self.sum_term(places, &fact.extent, None, None)?;
+        let extent = sum_term(&fact.extent, |operand| self.operand(places, operand, None))?;
         let source = format!(
             "every call passes an array '{name}' with the extent {} in dimension {}, as at {}",
             places.text(&extent),
@@ -122,31 +120,20 @@ impl EntryValues<'_> {
         Some(())
     }
 
-    /// Converts a sum of sizes from a whole-program fact, such as `nx + 2`, to a term. Components in the sum belong to
-    /// the same object as `component`. If `state` is `None`, entry values are used.
-    fn sum_term(
+    /// Returns the entry value of an operand of a whole-program fact. A component belongs to the same object as
+    /// `component`.
+    pub(crate) fn operand(
         &mut self,
         places: &mut Places,
-        sum: &SizeSum,
+        operand: &SizeOperand,
         component: Option<&ArrayKey>,
-        state: Option<&SymbolicState>,
     ) -> Option<Term> {
-        let mut term = constant(sum.constant_term());
-        for (operand, factor) in sum.terms() {
-            let value = match operand {
-                SizeOperand::Variable(name) if state.is_some() => self.fixed_value(places, name)?,
-                SizeOperand::Variable(name) => place_term(self.variable_place(places, name)),
-                SizeOperand::Sibling(name) => {
-                    let mut key = component?.clone();
-                    *key.components.last_mut()? = self.code.tree.names.get(name.rsplit('%').next()?)?;
-                    self.value(places, state.unwrap_or(&SymbolicState::default()), &key)?
-                }
-                SizeOperand::Local(name, element) => self.dummy_value(places, name, *element)?,
-                SizeOperand::Extent(..) => return None,
-            };
-            term = term.checked_add_multiple(&value, factor)?;
+        match operand {
+            SizeOperand::Variable(name) => Some(place_term(self.variable_place(places, name))),
+            SizeOperand::Sibling(name) => self.value(places, &self.code.sibling(component?, name)?),
+            SizeOperand::Local(name, element) => self.dummy_value(places, name, *element),
+            SizeOperand::Extent(..) => None,
         }
-        Some(term)
     }
 
     /// Returns the entry value of a dummy argument, or of one of its elements.
@@ -157,20 +144,14 @@ impl EntryValues<'_> {
         };
         let array =
             ArrayKey { symbol: self.code.dummies.iter().flatten().copied().find(is_named)?, components: Vec::new() };
-        let Some(subscript) = element else { return self.value(places, &SymbolicState::default(), &array) };
+        let Some(subscript) = element else { return self.value(places, &array) };
         let element = ArrayElement { array, values: None, subscripts: vec![constant(subscript)] };
         let new = || places.term(format!("{name}({subscript})"), LoopRegionId::new(0), PlaceOrigin::Element);
         Some(self.elements.entry(element).or_insert_with(new).clone())
     }
 
-    /// Returns the lower and upper bounds that every allocation gives a deferred-shape array. If `state` is `None`, the
-    /// bounds are in terms of entry values.
-    fn allocation_bounds(
-        &mut self,
-        places: &mut Places,
-        key: &ArrayKey,
-        state: Option<&SymbolicState>,
-    ) -> Option<Vec<Option<Term>>> {
+    /// Returns the lower and upper bounds that every allocation gives a deferred-shape array.
+    pub(crate) fn allocation_sums(&mut self, key: &ArrayKey) -> Option<&'t [Option<SizeSum>]> {
         let (DataClass::Allocatable(name) | DataClass::Pointer(name)) =
             data_class(self.code.tree, self.code.resolved, key.symbol, &key.components)
         else {
@@ -181,40 +162,12 @@ impl EntryValues<'_> {
         };
         let array = self.code.name_of(key);
         self.applied.array_sources.entry(array).or_insert_with_key(|it| format!("'{it}' is allocated at {origin}"));
-        Some(bounds.iter().map(|bound| self.sum_term(places, bound.as_ref()?, Some(key), state)).collect())
+        Some(bounds)
     }
+}
 
-    /// Replaces the unknown bounds of a deferred-shape array with the bounds that every allocation gives it. If `state`
-    /// is `None`, the bounds are in terms of entry values.
-    pub(crate) fn with_allocation_bounds(
-        &mut self,
-        places: &mut Places,
-        key: &ArrayKey,
-        unknown: Dimensions,
-        state: Option<&SymbolicState>,
-    ) -> Dimensions {
-        let bounds = self.allocation_bounds(places, key, state).filter(|bounds| bounds.len() == 2 * unknown.len());
-        let Some(bounds) = bounds else { return unknown };
-        let known = |(unknown, bounds): (&DimensionBounds, &[Option<Term>])| {
-            let dimension = match (bounds[0].clone(), bounds[1].clone()) {
-                (lower, Some(upper)) => explicit_dimension(lower.unwrap_or_else(|| unknown.lower.clone()), upper),
-                (Some(lower), None) => unknown.extent.clone().and_then(|extent| from_extent(lower, extent)),
-                (None, None) => None,
-            };
-            dimension.unwrap_or_else(|| unknown.clone())
-        };
-        unknown.iter().zip(bounds.chunks(2)).map(known).collect()
-    }
-
-    /// Returns the dimensions of an array component after its parent object has changed, if whole-program facts
-    /// determine all its bounds.
-    pub(crate) fn dimensions_from_facts(
-        &mut self,
-        places: &mut Places,
-        key: &ArrayKey,
-        state: &SymbolicState,
-    ) -> Option<Dimensions> {
-        let bounds = self.allocation_bounds(places, key, Some(state))?;
-        bounds.chunks(2).map(|pair| explicit_dimension(pair[0].clone()?, pair[1].clone()?)).collect()
-    }
+/// Converts a sum of sizes from a whole-program fact, such as `nx + 2`, to a term, given the value of each operand.
+pub(crate) fn sum_term(sum: &SizeSum, mut value: impl FnMut(&SizeOperand) -> Option<Term>) -> Option<Term> {
+    let start = constant(sum.constant_term());
+    sum.terms().try_fold(start, |term, (operand, factor)| term.checked_add_multiple(&value(operand)?, factor))
 }

@@ -8,8 +8,8 @@ use rustc_hash::FxHashMap;
 
 use super::applied::{AppliedFacts, ProgramFacts};
 use crate::forward::code::UnitCode;
+use crate::forward::element::ArrayElement;
 use crate::forward::region::LoopRegionId;
-use crate::forward::state::{ArrayElement, SymbolicState};
 use crate::forward::store::{Aspect, EntryValue, PlaceInfo, PlaceOrigin, Places};
 
 /// The entry values that a unit has used so far. Each is created on first use, with the facts that apply to it.
@@ -31,22 +31,10 @@ impl<'t> EntryValues<'t> {
         EntryValues { code, applied: AppliedFacts::new(code, program), elements, variables, symbols }
     }
 
-    /// Returns the value of a scalar in a state, or `None` if the scalar may change under another name, as a pointer
-    /// target may.
-    pub(crate) fn value(&mut self, places: &mut Places, state: &SymbolicState, key: &ArrayKey) -> Option<Term> {
-        if !self.code.has_own_values(key.symbol) {
-            return None;
-        }
-        if let Some(term) = state.scalars.get(key) {
-            return Some(term.clone());
-        }
-        // A component that only callees name has changed whenever its parent has.
-        let whole = |length: usize| ArrayKey { symbol: key.symbol, components: key.components[..length].to_vec() };
-        let is_mentioned = || self.code.mentioned.get(&key.symbol).is_some_and(|keys| keys.contains(key));
-        if (0..key.components.len()).any(|length| state.scalars.contains_key(&whole(length))) && !is_mentioned() {
-            return None;
-        }
-        Some(place_term(self.place(places, key, Aspect::Value)))
+    /// Returns the entry value of a scalar, or `None` if the scalar may change under another name, as a pointer target
+    /// may.
+    pub(crate) fn value(&mut self, places: &mut Places, key: &ArrayKey) -> Option<Term> {
+        self.code.has_own_values(key.symbol).then(|| place_term(self.place(places, key, Aspect::Value)))
     }
 
     /// Returns the symbolic variable for an entry value.

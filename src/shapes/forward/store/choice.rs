@@ -35,7 +35,7 @@ impl ValueStore {
     /// Builds the merged value at a join. It equals each of `terms` under the corresponding branch condition.
     pub fn joined(
         &mut self,
-        name: &str,
+        name: impl FnOnce() -> String,
         conditions: &BranchConditions,
         terms: Vec<Term>,
         region: LoopRegionId,
@@ -44,7 +44,7 @@ impl ValueStore {
             return terms[0].clone();
         }
         let place =
-            self.places.add(PlaceInfo { text: name.into(), region, origin: PlaceOrigin::Joined, definition: None });
+            self.places.add(PlaceInfo { text: name().into(), region, origin: PlaceOrigin::Joined, definition: None });
         if conditions.is_followed {
             self.deferred.insert(place, Deferred::Join(Rc::clone(&conditions.ways), terms));
         } else {

@@ -21,6 +21,8 @@ pub struct ValueStore {
     /// The sorted positions of calls that may end the program.
     pub(super) stopping_calls: Vec<FlowPosition>,
     inquired_bounds: FxHashMap<(LoopRegionId, Term, Term), Term>,
+    /// The results of [`Self::within`].
+    ranges: FxHashMap<(Term, Term, Option<Term>), Option<Condition>>,
 }
 
 /// The size beyond which a condition is replaced by a named Boolean variable.
@@ -29,8 +31,8 @@ const MAX_PARTS: usize = 60;
 impl ValueStore {
     /// Creates a store without variables. `stopping_calls` are the positions of calls that may end the program.
     pub fn new(regions: LoopRegions, stopping_calls: Vec<FlowPosition>) -> Self {
-        let (places, deferred, replacements, inquired_bounds) = Default::default();
-        ValueStore { places, regions, deferred, replacements, stopping_calls, inquired_bounds }
+        let (places, deferred, replacements, inquired_bounds, ranges) = Default::default();
+        ValueStore { places, regions, deferred, replacements, stopping_calls, inquired_bounds, ranges }
     }
 
     /// Adds a loop region for a loop within a single statement: FORALL or an implied DO.
@@ -72,6 +74,16 @@ impl ValueStore {
         }
         self.inquired_bounds.insert(of, term.clone());
         term
+    }
+
+    /// Returns the condition that a value lies between two bounds. Most subscripts of a unit repeat a few conditions,
+    /// and conditions that are built only once are also negated only once and compared by their address.
+    pub fn within(&mut self, value: &Term, lower: &Term, upper: Option<&Term>) -> Option<Condition> {
+        let build = || {
+            let to = upper.map_or(Some(Condition::True), |upper| Condition::at_most(value, upper))?;
+            Some(Condition::all([Condition::at_most(lower, value)?, to]))
+        };
+        self.ranges.entry((value.clone(), lower.clone(), upper.cloned())).or_insert_with(build).clone()
     }
 
     /// Returns whether a variable has an unmodelled value.

@@ -82,7 +82,7 @@ fn a_joined_value_is_that_of_a_path_whose_condition_holds() {
         let tested = variable(&mut store, "x");
         let paths = [at_most(&place_term(tested), &constant(limit)), at_most(&constant(1), &place_term(tested))];
         let conditions = BranchConditions::new(paths.iter());
-        let joined = store.joined("y", &conditions, vec![constant(7), constant(8)], LoopRegionId::new(0));
+        let joined = store.joined(|| "y".to_owned(), &conditions, vec![constant(7), constant(8)], LoopRegionId::new(0));
         let known = store.with_definitions(at_most(&constant(0), &joined));
         for x in -2..=2 {
             let is_possible =

@@ -1,10 +1,8 @@
-//! The symbolic state: the values of scalars and the shapes of arrays at a program point.
+//! The bounds of arrays as terms.
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use camfort_math::symbolic::{Term, constant, difference, maximum, sum};
-use camfort_semantics::values::ArrayKey;
 use serde::{Deserialize, Serialize};
 
 /// The bounds of one dimension of an array.
@@ -28,37 +26,6 @@ impl DimensionBounds {
 /// The dimensions of an array.
 pub type Dimensions = Rc<[DimensionBounds]>;
 
-/// An element of one version of an array. Any change to the array creates a new version.
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct ArrayElement {
-    pub array: ArrayKey,
-    /// The term that identifies the version, or `None` for the values on entry.
-    pub values: Option<Term>,
-    pub subscripts: Vec<Term>,
-}
-
-/// The values of scalars and the shapes of arrays at one point. A variable that is not in the maps still has its value
-/// on entry to the unit. The maps are copied on write.
-#[derive(Clone, Default, PartialEq, Eq, Debug)]
-pub struct SymbolicState {
-    /// The values of scalar variables and components.
-    pub scalars: Rc<BTreeMap<ArrayKey, Term>>,
-    /// The shapes of arrays that can be reshaped. `None` is an unknown shape.
-    pub arrays: Rc<BTreeMap<ArrayKey, Option<Dimensions>>>,
-}
-
-impl SymbolicState {
-    /// Sets the value of a scalar.
-    pub fn set_scalar(&mut self, key: ArrayKey, value: Term) {
-        Rc::make_mut(&mut self.scalars).insert(key, value);
-    }
-
-    /// Sets the shape of an array. `None` is an unknown shape.
-    pub fn set_array(&mut self, key: ArrayKey, dimensions: Option<Dimensions>) {
-        Rc::make_mut(&mut self.arrays).insert(key, dimensions);
-    }
-}
-
 /// Creates a dimension with these bounds.
 pub fn explicit_dimension(lower: Term, upper: Term) -> Option<DimensionBounds> {
     let extent = extent_between(&lower, &upper)?;
@@ -77,7 +44,7 @@ pub fn from_extent(lower: Term, extent: Term) -> Option<DimensionBounds> {
 }
 
 /// Creates dimensions with these extents and lower bounds of 1.
-pub(super) fn dimensions_of_extents(extents: Vec<Term>) -> Option<Dimensions> {
+pub(crate) fn dimensions_of_extents(extents: Vec<Term>) -> Option<Dimensions> {
     let made: Option<Vec<DimensionBounds>> =
         extents.into_iter().map(|extent| from_extent(constant(1), extent)).collect();
     made.map(Rc::from)
