@@ -1,11 +1,14 @@
 //! Turns the raw findings of rule families into the findings that a user sees.
 
+use std::collections::BTreeSet;
+
 use camfort_diagnostics::{Allowances, Finding, Levels, Location, Registry, Rule, sort_findings};
 use camfort_lints::context::FileContext;
 use camfort_lints::{Family, replacements, twins};
 use camfort_project::analysis::Analysis;
 use camfort_project::workspace::{FileView, findings_in_all_branches};
 use camfort_source::Span;
+use camfort_syntax::{Statement, StatementId};
 
 use super::{Lint, flood};
 
@@ -44,7 +47,7 @@ impl Reporter<'_> {
     /// Returns the findings of the twin rules within the given statements, in all configurations of a file. `infer`
     /// reports them, because a specification inferred from such a statement would record the mistake as intended.
     pub fn twin_findings_in(self, view: &FileView<'_>, statements: &[Span]) -> Vec<Finding> {
-        if statements.is_empty() || !self.levels.is_any_on(twins::RULES, view.path()) {
+        if !self.levels.is_any_on(twins::RULES, view.path()) || !may_have_twin_findings(view, statements) {
             return Vec::new();
         }
         let mut findings = findings_in_all_branches(view, &|view| self.findings(view, &[&twins::Twins], Vec::new()));
@@ -74,4 +77,20 @@ impl Reporter<'_> {
         findings.extend(allowances.unused(was_run));
         findings
     }
+}
+
+/// Returns whether the twin rules may report one of the given statements, which is rare. Each statement is tested in
+/// the first configuration that compiles it.
+fn may_have_twin_findings(view: &FileView<'_>, statements: &[Span]) -> bool {
+    let mut untested: BTreeSet<u32> = statements.iter().map(|span| span.start).collect();
+    view.configurations().iter().any(|own| {
+        let translate = view.all_texts().translation(own.texts());
+        let mut take = |statement: &Statement| {
+            let Span { start, end } = translate(statement.span);
+            untested.extract_if(start..=end.max(start), |_| true).count() > 0
+        };
+        let all = own.tree().statements.iter_enumerated();
+        let selected: Vec<StatementId> = all.filter(|(_, statement)| take(statement)).map(|(id, _)| id).collect();
+        !selected.is_empty() && twins::may_report(own, &selected)
+    })
 }

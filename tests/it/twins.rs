@@ -38,6 +38,13 @@ fn infer_reports_a_slip_and_still_annotates_the_statement() {
 }
 
 #[test]
+fn infer_reports_a_slip_in_an_inactive_branch() {
+    let text = format!("subroutine other\nend\n#ifdef OCEAN\n{FLUXES}#endif\n");
+    let ran = Folder::with(&[("a.F90", &text)]).run(&["infer", "--report", "--format", "json", "a.F90"]);
+    assert!(ran.output.contains("T001"), "{}", ran.output);
+}
+
+#[test]
 fn infer_respects_an_allow_comment() {
     let allowed = FLUXES.replace("      fy(", "      ! camfort: allow(T001)\n      fy(");
     let ran = Folder::with(&[("a.f90", &allowed)]).run(&["infer", "a.f90"]);

@@ -2,6 +2,7 @@
 //! counterpart are skipped.
 
 use camfort_syntax::NameTable;
+use smallvec::SmallVec;
 
 use super::exchange::{AxisExchange, Mirroring};
 use super::fragment::{FileFragments, FragmentId, SkeletonId, SkeletonNode};
@@ -90,30 +91,36 @@ impl SiteMatcher<'_, '_> {
         if let (&[left], &[right]) = (left, right) {
             return self.nodes(left, right, pairs);
         }
-        let (mut candidates, mut matched) = (Vec::new(), Vec::new());
+        // The tokens of all candidates are appended to `pairs`, and are finally replaced by those of the chosen ones.
+        let (first, mut candidates) = (pairs.len(), SmallVec::<[_; 16]>::new());
         for (row, &left) in left.iter().enumerate() {
             for (column, &right) in right.iter().enumerate() {
-                let start = matched.len();
-                self.nodes(left, right, &mut matched);
-                let similarity: u32 = matched[start..].iter().map(|&pair| self.similarity(pair)).sum();
+                let start = pairs.len();
+                self.nodes(left, right, pairs);
+                let similarity: u32 = pairs[start..].iter().map(|&pair| self.similarity(pair)).sum();
                 let score = if self.has_same_skeleton(left, right) { 2 * similarity + 1 } else { similarity };
-                candidates.push((score, row, column, start..matched.len()));
+                if score > 0 {
+                    candidates.push((score, row, column, start..pairs.len()));
+                }
             }
         }
         candidates.sort_by_key(|(score, row, column, _)| (u32::MAX - score, row.abs_diff(*column)));
-        let (mut rows_taken, mut columns_taken) = (vec![false; left.len()], vec![false; right.len()]);
-        for (score, row, column, range) in candidates {
-            if score > 0 && !rows_taken[row] && !columns_taken[column] {
+        let (end, mut taken) = (pairs.len(), SmallVec::<[bool; 32]>::from_elem(false, left.len() + right.len()));
+        let (rows_taken, columns_taken) = taken.split_at_mut(left.len());
+        for &(_, row, column, ref range) in &candidates {
+            if !rows_taken[row] && !columns_taken[column] {
                 (rows_taken[row], columns_taken[column]) = (true, true);
-                pairs.extend_from_slice(&matched[range]);
+                pairs.extend_from_within(range.clone());
             }
         }
+        pairs.drain(first..end);
     }
 
     /// Scores the similarity of two tokens: up to 3 for similar names, 2 for agreeing offsets and 1 for equal literals.
     fn similarity(&self, [left, right]: SitePair) -> u32 {
         let (left, right) = (&self.file.sites[left], &self.file.sites[right]);
         match left.kind {
+            SiteKind::Variable | SiteKind::Procedure if left.key == right.key => 3,
             SiteKind::Variable | SiteKind::Procedure => {
                 let names = left.value[0].name().zip(right.value[0].name());
                 names.map_or(0, |(left, right)| likeness(self.names.text(left), self.names.text(right)))

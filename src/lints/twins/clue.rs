@@ -162,7 +162,8 @@ pub(super) enum Clue {
     ExpectedReadNext,
 }
 
-const CLUE_COUNT: usize = Clue::ExpectedReadNext as usize + 1;
+/// The number of clues.
+pub(super) const CLUE_COUNT: usize = Clue::ExpectedReadNext as usize + 1;
 
 /// The count of each clue, up to 255.
 #[derive(Debug)]
@@ -182,6 +183,11 @@ impl ClueCounts {
     pub(super) fn flag(&mut self, clue: Clue, holds: bool) {
         self.0[clue as usize] = holds.into();
     }
+
+    /// Returns the counts in the order of the clues.
+    pub(super) fn counts(&self) -> &[u8] {
+        &self.0
+    }
 }
 
 /// Formats the counts as two hexadecimal digits for each clue.
@@ -196,14 +202,4 @@ impl fmt::Display for ClueCounts {
 pub(super) enum ClueTest {
     AtLeast(Clue, u8),
     Below(Clue, u8),
-}
-
-impl ClueTest {
-    #[inline]
-    pub(super) fn holds(self, counts: &ClueCounts) -> bool {
-        match self {
-            ClueTest::AtLeast(clue, limit) => counts.0[clue as usize] >= limit,
-            ClueTest::Below(clue, limit) => counts.0[clue as usize] < limit,
-        }
-    }
 }

@@ -2,6 +2,7 @@
 
 use camfort_syntax::{Name, StatementId, UnitId};
 
+use super::align::SitePair;
 use super::clue::{Clue, ClueCounts};
 use super::context::TwinContext;
 use super::fragment::{FragmentId, SkeletonLabel};
@@ -107,19 +108,19 @@ impl<'c, 't> ClueFinder<'c, 't> {
         clues.count(Clue::Rivals, self.found.records[suspect].suspicions - 1);
         clues.flag(Clue::Kept, self.corrections().all(|(at, old, _)| self.model.value[at] == old));
         clues.count(Clue::KeptBeside, kept_beside);
-        let shows_change = |[model, copy]: [&TwinSite<'_>; 2]| {
+        let shows_change = |[model, copy]: SitePair| {
+            let (model, copy) = (self.context.site(model), self.context.site(copy));
             (model.key, model.reference.element) == (self.model.key, self.model.reference.element)
                 && Some(copy.key) == self.expected
         };
-        let mut pairs = self.comparison.sites().map(|pair| pair.map(|site| self.context.site(site)));
-        clues.flag(Clue::PeerIsSameElement, pairs.any(shows_change));
+        clues.flag(Clue::PeerIsSameElement, self.comparison.sites().any(shows_change));
     }
 
     fn counterexamples(&self, clues: &mut ClueCounts) {
         let (context, keys) = (self.context, [self.model.key, self.suspect.key]);
         let (mut by_site, mut by_part) = (0, 0);
-        for (cause, outcomes) in context.precedents.outcomes(self.suspicion.comparison, keys) {
-            let own = outcomes.iter().find(|outcome| context.site(outcome.example).key == self.suspect.key);
+        for (cause, outcomes) in context.precedents.outcomes(self.comparison, self.suspicion.position, keys) {
+            let own = outcomes.iter().find(|outcome| outcome.key == self.suspect.key);
             // The copy's outcome is missing only if there are too many different ones.
             let others = own.map_or(2, |outcome| outcome.count as usize - 1);
             let most = if matches!(cause, SubstitutionCause::Site(_)) { &mut by_site } else { &mut by_part };
@@ -128,7 +129,8 @@ impl<'c, 't> ClueFinder<'c, 't> {
         clues.count(Clue::SiteCounterexamples, by_site);
         clues.count(Clue::PartCounterexamples, by_part);
         let does_the_same = |&&other: &&usize| {
-            context.comparisons[other].sites().any(|pair| pair.map(|site| context.site(site).key) == keys)
+            let mut pairs = context.comparisons[other].sites();
+            pairs.any(|[model, copy]| context.site(model).key == keys[0] && context.site(copy).key == keys[1])
         };
         clues.count(Clue::BlockLength, self.comparison.block.len());
         clues.count(Clue::BlockKept, self.comparison.block.iter().filter(does_the_same).count());

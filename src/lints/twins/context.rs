@@ -19,6 +19,8 @@ pub(super) struct TwinContext<'c, 't> {
     pub comparisons: Vec<TwinComparison<'c, 't>>,
     pub precedents: TwinPrecedents,
     pub usage: SiteUsage<'c, 't>,
+    /// The conventional loop variables of the three axes, if the file has them.
+    pub axis_variables: [Option<Name>; 3],
 }
 
 impl<'c, 't> TwinContext<'c, 't> {

@@ -4,7 +4,7 @@
 use camfort_syntax::Name;
 use smallvec::SmallVec;
 
-use super::site::{IndexBase, OffsetIndex, SiteKind, SiteValue, TwinSite};
+use super::site::{IndexBase, OffsetIndex, SiteKind, TwinSite};
 
 /// The maximum number of variables in a statement or term that are tried as loop variables that swap roles.
 const MAX_AXES: usize = 3;
@@ -43,19 +43,19 @@ impl AxisExchange {
     /// affect `index`.
     pub(super) fn partner(self, index: OffsetIndex) -> Option<Name> {
         let name = index.name()?;
-        [(self.0, self.1), (self.1, self.0)].into_iter().find(|pair| pair.0 == name).map(|pair| pair.1)
+        if name == self.0 { Some(self.1) } else { (name == self.1).then_some(self.0) }
     }
 
     /// Returns the subscripts of `copy` with the offsets of `model` moved to the other axis: `(i,j+1)` for a model
     /// `(i+1,j)`. An array without the other axis, such as a layer thickness, cannot be transposed and keeps its
     /// subscript.
-    pub(super) fn transposed(self, model: &TwinSite<'_>, copy: &TwinSite<'_>) -> SiteValue {
-        let predict = |(&old, &new): (&OffsetIndex, &OffsetIndex)| match self.partner(old) {
+    pub(super) fn transposed(self, model: &TwinSite<'_>, copy: &TwinSite<'_>) -> impl Iterator<Item = OffsetIndex> {
+        let predict = move |(&old, &new): (&OffsetIndex, &OffsetIndex)| match self.partner(old) {
             Some(partner) if new.base == IndexBase::Word(partner) => OffsetIndex { offset: old.offset, ..new },
             Some(partner) => model.offset(partner).map_or(new, |offset| OffsetIndex { offset, ..old }),
             None => new,
         };
-        model.value.iter().zip(&copy.value).map(predict).collect()
+        model.value.iter().zip(&copy.value).map(predict)
     }
 
     /// Compares the subscripts of `copy` with the subscripts that this exchange predicts from `model`.

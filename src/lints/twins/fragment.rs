@@ -107,11 +107,11 @@ pub(super) struct FileFragments<'t> {
 }
 
 impl<'t> FileFragments<'t> {
-    /// Builds the fragments for all statements of a file.
-    pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
+    /// Builds the fragments for all statements in the selected units of a file.
+    pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved, is_selected: &dyn Fn(UnitId) -> bool) -> Self {
         let (neighbours, mut file) = (NeighbourNames::new(tree), FileFragments::default());
         for (statement, unit) in tree.unit_of.iter_enumerated() {
-            let Some(unit) = *unit else { continue };
+            let Some(unit) = unit.filter(|&unit| is_selected(unit)) else { continue };
             Reducer { tree, resolved, neighbours: &neighbours, file: &mut file, statement, unit, negations: 0 }
                 .reduce();
         }

@@ -5,11 +5,12 @@
 //! *site* is a token that an edit may change: a name, a number, or a list of subscripts or bounds.
 //!
 //! 1. `fragment` reduces statements and terms to trees of sites.
-//! 2. `pairs` chooses the fragments to compare, `align` matches their sites, and `substitution` learns their changes.
+//! 2. `pairs` chooses the fragments to compare, `align` matches their sites, `substitution` learns their changes, and
+//!    `matching` keeps the simplest explanation.
 //! 3. `predict` derives the value of each site from the changes at all other sites: in the same pair, in the statements
 //!    around it, and in the pairs of the file that make the same renaming (`precedents`).
 //! 4. `suspicion` collects the sites that differ from a prediction. Correct code has about one for each statement.
-//! 5. `clues` measures the evidence for each suspicion, `weights` turns it into points, and `verdict` decides.
+//! 5. `clues` measures the evidence for each suspicion, `score` adds up its `weights`, and `verdict` decides.
 //! 6. `report` words the findings, and `preconditions` decides which corrections may be applied to the code.
 //!
 //! The entry point is [`Twins`]. It needs one file and the declarations that the file uses.
@@ -22,6 +23,7 @@ mod correction;
 mod exchange;
 mod fragment;
 mod indices;
+mod matching;
 mod pairs;
 mod parts;
 mod precedents;
@@ -30,6 +32,7 @@ mod predict;
 mod reasons;
 mod report;
 mod rules;
+mod score;
 mod site;
 mod substitution;
 mod suspicion;
@@ -40,6 +43,9 @@ mod weights;
 pub use rules::RULES;
 
 use camfort_diagnostics::{Finding, Rule};
+use camfort_project::workspace::FileView;
+use camfort_syntax::{StatementId, UnitId};
+use rustc_hash::FxHashSet;
 
 use crate::Family;
 use crate::context::FileContext;
@@ -63,15 +69,40 @@ impl Family for Twins {
     }
 
     fn check(&self, file: &FileContext<'_>) -> Vec<Finding> {
-        let (tree, resolved) = (file.tree(), file.names());
-        let _phase = tracing::debug_span!("twins").entered();
-        let file = FileFragments::new(tree, resolved);
-        let pairs = TwinPairs::new(&file, &tree.names);
-        let comparisons = pairs.comparisons();
-        let (precedents, usage) = (TwinPrecedents::new(&file, &comparisons), SiteUsage::new(&file));
-        let context = TwinContext { tree, resolved, file: &file, comparisons, precedents, usage };
-        let found = FileSuspicions::new(&context);
-        let accusations = verdict::accusations(&context, &found);
-        accusations.iter().map(|one| report::finding(&context, &found, one)).collect()
+        with_suspicions(file.view, &|_| true, &|_| true, &|context, found| {
+            let accusations = verdict::accusations(context, found);
+            accusations.iter().map(|one| report::finding(context, found, one)).collect()
+        })
     }
+}
+
+/// Returns whether the T rules are likely to report one of the given statements, which must be in ascending order.
+///
+/// This is much quicker than the rules themselves, because it compares only the twins of these statements. It therefore
+/// has less evidence, and accepts a lower score.
+pub fn may_report(view: &FileView<'_>, statements: &[StatementId]) -> bool {
+    let units: FxHashSet<UnitId> = statements.iter().filter_map(|&id| view.tree().unit_of[id]).collect();
+    let is_selected = |id| statements.binary_search(&id).is_ok();
+    with_suspicions(view, &|unit| units.contains(&unit), &is_selected, &|context, found| {
+        let mut selected = found.suspicions.iter().filter(|one| is_selected(context.site(one.suspect).statement));
+        selected.any(|suspicion| verdict::deserves_full_analysis(context, found, suspicion))
+    })
+}
+
+/// Compares the selected statements with their twins in the selected units, and passes the suspicions to `judge`.
+fn with_suspicions<R>(
+    view: &FileView<'_>,
+    units: &dyn Fn(UnitId) -> bool,
+    statements: &dyn Fn(StatementId) -> bool,
+    judge: &dyn Fn(&TwinContext<'_, '_>, &FileSuspicions) -> R,
+) -> R {
+    let (tree, resolved) = (view.tree(), view.names());
+    let _phase = tracing::debug_span!("twins").entered();
+    let file = FileFragments::new(tree, resolved, units);
+    let pairs = TwinPairs::new(&file, tree, statements);
+    let comparisons = pairs.comparisons();
+    let (precedents, usage) = (TwinPrecedents::new(&file, &comparisons), SiteUsage::new(&file));
+    let axis_variables = parts::AXIS_VARIABLES.map(|variable| tree.names.get(variable));
+    let context = TwinContext { tree, resolved, file: &file, comparisons, precedents, usage, axis_variables };
+    judge(&context, &FileSuspicions::new(&context))
 }

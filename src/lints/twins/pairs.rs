@@ -3,15 +3,16 @@
 //! Each fragment is paired with a bounded number of earlier ones, so the work is linear in the size of the file.
 
 use camfort_source::limits;
-use camfort_syntax::{NameTable, StatementId};
+use camfort_syntax::{NameTable, StatementId, Tree};
+use oxc_index::{IndexVec, index_vec};
 use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 
-use super::align::{SiteMatcher, SitePair};
-use super::exchange::AxisExchange;
+use super::align::SitePair;
 use super::fragment::{FileFragments, FragmentId, SkeletonLabel};
+use super::matching::{TwinMatching, content};
 use super::parts::stem;
-use super::site::{SiteKind, TwinSite, key_of};
+use super::site::{SiteId, SiteKind, TwinSite, key_of};
 use super::substitution::TwinSubstitution;
 
 /// The maximum number of names, numbers and indices in a fragment that is compared. A comparison takes time quadratic
@@ -25,11 +26,10 @@ const SIBLING_DISTANCE: usize = 12;
 /// Two similar statements or terms whose tokens have been matched. In each two-element array, the earlier fragment
 /// comes first.
 #[derive(Debug)]
-struct TwinPair<'t> {
+struct TwinPair {
     fragments: [FragmentId; 2],
-    sites: Vec<SitePair>,
-    /// The changes from the earlier fragment to the later fragment, and the changes in the opposite direction.
-    substitutions: [TwinSubstitution<'t>; 2],
+    /// The index of the matching in [`TwinPairs::matchings`].
+    matching: usize,
     /// See [`TwinComparison::sibling_rank`].
     sibling_rank: Option<usize>,
 }
@@ -39,7 +39,12 @@ struct TwinPair<'t> {
 pub(super) struct TwinComparison<'p, 't> {
     pub model: FragmentId,
     pub copy: FragmentId,
+    /// The changes from the model to the copy. Its sites may belong to other fragments with the same contents; see
+    /// [`TwinComparison::own_sites`].
     pub substitution: &'p TwinSubstitution<'t>,
+    /// The number of the comparison's *pattern*. Comparisons have the same pattern if their fragments, and those of
+    /// their blocks, have the same contents. Patterns are numbered from 0 in the order of their first comparisons.
+    pub pattern: usize,
     /// The number of statements between the fragments, plus one; 0 within one statement.
     pub distance: usize,
     /// For nearby fragments with the same structure, the number of other such fragments between them: 0 or 1.
@@ -48,12 +53,23 @@ pub(super) struct TwinComparison<'p, 't> {
     /// the same offset from the model and from the copy.
     pub block: SmallVec<[usize; 4]>,
     sites: &'p [SitePair],
+    /// The distances from the sites of the shared matching to those of the model and of the copy. They wrap around.
+    shifts: [u32; 2],
 }
 
 impl TwinComparison<'_, '_> {
     /// Returns each site of the model with its counterpart in the copy.
     pub(super) fn sites(&self) -> impl ExactSizeIterator<Item = SitePair> {
-        self.sites.iter().map(|&[left, right]| if self.model < self.copy { [left, right] } else { [right, left] })
+        let is_forward = self.model < self.copy;
+        self.sites
+            .iter()
+            .map(move |&[left, right]| self.own_sites(if is_forward { [left, right] } else { [right, left] }))
+    }
+
+    /// Returns the sites of the model and the copy that correspond to a pair of sites in the substitution.
+    pub(super) fn own_sites(&self, [model, copy]: SitePair) -> SitePair {
+        let shifted = |site: SiteId, shift| SiteId::from_raw(site.raw().wrapping_add(shift));
+        [shifted(model, self.shifts[0]), shifted(copy, self.shifts[1])]
     }
 }
 
@@ -61,25 +77,46 @@ impl TwinComparison<'_, '_> {
 pub(super) struct TwinPairs<'f, 't> {
     file: &'f FileFragments<'t>,
     names: &'t NameTable,
-    pairs: Vec<TwinPair<'t>>,
-    /// The index of each pair that was tried; `None` if its fragments are not alike.
-    tried: FxHashMap<[FragmentId; 2], Option<usize>>,
+    pairs: Vec<TwinPair>,
+    /// For each fragment, the earlier fragments that were tried with it, and the index of each pair; `None` if the
+    /// fragments are not alike.
+    tried: IndexVec<FragmentId, SmallVec<[(FragmentId, Option<u32>); 6]>>,
+    /// The [`content`] of each fragment that can be compared.
+    contents: IndexVec<FragmentId, Option<u64>>,
+    matchings: Vec<TwinMatching<'t>>,
+    /// The index of the matching for each pair of contents.
+    matching_of: FxHashMap<[Option<u64>; 2], usize>,
     /// The last fragment of each statement.
-    of_statement: FxHashMap<StatementId, FragmentId>,
+    of_statement: IndexVec<StatementId, Option<FragmentId>>,
 }
 
 impl<'f, 't> TwinPairs<'f, 't> {
-    pub(super) fn new(file: &'f FileFragments<'t>, names: &'t NameTable) -> Self {
-        let of_statement = file.fragments.iter_enumerated().map(|(id, fragment)| (fragment.statement, id)).collect();
-        let mut pairs = TwinPairs { file, names, pairs: Vec::new(), tried: FxHashMap::default(), of_statement };
+    /// Finds the pairs in which a fragment belongs to a selected statement, and the pairs of their blocks.
+    pub(super) fn new(file: &'f FileFragments<'t>, tree: &'t Tree, is_selected: &dyn Fn(StatementId) -> bool) -> Self {
+        let mut pairs = TwinPairs {
+            file,
+            names: &tree.names,
+            pairs: Vec::new(),
+            tried: index_vec![SmallVec::new(); file.fragments.len()],
+            contents: file.fragments.indices().map(|id| is_comparable(file, id).then(|| content(file, id))).collect(),
+            matchings: Vec::new(),
+            matching_of: FxHashMap::default(),
+            of_statement: index_vec![None; tree.statements.len()],
+        };
         let mut earlier: FxHashMap<u64, SmallVec<[FragmentId; 4]>> = FxHashMap::default();
-        for fragment in file.fragments.indices().filter(|&fragment| is_comparable(file, fragment)) {
-            for (class, (key, partners)) in pairs.classes(fragment).into_iter().enumerate() {
-                let members = earlier.entry(key_of((class, key, file.fragments[fragment].sum))).or_default();
+        for (id, fragment) in file.fragments.iter_enumerated() {
+            pairs.of_statement[fragment.statement] = Some(id);
+            if pairs.contents[id].is_none() {
+                continue;
+            }
+            for (class, (key, partners)) in pairs.classes(id).into_iter().enumerate() {
+                let members = earlier.entry(key_of((class, key, fragment.sum))).or_default();
                 for (rank, &partner) in members.iter().rev().take(partners).enumerate() {
-                    pairs.try_pair([partner, fragment], Some(rank).filter(|_| class == 0 && rank < 2));
+                    if is_selected(fragment.statement) || is_selected(file.fragments[partner].statement) {
+                        pairs.try_pair([partner, id], Some(rank).filter(|_| class == 0 && rank < 2));
+                    }
                 }
-                members.push(fragment);
+                members.push(id);
             }
         }
         for seed in 0..pairs.pairs.len() {
@@ -119,27 +156,27 @@ impl<'f, 't> TwinPairs<'f, 't> {
         if step.unsigned_abs() >= self.distance(fragments) {
             return None;
         }
-        let [earlier, later] = fragments.map(|fragment| {
+        let moved = |fragment: FragmentId| {
             let statement = self.file.fragments[fragment].statement.index().checked_add_signed(step)?;
-            self.of_statement.get(&StatementId::new(statement)).copied()
-        });
-        Some([earlier?, later?])
+            *self.of_statement.raw.get(statement)?
+        };
+        Some([moved(fragments[0])?, moved(fragments[1])?])
     }
 
     /// Tries to pair the statements before and after a closely matching pair. This finds the twins of short statements,
     /// such as DO.
     fn grow(&mut self, seed: usize) {
-        let TwinPair { fragments, substitutions: [substitution, _], .. } = &self.pairs[seed];
+        let TwinPair { fragments, matching, .. } = self.pairs[seed];
+        let substitution = &self.matchings[matching].forward;
         let is_convincing = substitution.mirrored > 0 || substitution.renamings > substitution.unrelated;
         if !is_convincing || substitution.unrelated > 1 || self.file.fragments[fragments[0]].sites.len() < 4 {
             return;
         }
-        let fragments = *fragments;
         for direction in [-1, 1] {
             for step in (1..=BLOCK_RADIUS as isize).map(|step| direction * step) {
                 let Some(beside) = self.beside(fragments, step) else { continue };
                 let [earlier, later] = beside.map(|fragment| self.file.root(fragment).skeleton);
-                if earlier != later || !beside.iter().all(|&fragment| is_comparable(self.file, fragment)) {
+                if earlier != later || beside.iter().any(|&fragment| self.contents[fragment].is_none()) {
                     break;
                 }
                 self.try_pair(beside, None);
@@ -150,7 +187,7 @@ impl<'f, 't> TwinPairs<'f, 't> {
     /// Matches the tokens of two fragments. Records them as a pair if they are nearby and have the same structure, or
     /// if they look like copies.
     fn try_pair(&mut self, fragments: [FragmentId; 2], rank: Option<usize>) {
-        if self.tried.contains_key(&fragments) {
+        if self.outcome(fragments).is_some() {
             return;
         }
         let [earlier, later] = fragments.map(|fragment| &self.file.fragments[fragment]);
@@ -159,92 +196,73 @@ impl<'f, 't> TwinPairs<'f, 't> {
         let sibling_rank = rank.filter(|_| self.distance(fragments) <= SIBLING_DISTANCE && earlier.unit == later.unit);
         let mut index = None;
         if 3 * shorter >= longer {
-            let (sites, substitution) = self.best_alignment(fragments);
-            let is_alike = 4 * sites.len() >= 3 * shorter && 4 * substitution.dissimilar <= sites.len() + 1;
+            let matching = *self.matching_of.entry(fragments.map(|id| self.contents[id])).or_insert_with(|| {
+                self.matchings.push(TwinMatching::best(self.file, self.names, fragments));
+                self.matchings.len() - 1
+            });
+            let TwinMatching { sites, forward, .. } = &self.matchings[matching];
+            let is_alike = 4 * sites.len() >= 3 * shorter && 4 * forward.dissimilar <= sites.len() + 1;
             if is_alike || sibling_rank.is_some() {
-                index = Some(self.pairs.len());
-                let reversed = substitution.reversed();
-                self.pairs.push(TwinPair { fragments, sites, substitutions: [substitution, reversed], sibling_rank });
+                index = Some(self.pairs.len() as u32);
+                self.pairs.push(TwinPair { fragments, matching, sibling_rank });
             }
         }
-        self.tried.insert(fragments, index);
+        self.tried[fragments[1]].push((fragments[0], index));
     }
 
-    /// Returns the matching of two fragments' tokens that needs the simplest changes. In a tie, it prefers swapped loop
-    /// variables and the written order of operands.
-    fn best_alignment(&self, fragments: [FragmentId; 2]) -> (Vec<SitePair>, TwinSubstitution<'t>) {
-        let matcher = SiteMatcher { file: self.file, names: self.names, exchange: None, reorders: false };
-        let learn = |sites: &[SitePair], exchange| TwinSubstitution::new(self.file, self.names, sites, exchange);
-        let written = matcher.align(fragments);
-        let mut best = (written.clone(), learn(&written, None));
-        if best.1.sites.is_empty() {
-            return best;
-        }
-        let cost = |(sites, substitution): &(Vec<SitePair>, TwinSubstitution<'_>)| {
-            (substitution.complexity() + self.inconsistencies(sites), substitution.exchange.is_none())
-        };
-        let exchanges = AxisExchange::candidates(self.file.sites_of(fragments[0]), self.file.sites_of(fragments[1]));
-        for exchange in exchanges.into_iter().map(Some).chain([None]) {
-            let reordered = SiteMatcher { exchange, reorders: true, ..matcher }.align(fragments);
-            let is_new = reordered.iter().any(|pair| !written.contains(pair));
-            for sites in [exchange.map(|_| written.clone()), Some(reordered).filter(|_| is_new)].into_iter().flatten() {
-                let substitution = learn(&sites, exchange);
-                let candidate = (sites, substitution);
-                if (exchange.is_none() || candidate.1.mirrored > 0) && cost(&candidate) < cost(&best) {
-                    best = candidate;
-                }
-            }
-        }
-        best
-    }
-
-    /// Returns the number of variable pairs that contradict a one-to-one renaming between the two fragments.
-    fn inconsistencies(&self, sites: &[SitePair]) -> usize {
-        let mut seen = SmallVec::<[[u64; 2]; 16]>::new();
-        let mut count = 0;
-        for pair in sites.iter().filter(|pair| self.file.sites[pair[0]].kind == SiteKind::Variable) {
-            let keys = pair.map(|site| self.file.sites[site].key);
-            if !seen.contains(&keys) {
-                count += usize::from(seen.iter().any(|known| known[0] == keys[0] || known[1] == keys[1]));
-                seen.push(keys);
-            }
-        }
-        count
+    /// Returns `None` if two fragments have not been tried, and otherwise the index of their pair if they are alike.
+    fn outcome(&self, [earlier, later]: [FragmentId; 2]) -> Option<Option<u32>> {
+        self.tried[later].iter().find(|(partner, _)| *partner == earlier).map(|&(_, index)| index)
     }
 
     /// Returns two comparisons for each pair, one with each fragment as the original. The comparisons `2n` and `2n + 1`
     /// belong to the same pair.
     pub(super) fn comparisons(&self) -> Vec<TwinComparison<'_, 't>> {
         let mut comparisons = Vec::with_capacity(2 * self.pairs.len());
+        let mut patterns = FxHashMap::default();
         for pair in &self.pairs {
-            let own = &pair.substitutions[0];
-            let radius = BLOCK_RADIUS as isize;
-            let beside =
-                (-radius..=radius).filter(|&step| step != 0).filter_map(|step| self.beside(pair.fragments, step));
-            let is_related = |&index: &usize| {
-                let other = &self.pairs[index].substitutions[0];
-                other.dissimilar <= 1 && (own.sites.is_empty() || own.overlaps(other) || self.is_loop(pair))
-            };
-            let block: SmallVec<[usize; 8]> =
-                beside.filter_map(|fragments| *self.tried.get(&fragments)?).filter(is_related).collect();
-            for (side, substitution) in pair.substitutions.iter().enumerate() {
+            let (matching, block) = (&self.matchings[pair.matching], self.block(pair));
+            let members = block.iter().map(|&index| self.pairs[index].matching).chain([pair.matching]);
+            let count = patterns.len();
+            let pattern = *patterns.entry(members.collect::<SmallVec<[_; 4]>>()).or_insert(count);
+            let start = |fragment: FragmentId| self.file.fragments[fragment].sites.start as u32;
+            let shift = |side: usize| start(pair.fragments[side]).wrapping_sub(start(matching.fragments[side]));
+            for (side, substitution) in [&matching.forward, matching.backward()].into_iter().enumerate() {
                 comparisons.push(TwinComparison {
                     model: pair.fragments[side],
                     copy: pair.fragments[1 - side],
                     substitution,
+                    pattern: 2 * pattern + side,
                     distance: self.distance(pair.fragments),
                     sibling_rank: pair.sibling_rank,
                     block: block.iter().map(|index| 2 * index + side).collect(),
-                    sites: &pair.sites,
+                    sites: &matching.sites,
+                    shifts: [shift(side), shift(1 - side)],
                 });
             }
         }
         comparisons
     }
 
+    /// Returns the indices of the pairs in the [block](TwinComparison::block) of a pair.
+    fn block(&self, pair: &TwinPair) -> SmallVec<[usize; 2 * BLOCK_RADIUS]> {
+        let (own, radius) = (&self.matchings[pair.matching].forward, BLOCK_RADIUS as isize);
+        let mut block = SmallVec::new();
+        for step in (-radius..0).chain(1..radius + 1) {
+            let Some(index) = self.beside(pair.fragments, step).and_then(|beside| self.outcome(beside)?) else {
+                continue;
+            };
+            let other = &self.matchings[self.pairs[index as usize].matching].forward;
+            if other.dissimilar <= 1 && (own.sites.is_empty() || own.overlaps(other) || self.is_loop(pair)) {
+                block.push(index as usize);
+            }
+        }
+        block
+    }
+
     /// Returns whether a pair consists of DO statements. The changes between such statements are unrelated to the
     /// changes between the loop bodies.
-    fn is_loop(&self, pair: &TwinPair<'_>) -> bool {
+    fn is_loop(&self, pair: &TwinPair) -> bool {
         self.file.root(pair.fragments[0]).label == SkeletonLabel::Loop
     }
 }

@@ -75,6 +75,18 @@ impl<'t> NameChange<'t> {
         (from == constant).then_some(to)
     }
 
+    /// Returns whether `name` contains the text that the change replaces. This quick test rejects most changes.
+    pub(super) fn may_apply(self, name: &str) -> bool {
+        match self {
+            NameChange::Part(from, _) => {
+                let Some((first, rest)) = from.as_bytes().split_first() else { return true };
+                let name = name.as_bytes();
+                (0..name.len()).any(|at| name[at] == *first && name[at + 1..].starts_with(rest))
+            }
+            NameChange::Axes(from, _) => name.bytes().any(|letter| AXIS_LETTERS.iter().any(|all| all[from] == letter)),
+        }
+    }
+
     /// Calls `visit` with each name that can result from applying the change to `name`.
     pub(super) fn apply(self, name: &str, visit: &mut dyn FnMut(&str)) {
         match self {

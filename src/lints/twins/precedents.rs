@@ -4,12 +4,12 @@
 //! that turn `u` into `v` also turn `is-1:ie` into `is:ie`, or `lon` into `lat`, then this pair should too.
 
 use camfort_syntax::StatementId;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxBuildHasher, FxHashMap};
 use smallvec::SmallVec;
 
 use super::fragment::{FileFragments, SkeletonLabel};
 use super::pairs::TwinComparison;
-use super::site::{SiteId, SiteKind, key_of};
+use super::site::{SiteId, SiteKind, TwinSite, key_of};
 use super::substitution::SubstitutionCause;
 
 /// The maximum number of different replacements that are recorded for one value among the statement pairs that share a
@@ -21,6 +21,8 @@ const MAX_OUTCOMES: usize = 4;
 pub(super) struct PrecedentOutcome {
     /// The first token that has the replacement value.
     pub example: SiteId,
+    /// The hash of the replacement value.
+    pub key: u64,
     /// The number of statements that make this replacement.
     pub count: u32,
     latest: StatementId,
@@ -28,83 +30,125 @@ pub(super) struct PrecedentOutcome {
 
 /// For each original value and each `SubstitutionCause`, the values that replace the original value in the file's
 /// copied statements.
-#[derive(Default)]
 pub(super) struct TwinPrecedents {
-    outcomes: FxHashMap<u64, SmallVec<[PrecedentOutcome; 1]>>,
-    /// For each comparison, its characteristic changes (causes), such as `u` to `v`, that also occur in other
-    /// statements.
-    causes: Vec<SmallVec<[SubstitutionCause; 5]>>,
+    /// The replacements of one value under one cause.
+    outcomes: Vec<SmallVec<[PrecedentOutcome; 1]>>,
+    patterns: Vec<PatternPrecedents>,
+}
+
+/// The precedents that concern the comparisons with one [pattern](TwinComparison::pattern).
+struct PatternPrecedents {
+    /// The characteristic changes (causes), such as `u` to `v`, that also occur in other statements.
+    causes: SmallVec<[SubstitutionCause; 5]>,
+    /// For each token of the original statement, and then for each cause, the index in [`TwinPrecedents::outcomes`].
+    outcomes: Vec<u32>,
 }
 
 impl TwinPrecedents {
     pub(super) fn new(file: &FileFragments<'_>, comparisons: &[TwinComparison<'_, '_>]) -> Self {
-        let mut precedents = TwinPrecedents { causes: shared_causes(file, comparisons), ..TwinPrecedents::default() };
-        // The comparisons of one copy are visited together, so that its statement counts once.
-        let mut order: Vec<(usize, usize)> =
-            comparisons.iter().map(|comparison| comparison.copy.index()).zip(0..).collect();
-        order.sort_unstable();
-        for (_, index) in order {
-            for [model, copy] in
-                comparisons[index].sites().filter(|[model, _]| file.sites[*model].kind != SiteKind::Text)
-            {
-                let site = &file.sites[copy];
-                for cause in &precedents.causes[index] {
-                    let outcomes = precedents.outcomes.entry(key_of((cause, file.sites[model].key))).or_default();
-                    if let Some(known) = outcomes.iter_mut().find(|known| file.sites[known.example].key == site.key) {
-                        known.count += u32::from(known.latest != site.statement);
-                        known.latest = site.statement;
-                    } else if outcomes.len() < MAX_OUTCOMES {
-                        outcomes.push(PrecedentOutcome { example: copy, count: 1, latest: site.statement });
-                    }
+        let mut patterns = Vec::new();
+        let mut indices = FxHashMap::with_capacity_and_hasher(2 * file.sites.len(), FxBuildHasher);
+        for (comparison, causes) in shared_causes(file, comparisons) {
+            let mut outcomes = Vec::with_capacity(comparison.sites().len() * causes.len());
+            for [model, _] in comparison.sites() {
+                for cause in &causes {
+                    let count = indices.len() as u32;
+                    outcomes.push(*indices.entry(key_of((cause, file.sites[model].key))).or_insert(count));
                 }
             }
+            patterns.push(PatternPrecedents { causes, outcomes });
         }
+        let mut precedents = TwinPrecedents { outcomes: Vec::new(), patterns };
+        precedents.outcomes.resize_with(indices.len(), SmallVec::new);
+        // The comparisons of one copy are visited together, so that its statement counts once.
+        let mut order: Vec<_> = comparisons.iter().collect();
+        order.sort_by_key(|comparison| comparison.copy);
+        order.into_iter().for_each(|comparison| precedents.record(file, comparison));
         precedents
     }
 
-    /// Returns each characteristic change (cause) of a comparison, such as `u` to `v`. Each comes with the values that
-    /// replace the original value in all statement pairs with that cause, including this pair. `keys` are the hashes of
-    /// one token in the original and in the copy. The change of that token itself does not count as a cause.
-    pub(super) fn outcomes(
-        &self,
-        comparison: usize,
-        keys: [u64; 2],
-    ) -> impl Iterator<Item = (SubstitutionCause, &[PrecedentOutcome])> {
-        let outcomes = move |&cause| Some((cause, &self.outcomes.get(&key_of((cause, keys[0])))?[..]));
-        let own = SubstitutionCause::Site(key_of(keys));
-        self.causes[comparison].iter().filter(move |&&cause| cause != own).filter_map(outcomes)
-    }
-}
-
-/// Returns the characteristic changes (causes) of each comparison, omitting changes that occur in only one statement. A
-/// pair that renames nothing also gets the causes of the neighbouring pairs in its block.
-fn shared_causes(
-    file: &FileFragments<'_>,
-    comparisons: &[TwinComparison<'_, '_>],
-) -> Vec<SmallVec<[SubstitutionCause; 5]>> {
-    let mut statements: FxHashMap<SubstitutionCause, Option<StatementId>> = FxHashMap::default();
-    let mut all = Vec::with_capacity(comparisons.len());
-    for comparison in comparisons {
-        let mut causes =
-            if comparison.substitution.dissimilar <= 2 { comparison.substitution.causes() } else { SmallVec::new() };
-        let block = comparison.block.iter().map(|&index| comparisons[index].substitution);
-        let is_bare = comparison.substitution.renamings == 0 || file.root(comparison.copy).label == SkeletonLabel::Loop;
-        if let Some(best) = block.filter(|_| is_bare).max_by_key(|other| other.renamings - other.unrelated) {
-            for cause in best.causes() {
-                if !causes.contains(&cause) {
-                    causes.push(cause);
+    /// Counts the replacements that one comparison makes.
+    fn record(&mut self, file: &FileFragments<'_>, comparison: &TwinComparison<'_, '_>) {
+        let pattern = &self.patterns[comparison.pattern];
+        if pattern.causes.is_empty() {
+            return;
+        }
+        for ([model, copy], indices) in comparison.sites().zip(pattern.outcomes.chunks(pattern.causes.len())) {
+            if file.sites[model].kind == SiteKind::Text {
+                continue;
+            }
+            let TwinSite { key, statement, .. } = file.sites[copy];
+            for &index in indices {
+                let outcomes = &mut self.outcomes[index as usize];
+                if let Some(known) = outcomes.iter_mut().find(|known| known.key == key) {
+                    known.count += u32::from(known.latest != statement);
+                    known.latest = statement;
+                } else if outcomes.len() < MAX_OUTCOMES {
+                    outcomes.push(PrecedentOutcome { example: copy, key, count: 1, latest: statement });
                 }
             }
         }
+    }
+
+    /// Returns each characteristic change (cause) of a comparison, such as `u` to `v`. Each comes with the values that
+    /// replace the original value in all statement pairs with that cause, including this pair. The token is the one at
+    /// `position` in [`TwinComparison::sites`], and `keys` are its hashes in the original and in the copy. The change
+    /// of that token itself does not count as a cause.
+    pub(super) fn outcomes(
+        &self,
+        comparison: &TwinComparison<'_, '_>,
+        position: usize,
+        keys: [u64; 2],
+    ) -> impl Iterator<Item = (SubstitutionCause, &[PrecedentOutcome])> {
+        let PatternPrecedents { causes, outcomes } = &self.patterns[comparison.pattern];
+        let own = (keys[0] != keys[1]).then(|| SubstitutionCause::Site(key_of(keys)));
+        let others = causes.iter().zip(&outcomes[position * causes.len()..]).filter(move |(it, _)| Some(**it) != own);
+        others.map(|(&cause, &index)| (cause, self.outcomes[index as usize].as_slice()))
+    }
+}
+
+/// Returns the first comparison of each pattern with its characteristic changes (causes), omitting changes that occur
+/// in only one statement.
+fn shared_causes<'c, 't>(
+    file: &FileFragments<'_>,
+    comparisons: &'c [TwinComparison<'c, 't>],
+) -> Vec<(&'c TwinComparison<'c, 't>, SmallVec<[SubstitutionCause; 5]>)> {
+    let mut statements: FxHashMap<SubstitutionCause, Option<StatementId>> = FxHashMap::default();
+    let mut patterns = Vec::new();
+    for comparison in comparisons {
+        if comparison.pattern == patterns.len() {
+            patterns.push((comparison, causes(file, comparisons, comparison)));
+        }
         let statement = Some(file.fragments[comparison.copy].statement);
-        for &cause in &causes {
+        for &cause in &patterns[comparison.pattern].1 {
             let only = statements.entry(cause).or_insert(statement);
             if *only != statement {
                 *only = None;
             }
         }
-        all.push(causes);
     }
-    all.iter_mut().for_each(|causes| causes.retain(|cause| statements[cause].is_none()));
-    all
+    patterns.iter_mut().for_each(|(_, causes)| causes.retain(|cause| statements[cause].is_none()));
+    patterns
+}
+
+/// Returns the characteristic changes of a comparison. A pair that renames nothing also gets the causes of the
+/// neighbouring pairs in its block.
+fn causes(
+    file: &FileFragments<'_>,
+    comparisons: &[TwinComparison<'_, '_>],
+    comparison: &TwinComparison<'_, '_>,
+) -> SmallVec<[SubstitutionCause; 5]> {
+    let own = comparison.substitution;
+    let mut causes = if own.dissimilar <= 2 { own.causes() } else { SmallVec::new() };
+    let block = comparison.block.iter().map(|&index| comparisons[index].substitution);
+    if (own.renamings == 0 || file.root(comparison.copy).label == SkeletonLabel::Loop)
+        && let Some(best) = block.max_by_key(|other| other.renamings - other.unrelated)
+    {
+        for cause in best.causes() {
+            if !causes.contains(&cause) {
+                causes.push(cause);
+            }
+        }
+    }
+    causes
 }

@@ -1,14 +1,15 @@
 //! Predicts each token of a copied statement from the original statement (the model) and from the changes at all other
 //! tokens.
 
+use std::cell::LazyCell;
+
 use camfort_syntax::Name;
 use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 
-use super::align::SitePair;
 use super::context::TwinContext;
 use super::exchange::AxisExchange;
-use super::parts::{AXIS_VARIABLES, NameChange};
+use super::parts::NameChange;
 use super::site::{IndexBase, OffsetIndex, SiteKind, SiteValue, TwinSite};
 use super::substitution::{SubstitutionCause, TwinSubstitution};
 
@@ -70,19 +71,19 @@ impl PredictionSupport {
 }
 
 /// The result of comparing one token of a copied statement with the values that are predicted for it.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct SitePrediction {
     /// Whether the token differs from the original statement in the predicted way.
     pub is_explained: bool,
     /// The predicted values that the token does not have.
-    pub alternatives: SmallVec<[(SiteValue, PredictionSupport); 2]>,
+    pub alternatives: Vec<(SiteValue, PredictionSupport)>,
 }
 
 impl SitePrediction {
-    pub(super) fn add(&mut self, value: SiteValue, source: PredictionSource, count: usize) {
-        let known = self.alternatives.iter().position(|(known, _)| *known == value);
+    pub(super) fn add(&mut self, value: &[OffsetIndex], source: PredictionSource, count: usize) {
+        let known = self.alternatives.iter().position(|(known, _)| known.as_slice() == value);
         let at = known.unwrap_or_else(|| {
-            self.alternatives.push((value, PredictionSupport::default()));
+            self.alternatives.push((SiteValue::from_slice(value), PredictionSupport::default()));
             self.alternatives.len() - 1
         });
         self.alternatives[at].1.raise(source, count);
@@ -111,20 +112,32 @@ impl<'c, 't> SitePredictor<'c, 't> {
         }
     }
 
-    /// Starts predicting for the comparison with this index.
-    pub(super) fn begin(&mut self, comparison: usize) {
-        let comparisons = &self.context.comparisons;
-        (self.comparison, self.block) = (comparison, TwinSubstitution::default());
-        comparisons[comparison].block.iter().for_each(|&other| self.block.merge(comparisons[other].substitution));
-        self.exchange = expected_exchange(self.context, comparison);
+    /// Returns the prediction for each token of a comparison, in the order of its sites. The result depends only on the
+    /// pattern of the comparison. It is empty if neither the comparison nor its block changes anything.
+    pub(super) fn predict_all(&mut self, index: usize) -> Vec<SitePrediction> {
+        let (context, comparison) = (self.context, &self.context.comparisons[index]);
+        if comparison.substitution.sites.is_empty() && comparison.block.is_empty() {
+            return Vec::new();
+        }
+        self.comparison = index;
+        self.block.clear();
+        comparison.block.iter().for_each(|&other| self.block.merge(context.comparisons[other].substitution));
+        self.exchange = expected_exchange(context, index);
+        let sites = comparison.sites().enumerate();
+        sites.map(|(position, [model, copy])| self.predict(position, context.site(model), context.site(copy))).collect()
     }
 
     /// Compares a token of the copied statement with the values that are predicted from its counterpart in the
     /// original.
-    pub(super) fn predict(&mut self, pair: SitePair) -> SitePrediction {
-        let [model, copy] = pair.map(|site| self.context.site(site));
+    fn predict(&mut self, position: usize, model: &TwinSite<'_>, copy: &TwinSite<'_>) -> SitePrediction {
         let mut prediction = SitePrediction::default();
-        self.predict_whole(model, copy, &mut prediction);
+        if model.kind == SiteKind::Text {
+            return prediction;
+        }
+        self.predict_from_precedents(position, model, copy, &mut prediction);
+        if copy.kind == SiteKind::Indices {
+            self.predict_indices(model, copy, &mut prediction);
+        }
         // One precedent may be the same slip again.
         let is_predicted = |(value, support): &(SiteValue, PredictionSupport)| {
             *value == copy.value && (support.is_direct() || support.total() > 2)
@@ -133,48 +146,56 @@ impl<'c, 't> SitePredictor<'c, 't> {
             return SitePrediction { is_explained: true, ..SitePrediction::default() };
         }
         prediction.is_explained = model.key != copy.key;
-        for at in 0..copy.value.len() {
-            let (old, new) = (model.value[at], copy.value[at]);
+        for (at, (&old, &new)) in model.value.iter().zip(&copy.value).enumerate() {
             let elements = self.predict_element(copy.kind, old, new);
             if elements.iter().any(|(predicted, ..)| *predicted == new) {
                 continue;
             }
             prediction.is_explained &= old == new;
-            for (predicted, source, count) in elements {
-                let mut value = copy.value.clone();
+            for &(predicted, source, count) in &elements {
+                let mut value = SiteValue::from_slice(&copy.value);
                 value[at] = predicted;
-                prediction.add(value, source, count);
+                prediction.add(&value, source, count);
             }
         }
         prediction.alternatives.retain(|(value, _)| *value != copy.value);
         prediction
     }
 
-    /// Adds the predictions that treat a token as a whole, rather than index by index.
-    fn predict_whole(&self, model: &TwinSite<'_>, copy: &TwinSite<'_>, prediction: &mut SitePrediction) {
-        let (context, own) = (self.context, self.context.comparisons[self.comparison].substitution);
-        for (cause, outcomes) in context.precedents.outcomes(self.comparison, [model.key, copy.key]) {
+    /// Adds the values that replace the token in most other statement pairs that share a change with this pair.
+    fn predict_from_precedents(
+        &self,
+        position: usize,
+        model: &TwinSite<'_>,
+        copy: &TwinSite<'_>,
+        prediction: &mut SitePrediction,
+    ) {
+        let (context, comparison) = (self.context, &self.context.comparisons[self.comparison]);
+        for (cause, outcomes) in context.precedents.outcomes(comparison, position, [model.key, copy.key]) {
             let total: u32 = outcomes.iter().map(|outcome| outcome.count).sum();
-            for outcome in outcomes {
+            // A token that is unchanged needs no explanation.
+            for outcome in outcomes.iter().filter(|outcome| outcome.key != copy.key || model.key != copy.key) {
                 let example = context.site(outcome.example);
-                let others = outcome.count - u32::from(example.key == copy.key);
+                let others = outcome.count - u32::from(outcome.key == copy.key);
                 if others > 0 && 2 * others + 1 >= total && example.kind == copy.kind {
                     let is_site = matches!(cause, SubstitutionCause::Site(_));
                     let source =
                         if is_site { PredictionSource::SitePrecedent } else { PredictionSource::PartPrecedent };
-                    prediction.add(example.value.clone(), source, others as usize);
+                    prediction.add(&example.value, source, others as usize);
                 }
             }
         }
-        if copy.kind != SiteKind::Indices {
-            return;
-        }
+    }
+
+    /// Adds the predictions that treat a list of indices as a whole, rather than index by index.
+    fn predict_indices(&self, model: &TwinSite<'_>, copy: &TwinSite<'_>, prediction: &mut SitePrediction) {
+        let (context, own) = (self.context, self.context.comparisons[self.comparison].substitution);
         for (changes, source) in [(own, PredictionSource::Repetition), (&self.block, PredictionSource::BlockRepetition)]
         {
             for (change, count) in changes.sites.iter().filter(|(change, _)| change.keys[0] == model.key) {
                 let others = count - usize::from(source == PredictionSource::Repetition && change.keys[1] == copy.key);
                 if others > 0 {
-                    prediction.add(context.site(change.sites[1]).value.clone(), source, others);
+                    prediction.add(&context.site(change.sites[1]).value, source, others);
                 }
             }
         }
@@ -182,15 +203,15 @@ impl<'c, 't> SitePredictor<'c, 't> {
             let moves = |value: &SiteValue| {
                 value.iter().zip(&model.value).any(|(new, old)| new != old && exchange.partner(*old).is_some())
             };
-            let transposed = exchange.transposed(model, copy);
+            let transposed: SiteValue = exchange.transposed(model, copy).collect();
             if moves(&transposed) || transposed != copy.value {
-                prediction.add(transposed, PredictionSource::Transposition, own.mirrored + 1);
+                prediction.add(&transposed, PredictionSource::Transposition, own.mirrored + 1);
             }
         }
         let mut changed =
             own.sites.iter().filter(|(change, _)| context.site(change.sites[0]).kind == SiteKind::Indices);
         if model.key != copy.key && matches!((changed.next(), changed.next()), (Some((_, 1)), None)) {
-            prediction.add(model.value.clone(), PredictionSource::Constancy, 1);
+            prediction.add(&model.value, PredictionSource::Constancy, 1);
         }
     }
 
@@ -207,11 +228,12 @@ impl<'c, 't> SitePredictor<'c, 't> {
         if old.base == IndexBase::Omitted || own.exchange.is_some_and(|exchange| exchange.partner(old).is_some()) {
             return predictions;
         }
-        let own_parts = match (old.name(), new.name()) {
+        let own_parts = LazyCell::new(|| match (old.name(), new.name()) {
             (Some(old), Some(new)) if old != new => NameChange::between(names.text(old), names.text(new)),
             (None, None) if old != new => NameChange::of_digits(old.offset, new.offset).into_iter().collect(),
             _ => SmallVec::new(),
-        };
+        });
+        let name = old.name().filter(|_| kind != SiteKind::Number).map(|name| (name, names.text(name)));
         for (changes, is_own) in [(own, true), (&self.block, false)] {
             let mut add = |predicted: OffsetIndex, source, count: usize, is_itself: bool| {
                 let others = count - usize::from(is_own && is_itself);
@@ -246,10 +268,10 @@ impl<'c, 't> SitePredictor<'c, 't> {
                 {
                     add(OffsetIndex::constant(constant), source, count, own_parts.contains(&part));
                 }
-                let Some(name) = old.name().filter(|_| kind != SiteKind::Number) else { continue };
+                let Some((name, text)) = name.filter(|(_, text)| part.may_apply(text)) else { continue };
                 let results = self.renamed.entry((part, name)).or_insert_with(|| {
                     let mut results = SmallVec::new();
-                    part.apply(names.text(name), &mut |result| results.extend(names.get(result)));
+                    part.apply(text, &mut |result| results.extend(names.get(result)));
                     results
                 });
                 for &result in results.iter() {
@@ -268,10 +290,9 @@ pub(super) fn expected_exchange(context: &TwinContext<'_, '_>, comparison: usize
     let own = comparison.substitution;
     let of_block = || comparison.block.iter().find_map(|&other| context.comparisons[other].substitution.exchange);
     let of_names = || {
-        let variable = |axis: usize| context.tree.names.get(AXIS_VARIABLES[axis]);
         own.parts.iter().find_map(|&(part, _)| {
             let NameChange::Axes(from, to) = part else { return None };
-            Some(AxisExchange(variable(from)?, variable(to)?))
+            Some(AxisExchange(context.axis_variables[from]?, context.axis_variables[to]?))
         })
     };
     own.exchange.or_else(of_block).or_else(of_names)

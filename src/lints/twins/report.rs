@@ -121,7 +121,8 @@ fn evidence(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Vec<Str
         let ([first, second], references) = (variables, counted(mirrored, "other reference"));
         return vec![format!("Exchanging '{first}' and '{second}' explains the offsets of {references}")];
     }
-    let changes = context.comparisons[suspicion.comparison].substitution.sites.iter().map(|(change, _)| change.sites);
+    let comparison = &context.comparisons[suspicion.comparison];
+    let changes = comparison.substitution.sites.iter().map(|(change, _)| comparison.own_sites(change.sites));
     let describe = |sites: [SiteId; 2]| {
         let [old, new] = sites.map(|site| quoted(context, suspicion, site));
         format!("'{old}' becomes '{new}'")

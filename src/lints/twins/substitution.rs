@@ -154,6 +154,13 @@ impl<'t> TwinSubstitution<'t> {
         reversed
     }
 
+    /// Removes the changes that [`TwinSubstitution::merge`] has added.
+    pub(super) fn clear(&mut self) {
+        self.sites.clear();
+        self.elements.clear();
+        self.parts.clear();
+    }
+
     /// Adds the changes of another substitution, counting each of them once.
     pub(super) fn merge(&mut self, other: &Self) {
         other.sites.iter().for_each(|&(change, _)| count(&mut self.sites, change));

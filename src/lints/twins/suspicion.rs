@@ -1,5 +1,6 @@
 //! Collects the tokens that differ from their predicted values, over all comparisons of a file.
 
+use std::borrow::Cow;
 use std::cmp::Reverse;
 
 use camfort_syntax::StatementId;
@@ -20,6 +21,8 @@ pub(super) struct TwinSuspicion {
     pub expected: Option<SiteValue>,
     /// The index of the most convincing comparison that raises the suspicion.
     pub comparison: usize,
+    /// The position of the suspect among the sites of `comparison`.
+    pub position: usize,
     pub model: SiteId,
     pub support: PredictionSupport,
     /// The number of other tokens at which the copy in `comparison` also keeps the original's value.
@@ -98,9 +101,12 @@ impl FileSuspicions {
         let (suspicions, faults, habits, irregular) = Default::default();
         let mut found = FileSuspicions { suspicions, records: site_records(context), faults, habits, irregular };
         let (mut predictor, mut known) = (SitePredictor::new(context), FxHashMap::default());
-        for comparison in 0..context.comparisons.len() {
-            predictor.begin(comparison);
-            for suspicion in found.compare(context, &mut predictor, comparison) {
+        let mut predictions = Vec::new();
+        for (index, comparison) in context.comparisons.iter().enumerate() {
+            if comparison.pattern == predictions.len() {
+                predictions.push(predictor.predict_all(index));
+            }
+            for suspicion in found.compare(context, &predictions[comparison.pattern], index) {
                 let key = (suspicion.suspect, suspicion.expected.as_ref().map(key_of));
                 let index = *known.entry(key).or_insert(found.suspicions.len());
                 found.insert(context, index, suspicion);
@@ -146,56 +152,53 @@ impl FileSuspicions {
     fn compare(
         &mut self,
         context: &TwinContext<'_, '_>,
-        predictor: &mut SitePredictor<'_, '_>,
+        predictions: &[SitePrediction],
         index: usize,
     ) -> Vec<TwinSuspicion> {
         let comparison = &context.comparisons[index];
         let (mut raised, mut faulty) = (Vec::new(), Vec::new());
-        let is_idle = comparison.substitution.sites.is_empty() && comparison.block.is_empty();
-        for pair @ [model, suspect] in
-            comparison.sites().filter(|[model, _]| !is_idle && context.site(*model).kind != SiteKind::Text)
-        {
+        for (position, (pair @ [model, suspect], prediction)) in comparison.sites().zip(predictions).enumerate() {
             let (old, new) = (context.site(model).key, context.site(suspect).key);
-            let mut prediction = predictor.predict(pair);
             if prediction.is_explained {
                 self.records[suspect].explained += 1;
                 tracing::trace!("follower {} {}", context.describe(suspect), context.describe(model));
             }
-            if old != new && comparison.substitution.unrelated > 2 {
+            if context.site(model).kind == SiteKind::Text || old != new && comparison.substitution.unrelated > 2 {
                 continue;
             }
             let is_odd = old == new && comparison.sibling_rank == Some(0) && self.varies_among_siblings(pair);
+            let mut prediction = Cow::Borrowed(prediction);
             if is_odd {
-                self.continue_progression(context, pair, &mut prediction);
+                self.continue_progression(context, pair, prediction.to_mut());
             } else if prediction.alternatives.is_empty() {
                 continue;
             }
             let is_kept = |other: &SitePair| *other != pair && other.iter().all(|&site| context.site(site).key == old);
             let kept_beside = comparison.sites().filter(is_kept).count();
-            prediction.alternatives.retain(|(value, support)| {
-                kept_beside
-                    <= support
-                        .get(PredictionSource::Repetition)
-                        .max(support.get(PredictionSource::Transposition))
-                        .max(2)
-                    && context.admits(suspect, value)
-            });
-            if prediction.alternatives.iter().any(|(_, support)| support.is_direct()) && !faulty.contains(&old) {
-                faulty.push(old);
-            }
             let suspicion = |expected, support| TwinSuspicion {
                 suspect,
                 expected,
                 comparison: index,
+                position,
                 model,
                 support,
                 kept_beside,
                 proposers: 1,
             };
-            if is_odd && prediction.alternatives.is_empty() {
+            let first = raised.len();
+            for (value, support) in &prediction.alternatives {
+                let changed =
+                    support.get(PredictionSource::Repetition).max(support.get(PredictionSource::Transposition));
+                if kept_beside <= changed.max(2) && context.admits(suspect, value) {
+                    raised.push(suspicion(Some(SiteValue::from_slice(value)), *support));
+                }
+            }
+            if raised[first..].iter().any(|one| one.support.is_direct()) && !faulty.contains(&old) {
+                faulty.push(old);
+            }
+            if is_odd && raised.len() == first {
                 raised.push(suspicion(None, PredictionSupport::default()));
             }
-            raised.extend(prediction.alternatives.into_iter().map(|(value, support)| suspicion(Some(value), support)));
         }
         self.faults.push(faulty.len());
         raised
@@ -233,7 +236,7 @@ impl FileSuspicions {
         };
         if let Some(next) = before.and_then(|before| advanced(before, current)).filter(|next| next != current) {
             let is_continued = after.is_some() && advanced(current, &next).as_ref() == after;
-            prediction.add(next, PredictionSource::Progression, 1 + usize::from(is_continued));
+            prediction.add(&next, PredictionSource::Progression, 1 + usize::from(is_continued));
         }
     }
 }

@@ -5,7 +5,7 @@
 
 use camfort_syntax::{Name, StatementId, UnitId};
 use oxc_index::IndexVec;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxBuildHasher, FxHashMap};
 use smallvec::SmallVec;
 
 use super::fragment::{FileFragments, FragmentId, SkeletonLabel};
@@ -76,7 +76,8 @@ impl<'f, 't> SiteUsage<'f, 't> {
             (key, (0..sites.len()).find(is_subject).map(|at| SiteId::new(start + at)))
         };
         let summaries = file.fragments.indices().map(summary).collect();
-        let (settings, names, accesses) = Default::default();
+        let settings = FxHashMap::with_capacity_and_hasher(3 * file.sites.len(), FxBuildHasher);
+        let (names, accesses) = Default::default();
         let mut usage = SiteUsage { file, summaries, settings, names, accesses };
         for (id, site) in file.sites.iter_enumerated().filter(|(_, site)| site.kind != SiteKind::Text) {
             for setting in SiteSetting::ALL {

@@ -9,10 +9,10 @@ use super::clues::measure;
 use super::context::TwinContext;
 use super::fragment::{SkeletonId, SkeletonLabel};
 use super::reasons::TwinReason;
+use super::score::score;
 use super::site::{IndexBase, OffsetIndex, SiteKind, key_of};
 use super::suspicion::{FileSuspicions, TwinSuspicion};
 use super::usage::replaced;
-use super::weights::WEIGHTS;
 
 /// The minimum score of a warning. A hundred points multiply the odds of a mistake by e. The thresholds were chosen by
 /// reading the findings on public codes; corpus/found.md has the measurements.
@@ -22,6 +22,8 @@ const WARNING_POINTS: i32 = 350;
 const PAIR_WARNING_POINTS: i32 = 450;
 /// The minimum score of a note.
 const NOTE_POINTS: i32 = 170;
+/// The minimum score, on the evidence from a part of a file, at which the whole file may give a finding.
+const PARTIAL_POINTS: i32 = 100;
 /// The minimum difference in points that decides which of two twins is wrong, or which of two values is right.
 const DECISIVE_LEAD: i32 = 70;
 /// The maximum distance, in statements, between two loops whose swapped ranges count as a deliberate permutation.
@@ -43,16 +45,8 @@ pub(super) struct Accusation<'s> {
 /// Returns the suspicions that are reported: at most one for each fragment. The strongest are taken first. Two tokens
 /// that disagree give only one finding: no token is both blamed in one finding and used as the original in another.
 pub(super) fn accusations<'s>(context: &TwinContext<'_, '_>, found: &'s FileSuspicions) -> Vec<Accusation<'s>> {
-    let mut weighed = Vec::new();
-    for suspicion in found.suspicions.iter().filter(|suspicion| !moves_same_target(context, suspicion)) {
-        let clues = measure(context, found, suspicion);
-        tracing::trace!("suspicion {} {clues}", context.describe(suspicion.suspect));
-        let applicable = WEIGHTS.iter().filter(|(_, tests)| tests.iter().all(|test| test.holds(&clues)));
-        let points: i32 = applicable.map(|(points, _)| points).sum();
-        if points >= NOTE_POINTS && !changes_nothing(context, suspicion) && !repeats_term(context, suspicion) {
-            weighed.push((points, suspicion));
-        }
-    }
+    let weigh = |suspicion| Some((points(context, found, suspicion, NOTE_POINTS)?, suspicion));
+    let mut weighed: Vec<_> = found.suspicions.iter().filter_map(weigh).collect();
     // Among equals, the later statement is usually the copy.
     weighed.sort_by_key(|(points, suspicion)| Reverse((*points, suspicion.suspect)));
     let mut by_suspect = FxHashMap::<_, Vec<_>>::default();
@@ -81,6 +75,31 @@ pub(super) fn accusations<'s>(context: &TwinContext<'_, '_>, found: &'s FileSusp
     }
     demote_conventions(context, &mut accusations);
     accusations
+}
+
+/// Returns whether a suspicion from a part of a file may be reported when the whole file is analysed.
+pub(super) fn deserves_full_analysis(
+    context: &TwinContext<'_, '_>,
+    found: &FileSuspicions,
+    suspicion: &TwinSuspicion,
+) -> bool {
+    points(context, found, suspicion, PARTIAL_POINTS).is_some()
+}
+
+/// Returns the score of a suspicion, unless it is below `minimum` or the correction makes no sense.
+fn points(
+    context: &TwinContext<'_, '_>,
+    found: &FileSuspicions,
+    suspicion: &TwinSuspicion,
+    minimum: i32,
+) -> Option<i32> {
+    if moves_same_target(context, suspicion) {
+        return None;
+    }
+    let clues = measure(context, found, suspicion);
+    tracing::trace!("suspicion {} {clues}", context.describe(suspicion.suspect));
+    let points = score(&clues);
+    (points >= minimum && !changes_nothing(context, suspicion) && !repeats_term(context, suspicion)).then_some(points)
 }
 
 /// Returns the reason for which a score is too low for a warning, if it is.

@@ -1,0 +1,77 @@
+//! Adds up the points of the [`WEIGHTS`] that apply to a suspicion.
+//!
+//! Correct code has more suspicions than statements, so the rows are not tested one by one. For each count of each
+//! clue, a table has the set of rows that the count excludes. The rows that apply are in none of these sets.
+
+use std::sync::LazyLock;
+
+use super::clue::{CLUE_COUNT, ClueCounts, ClueTest};
+use super::weights::WEIGHTS;
+
+/// A set of rows of [`WEIGHTS`], with one bit for each row.
+type RowSet = [u64; WEIGHTS.len().div_ceil(64)];
+
+/// For each clue and each count, the rows that have a test which this count fails. The last set of a clue also applies
+/// to all larger counts.
+static EXCLUDED_ROWS: LazyLock<Vec<Vec<RowSet>>> = LazyLock::new(|| {
+    let mut table = vec![vec![RowSet::default()]; CLUE_COUNT];
+    for (row, (_, tests)) in WEIGHTS.iter().enumerate() {
+        for &test in *tests {
+            let (ClueTest::AtLeast(clue, limit) | ClueTest::Below(clue, limit)) = test;
+            let sets = &mut table[clue as usize];
+            sets.resize(sets.len().max(usize::from(limit) + 1), sets[sets.len() - 1]);
+            let (below, at_least) = sets.split_at_mut(limit.into());
+            for set in if matches!(test, ClueTest::AtLeast(..)) { below } else { at_least } {
+                set[row / 64] |= 1 << (row % 64);
+            }
+        }
+    }
+    table
+});
+
+/// Returns the sum of the points of the rows whose tests all hold.
+pub(super) fn score(clues: &ClueCounts) -> i32 {
+    let mut excluded = RowSet::default();
+    for (sets, &count) in EXCLUDED_ROWS.iter().zip(clues.counts()) {
+        let set = &sets[usize::from(count).min(sets.len() - 1)];
+        for word in 0..excluded.len() {
+            excluded[word] |= set[word];
+        }
+    }
+    let mut score = 0;
+    for (rows, excluded) in WEIGHTS.chunks(64).zip(excluded) {
+        let mut remaining = !excluded;
+        while let Some((points, _)) = rows.get(remaining.trailing_zeros() as usize) {
+            score += points;
+            remaining &= remaining - 1;
+        }
+    }
+    score
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::twins::site::key_of;
+
+    #[test]
+    fn the_table_gives_the_same_score_as_testing_each_row() {
+        let all_tests = || WEIGHTS.iter().flat_map(|(_, tests)| *tests);
+        for seed in 0..200 {
+            // Each clue gets a count near one of its limits, or the largest count.
+            let mut clues = ClueCounts::default();
+            for (index, &(ClueTest::AtLeast(clue, limit) | ClueTest::Below(clue, limit))) in all_tests().enumerate() {
+                let choice = key_of((seed, index)) as usize % 8;
+                if let Some(count) = [usize::from(limit) - 1, limit.into(), 0, usize::MAX].get(choice) {
+                    clues.count(clue, *count);
+                }
+            }
+            let holds = |test: &ClueTest| match *test {
+                ClueTest::AtLeast(clue, limit) => clues.counts()[clue as usize] >= limit,
+                ClueTest::Below(clue, limit) => clues.counts()[clue as usize] < limit,
+            };
+            let rows = WEIGHTS.iter().filter(|(_, tests)| tests.iter().all(holds));
+            assert_eq!(score(&clues), rows.map(|(points, _)| points).sum::<i32>());
+        }
+    }
+}
