@@ -7,9 +7,9 @@
 //! log does not work on the network file systems that hold many home directories. A lock is held for one lookup or one
 //! batch of writes. Nothing is synchronised to disk, because an entry that a power failure destroys is computed again.
 //!
-//! The table is a queue. The *position* of an entry is the number of bytes that were written before it, and eviction
-//! removes the lowest positions. An entry that is used when it has come halfway to eviction is written again. This
-//! approximates "least recently used", although most lookups write nothing.
+//! The table is a queue. The *position* of an entry is the disk space of all entries that were written up to it, and
+//! eviction removes the lowest positions. An entry that is used when it may be halfway to eviction is written again.
+//! This approximates "least recently used", although most lookups write nothing.
 
 use std::fs::{self, DirBuilder, OpenOptions};
 use std::io;
@@ -17,6 +17,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use rusqlite::{Connection, ErrorCode, OpenFlags, OptionalExtension, TransactionBehavior};
+use rustc_hash::FxHashMap;
 
 /// The name of the database in the cache directory. A change of the schema needs a new name.
 const FILE_NAME: &str = "entries.sqlite";
@@ -24,13 +25,15 @@ const FILE_NAME: &str = "entries.sqlite";
 const JOURNAL_NAME: &str = "entries.sqlite-journal";
 /// The time after which a process that holds the lock is assumed to be suspended.
 const LOCK_TIMEOUT: Duration = Duration::from_secs(3);
+/// The number of bytes that an entry needs in addition to its value: its position and its key, which the index repeats.
+const ENTRY_OVERHEAD: i64 = 64;
 
-/// Creates the table. With `auto_vacuum`, the file shrinks when entries are removed.
+/// The settings of a connection. Its page cache of 32 MB holds the index of the keys and one batch of writes.
+const SETTINGS: &str = "PRAGMA synchronous = OFF; PRAGMA cache_size = -32000; PRAGMA page_size = 8192";
 const SCHEMA: &str = "
-    PRAGMA auto_vacuum = FULL;
     CREATE TABLE IF NOT EXISTS entries (position INTEGER PRIMARY KEY, key BLOB NOT NULL UNIQUE, value BLOB NOT NULL)";
 const SELECT: &str = "SELECT value, (SELECT max(position) FROM entries) - position FROM entries WHERE key = ?1";
-const NEXT_POSITION: &str = "SELECT position + length(value) + 1 FROM entries ORDER BY position DESC LIMIT 1";
+const LAST_POSITION: &str = "SELECT coalesce(max(position), 0) FROM entries";
 const INSERT: &str = "INSERT OR REPLACE INTO entries VALUES (?1, ?2, ?3)";
 const USED_BYTES: &str =
     "SELECT (page_count - freelist_count) * page_size FROM pragma_page_count, pragma_freelist_count, pragma_page_size";
@@ -84,7 +87,7 @@ pub(super) struct StoredValue {
 #[derive(Debug)]
 pub(super) struct Database {
     connection: Connection,
-    /// The maximum size of the file after a write, in bytes.
+    /// The maximum size of the file, in bytes.
     limit: i64,
 }
 
@@ -102,10 +105,8 @@ impl Database {
         let flags = OpenFlags::SQLITE_OPEN_READ_WRITE | OpenFlags::SQLITE_OPEN_NO_MUTEX;
         let connection = Connection::open_with_flags(std::path::absolute(path)?, flags)?;
         connection.busy_timeout(LOCK_TIMEOUT)?;
-        connection.execute_batch("PRAGMA synchronous = OFF")?;
-        if !connection.table_exists(None, "entries")? {
-            connection.execute_batch(SCHEMA)?;
-        }
+        connection.execute_batch(SETTINGS)?;
+        connection.execute_batch(SCHEMA)?;
         Ok(Database { connection, limit })
     }
 
@@ -122,22 +123,32 @@ impl Database {
         Ok(found.optional()?)
     }
 
-    /// Stores values under their keys in one transaction, and evicts entries until the file is within its limit.
-    pub(super) fn put_all(&mut self, entries: impl IntoIterator<Item = (u128, Vec<u8>)>) -> Result<(), DatabaseError> {
-        let transaction = self.connection.transaction_with_behavior(TransactionBehavior::Immediate)?;
-        let mut position: i64 = transaction.query_row(NEXT_POSITION, [], |row| row.get(0)).optional()?.unwrap_or(0);
-        for (key, value) in entries {
-            transaction.prepare_cached(INSERT)?.execute((position, key.to_be_bytes(), &value))?;
-            position = position.saturating_add_unsigned(value.len() as u64 + 1);
+    /// Stores values under their keys in one transaction, unless they alone would exceed the limit. Old entries are
+    /// evicted first, so that the new ones reuse their pages and the file does not grow beyond its limit.
+    pub(super) fn put_all(&mut self, entries: &FxHashMap<u128, Vec<u8>>) -> Result<(), DatabaseError> {
+        let kept_bytes = self.limit - entries.values().map(|value| disk_bytes(value)).sum::<i64>();
+        if kept_bytes < 0 {
+            return Ok(());
         }
+        let transaction = self.connection.transaction_with_behavior(TransactionBehavior::Immediate)?;
         loop {
-            let excess = transaction.query_row(USED_BYTES, [], |row| row.get::<_, i64>(0))? - self.limit;
-            // An entry takes more space than its value, so a step of the whole excess would remove too much.
-            if excess <= 0 || transaction.execute(EVICT, [excess / 8])? == 0 {
-                return Ok(transaction.commit()?);
+            let excess = transaction.query_row(USED_BYTES, [], |row| row.get::<_, i64>(0))? - kept_bytes;
+            if excess <= 0 || transaction.execute(EVICT, [excess])? == 0 {
+                break;
             }
         }
+        let mut position: i64 = transaction.query_row(LAST_POSITION, [], |row| row.get(0))?;
+        for (key, value) in entries {
+            position = position.saturating_add(disk_bytes(value));
+            transaction.prepare_cached(INSERT)?.execute((position, key.to_be_bytes(), value))?;
+        }
+        Ok(transaction.commit()?)
     }
+}
+
+/// Returns the disk space that an entry takes in the worst case, in which the pages are half full.
+fn disk_bytes(value: &[u8]) -> i64 {
+    2 * (value.len() as i64 + ENTRY_OVERHEAD)
 }
 
 /// Creates an empty file in a directory. Only the user can read them, because entries quote source code. SQLite gives

@@ -152,7 +152,7 @@ impl EntryStore {
         let batch = mem::take(&mut self.batch);
         self.batch_bytes = 0;
         if !batch.is_empty() {
-            self.with_database(|database| database.put_all(batch));
+            self.with_database(|database| database.put_all(&batch));
         }
     }
 
