@@ -80,8 +80,7 @@ impl<'t> NameChange<'t> {
         match self {
             NameChange::Part(from, _) => {
                 let Some((first, rest)) = from.as_bytes().split_first() else { return true };
-                let name = name.as_bytes();
-                (0..name.len()).any(|at| name[at] == *first && name[at + 1..].starts_with(rest))
+                name.as_bytes().windows(from.len()).any(|part| part[0] == *first && part[1..] == *rest)
             }
             NameChange::Axes(from, _) => name.bytes().any(|letter| AXIS_LETTERS.iter().any(|all| all[from] == letter)),
         }

@@ -9,7 +9,10 @@ use super::clue::{CLUE_COUNT, ClueCounts, ClueTest};
 use super::weights::WEIGHTS;
 
 /// A set of rows of [`WEIGHTS`], with one bit for each row.
-type RowSet = [u64; WEIGHTS.len().div_ceil(64)];
+type RowSet = [u128; 4];
+/// The number of rows in one word of a [`RowSet`].
+const WORD_ROWS: usize = u128::BITS as usize;
+const _: () = assert!(WEIGHTS.len() <= 4 * WORD_ROWS);
 
 /// For each clue and each count, the rows that have a test which this count fails. The last set of a clue also applies
 /// to all larger counts.
@@ -22,7 +25,7 @@ static EXCLUDED_ROWS: LazyLock<Vec<Vec<RowSet>>> = LazyLock::new(|| {
             sets.resize(sets.len().max(usize::from(limit) + 1), sets[sets.len() - 1]);
             let (below, at_least) = sets.split_at_mut(limit.into());
             for set in if matches!(test, ClueTest::AtLeast(..)) { below } else { at_least } {
-                set[row / 64] |= 1 << (row % 64);
+                set[row / WORD_ROWS] |= 1 << (row % WORD_ROWS);
             }
         }
     }
@@ -34,12 +37,11 @@ pub(super) fn score(clues: &ClueCounts) -> i32 {
     let mut excluded = RowSet::default();
     for (sets, &count) in EXCLUDED_ROWS.iter().zip(clues.counts()) {
         let set = &sets[usize::from(count).min(sets.len() - 1)];
-        for word in 0..excluded.len() {
-            excluded[word] |= set[word];
-        }
+        // A loop over the words would not be unrolled in a lightly optimised build.
+        excluded = [excluded[0] | set[0], excluded[1] | set[1], excluded[2] | set[2], excluded[3] | set[3]];
     }
     let mut score = 0;
-    for (rows, excluded) in WEIGHTS.chunks(64).zip(excluded) {
+    for (rows, excluded) in WEIGHTS.chunks(WORD_ROWS).zip(excluded) {
         let mut remaining = !excluded;
         while let Some((points, _)) = rows.get(remaining.trailing_zeros() as usize) {
             score += points;
