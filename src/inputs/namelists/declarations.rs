@@ -140,7 +140,7 @@ fn is_module_variable(view: &FileView<'_>, symbol: SymbolId) -> bool {
 }
 
 fn initializer(entity: &Entity) -> Option<&Expression> {
-    if let Some(Initializer::Value(value)) = &entity.initial { Some(value) } else { None }
+    if let Some(Initializer::Value(value)) = entity.initial.as_deref() { Some(value) } else { None }
 }
 
 fn has_kind_expression(declaration: &TypeDeclaration) -> bool {

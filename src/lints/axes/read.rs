@@ -52,7 +52,7 @@ impl<'t> SiteReader<'t> {
             constants.iter().for_each(|(name, value)| self.initial_value(*name, value));
         } else if let StatementKind::TypeDeclaration(declaration) = kind {
             for entity in &declaration.entities {
-                if let Some(Initializer::Value(value)) = &entity.initial {
+                if let Some(Initializer::Value(value)) = entity.initial.as_deref() {
                     self.initial_value(entity.name, value);
                 }
             }

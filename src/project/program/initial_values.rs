@@ -32,7 +32,7 @@ impl<'t> InitialValues<'t> {
                         None
                     };
                     for entity in &declaration.entities {
-                        let Some(Initializer::Value(value)) = &entity.initial else { continue };
+                        let Some(Initializer::Value(value)) = entity.initial.as_deref() else { continue };
                         match (&of_type, resolved.symbol_at(id, entity.name.name)) {
                             (Some(of_type), _) => {
                                 let key = (of_type.clone(), tree.names.text(entity.name.name).to_owned());

@@ -23,7 +23,7 @@ impl DeclarationCollector<'_> {
 
     /// Records the value of a named constant, or the initial value of a variable.
     fn initial(&mut self, scope: ScopeId, entity: &Entity, is_parameter: bool) {
-        let value = match &entity.initial {
+        let value = match entity.initial.as_deref() {
             Some(Initializer::Value(value)) if is_parameter => self.constant_value(value),
             Some(_) if !is_parameter => {
                 self.touch(scope, entity.name).properties.saved = true;

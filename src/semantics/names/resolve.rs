@@ -19,7 +19,7 @@ use super::entity::{EntityProperties, facts, resolve_derived_type, resolve_type}
 use super::evidence::NameEvidence;
 use super::index::{LookUp, ModuleIndex, UseTarget};
 use super::resolved::{Resolved, ScopeView};
-use super::scopes::{FILE_SCOPE, ScopeKind, Scopes};
+use super::scopes::{FILE_SCOPE, Scope, ScopeKind, Scopes};
 use super::summary::{declared_type, summaries_of, summary_name};
 use super::symbol::*;
 use super::unseen::UnseenTypes;
@@ -72,6 +72,7 @@ pub(super) fn resolve_tree(tree: &Tree, index: &ModuleIndex) -> Resolved {
         may_import_twice: false,
     };
     resolution.run(declarations);
+    resolution.resolved.scopes.all.iter_mut().for_each(Scope::discard_declarations);
     resolution.resolved
 }
 

@@ -27,7 +27,7 @@ pub(super) struct Scope {
     unit: ScopeId,
     /// The names of the enclosing scope that are visible.
     pub association: HostAssociation,
-    /// Declared names in the order of their first mention.
+    /// Declared names in the order of their first mention. The list is empty once the names are resolved.
     pub symbols: Vec<Declared<Name>>,
     /// The index in `symbols` of each name.
     pub by_name: FxHashMap<Name, u32>,
@@ -139,6 +139,11 @@ impl Scope {
         });
         self.order.push(index);
         &mut self.symbols[index as usize]
+    }
+
+    /// Frees the declared names. They take as much memory as the symbols that replace them.
+    pub(super) fn discard_declarations(&mut self) {
+        (self.symbols, self.by_name, self.order) = Default::default();
     }
 
     /// Returns the declaration of a name, if there is one.

@@ -208,11 +208,11 @@ pub struct Entity {
     /// The array specification after the name: `(3)` in `a(3)`.
     pub shape: Option<ArraySpec>,
     /// The coarray specification after the name: `[*]` in `a[*]`.
-    pub coshape: Option<Coshape>,
+    pub coshape: Option<Box<Coshape>>,
     /// The `*length` after the name, as in `s*8`. For a numeric type, this is the size in bytes.
     pub length: Option<Length>,
     /// The initial value, if there is one.
-    pub initial: Option<Initializer>,
+    pub initial: Option<Box<Initializer>>,
     /// The span from the name to the end of the initial value.
     pub span: Span,
 }

@@ -631,5 +631,6 @@ mod tests {
         // behaviour.
         assert!(size_of::<Expression>() <= 56, "{}", size_of::<Expression>());
         assert!(size_of::<Statement>() <= 136, "{}", size_of::<Statement>());
+        assert!(size_of::<Entity>() <= 96, "{}", size_of::<Entity>());
     }
 }

@@ -18,7 +18,7 @@ use crate::ast::names::Identifier;
 pub(crate) fn entity<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Entity> {
     let (rest, mut entity) = plain_entity(cx, input)?;
     let (rest, initial) = initializer(cx, rest)?;
-    entity.initial = initial;
+    entity.initial = initial.map(Box::new);
     entity.span = cx.span(input, rest);
     let after_macro = entity.initial.is_none().then(|| skip_initializer_macro(cx, rest)).flatten();
     Ok((after_macro.unwrap_or(rest), entity))
@@ -44,7 +44,7 @@ pub(crate) fn plain_entity<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parse
     let (rest, shape) = optional_shape(cx, rest)?;
     let (rest, coshape) = optional_coshape(cx, rest)?;
     let (rest, trailing) = optional_length(cx, rest)?;
-    let length = trailing.or(leading);
+    let (coshape, length) = (coshape.map(Box::new), trailing.or(leading));
     Ok((rest, Entity { name, shape, coshape, length, initial: None, span: cx.span(input, rest) }))
 }
 

@@ -87,8 +87,10 @@ fn named_groups<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<N
             entities.push(entity);
             rest = next;
         }
+        entities.shrink_to_fit();
         groups.push(NamedGroup { name, entities });
         if rest.first() != Some(&b'/') {
+            groups.shrink_to_fit();
             return Ok((rest, groups));
         }
     }

@@ -135,7 +135,7 @@ impl Writer<'_> {
         if let Some(length) = &entity.length {
             self.char_length(length);
         }
-        match &entity.initial {
+        match entity.initial.as_deref() {
             Some(Initializer::Value(value)) => {
                 self.put(" = ");
                 self.expression(value);

@@ -186,7 +186,7 @@ pub(super) fn walk_entity<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, entity: 
     entity.shape.iter().for_each(|shape| walk_dimensions(visitor, &shape.dimensions));
     entity.coshape.iter().for_each(|coshape| walk_dimensions(visitor, &coshape.dimensions));
     entity.length.iter().for_each(|length| walk_length(visitor, length));
-    match &entity.initial {
+    match entity.initial.as_deref() {
         Some(Initializer::Value(value) | Initializer::Pointer(value)) => visitor.expression(value, Access::Read),
         Some(Initializer::Slashes(values)) => {
             values.iter().for_each(|value| visitor.expression(value, Access::Read));

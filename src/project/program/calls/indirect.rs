@@ -96,7 +96,7 @@ impl FlowCollector<'_, '_> {
             self.assign(id, target.as_name().map(|name| name.name), value);
         } else if let StatementKind::ProcedureDeclaration { entities, .. } = kind {
             for entity in entities {
-                if let Some(Initializer::Pointer(value)) = &entity.initial {
+                if let Some(Initializer::Pointer(value)) = entity.initial.as_deref() {
                     self.assign(id, Some(entity.name.name), value);
                 }
             }

@@ -41,7 +41,7 @@ pub(super) fn declarations(scan: &FileScan<'_>) -> Vec<DataDeclaration> {
                 )
             };
             let Some(name) = name else { continue };
-            let initial = match &entity.initial {
+            let initial = match entity.initial.as_deref() {
                 None => InitialData::Undefined,
                 Some(Initializer::Pointer(target)) if is_null(tree, target) => InitialData::Undefined,
                 Some(Initializer::Value(value)) => {
