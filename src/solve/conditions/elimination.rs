@@ -35,7 +35,7 @@ enum EliminationStep {
 /// The entries of `values` for other variables are unchanged.
 pub(super) fn eliminate(conjunction: &Conjunction<'_>, values: &mut [i64], preference: Preference) -> Eliminated {
     let mut zero: Vec<Row> = conjunction.zero.iter().map(|&row| row.clone()).collect();
-    let mut sums = Inequalities::default();
+    let mut sums = Inequalities::new(values.len());
     for &row in &conjunction.not_negative {
         if sums.add(row.clone()).is_none() {
             return Eliminated::Impossible;
@@ -52,8 +52,7 @@ pub(super) fn eliminate(conjunction: &Conjunction<'_>, values: &mut [i64], prefe
             None => return Eliminated::Unclear,
         }
     }
-    let mut counts = vec![(0, 0); values.len()];
-    while let Some(variable) = sums.cheapest(&mut counts) {
+    while let Some(variable) = sums.cheapest() {
         let with = sums.take(variable);
         for below in with.iter().filter(|sum| sum.coefficient(&variable) > 0) {
             for above in with.iter().filter(|sum| sum.coefficient(&variable) < 0) {

@@ -7,15 +7,36 @@ use rustc_hash::FxHasher;
 
 use super::linear::{Row, Variable};
 
-/// A set of inequalities of the form `row >= 0`, each with a hash of its variable terms. Among inequalities that differ
-/// only in their constant, only the strictest is stored.
-#[derive(Default)]
+/// A set of inequalities of the form `row >= 0`. Among inequalities that differ only in their constant, only the
+/// strictest is stored.
 pub(super) struct Inequalities {
-    hashes: Vec<u64>,
     sums: Vec<Row>,
+    /// The signature of each row.
+    signatures: Vec<Signature>,
+    /// For each variable, the number of rows in which its coefficient is positive, and the number in which it is
+    /// negative.
+    counts: Vec<(u32, u32)>,
+}
+
+/// A digest of the variable terms of a row. It saves reading most rows in a search.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Signature {
+    hash: u64,
+    /// The [`bit`] of each variable.
+    variables: u64,
+}
+
+/// Maps a variable to one of 64 bits.
+fn bit(variable: Variable) -> u64 {
+    1 << (variable % 64)
 }
 
 impl Inequalities {
+    /// Creates an empty set for the variables below `variable_count`.
+    pub(super) fn new(variable_count: usize) -> Self {
+        Inequalities { sums: Vec::new(), signatures: Vec::new(), counts: vec![(0, 0); variable_count] }
+    }
+
     /// Adds the inequality `sum >= 0`. Returns `None` if the inequality is unsatisfiable.
     pub(super) fn add(&mut self, sum: Row) -> Option<()> {
         // If the divisor overflows, leaving the row undivided is also correct.
@@ -26,17 +47,25 @@ impl Inequalities {
         let sum = sum.divided(divisor);
         let mut hasher = FxHasher::default();
         sum.terms().for_each(|term| term.hash(&mut hasher));
-        let hash = hasher.finish();
-        let known = self.hashes.iter().enumerate().filter(|(_, known)| **known == hash).map(|(at, _)| at);
-        match known.into_iter().find(|&at| self.sums[at].has_same_terms(&sum)) {
+        let variables = sum.atoms().fold(0, |bits, &variable| bits | bit(variable));
+        let signature = Signature { hash: hasher.finish(), variables };
+        let mut rows = self.signatures.iter().zip(&self.sums);
+        match rows.position(|(known, row)| *known == signature && row.has_same_terms(&sum)) {
             Some(at) if self.sums[at].constant_term() > sum.constant_term() => self.sums[at] = sum,
             Some(_) => {}
             None => {
-                self.hashes.push(hash);
+                sum.terms().for_each(|term| *self.count(term) += 1);
+                self.signatures.push(signature);
                 self.sums.push(sum);
             }
         }
         Some(())
+    }
+
+    /// Returns the number of rows in which a variable has a coefficient of the same sign as `factor`.
+    fn count(&mut self, (&variable, factor): (&Variable, i64)) -> &mut u32 {
+        let (positive, negative) = &mut self.counts[variable as usize];
+        if factor > 0 { positive } else { negative }
     }
 
     /// Returns the number of inequalities.
@@ -52,30 +81,23 @@ impl Inequalities {
     pub(super) fn take(&mut self, variable: Variable) -> Vec<Row> {
         let mut kept = 0;
         for at in 0..self.sums.len() {
-            if self.sums[at].coefficient(&variable) != 0 {
+            if self.signatures[at].variables & bit(variable) != 0 && self.sums[at].coefficient(&variable) != 0 {
                 continue;
             }
             self.sums.swap(kept, at);
-            self.hashes.swap(kept, at);
+            self.signatures.swap(kept, at);
             kept += 1;
         }
-        self.hashes.truncate(kept);
-        self.sums.split_off(kept)
+        self.signatures.truncate(kept);
+        let taken = self.sums.split_off(kept);
+        taken.iter().flat_map(Row::terms).for_each(|term| *self.count(term) -= 1);
+        taken
     }
 
-    /// Returns the variable whose elimination creates the fewest new inequalities. `counts` is scratch space with one
-    /// entry per variable.
-    pub(super) fn cheapest(&self, counts: &mut [(usize, usize)]) -> Option<Variable> {
-        counts.iter_mut().for_each(|count| *count = (0, 0));
-        for (&variable, factor) in self.sums.iter().flat_map(Row::terms) {
-            let count = &mut counts[variable as usize];
-            if factor > 0 {
-                count.0 += 1;
-            } else {
-                count.1 += 1;
-            }
-        }
-        let met = counts.iter().enumerate().filter(|(_, count)| **count != (0, 0));
-        met.min_by_key(|(_, (lower, upper))| lower * upper).map(|(variable, _)| variable as Variable)
+    /// Returns the variable whose elimination creates the fewest new inequalities.
+    pub(super) fn cheapest(&self) -> Option<Variable> {
+        let met = self.counts.iter().enumerate().filter(|(_, count)| **count != (0, 0));
+        met.min_by_key(|&(_, &(lower, upper))| u64::from(lower) * u64::from(upper))
+            .map(|(variable, _)| variable as Variable)
     }
 }
