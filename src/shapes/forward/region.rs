@@ -266,5 +266,6 @@ pub(super) fn chain(regions: &LoopRegions, position: FlowPosition) -> Vec<LoopRe
 
 /// Returns whether `region` is `around` or lies inside it.
 pub(super) fn is_within(regions: &LoopRegions, region: LoopRegionId, around: LoopRegionId) -> bool {
-    std::iter::successors(Some(region), |&id| regions[id].parent).any(|id| id == around)
+    // A region comes after its parent.
+    std::iter::successors(Some(region), |&id| regions[id].parent).find(|&id| id <= around) == Some(around)
 }

@@ -13,7 +13,7 @@ use rustc_hash::FxHashSet;
 use super::checker::ObligationChecker;
 use super::verdict::{Equality, within};
 use crate::forward::obligation::NamedArray;
-use crate::forward::store::{Aspect, EntryValue, PlaceOrigin};
+use crate::forward::store::{Aspect, EntryValue, PlaceOrigin, ValueStore};
 
 /// The largest difference between extents that count as nearly equal. The border that a stencil skips is assumed to be
 /// no wider.
@@ -42,13 +42,20 @@ struct Candidate {
 impl Candidate {
     /// Builds the candidate that two extents of an array are equal, or that an extent is 1. Returns `None` if that is
     /// trivially true or false.
-    fn new(array: &NamedArray, left: (usize, Term), right: Option<(usize, Term)>) -> Option<Self> {
-        let (other, largest) = match &right {
-            Some((_, term)) => (term.clone(), MAX_SLACK),
-            None => (constant(1), 0),
-        };
+    fn new(
+        store: &mut ValueStore,
+        array: &NamedArray,
+        left: (usize, Term),
+        right: Option<(usize, Term)>,
+    ) -> Option<Self> {
+        let other = right.as_ref().map_or(constant(1), |(_, term)| term.clone());
         let equal = Condition::equal(&left.1, &other)?;
-        let far = within(&left.1, &other, largest)?.not();
+        let far = if right.is_some() {
+            let moved = |slack: i64| other.clone().checked_add_constant(slack);
+            store.within(&left.1, &moved(-MAX_SLACK)?, Some(&moved(MAX_SLACK)?))?.not()
+        } else {
+            equal.not()
+        };
         let is_open = !matches!(equal, Condition::True | Condition::False);
         let equality = Equality { array: array.name.clone(), left, right, slack: 0 };
         is_open.then_some(Candidate { equality, other, far })
@@ -110,13 +117,13 @@ impl ObligationChecker<'_> {
     }
 
     /// Returns conditions stating that each pair of extents from `candidates` is neither equal nor nearly equal.
-    pub(super) fn unequal_extents(&self, arrays: &CandidateArrays, parts: &[Condition]) -> Vec<Condition> {
+    pub(super) fn unequal_extents(&mut self, arrays: &CandidateArrays, parts: &[Condition]) -> Vec<Condition> {
         self.candidates(arrays, parts).into_iter().map(|candidate| candidate.far).collect()
     }
 
     /// Returns the possible equalities between extents that the obligations mention. The extents come from the
     /// statement's arrays and the unit's dummy arrays.
-    fn candidates(&self, arrays: &CandidateArrays, parts: &[Condition]) -> Vec<Candidate> {
+    fn candidates(&mut self, arrays: &CandidateArrays, parts: &[Condition]) -> Vec<Candidate> {
         let CandidateArrays { named, dummies } = arrays;
         let arrays = || named.iter().filter(|array| !array.is_contract);
         let mut pairs = Vec::new();
@@ -150,7 +157,7 @@ impl ObligationChecker<'_> {
         let owned = |(dimension, extent): (usize, &Term)| (dimension, extent.clone());
         pairs
             .into_iter()
-            .filter_map(|(array, left, right)| Candidate::new(array, owned(left), right.map(owned)))
+            .filter_map(|(array, left, right)| Candidate::new(self.store, array, owned(left), right.map(owned)))
             .collect()
     }
 

@@ -191,9 +191,12 @@ impl<'t> UnitCode<'t> {
         globals.get(name).copied()
     }
 
-    /// Returns whether a variable is non-local or may be changed by an internal procedure.
+    /// Returns whether a symbol is a variable or constant that is non-local or may be changed by an internal procedure.
     pub fn is_shared(&self, symbol: SymbolId) -> bool {
         let of = self.resolved.symbol(symbol);
+        if matches!(of.kind, SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } | SymbolKind::Generic { .. }) {
+            return false;
+        }
         let owner = self.resolved.scope_kind(of.scope);
         let is_of_host = matches!(owner, ScopeKind::Unit(unit) if unit != self.flow.unit);
         // A name that may be declared in a missing file may be in COMMON or in a module.

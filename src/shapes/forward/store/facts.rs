@@ -2,7 +2,7 @@
 
 use camfort_math::symbolic::{Condition, SymbolicVariable};
 use camfort_source::limits;
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 /// The maximum number of comparisons in a fact that is added to solver queries.
 const MAX_FACT: usize = 16;
@@ -15,6 +15,8 @@ pub(crate) type Implication = (Condition, Condition);
 pub struct Facts {
     /// The facts, oldest first.
     pub(super) noted: Vec<Fact>,
+    /// The indices in `noted` of the facts that mention each variable, oldest first.
+    pub(super) by_place: FxHashMap<SymbolicVariable, Vec<usize>>,
     known: FxHashSet<Implication>,
 }
 
@@ -38,6 +40,7 @@ impl Facts {
         condition.places(&mut places);
         places.sort_unstable();
         places.dedup();
+        places.iter().for_each(|&place| self.by_place.entry(place).or_default().push(self.noted.len()));
         self.noted.push(Fact { condition, places });
     }
 

@@ -270,6 +270,10 @@ impl ValueStore {
         if let Some(known) = self.replacements.all[replacement].conditions.get(condition) {
             return Some(known.clone());
         }
+        let around = self.replacements.all[replacement].iterations[0].region;
+        if !condition.any_place(&mut |place| is_within(&self.regions, self.places.info(place).region, around)) {
+            return Some(condition.clone());
+        }
         condition.each_place(|place| self.make_copy(replacement, place));
         let Replacement { terms, conditions, .. } = &mut self.replacements.all[replacement];
         let made = condition.substitute(&|place| terms.get(&place).cloned())?;

@@ -70,11 +70,16 @@ impl ValueStore {
         let mut pending: Vec<SymbolicVariable> = Vec::with_capacity(128);
         conditions.iter().for_each(|condition| condition.places(&mut pending));
         let mut taken = Vec::new();
+        // For each variable that has been met, the facts about it.
+        let mut related: Vec<&[usize]> = Vec::new();
         let mut defined = 0;
         loop {
             while let Some(place) = pending.pop() {
-                if met.insert(place)
-                    && defined < most_defined
+                if !met.insert(place) {
+                    continue;
+                }
+                related.extend(facts.and_then(|facts| facts.by_place.get(&place)).map(Vec::as_slice));
+                if defined < most_defined
                     && let Some(definition) = self.definition(place)
                     && !limits::exceeds!(defined + definition.size(), most_defined)
                 {
@@ -88,10 +93,9 @@ impl ValueStore {
                 break;
             }
             // The latest facts are the most relevant.
-            let mut left = facts.noted.iter().enumerate().rev().filter(|(at, _)| !taken.contains(at));
-            let Some((at, fact)) = left.find(|(_, fact)| fact.places.iter().any(|place| met.contains(place))) else {
-                break;
-            };
+            let latest = related.iter().filter_map(|about| about.iter().copied().rfind(|at| !taken.contains(at)));
+            let Some(at) = latest.max() else { break };
+            let fact = &facts.noted[at];
             taken.push(at);
             pending.extend(&fact.places);
             known.push(fact.condition.clone());
