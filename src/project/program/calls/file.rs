@@ -9,6 +9,7 @@ use camfort_syntax::intrinsics::{LibraryProcedure, library_procedure};
 use camfort_syntax::{Reference, StatementId, UnitId};
 use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
+use rustc_hash::FxHashMap;
 
 use super::designated::DesignatedCalls;
 use super::designation::{Designation, designate};
@@ -25,6 +26,9 @@ const MAX_NAMESAKES: usize = 4;
 /// The name of LAPACK's error handler. Programs replace it at link time, so the nearest definition may not be the one
 /// that is called.
 const REPLACEABLE: &str = "xerbla";
+
+/// The results of [`FileCalls::external`] for the names that have been linked so far.
+type LinkedExternals<'t> = FxHashMap<(&'t str, bool), Vec<Option<ProcedureLocation<'t>>>>;
 
 /// The calls of a file.
 pub struct FileCalls<'t> {
@@ -49,7 +53,8 @@ impl<'t> FileCalls<'t> {
     pub fn new(view: &'t FileView<'_>, program: &'t ProgramCalls) -> Self {
         let DesignatedCalls { procedures, sites } = DesignatedCalls::new(view);
         let calls = FileCalls { procedures, program, sites: Vec::new() };
-        let sites = sites.into_iter().map(|(site, callees)| calls.link(site, &callees)).collect();
+        let mut externals = LinkedExternals::default();
+        let sites = sites.into_iter().map(|(site, callees)| calls.link(site, &callees, &mut externals)).collect();
         FileCalls { sites, ..calls }
     }
 
@@ -157,7 +162,12 @@ impl<'t> FileCalls<'t> {
     }
 
     /// Finishes resolving a call site: looks up its external names and procedure variables in the whole program.
-    fn link(&self, mut site: CallSite<'t>, designations: &[Designation<'t>]) -> CallSite<'t> {
+    fn link(
+        &self,
+        mut site: CallSite<'t>,
+        designations: &[Designation<'t>],
+        externals: &mut LinkedExternals<'t>,
+    ) -> CallSite<'t> {
         if site.resolution == CallResolution::Intrinsic {
             return site;
         }
@@ -170,7 +180,10 @@ impl<'t> FileCalls<'t> {
         for designation in designations {
             let locations = match *designation {
                 Designation::Defined(location) => vec![Some(location)],
-                Designation::External(name) if !is_doubtful => self.external(name, site.is_function),
+                Designation::External(name) if !is_doubtful => {
+                    let known = externals.entry((name, site.is_function));
+                    known.or_insert_with(|| self.external(name, site.is_function)).clone()
+                }
                 Designation::Variable(symbol) => {
                     let (locations, interface) = self.indirect(symbol);
                     site.interface = site.interface.or(interface);
