@@ -54,8 +54,10 @@ impl<'p> FileView<'p> {
     /// Caches the syntax trees and names of this primary view for [`Project::read`], up to a size limit. Use it only in
     /// a single run, because changes to included files are not detected.
     pub fn cache_for_run(&self) {
-        let size: usize = self.configurations().iter().map(|view| view.tree().source.cooked.len()).sum();
-        self.project.parsed.insert(&self.data, size);
+        let views = self.configurations();
+        let bytes = views.iter().map(|view| view.tree().source.cooked.len()).sum();
+        let symbols = views.iter().map(|view| view.names().symbols().count()).sum();
+        self.project.parsed.insert(&self.data, bytes, symbols);
     }
 
     /// Returns the file's path, as the user gave it or as file discovery found it.

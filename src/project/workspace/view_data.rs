@@ -10,9 +10,12 @@ use rustc_hash::FxHashMap;
 
 use super::lookups::IncludeLookups;
 
-/// The maximum total size of the statements whose syntax trees a project caches, in bytes. The trees and names take
-/// about 25 times as much memory.
-const MAX_CACHED_BYTES: usize = 8 << 20;
+/// The maximum memory, in bytes, for the syntax trees and names that a project caches.
+const MAX_CACHED_BYTES: usize = 200 << 20;
+/// The approximate memory that a parsed file needs for each byte of its statements.
+const MEMORY_PER_BYTE: usize = 18;
+/// The approximate memory that a parsed file needs for each symbol, including the symbol's declarations.
+const MEMORY_PER_SYMBOL: usize = 600;
 
 /// The text of a file in one configuration, and the results that are computed from it on first use.
 #[derive(Debug, Default)]
@@ -36,7 +39,7 @@ pub(super) struct ParsedFiles(Mutex<ParsedTable>);
 #[derive(Debug, Default)]
 struct ParsedTable {
     by_path: FxHashMap<PathBuf, Arc<ViewData>>,
-    /// The total size of the files' statements in all configurations, in bytes.
+    /// The estimated memory of the files in all configurations, in bytes.
     size: usize,
 }
 
@@ -47,8 +50,10 @@ impl ParsedFiles {
         cached.filter(|data| **data.bytes == *bytes)
     }
 
-    /// Adds a file whose statements take `size` bytes, unless the cache would become too large.
-    pub(super) fn insert(&self, data: &Arc<ViewData>, size: usize) {
+    /// Adds a file with this number of bytes in its statements and this number of symbols, unless the cache would
+    /// become too large.
+    pub(super) fn insert(&self, data: &Arc<ViewData>, bytes: usize, symbols: usize) {
+        let size = MEMORY_PER_BYTE * bytes + MEMORY_PER_SYMBOL * symbols;
         let mut table = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         if table.size + size <= MAX_CACHED_BYTES {
             table.size += size;

@@ -32,7 +32,7 @@ pub struct SymbolicUnit<'t> {
     pub(super) entry: EntryValues<'t>,
     /// The dimensions on entry of the arrays that have been evaluated so far.
     pub(super) entry_arrays: FxHashMap<ArrayKey, Option<Dimensions>>,
-    /// The result of [`Self::shaped_dummies`], once it has been requested.
+    /// The result of [`Self::shaped_dummies()`], once it has been requested.
     pub(super) shaped_dummies: Option<Rc<[NamedArray]>>,
     pub(super) exits: UnitExits,
     pub(super) stated: StatedInUnit<'t>,

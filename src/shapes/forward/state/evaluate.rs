@@ -20,8 +20,8 @@ impl SymbolicUnit<'_> {
         (version != ON_ENTRY).then(|| self.value_at(id, version))
     }
 
-    /// Returns the shape of an array in a state, or `None` if the array still has its shape on entry. `Some(None)` is an
-    /// unknown shape.
+    /// Returns the shape of an array in a state, or `None` if the array still has its shape on entry. `Some(None)` is
+    /// an unknown shape.
     pub(crate) fn changed_shape(&mut self, state: &SymbolicState, key: &ArrayKey) -> Option<Option<Dimensions>> {
         let id = *self.history.ids.get(key)?;
         let version = state.shapes.get(id);

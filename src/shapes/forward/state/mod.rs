@@ -2,8 +2,8 @@
 //!
 //! A call may change hundreds of variables, and most of them are not read before the next call. A state therefore holds
 //! only a *version* for each variable: the number of the assignment, call, join or loop that changed it last
-//! (`versions`). The unit records these changes (`history`). The symbolic value of a version is created when a statement
-//! first reads it (`evaluate`).
+//! (`versions`). The unit records these changes (`history`). The symbolic value of a version is created when a
+//! statement first reads it (`evaluate`).
 
 mod bounds;
 mod evaluate;
