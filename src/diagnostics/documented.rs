@@ -18,5 +18,5 @@ pub fn assert_made_from(name: &str, text: &str) {
         std::fs::write(&path, text).expect("docs is writable");
     }
     let written = std::fs::read_to_string(&path).unwrap_or_default();
-    assert!(written == text, "docs/{name} is out of date; `UPDATE_DOCS=1 cargo test --lib documented` regenerates it");
+    assert!(written == text, "docs/{name} is out of date; `UPDATE_DOCS=1 cargo test documented` regenerates it");
 }

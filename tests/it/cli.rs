@@ -6,6 +6,7 @@ use std::path::Path;
 use std::process::Stdio;
 
 use camfort_diagnostics::Example;
+use camfort_diagnostics::documented::assert_made_from;
 use camfort_rs::RULES;
 
 use crate::common::{Folder, KERNEL};
@@ -361,10 +362,8 @@ fn services_get_findings_alone() {
 }
 
 #[test]
-fn the_rules_page_is_what_the_program_explains() {
-    let page = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/rules.md")).unwrap();
-    let ran = Folder::with(&[]).run(&["explain", "--all"]);
-    assert!(page == ran.output, "docs/rules.md is old; `camfort-rs explain --all > docs/rules.md` makes it anew");
+fn the_documented_rules_are_those_that_the_program_explains() {
+    assert_made_from("rules.md", &Folder::with(&[]).run(&["explain", "--all"]).output);
 }
 
 #[test]

@@ -48,7 +48,7 @@ mod tests {
     use camfort_diagnostics::documented::{assert_made_from, schema_of};
 
     #[test]
-    fn the_schema_is_that_of_the_records() {
+    fn the_documented_schema_is_that_of_the_records() {
         assert_made_from("survey.schema.json", &schema_of::<StudyDocument<'static>>());
     }
 }
