@@ -1,12 +1,11 @@
-//! How a run uses the cache: it loads stored facts about files, and replays the output of an earlier run if the inputs
+//! How a run uses the cache: it reuses stored results, and replays the output of an earlier run if the inputs
 //! have not changed.
 
 use std::ffi::OsString;
 use std::hash::Hash;
 use std::sync::Arc;
 
-use camfort_project::workspace::{Cache, FileCache, InputLog, InputRecord, Project, digest};
-use rustc_hash::FxHashSet;
+use camfort_project::workspace::{Cache, InputLog, InputRecord, ResultCache, SourceOptions, digest};
 
 use super::Exit;
 use super::settings::Settings;
@@ -63,9 +62,14 @@ impl RunCache {
         Ok(None)
     }
 
-    /// Returns the stored results for the files of a project that has just been indexed.
-    pub(super) fn files(&self, project: &Project) -> FileCache {
-        FileCache::new(Arc::clone(&self.cache), project, Arc::clone(&self.log))
+    /// Returns the stored results for the files as they are now.
+    pub(super) fn results(&self) -> ResultCache {
+        ResultCache::new(Arc::clone(&self.cache), Arc::clone(&self.log))
+    }
+
+    /// Returns the stored results for another version of the files, and makes its `options` log what they read.
+    pub(super) fn results_for(&self, options: &mut SourceOptions) -> ResultCache {
+        ResultCache::new(Arc::clone(&self.cache), InputLog::start(options))
     }
 
     /// Ends the run: stores the run's output if all of it was recorded. Returns a note for the user if the cache could
@@ -75,7 +79,7 @@ impl RunCache {
             && exit != Exit::Failure
             && !self.log.has_seen_change()
         {
-            self.cache.put::<StoredRun>(key, &(self.log.record(&FxHashSet::default()), transcript, exit));
+            self.cache.put::<StoredRun>(key, &(self.log.record(), transcript, exit));
         }
         self.cache.close()
     }

@@ -45,7 +45,7 @@ fn print(phase: Phase, arguments: &FileArguments, terminal: &mut Terminal) -> an
         Phase::Names | Phase::Flow | Phase::Computations => OtherFiles::ForMissingModules(&rest),
         Phase::Obligations | Phase::Axes => OtherFiles::Always(&rest),
     };
-    let project = driver.project(&named, &named, settings.source.clone(), other_files, || ());
+    let project = driver.project(&named, &named, settings.source.clone(), other_files, None, || ());
     let text = driver.install(|| dump(phase, &project, path, bytes, &settings));
     terminal.print(&text)?;
     Ok(Exit::Clean)

@@ -78,7 +78,7 @@ impl FindingCommand for Linter {
     }
 
     fn analyse(&self, session: &Session<'_, Lint>, view: &FileView<'_>) -> (Vec<Finding>, CheckCounts) {
-        let LintOutcome { findings, verdicts } = session.analyse(view);
+        let LintOutcome { findings, verdicts } = Lint::outcome(session, view);
         (findings, verdicts.into())
     }
 

@@ -292,7 +292,7 @@ struct RunSources<'s> {
 impl RunSources<'_> {
     /// Indexes the project, as it is now or as it was in a revision. Calls `indexed` after each file.
     fn project(&self, revision: Option<&Revision>, driver: &Driver, indexed: impl FnMut()) -> Project {
-        let RunSources { found, rest, paths, exclusions, options, needs_whole_program, .. } = *self;
+        let RunSources { found, rest, paths, exclusions, options, needs_whole_program, cache } = *self;
         let removed =
             |named: &[PathBuf]| revision.map(|old| old.removed_sources(named, exclusions)).unwrap_or_default();
         let files = [found.files.clone(), removed(&paths.named())].concat();
@@ -306,9 +306,11 @@ impl RunSources<'_> {
             (false, true) => OtherFiles::Always(&rest),
             (false, false) => OtherFiles::ForMissingModules(&rest),
         };
-        let options = revision.map_or_else(|| options.clone(), |old| old.source_options(options));
-        let project = driver.project(&files, &files, options, other_files, indexed);
-        project.owning(|path| exclusions.leave(&paths.paths, path))
+        let mut options = revision.map_or_else(|| options.clone(), |old| old.source_options(options));
+        let cache =
+            cache.map(|cache| if revision.is_some() { cache.results_for(&mut options) } else { cache.results() });
+        let project = driver.project(&files, &files, options, other_files, cache.as_ref(), indexed);
+        project.owning(|path| exclusions.leave(&paths.paths, path)).with_cache(cache.as_ref())
     }
 }
 
@@ -400,10 +402,8 @@ impl<T: Task> Run<'_, T> {
         if sources.needs_whole_program {
             progress.extend(project.all_paths().count() - project.paths().len());
         }
-        let stored = sources.cache.map(|cache| cache.files(&project));
         let mut advance = || progress.advance(1);
-        let collector = Collector::parallel(&project, driver, &mut advance).with_cache(stored.as_ref());
-        let session = Session::prepared(collector, task.options());
+        let session = Session::prepared(Collector::parallel(&project, driver, &mut advance), task.options());
         let base = known.revision().map(|revision| sources.project(Some(revision), driver, || ()));
         let base_session =
             base.as_ref().map(|base| Session::prepared(Collector::parallel(base, driver, &mut || ()), task.options()));

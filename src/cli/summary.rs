@@ -27,10 +27,11 @@ pub(super) struct Summary<C> {
 impl<C: Additive> Summary<C> {
     /// Creates the counts for one file, excluding edits.
     pub(super) fn new(view: &FileView<'_>, counts: C) -> Self {
+        let outline = view.outline();
         Summary {
             files: 1,
-            statements: view.statement_count(),
-            coverage: Coverage::new(view),
+            statements: outline.statements,
+            coverage: outline.coverage.clone(),
             counts,
             ..Summary::default()
         }

@@ -1,6 +1,7 @@
 //! The severity of each rule, after applying the configuration.
 
 use std::collections::BTreeMap;
+use std::hash::{Hash, Hasher};
 use std::path::{Path, PathBuf};
 
 use globset::{GlobBuilder, GlobMatcher};
@@ -8,7 +9,7 @@ use globset::{GlobBuilder, GlobMatcher};
 use super::{Finding, Level, Rule, Severity, paths};
 
 /// The configured levels that override the defaults of rules.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Hash)]
 pub struct Levels {
     /// The rule levels from the command line, which take precedence over the configuration file.
     typed: BTreeMap<&'static Rule, Level>,
@@ -25,6 +26,12 @@ struct FileLevels {
     base: PathBuf,
     glob: GlobMatcher,
     levels: BTreeMap<&'static Rule, Level>,
+}
+
+impl Hash for FileLevels {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        (&self.base, self.glob.glob(), &self.levels).hash(hasher);
+    }
 }
 
 impl FileLevels {

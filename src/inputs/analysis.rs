@@ -99,7 +99,7 @@ impl Analysis for Inputs {
             self.catalogue = Catalogue::new(collector, &self.options.failures);
         }
         if self.options.caches_plans {
-            let options = (&self.options.failures, self.options.approximate);
+            let options = (&self.options.failures, self.options.approximate, self.program.digests());
             let StoredPlans(files) = collector.combine(&options, &|collector| self.build_plans(collector));
             // A plan that JSON cannot represent is built again when its file is analysed.
             let decoded = |(path, json): (PathBuf, String)| Some((path, serde_json::from_str(&json).ok()?));

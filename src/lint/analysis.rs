@@ -1,5 +1,6 @@
 //! The analysis `lint`, file by file.
 
+use std::cell::RefCell;
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -7,12 +8,15 @@ use camfort_diagnostics::{Finding, Levels, Registry, Rule};
 use camfort_lints::axes::{Axes, ProgramAxes, StatedAxes};
 use camfort_lints::context::FileContext;
 use camfort_lints::{FILE_FAMILIES, Family, ProgramFamily};
-use camfort_project::analysis::{Analysis, AnalysisState, Context};
+use camfort_project::analysis::{Analysis, AnalysisState, Context, Session};
 use camfort_project::program::{Collector, FileModel, ProgramModel};
-use camfort_project::workspace::{FileView, SummaryLookup, analyse_branches};
+use camfort_project::workspace::{FileView, SummaryLookup, analyse_branches, serialised_digest};
 use camfort_requires::{CALL_ALWAYS_FAILS, RequireOptions, Requires};
 use camfort_shapes::{ShapeOptions, Shapes};
+use camfort_source::Configuration;
+use camfort_source::dependencies::untraced;
 use camfort_stencil::{Check, CheckOptions, CheckOutcome, SpecificationVerdicts};
+use serde::{Deserialize, Serialize};
 
 use super::Reporter;
 
@@ -34,7 +38,7 @@ pub struct LintOptions {
 }
 
 /// The result of `lint` for one file.
-#[derive(Debug)]
+#[derive(Debug, Serialize, Deserialize)]
 pub struct LintOutcome {
     /// The findings, as [`Reporter::findings`] describes them.
     pub findings: Vec<Finding>,
@@ -85,8 +89,8 @@ impl Analysis for Lint {
         } else {
             ProgramModel::new(collector)
         });
-        self.arrays.0.analysis_mut().set_program(Arc::clone(&program), collector.cache());
-        self.calls.0.analysis_mut().set_program(program, collector.cache());
+        self.arrays.0.analysis_mut().set_program(Arc::clone(&program));
+        self.calls.0.analysis_mut().set_program(program);
     }
 
     fn dependencies(&self, view: &FileView<'_>) -> Vec<PathBuf> {
@@ -101,9 +105,7 @@ impl Analysis for Lint {
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> LintOutcome {
-        let CheckOutcome { findings, verdicts } = self.check.analyse(view);
-        let families = [&self.program_families(view, context)[..], FILE_FAMILIES].concat();
-        LintOutcome { findings: self.reporter().findings(view, &families, findings), verdicts }
+        self.report(view, &self.check_program(view, context))
     }
 
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> LintOutcome) -> LintOutcome {
@@ -114,6 +116,33 @@ impl Analysis for Lint {
 }
 
 impl Lint {
+    /// Returns the result for a file in all its configurations, from the cache if possible.
+    ///
+    /// The families that need facts from other files always run, and have their own cached results. If they find the
+    /// same as before in an unchanged file, the stored result stands, and the file is not even parsed.
+    pub fn outcome(session: &Session<'_, Lint>, view: &FileView<'_>) -> LintOutcome {
+        let Some(cache) = view.project().cache() else { return session.analyse(view) };
+        let check = |view: &FileView<'_>| untraced(|| session.ask_about(view, |lint, it| lint.check_program(view, it)));
+        let digest =
+            |checked: &[CheckedFamily]| serialised_digest(&Vec::from_iter(checked.iter().map(|it| &it.findings)));
+        let ask = |configuration: &Configuration| match configuration == view.configuration() {
+            true => digest(&check(view)),
+            false => digest(&check(&view.in_configuration(configuration.clone()))),
+        };
+        let compute = || {
+            let probes = RefCell::new(Vec::new());
+            let outcome = Lint::merge_branches(view, &|view| {
+                let checked = check(view);
+                probes.borrow_mut().push((view.configuration().clone(), digest(&checked)));
+                session.ask(|lint, _| lint.report(view, &checked))
+            });
+            (outcome, probes.into_inner())
+        };
+        session.ask(|lint, _| {
+            lint.rules.deserialising(|| cache.with_variant(&lint.levels).get_or_probe(view, &ask, &compute))
+        })
+    }
+
     /// Returns the axes of the program's arrays, which the X rules use. The result is empty if the X rules are turned
     /// off.
     pub fn axes(&self) -> &Arc<ProgramAxes> {
@@ -134,8 +163,39 @@ impl Lint {
         [&self.arrays, &self.calls, &self.axes]
     }
 
+    /// Runs the families that need facts from other files.
+    fn check_program(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> Vec<CheckedFamily> {
+        let file = FileContext::new(view);
+        let families = self.program_families(view, context).into_iter();
+        let enabled = families.filter(|family| self.levels.is_any_on(family.rules(), view.path()));
+        enabled.map(|family| CheckedFamily { rules: family.rules(), findings: family.check(&file) }).collect()
+    }
+
+    /// Runs the stencil checker and the families that need only one file, and reports their findings with the others.
+    fn report(&self, view: &FileView<'_>, checked: &[CheckedFamily]) -> LintOutcome {
+        let CheckOutcome { findings, verdicts } = self.check.analyse(view);
+        let families = checked.iter().map(|family| family as &dyn Family).chain(FILE_FAMILIES.iter().copied());
+        LintOutcome { findings: self.reporter().findings(view, &Vec::from_iter(families), findings), verdicts }
+    }
+
     fn reporter(&self) -> Reporter<'_> {
         Reporter { rules: self.rules, levels: &self.levels }
+    }
+}
+
+/// A family that has already checked a file.
+struct CheckedFamily {
+    rules: &'static [&'static Rule],
+    findings: Vec<Finding>,
+}
+
+impl Family for CheckedFamily {
+    fn rules(&self) -> &'static [&'static Rule] {
+        self.rules
+    }
+
+    fn check(&self, _: &FileContext<'_>) -> Vec<Finding> {
+        self.findings.clone()
     }
 }
 

@@ -6,9 +6,8 @@ use std::sync::Arc;
 
 use camfort_diagnostics::{Allowances, Finding, Levels, Registry, Rule};
 use camfort_project::analysis::{Analysis, Context};
-use camfort_project::program::calls::FileCalls;
 use camfort_project::program::{Collector, FailureOptions, FileModel, ProgramModel};
-use camfort_project::workspace::{FileCache, FileView, SummaryCache, SummaryLookup};
+use camfort_project::workspace::{FileView, ResultCache, SummaryLookup};
 use camfort_semantics::procedures::{namelist_read, namelist_symbols};
 use camfort_solve::DecisionProcedure;
 use camfort_syntax::{Intent, StatementKind, UnitId};
@@ -53,14 +52,15 @@ pub struct Requires {
     options: RequireOptions,
     conditions: Options,
     program: Arc<ProgramModel>,
-    cache: Option<SummaryCache>,
+    cache: Option<ResultCache>,
     inputs: Arc<GlobalInputs>,
 }
 
 impl Requires {
-    /// Sets the model of the whole program, which may be shared with other analyses, and the cache for summaries.
-    pub fn set_program(&mut self, program: Arc<ProgramModel>, cache: Option<&FileCache>) {
-        self.cache = program.summary_cache(cache, &(self.options.solver, &self.options.failures));
+    /// Sets the model of the whole program, which may be shared with other analyses.
+    pub fn set_program(&mut self, program: Arc<ProgramModel>) {
+        self.cache =
+            program.cache.as_ref().map(|cache| cache.with_variant(&(self.options.solver, &self.options.failures)));
         self.program = program;
     }
 
@@ -92,7 +92,7 @@ impl Analysis for Requires {
     fn prepare(&mut self, collector: &mut Collector<'_, '_>) {
         let files = collector.collect(&|view| (FileModel::collect(view), GlobalInputs::collect(view)));
         let program = ProgramModel::solve(&files.parts(|(model, _)| model), collector.project());
-        self.set_program(Arc::new(program), collector.cache());
+        self.set_program(Arc::new(program));
         let mut inputs = GlobalInputs::default();
         for (_, of_file) in files.parts(|(_, inputs)| inputs) {
             inputs.add(of_file);
@@ -101,7 +101,7 @@ impl Analysis for Requires {
     }
 
     fn dependencies(&self, view: &FileView<'_>) -> Vec<PathBuf> {
-        FileCalls::new(view, &self.program.calls).dependencies()
+        self.program.callee_files(view)
     }
 
     fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, PreconditionSummary>) -> PreconditionSummary {

@@ -16,7 +16,7 @@ use camfort_inputs::{InputFile, InputOptions, Inputs, validate};
 use camfort_lints::axes::ProgramAxes;
 use camfort_project::analysis::Session;
 use camfort_project::program::Collector;
-use camfort_project::workspace::{FileCache, Project, files, findings_in_all_branches};
+use camfort_project::workspace::{Project, files, findings_in_all_branches};
 use crossbeam_channel::Sender;
 use gen_lsp_types::{Diagnostic, PublishDiagnosticsParams};
 use lsp_server::{Message, Notification};
@@ -199,25 +199,22 @@ pub(super) struct BackgroundAnalysis<'l> {
 impl BackgroundAnalysis<'_> {
     /// Analyses the waiting documents until the queue is closed.
     pub(super) fn run(&self, waiting: &WaitingDocuments) {
-        let cache = FileCache::in_memory();
         while let Some(path) = waiting.next() {
             let Some(document) = self.documents.get(&path) else { continue };
             // The worker thread reports internal errors in the code that both threads use.
-            let findings =
-                catch_unwind(AssertUnwindSafe(|| self.findings(&path, &document, &cache))).unwrap_or_default();
+            let findings = catch_unwind(AssertUnwindSafe(|| self.findings(&path, &document))).unwrap_or_default();
             if self.documents.get(&path).is_some_and(|now| now == document) {
                 self.board.publish_more(&path, &document, findings);
             }
         }
     }
 
-    fn findings(&self, path: &Path, document: &OpenDocument, cache: &FileCache) -> Vec<Finding> {
+    fn findings(&self, path: &Path, document: &OpenDocument) -> Vec<Finding> {
         if !document.is_fortran {
-            self.update_catalogue(path, document, cache);
-            return self.in_data(path, document, cache);
+            self.update_catalogue(path, document);
+            return self.in_data(path, document);
         }
-        let session: Session<'_, Lint> =
-            Session::prepared(Collector::new(self.project).with_cache(Some(cache)), self.lint.clone());
+        let session: Session<'_, Lint> = Session::prepared(Collector::new(self.project), self.lint.clone());
         *self.board.axes.lock().unwrap_or_else(PoisonError::into_inner) =
             session.ask(|lint, _| Arc::clone(lint.axes()));
         let view = self.project.view(path, document.text.as_bytes());
@@ -237,9 +234,9 @@ impl BackgroundAnalysis<'_> {
 
     /// Rebuilds the catalogue of namelist groups if a document needs it and the sources have changed. The worker then
     /// checks all data files again.
-    fn update_catalogue(&self, path: &Path, document: &OpenDocument, cache: &FileCache) {
+    fn update_catalogue(&self, path: &Path, document: &OpenDocument) {
         let file = InputFile::with_text(None, path.to_path_buf(), Arc::clone(&document.text));
-        let build = || Catalogue::new(&mut Collector::new(self.project).with_cache(Some(cache)), &self.inputs.failures);
+        let build = || Catalogue::new(&mut Collector::new(self.project), &self.inputs.failures);
         if file.has_groups() && self.board.namelists.update(build) {
             let is_data = |path: &PathBuf| self.documents.get(path).is_some_and(|document| !document.is_fortran);
             self.documents.paths().into_iter().filter(is_data).for_each(|path| self.queue.add(Job::Check(path)));
@@ -247,11 +244,10 @@ impl BackgroundAnalysis<'_> {
     }
 
     /// Validates a data file against the programs that the configuration names for it.
-    fn in_data(&self, path: &Path, document: &OpenDocument, cache: &FileCache) -> Vec<Finding> {
+    fn in_data(&self, path: &Path, document: &OpenDocument) -> Vec<Finding> {
         let (mut findings, catalogue) = (Vec::new(), self.board.namelists.catalogue());
         for DataSettings { name, sources, .. } in self.data.iter().filter(|it| it.path == path) {
-            let session: Session<'_, Inputs> =
-                Session::prepared(Collector::new(self.project).with_cache(Some(cache)), self.inputs.clone());
+            let session: Session<'_, Inputs> = Session::prepared(Collector::new(self.project), self.inputs.clone());
             let mut plans = Vec::new();
             for source in self.project.paths().iter().filter(|source| source.starts_with(sources)) {
                 let Ok(view) = self.project.read(source) else { continue };

@@ -13,7 +13,7 @@ use camfort_diagnostics::Finding;
 use camfort_inputs::{InputFile, InputOptions, validate};
 use camfort_lints::FILE_FAMILIES;
 use camfort_project::analysis::{Analysis, Session};
-use camfort_project::workspace::{Driver, ModuleSearch, Project, SourceOptions};
+use camfort_project::workspace::{Driver, ModuleSearch, Project, ResultCache, SourceOptions};
 use camfort_semantics::names::ModuleSummary;
 use camfort_stencil::{Assist, AssistOptions, AssistOutcome};
 use crossbeam_channel::Sender;
@@ -100,8 +100,10 @@ impl Worker<'_> {
             let modules = self.driver.map(&paths, |path| search.look(path).modules);
             let mut state = WorkerState { paths, modules, known: HashMap::new(), has_changed_sources: true };
             self.check_all();
+            let cache = ResultCache::in_memory();
             loop {
-                let project = Project::new(&state.paths, state.modules.concat(), options.clone());
+                let project =
+                    Project::new(&state.paths, state.modules.concat(), options.clone()).with_cache(Some(&cache));
                 match self.work_on(&project, &assist, (&lint, &inputs, &data, guard.as_ref()), &mut state) {
                     Next::Session | Next::Project => {}
                     Next::Settings => break,

@@ -6,10 +6,9 @@ use std::sync::{Arc, LazyLock};
 use camfort_diagnostics::counts::Additive;
 use camfort_diagnostics::{Allowances, Entry, Finding, Levels, Registry, Rule};
 use camfort_project::analysis::{Analysis, Context};
-use camfort_project::program::calls::FileCalls;
 use camfort_project::program::data::StatedFact;
 use camfort_project::program::{Collector, ProgramModel};
-use camfort_project::workspace::{FileCache, FileView, SummaryCache, SummaryLookup, analyse_branches};
+use camfort_project::workspace::{FileView, ResultCache, SummaryLookup, analyse_branches};
 use camfort_solve::DecisionProcedure;
 use camfort_solve::conditions::SharedAnswers;
 
@@ -17,6 +16,7 @@ use super::file::{FileRequest, FileShapes};
 use super::kept::{DescribeReads, ShapesOfFile};
 use super::listed::ListedProcedure;
 use super::rules;
+use super::schedule::Schedule;
 use crate::forward::{ProgramFacts, VerdictCounts};
 
 /// The options of `shapes`.
@@ -53,13 +53,14 @@ pub struct Shapes {
     options: ShapeOptions,
     answers: Arc<SharedAnswers>,
     program: Arc<ProgramModel>,
-    cache: Option<SummaryCache>,
+    cache: Option<ResultCache>,
 }
 
 impl Shapes {
-    /// Sets the model of the whole program, which may be shared with other analyses, and the cache for summaries.
-    pub fn set_program(&mut self, program: Arc<ProgramModel>, cache: Option<&FileCache>) {
-        self.cache = program.summary_cache(cache, &(self.options.solver, self.options.possible));
+    /// Sets the model of the whole program, which may be shared with other analyses.
+    pub fn set_program(&mut self, program: Arc<ProgramModel>) {
+        self.cache =
+            program.cache.as_ref().map(|cache| cache.with_variant(&(self.options.solver, self.options.possible)));
         self.program = program;
     }
 
@@ -102,27 +103,30 @@ impl Analysis for Shapes {
 
     fn prepare(&mut self, collector: &mut Collector<'_, '_>) {
         let program = ProgramModel::new(collector);
-        self.set_program(Arc::new(program), collector.cache());
+        self.set_program(Arc::new(program));
     }
 
     fn dependencies(&self, view: &FileView<'_>) -> Vec<PathBuf> {
-        FileCalls::new(view, &self.program.calls).dependencies()
+        self.program.callee_files(view)
     }
 
     fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, ShapesOfFile>) -> ShapesOfFile {
         let ShapeOptions { solver, possible, rules, .. } = self.options;
-        let analyse = |view: &FileView<'_>| {
-            let request =
-                FileRequest { solver, answers: self.answers.clone(), facts: self.facts(view), possible, dump: false };
-            FileShapes::new(view, &self.program, others, request).kept()
-        };
+        let request =
+            FileRequest { solver, answers: self.answers.clone(), facts: self.facts(view), possible, dump: false };
         let summarise = || {
-            let mut shapes = analyse(view);
+            let schedule = Schedule::new(view, &self.program, others);
+            let results = schedule.run(schedule.new_components(), &request, self.cache.as_ref());
+            let shapes = FileShapes::new(schedule.calls(), results);
+            let (certain, mut shapes) = (shapes.units_with_certain_findings(), shapes.kept());
             // A halo width of 0 or a count of 1 selects a reduced build, in which the general code does not run.
-            if shapes.has_certain_findings()
+            if !certain.is_empty()
                 && let Some(names) = view.names().without_degenerate_imports(view.tree())
             {
-                shapes.downgrade_unconfirmed(&analyse(&view.with_names(names)));
+                let view = view.with_names(names);
+                let schedule = Schedule::new(&view, &self.program, others);
+                let results = schedule.run(schedule.components_around(&certain), &request, None);
+                shapes.downgrade_unconfirmed(&FileShapes::new(schedule.calls(), results).kept());
             }
             shapes
         };
@@ -140,8 +144,8 @@ impl Analysis for Shapes {
         ShapesOutcome { findings, counts, procedures }
     }
 
-    /// Merges the results of all preprocessor configurations. Obligations are counted once per configuration. A
-    /// procedure's listing comes from the first configuration that contains the procedure.
+    /// Merges the results of all preprocessor configurations. Obligations are counted each time that their procedure
+    /// is analysed. A procedure's listing comes from the first configuration that contains the procedure.
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> ShapesOutcome) -> ShapesOutcome {
         let (mut merged, further) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
         for outcome in further {

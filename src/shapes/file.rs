@@ -1,4 +1,4 @@
-//! Analyses the procedures of a file, callees first.
+//! Analyses the procedures of a file, and combines their results.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,12 +18,14 @@ use camfort_semantics::values::ArrayKey;
 use camfort_solve::DecisionProcedure;
 use camfort_solve::conditions::{ConditionSolver, SharedAnswers};
 use camfort_syntax::{DummyArgument, Expression, StatementId, Tree, UnitId};
+use serde::{Deserialize, Serialize};
 
 use super::collect::ObligationCollector;
 use super::kept::{OutOfBoundsFinding, ShapesOfFile};
 use super::listed::{ListedProcedure, UndecidedStatement};
 use super::mitigation::{ReportedOverruns, mitigation, within_actual};
 use super::reasons::Mitigation;
+use super::schedule::{Schedule, ScheduledComponent};
 use super::storage::element_count;
 use super::{invocation, provenance, rules, statement, text};
 use crate::forward::{
@@ -51,6 +53,7 @@ impl ObligationSource for ShapeSource {
 
 /// A finding that depends on a *proviso*: a condition that drops or downgrades the finding if every call of the
 /// procedure in this file satisfies it.
+#[derive(Clone, Serialize, Deserialize)]
 enum Provisional {
     /// A finding that the code requires two extents to be equal. It is dropped if they are equal at every call.
     Equality(Box<Finding>),
@@ -60,7 +63,7 @@ enum Provisional {
 }
 
 /// The result of the `shapes` analysis for one program unit.
-#[derive(Default)]
+#[derive(Clone, Default, Serialize, Deserialize)]
 struct UnitShapes {
     findings: Vec<Finding>,
     /// The findings that are dropped or downgraded if a condition holds at every call, in the order of the statements.
@@ -82,6 +85,26 @@ impl UnitShapes {
                 (Provisional::Equality(_), true) | (Provisional::Overrun(_), false) => {}
             }
         }
+    }
+}
+
+/// The results of the units of one component of the call graph.
+#[derive(Serialize, Deserialize)]
+pub(super) struct ComponentShapes {
+    units: Vec<(UnitId, UnitShapes, Option<Arc<ProcedureSummary>>)>,
+    /// The provisos that hold at the component's calls.
+    holding: HoldingProvisos,
+}
+
+/// For each callee in the file, one flag per provisional finding: whether the condition that excuses the finding holds
+/// at all calls.
+#[derive(Default, Serialize, Deserialize)]
+struct HoldingProvisos(BTreeMap<UnitId, Vec<bool>>);
+
+impl HoldingProvisos {
+    fn add_call(&mut self, callee: UnitId, holding: &[bool]) {
+        let known = self.0.entry(callee).or_insert_with(|| holding.to_vec());
+        known.iter_mut().zip(holding).for_each(|(known, holds)| *known &= holds);
     }
 }
 
@@ -113,9 +136,7 @@ struct FileCallees<'v> {
     file: &'v FileContext<'v>,
     effects: &'v ProgramEffects,
     known: &'v RefCell<BTreeMap<UnitId, Arc<ProcedureSummary>>>,
-    /// For each callee, one flag per provisional finding: whether the condition that excuses the finding holds at all
-    /// calls.
-    holding: &'v RefCell<BTreeMap<UnitId, Vec<bool>>>,
+    holding: &'v RefCell<HoldingProvisos>,
 }
 
 /// The context in which the units of a file are analysed.
@@ -131,7 +152,7 @@ impl FileCallees<'_> {
         match *location {
             ProcedureLocation::Here(unit) => self.known.borrow().get(&unit).cloned(),
             ProcedureLocation::OtherFile { file, module, name } => {
-                self.file.others.of_file(file)?.procedures.get(module, name, self.file.tree).cloned()
+                self.file.others.of_procedure(file, module, name, self.file.tree)
             }
         }
     }
@@ -157,58 +178,34 @@ impl Callees for FileCallees<'_> {
 
     fn note_call(&self, site: &CallSite<'_>, holding: &[bool]) {
         if let Some(ProcedureLocation::Here(unit)) = site.known() {
-            let mut all = self.holding.borrow_mut();
-            let known = all.entry(unit).or_insert_with(|| holding.to_vec());
-            known.iter_mut().zip(holding).for_each(|(known, holds)| *known &= holds);
+            self.holding.borrow_mut().add_call(unit, holding);
         }
     }
 }
 
 impl<'v> FileShapes<'v> {
-    /// Analyses a file.
-    pub(super) fn new(
-        view: &'v FileView<'_>,
-        program: &ProgramModel,
-        others: &'v SummaryLookup<'v, ShapesOfFile>,
-        asked: FileRequest<'v>,
-    ) -> Self {
-        let (tree, resolved) = (view.tree(), view.names());
-        let calls = FileCalls::new(view, &program.calls);
-        let procedures = &calls.procedures;
-        let declared = DeclaredArrays::new(tree, resolved);
-        let internal = procedures.internal_effects();
-        let changed_by_internal = procedures.changed_by_internal(&internal);
-        let known = RefCell::new(BTreeMap::new());
-        let mut outcomes: BTreeMap<UnitId, UnitShapes> = BTreeMap::new();
-        let holding = RefCell::new(BTreeMap::new());
-        let units = tree.executable_units();
-        let context = FileContext { tree, resolved, calls: &calls, others };
-        let called: BTreeSet<UnitId> = units.iter().flat_map(|&unit| calls.callees(unit)).collect();
-        let analysis = UnitAnalysis {
-            context: &context,
-            declared: &declared,
-            initial: InitialValues::new(tree, resolved),
-            changed_by_internal: &changed_by_internal,
-            asked,
-            path: view.path(),
-            known: &known,
-            holding: &holding,
-        };
-        for component in calls.components() {
-            if component.is_recursive {
-                analysis.seed_cycle(&component.units);
-            }
-            for unit in component.units {
-                outcomes.insert(unit, analysis.unit(unit, !called.contains(&unit)));
+    /// Combines the results of the components of a file.
+    pub(super) fn new(calls: &FileCalls<'v>, components: Vec<Arc<ComponentShapes>>) -> Self {
+        let (mut outcomes, mut procedures) = (BTreeMap::new(), BTreeMap::new());
+        let mut holding = HoldingProvisos::default();
+        for component in &components {
+            component.holding.0.iter().for_each(|(&callee, flags)| holding.add_call(callee, flags));
+            for (unit, outcome, summary) in &component.units {
+                outcomes.insert(*unit, outcome.clone());
+                procedures.extend(summary.clone().map(|summary| (*unit, summary)));
             }
         }
-        let holding = holding.into_inner();
         for (unit, outcome) in &mut outcomes {
-            outcome.settle(holding.get(unit).map_or(&[], Vec::as_slice));
+            outcome.settle(holding.0.get(unit).map_or(&[], Vec::as_slice));
         }
-        let procedures = known.into_inner();
         let public = PublicProcedures::new(&calls.procedures, |unit| procedures.get(&unit).cloned());
-        FileShapes { tree, outcomes, procedures, public }
+        FileShapes { tree: calls.procedures.tree, outcomes, procedures, public }
+    }
+
+    /// Returns the units that have an error or a warning.
+    pub(super) fn units_with_certain_findings(&self) -> BTreeSet<UnitId> {
+        let has_any = |outcome: &UnitShapes| outcome.findings.iter().any(|finding| finding.severity > Severity::Note);
+        self.outcomes.iter().filter(|(_, outcome)| has_any(outcome)).map(|(&unit, _)| unit).collect()
     }
 
     /// Reduces the analysed file to the results that are cached: its findings, counts and procedure summaries.
@@ -235,12 +232,9 @@ pub(super) fn dump(
     solver: DecisionProcedure,
     facts: ProgramFacts<'_>,
 ) -> String {
-    let shapes = FileShapes::new(
-        view,
-        program,
-        others,
-        FileRequest { solver, answers: Arc::default(), facts, possible: false, dump: true },
-    );
+    let request = FileRequest { solver, answers: Arc::default(), facts, possible: false, dump: true };
+    let schedule = Schedule::new(view, program, others);
+    let shapes = FileShapes::new(schedule.calls(), schedule.run(schedule.new_components(), &request, None));
     let texts =
         shapes.outcomes.iter().map(|(&unit, outcome)| format!("{}\n{}", shapes.tree.unit_path(unit), outcome.dump));
     texts.collect::<Vec<_>>().join("\n")
@@ -248,14 +242,15 @@ pub(super) fn dump(
 
 /// The inputs for analysing the program units of one file.
 pub(super) struct UnitAnalysis<'v> {
-    pub(super) context: &'v FileContext<'v>,
-    pub(super) declared: &'v DeclaredArrays<'v>,
+    pub(super) context: FileContext<'v>,
+    pub(super) declared: DeclaredArrays<'v>,
     initial: InitialValues<'v>,
-    changed_by_internal: &'v BTreeSet<SymbolId>,
-    pub(super) asked: FileRequest<'v>,
+    changed_by_internal: BTreeSet<SymbolId>,
+    pub(super) asked: &'v FileRequest<'v>,
     pub(super) path: &'v Path,
-    pub(super) known: &'v RefCell<BTreeMap<UnitId, Arc<ProcedureSummary>>>,
-    holding: &'v RefCell<BTreeMap<UnitId, Vec<bool>>>,
+    /// The summaries of the current component and its callees.
+    pub(super) known: RefCell<BTreeMap<UnitId, Arc<ProcedureSummary>>>,
+    holding: RefCell<HoldingProvisos>,
 }
 
 /// A visitor that checks the proof obligations of each statement, and collects the verdicts.
@@ -292,7 +287,39 @@ impl PointVisitor for Judging {
     }
 }
 
-impl UnitAnalysis<'_> {
+impl<'v> UnitAnalysis<'v> {
+    pub(super) fn new(
+        view: &'v FileView<'_>,
+        calls: &'v FileCalls<'v>,
+        others: &'v SummaryLookup<'v, ShapesOfFile>,
+        asked: &'v FileRequest<'v>,
+    ) -> Self {
+        let (tree, resolved, procedures) = (view.tree(), view.names(), &calls.procedures);
+        UnitAnalysis {
+            context: FileContext { tree, resolved, calls, others },
+            declared: DeclaredArrays::new(tree, resolved),
+            initial: InitialValues::new(tree, resolved),
+            changed_by_internal: procedures.changed_by_internal(&procedures.internal_effects()),
+            asked,
+            path: view.path(),
+            known: RefCell::default(),
+            holding: RefCell::default(),
+        }
+    }
+
+    /// Analyses a component, given the results of the components that it calls.
+    pub(super) fn component(&self, component: &ScheduledComponent, callees: &[&ComponentShapes]) -> ComponentShapes {
+        let summaries = callees.iter().flat_map(|callee| &callee.units);
+        self.known.replace(summaries.filter_map(|(unit, _, summary)| Some((*unit, summary.clone()?))).collect());
+        if component.is_recursive {
+            self.seed_cycle(&component.units);
+        }
+        let outcomes: Vec<_> = component.units.iter().map(|&it| (it, self.unit(it, component.is_outermost))).collect();
+        let mut known = self.known.take();
+        let units = outcomes.into_iter().map(|(unit, outcome)| (unit, outcome, known.remove(&unit))).collect();
+        ComponentShapes { units, holding: self.holding.take() }
+    }
+
     fn unit(&self, unit: UnitId, is_outermost: bool) -> UnitShapes {
         self.with_unit(unit, |analysed| self.outcome(analysed, unit, is_outermost))
             .unwrap_or_else(|why| self.given_up(unit, why))
@@ -337,21 +364,20 @@ impl UnitAnalysis<'_> {
             })
             .unwrap_or_default();
         let callees = FileCallees {
-            file: self.context,
+            file: &self.context,
             effects: self.asked.facts.effects,
-            known: self.known,
-            holding: self.holding,
+            known: &self.known,
+            holding: &self.holding,
         };
         let parts = UnitParts {
             tree,
             resolved,
             flow: &flow,
-            declared: self.declared,
+            declared: &self.declared,
             initial: &self.initial,
-
             callees: &callees,
             dummies,
-            changed_by_internal: self.changed_by_internal,
+            changed_by_internal: &self.changed_by_internal,
         };
         let solver = ConditionSolver::new(self.asked.solver, self.asked.answers.clone());
         let code = UnitCode::new(parts);

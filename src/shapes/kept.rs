@@ -31,7 +31,7 @@ pub struct ShapesOfFile {
 }
 
 /// A finding about an out-of-bounds subscript.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize, Clone)]
 pub struct OutOfBoundsFinding {
     /// The index of the finding among the findings of its program unit.
     pub finding: usize,
@@ -40,19 +40,16 @@ pub struct OutOfBoundsFinding {
 }
 
 impl StoredSummary for ShapesOfFile {
-    fn exported_digest(&self) -> Option<u128> {
-        self.procedures.digest()
+    type Procedure = Arc<ProcedureSummary>;
+
+    fn procedures(&self) -> &PublicProcedures<Self::Procedure> {
+        &self.procedures
     }
 }
 
 impl ShapesOfFile {
     fn all_findings(&self) -> impl Iterator<Item = &Finding> {
         self.findings.iter().flat_map(|(findings, _)| findings)
-    }
-
-    /// Returns whether the file has an error or a warning.
-    pub(super) fn has_certain_findings(&self) -> bool {
-        self.all_findings().any(|finding| finding.severity > Severity::Note)
     }
 
     /// Downgrades each error and warning to a note, unless `general` has a finding on the same statement. `general` is

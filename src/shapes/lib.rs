@@ -31,6 +31,7 @@ mod mitigation;
 mod provenance;
 mod reasons;
 mod rules;
+mod schedule;
 mod statement;
 mod storage;
 mod subscript;

@@ -3,10 +3,11 @@
 //! The *primary* configuration is the one that the user, the build description and the source define. A *further*
 //! configuration overrides some macros in order to activate other branches.
 
+use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 
 /// The state to which a preprocessor configuration sets a macro that it overrides.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub enum MacroSetting {
     /// The macro is not defined.
     Undefined,
@@ -18,7 +19,7 @@ pub enum MacroSetting {
 }
 
 /// The override of one macro. It acts like `-D` or `-U`.
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub struct MacroOverride {
     /// The name of the macro.
     pub name: String,
@@ -30,7 +31,7 @@ pub struct MacroOverride {
 }
 
 /// A configuration of the preprocessor. The default is the primary configuration.
-#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default, Serialize, Deserialize)]
 pub struct Configuration {
     /// The differences from the primary configuration, at most one for each macro.
     pub overrides: Vec<MacroOverride>,

@@ -100,7 +100,8 @@ fn an_edited_statement_leaves_the_facts_of_other_files_valid() {
     assert_eq!(lint(&folder), Some(1));
     write(&folder, "code/main.f90", &MAIN.replace("11", "10"));
     let log = log(&folder);
-    assert_eq!(log.matches("not in the cache").count(), 1, "{log}");
+    let missing: Vec<&str> = log.lines().filter(|line| line.contains("not in the cache")).collect();
+    assert!(!missing.is_empty() && missing.iter().all(|line| line.contains("main.f90")), "{log}");
     assert_eq!(lint(&folder), Some(0));
 }
 
@@ -118,7 +119,7 @@ fn chain_of_calls() -> Folder {
 /// Runs `lint`, and returns the names of the files that it summarises again.
 fn summarised(folder: &Folder) -> BTreeSet<String> {
     let log = log(folder);
-    let lines = log.lines().filter_map(|line| line.split_once("no valid summary is stored"));
+    let lines = log.lines().filter_map(|line| line.split_once("ShapesOfFile"));
     lines.filter_map(|(_, path)| Some(path.rsplit('/').next()?.trim_end_matches('"').to_owned())).collect()
 }
 

@@ -12,6 +12,7 @@ mod bounds;
 mod branches;
 mod builds;
 mod cache;
+mod cache_edits;
 mod call_forms;
 mod check_command;
 mod cli;

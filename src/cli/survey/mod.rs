@@ -247,7 +247,7 @@ impl SurveyRun {
         // Each package is analysed by itself, so it must not include the files of another.
         let headers = self.source.headers.below(std::slice::from_ref(&package.directory));
         let options = SourceOptions { headers, ..self.source.clone() };
-        let project = driver.project(&package.files, &package.files, options, OtherFiles::Never, &mut advance);
+        let project = driver.project(&package.files, &package.files, options, OtherFiles::Never, None, &mut advance);
         let session: Session<'_, Survey> = Session::new(&project, self.analysis);
         let is_in_share = |number: usize| share.is_none_or(|share| number % share.of == share.number);
         let numbered = package.files.iter().enumerate();

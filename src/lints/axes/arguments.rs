@@ -67,19 +67,19 @@ pub(super) fn findings(file: &AxisFile<'_>) -> Vec<Finding> {
             *repeats.entry(key).or_default() += 1;
             findings.extend(finding(file, call, first, &conflicts).map(|finding| (key, call, finding)));
         } else if !bindings.is_empty() {
-            consistent.extend(alternatives(file, call));
+            consistent.extend(alternatives(call));
         }
     }
     findings.retain(|(key, call, _)| {
-        repeats[key] < MIN_CONVENTION && alternatives(file, call).is_none_or(|key| !consistent.contains(&key))
+        repeats[key] < MIN_CONVENTION && alternatives(call).is_none_or(|key| !consistent.contains(&key))
     });
     findings.into_iter().map(|(.., finding)| finding).collect()
 }
 
 /// Returns a key that is equal for calls that are in branches of the same construct and pass the same arguments, in any
 /// order. Such calls choose the order of the axes at run time.
-fn alternatives<'c>(file: &AxisFile<'_>, call: &'c CallWithAxes) -> Option<(ConstructId, &'c str, Vec<usize>)> {
-    let construct = file.tree.construct_of[call.statement].filter(|&id| file.tree.constructs[id].headers.len() > 1)?;
+fn alternatives(call: &CallWithAxes) -> Option<(ConstructId, &str, Vec<usize>)> {
+    let construct = call.choice?;
     let identity = |argument: &ArgumentSite| match argument.value {
         PassedValue::Integer(index) => 2 * index.set,
         PassedValue::Array(array, _) | PassedValue::Element(array) => 2 * array + 1,
@@ -93,8 +93,7 @@ fn bindings<'c>(file: &'c AxisFile<'_>, call: &'c CallWithAxes) -> Vec<AxisBindi
     let mut bindings = Vec::new();
     let dummies = file.model.signature(&call.callee).unwrap_or_default();
     for argument in &call.arguments {
-        let keyword = argument.keyword.map(|keyword| file.tree.names.text(keyword));
-        let Some(dummy) = dummy_for(dummies, argument.position, keyword) else { continue };
+        let Some(dummy) = dummy_for(dummies, argument.position, argument.keyword.as_deref()) else { continue };
         let rank = if dummy.is_array { dummy.variables.len() } else { 0 };
         let of_dimension = |array: usize, dimension: usize| {
             file.dimension(array, dimension).map_or(&[][..], |found| &found.witnesses[..])

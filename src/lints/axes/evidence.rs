@@ -194,7 +194,7 @@ pub(super) fn collect(view: &FileView<'_>) -> FileAxes {
         |value: &IndexSite| sites.sets[value.set].first().copied().filter(|_| value.origin == IndexOrigin::Variable);
     let mut definitions: Vec<_> = sites.assignments.iter().map(|site| (site.variable, copied(&site.value))).collect();
     definitions.dedup();
-    let calls = call_evidence(tree, &sites);
+    let calls = call_evidence(&sites);
     let squares = squares(&sites);
     FileAxes { variables: sites.variables, units, ties: ties.all, definitions, arrays, calls, squares }
 }
@@ -319,14 +319,13 @@ fn unit_evidence(tree: &Tree, sites: &FileSites, arrays: &[Vec<DimensionEvidence
     units
 }
 
-fn call_evidence(tree: &Tree, sites: &FileSites) -> Vec<CallEvidence> {
+fn call_evidence(sites: &FileSites) -> Vec<CallEvidence> {
     let (mut calls, mut seen) = (Vec::new(), FxHashSet::default());
     for call in &sites.calls {
         let mut arguments = Vec::new();
         for argument in &call.arguments {
             if let PassedValue::Integer(index) = argument.value {
-                let keyword = argument.keyword.map(|keyword| tree.names.text(keyword).to_owned());
-                arguments.push((argument.position, keyword, sites.sets[index.set].clone()));
+                arguments.push((argument.position, argument.keyword.clone(), sites.sets[index.set].clone()));
             }
         }
         let evidence = CallEvidence { procedure: call.unit.index(), callee: call.callee.clone(), arguments };

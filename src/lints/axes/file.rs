@@ -16,7 +16,7 @@ use super::sites::{FileSites, IndexSite, TupleRole, TupleSite};
 
 /// A file under analysis.
 pub(super) struct AxisFile<'a> {
-    pub tree: &'a Tree,
+    view: &'a FileView<'a>,
     pub model: &'a ProgramAxes,
     pub sites: FileSites,
     /// For each variable of the file, its index in the whole-program `ProgramAxes`.
@@ -61,7 +61,12 @@ impl<'a> AxisFile<'a> {
             compared.entry((unit, left)).or_default().push(right);
             compared.entry((unit, right)).or_default().push(left);
         }
-        AxisFile { tree: view.tree(), model, sites, variables, sets, dimensions, declarations, compared }
+        AxisFile { view, model, sites, variables, sets, dimensions, declarations, compared }
+    }
+
+    /// Returns the syntax tree. Only a finding needs it, so a cached file without findings is not parsed.
+    pub(super) fn tree(&self) -> &'a Tree {
+        self.view.tree()
     }
 
     /// Returns the axis of one of the file's variable sets.
@@ -115,7 +120,7 @@ impl<'a> AxisFile<'a> {
 
     /// Returns the source text of a part of a statement on one line.
     pub(super) fn text(&self, id: StatementId, span: Span) -> String {
-        let source = &self.tree.source;
+        let source = &self.tree().source;
         let joined = source.statements.get(id.index()).and_then(|statement| source.part_of(statement, span));
         let bytes = joined.unwrap_or_else(|| source.texts.bytes(span).to_vec());
         String::from_utf8_lossy(&bytes).split_whitespace().collect::<Vec<_>>().join(" ")
@@ -123,7 +128,7 @@ impl<'a> AxisFile<'a> {
 
     /// Returns the location of a span.
     pub(super) fn location(&self, span: Span) -> Location {
-        Location::from_span(&self.tree.source.texts, span)
+        Location::from_span(&self.tree().source.texts, span)
     }
 
     /// Returns a finding on a statement. A `doubt` lowers it to a note.
@@ -134,7 +139,7 @@ impl<'a> AxisFile<'a> {
         doubt: Option<AxisReason>,
         message: String,
     ) -> Finding {
-        let mut finding = Finding::new(rule, self.location(self.tree.statements[id].span), message);
+        let mut finding = Finding::new(rule, self.location(self.tree().statements[id].span), message);
         if let Some(doubt) = doubt {
             finding.lower(doubt);
         }
@@ -154,7 +159,7 @@ impl<'a> AxisFile<'a> {
 
     /// Suggests the only plausible replacement for a part of a statement, unless that part comes from a macro.
     pub(super) fn suggest(&self, finding: &mut Finding, id: StatementId, span: Span, replacement: String) {
-        if !self.tree.is_from_macro(id) {
+        if !self.tree().is_from_macro(id) {
             finding.replace(self.location(span), replacement);
         }
     }

@@ -206,6 +206,7 @@ impl<'t> IndexReader<'t> {
             || ends.iter().any(|end| !end.counters.is_empty());
         self.sites.ranges.push(RangeSite {
             statement: self.statement,
+            unit: self.unit,
             span,
             is_combined,
             ends: ends.map(|end| end.variables),

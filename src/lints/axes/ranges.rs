@@ -20,7 +20,7 @@ use super::uses::{IndexUse, IndexUses, Suspect};
 
 /// A range with one variable left blank, used to find similar ranges. It lists the variables in order, each with the
 /// end of the range at which it occurs. `None` is the blank.
-type RangePattern = (Option<UnitId>, usize, Vec<(usize, Option<usize>)>);
+type RangePattern = (UnitId, usize, Vec<(usize, Option<usize>)>);
 
 /// For each range pattern (a range with one variable left blank) and each axis, the variable of that axis that fills
 /// the blank, with an example statement. The value is `None` if several variables do.
@@ -197,7 +197,7 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
     /// one.
     fn replacement(&self, range: &RangeSite, wrong: BoundTerm, axis: usize) -> Option<String> {
         let (term, statement) = (*self.fillers().get(&self.pattern(range, wrong.span, axis))?)?;
-        (!self.file.tree.is_from_macro(statement)).then(|| self.file.text(statement, term.span))
+        (!self.file.tree().is_from_macro(statement)).then(|| self.file.text(statement, term.span))
     }
 
     fn fillers(&self) -> &Fillers {
@@ -217,7 +217,7 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
 
     fn pattern(&self, range: &RangeSite, gap: Span, axis: usize) -> RangePattern {
         let variables = terms(range).map(|(end, term)| (end, (term.span != gap).then_some(term.variable)));
-        (self.file.tree.unit_of[range.statement], axis, variables.collect())
+        (range.unit, axis, variables.collect())
     }
 }
 

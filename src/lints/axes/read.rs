@@ -25,6 +25,10 @@ const MAX_NESTING: usize = 32;
 
 /// Returns the tables of a file.
 pub(super) fn read_sites(view: &FileView<'_>) -> FileSites {
+    view.cached(&|| read_tree(view))
+}
+
+fn read_tree(view: &FileView<'_>) -> FileSites {
     let tree = view.tree();
     let mut reader = SiteReader(IndexReader::new(tree, view.names()));
     for (id, statement) in tree.statements.iter_enumerated() {
@@ -237,14 +241,16 @@ impl<'t> SiteReader<'t> {
     fn call(&mut self, procedure: &Reference) -> Option<()> {
         let [part] = &procedure.parts[..] else { return None };
         let callee = self.0.identities.procedure_key(self.0.resolved.symbol_at(self.0.statement, part.name.name)?)?;
+        let (tree, statement) = (self.0.tree, self.0.statement);
         let mut arguments = Vec::new();
         for (position, argument) in procedure.arguments().enumerate() {
             if let Some(value) = argument.expression().and_then(|value| self.passed(value)) {
-                let keyword = argument.keyword.map(|keyword| keyword.name);
+                let keyword = argument.keyword.map(|keyword| tree.names.text(keyword.name).to_owned());
                 arguments.push(ArgumentSite { position, keyword, span: argument.span, value });
             }
         }
-        self.0.sites.calls.push(CallWithAxes { statement: self.0.statement, unit: self.0.unit, callee, arguments });
+        let choice = tree.construct_of[statement].filter(|&id| tree.constructs[id].headers.len() > 1);
+        self.0.sites.calls.push(CallWithAxes { statement, unit: self.0.unit, callee, arguments, choice });
         Some(())
     }
 

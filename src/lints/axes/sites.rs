@@ -1,9 +1,10 @@
 //! The parts of a file that carry axes: ranges, subscripts, assignments of integers and calls.
 //!
-//! `read` builds these tables from the syntax tree. They are the input both of `collect` and of the rules.
+//! `read` builds these tables from the syntax tree. They are the input both of `collect` and of the rules. They
+//! are cached, because almost any edit changes the evidence, so that the rules must look at all files again.
 
 use camfort_source::Span;
-use camfort_syntax::{Name, StatementId, UnitId};
+use camfort_syntax::{ConstructId, Name, StatementId, UnitId};
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
@@ -39,7 +40,7 @@ pub(super) fn spelling(key: &str) -> &str {
 pub(super) const NO_VARIABLES: usize = 0;
 
 /// The tables of one file. Their entries refer to each other by index.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, Serialize, Deserialize)]
 pub(super) struct FileSites {
     pub variables: Vec<AxisVariable>,
     /// The distinct sets of variables that occur in indices and bounds. Each set is sorted.
@@ -59,7 +60,7 @@ pub(super) struct FileSites {
 }
 
 /// An array variable or an array component of a type.
-#[derive(Debug)]
+#[derive(Debug, Serialize, Deserialize)]
 pub(super) struct ArraySite {
     /// The program-wide identifier of the array, in the same form as the key of an [`AxisVariable`].
     pub key: String,
@@ -71,7 +72,7 @@ pub(super) struct ArraySite {
 }
 
 /// An occurrence of a variable in a bound.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub(super) struct BoundTerm {
     pub variable: usize,
     pub span: Span,
@@ -79,9 +80,10 @@ pub(super) struct BoundTerm {
 }
 
 /// The bounds of a loop, a section, or a declared or allocated dimension.
-#[derive(Debug)]
+#[derive(Debug, Serialize, Deserialize)]
 pub(super) struct RangeSite {
     pub statement: StatementId,
+    pub unit: UnitId,
     pub span: Span,
     /// The variables of the first and of the second bound. Loop variables are not listed.
     pub ends: [SmallVec<[BoundTerm; 2]>; 2],
@@ -98,7 +100,7 @@ pub(super) struct RangeSite {
 }
 
 /// The form of a subscript or an integer argument.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub(super) enum IndexOrigin {
     /// A loop variable plus a constant. Holds the index of the loop's range and the span of the variable.
     Counter(usize, Span),
@@ -115,7 +117,7 @@ pub(super) enum IndexOrigin {
 }
 
 /// One subscript, one pair of bounds or one integer argument.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub(super) struct IndexSite {
     pub span: Span,
     /// The variables in the index, as a position in `FileSites::sets`. A loop variable stands for the variables in the
@@ -125,7 +127,7 @@ pub(super) struct IndexSite {
 }
 
 /// The purpose of the parenthesised list after an array name.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub(super) enum TupleRole {
     /// An explicit shape or an allocation.
     Declaration,
@@ -136,7 +138,7 @@ pub(super) enum TupleRole {
 }
 
 /// An occurrence of an array with one subscript or pair of bounds per dimension, such as `a(i, 1:n)`.
-#[derive(Debug)]
+#[derive(Debug, Serialize, Deserialize)]
 pub(super) struct TupleSite {
     pub statement: StatementId,
     pub unit: UnitId,
@@ -149,7 +151,7 @@ pub(super) struct TupleSite {
 }
 
 /// An assignment to a variable, or its initial value.
-#[derive(Debug)]
+#[derive(Debug, Serialize, Deserialize)]
 pub(super) struct AssignmentSite {
     pub unit: UnitId,
     pub variable: usize,
@@ -157,26 +159,28 @@ pub(super) struct AssignmentSite {
 }
 
 /// A reference to a procedure by its name.
-#[derive(Debug)]
+#[derive(Debug, Serialize, Deserialize)]
 pub(super) struct CallWithAxes {
     pub statement: StatementId,
     pub unit: UnitId,
     /// The program-wide key that identifies the called procedure.
     pub callee: String,
     pub arguments: Vec<ArgumentSite>,
+    /// The construct around the call, if it has several branches.
+    pub choice: Option<ConstructId>,
 }
 
 /// An actual argument that may be associated with an axis: an integer or an array.
-#[derive(Debug)]
+#[derive(Debug, Serialize, Deserialize)]
 pub(super) struct ArgumentSite {
     pub position: usize,
-    pub keyword: Option<Name>,
+    pub keyword: Option<String>,
     pub span: Span,
     pub value: PassedValue,
 }
 
 /// The kinds of actual arguments that may carry an axis.
-#[derive(Debug)]
+#[derive(Debug, Serialize, Deserialize)]
 pub(super) enum PassedValue {
     Integer(IndexSite),
     /// A whole array or a section. Holds the array and the dimensions that are not removed by a scalar subscript.
@@ -186,7 +190,7 @@ pub(super) enum PassedValue {
 }
 
 /// A subroutine or function of the file.
-#[derive(Debug)]
+#[derive(Debug, Serialize, Deserialize)]
 pub(super) struct ProcedureSite {
     pub unit: UnitId,
     /// Each dummy argument with its name.
@@ -194,7 +198,7 @@ pub(super) struct ProcedureSite {
 }
 
 /// The kinds of dummy arguments.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub(super) enum DummySite {
     Integer(usize),
     Array(usize),

@@ -57,7 +57,7 @@ fn finding(file: &AxisFile<'_>, suspect: Suspect<'_>) -> Finding {
         let (both, text) = (Span::new(left.start, right.end.max(left.start)), |span| file.text(tuple.statement, span));
         let location = file.location(both);
         if location.start.line == location.end.line && left.end <= right.start {
-            let between = String::from_utf8_lossy(file.tree.source.texts.bytes(Span::new(left.end, right.start)));
+            let between = String::from_utf8_lossy(file.tree().source.texts.bytes(Span::new(left.end, right.start)));
             file.suggest(&mut finding, tuple.statement, both, format!("{}{between}{}", text(right), text(left)));
         }
     } else if let IndexOrigin::Counter(_, name) = index.origin

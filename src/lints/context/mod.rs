@@ -23,7 +23,7 @@ pub struct FileContext<'t> {
     pub view: &'t FileView<'t>,
     accesses: OnceCell<FileAccesses<'t>>,
     accesses_in_any_build: OnceCell<FileAccesses<'t>>,
-    procedures: IndexVec<UnitId, ProcedureFacts<'t>>,
+    procedures: OnceCell<IndexVec<UnitId, ProcedureFacts<'t>>>,
 }
 
 #[derive(Default)]
@@ -33,13 +33,13 @@ struct ProcedureFacts<'t> {
 }
 
 impl<'t> FileContext<'t> {
-    /// Creates the context of a file. Nothing is analysed yet.
+    /// Creates the context of a file. Nothing is parsed or analysed yet.
     pub fn new(view: &'t FileView<'t>) -> Self {
         FileContext {
             view,
             accesses: OnceCell::new(),
             accesses_in_any_build: OnceCell::new(),
-            procedures: view.tree().units.iter().map(|_| ProcedureFacts::default()).collect(),
+            procedures: OnceCell::new(),
         }
     }
 
@@ -89,17 +89,22 @@ impl<'f, 't> ProcedureContext<'f, 't> {
     /// Returns the references in the executable statements, by statement and by variable.
     pub fn mentions(self) -> &'f Mentions<'t> {
         let new = || Mentions::new(self.file.tree(), self.file.names(), self.statements());
-        self.file.procedures[self.id].mentions.get_or_init(new)
+        self.facts().mentions.get_or_init(new)
     }
 
     /// Returns the control flow, the loops and the data flow. Only reads of integer variables are recorded as uses.
     pub fn flow(self) -> &'f UnitFlow {
         let new = || flow::integer_flow(&self.file.accesses().procedures, self.id, self.mentions());
-        self.file.procedures[self.id].flow.get_or_init(new)
+        self.facts().flow.get_or_init(new)
     }
 
     /// Returns the reads and writes, each with its symbolic subscripts and its path condition.
     pub fn accesses(self) -> &'f UnitAccesses {
         self.file.accesses().unit(self.id)
+    }
+
+    fn facts(self) -> &'f ProcedureFacts<'t> {
+        let new = || self.file.tree().units.iter().map(|_| ProcedureFacts::default()).collect();
+        &self.file.procedures.get_or_init(new)[self.id]
     }
 }

@@ -1,14 +1,16 @@
 //! The *collect* phase: runs a function on every file of a project.
 
+use std::cell::RefCell;
 use std::hash::Hash;
 use std::ops::ControlFlow;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 
+use camfort_source::dependencies::Traced;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::workspace::{Driver, FileCache, FileView, Project, digest};
+use crate::workspace::{Driver, FileView, Project};
 
 /// Visits all files of a project, including those that the run does not report on.
 pub struct Collector<'p, 'c> {
@@ -17,7 +19,6 @@ pub struct Collector<'p, 'c> {
     replacement: Option<&'c FileView<'p>>,
     /// The threads to use; `None` for the calling thread.
     driver: Option<&'c Driver>,
-    cache: Option<&'c FileCache>,
     /// A callback that is invoked after each file.
     progress: Option<&'c mut dyn FnMut()>,
 }
@@ -37,7 +38,7 @@ impl<T> Collected<T> {
 impl<'p, 'c> Collector<'p, 'c> {
     /// Creates a collector that works on the calling thread.
     pub fn new(project: &'p Project) -> Self {
-        Collector { project, replacement: None, driver: None, cache: None, progress: None }
+        Collector { project, replacement: None, driver: None, progress: None }
     }
 
     /// Creates a collector for the project of `view`. The view's text replaces the project's version of that file.
@@ -50,31 +51,20 @@ impl<'p, 'c> Collector<'p, 'c> {
         Collector { driver: Some(driver), progress: Some(progress), ..Collector::new(project) }
     }
 
-    /// Makes the collector cache the data of each file. A function that is passed to [`Collector::collect`] must then
-    /// depend only on its file view, and no other such function may have the same result type.
-    #[must_use]
-    pub fn with_cache(self, cache: Option<&'c FileCache>) -> Self {
-        Collector { cache, ..self }
-    }
-
-    /// Returns the cache of per-file results, if the run has one.
-    pub fn cache(&self) -> Option<&FileCache> {
-        self.cache
-    }
-
     /// Returns the project whose files are visited.
     pub fn project(&self) -> &'p Project {
         self.project
     }
 
     /// Applies `collect` to every configuration of every file. A file that cannot be read, or on which `collect` fails
-    /// with an internal error, is omitted.
+    /// with an internal error, is omitted. The results are [cached](FileView::cached), so no other such function may
+    /// have the same result type.
     pub fn collect<T: Send + Serialize + DeserializeOwned>(
         &mut self,
         collect: &(dyn Fn(&FileView<'_>) -> T + Sync),
     ) -> Collected<T> {
         // Only a command has a driver. The editor's project lasts longer than one run.
-        let (project, cache, is_single_run) = (self.project, self.cache, self.driver.is_some());
+        let (project, is_single_run) = (self.project, self.driver.is_some());
         let replaced = self.replacement.map(FileView::path);
         let paths: Vec<&Path> = project.all_paths().filter(|&path| Some(path) != replaced).collect();
         let _phase = tracing::info_span!("collect", files = paths.len()).entered();
@@ -90,12 +80,12 @@ impl<'p, 'c> Collector<'p, 'c> {
                 }
                 entries
             };
-            let cached = || cache.map_or_else(compute, |cache| cache.get_or_compute(&view, &compute));
-            catch_unwind(AssertUnwindSafe(cached)).unwrap_or_default()
+            catch_unwind(AssertUnwindSafe(|| view.cached(&compute))).unwrap_or_default()
         };
+        let visit = |path: &&Path| Traced::new(|| visit(path));
         let mut files = Vec::with_capacity(paths.len() + 1);
-        let mut take = |file: Vec<(PathBuf, T)>| {
-            files.extend(file);
+        let mut take = |file: Traced<Vec<(PathBuf, T)>>| {
+            files.extend(file.into_inner());
             self.progress.iter_mut().for_each(|progress| progress());
         };
         match self.driver {
@@ -117,8 +107,9 @@ impl<'p, 'c> Collector<'p, 'c> {
         let (project, replaced) = (self.project, self.replacement.map(FileView::path));
         let paths: Vec<&Path> = project.all_paths().filter(|&path| Some(path) != replaced).collect();
         let one = |path: &&Path| catch_unwind(AssertUnwindSafe(|| project.read(path).ok().map(|view| visit(&view))));
+        let one = |path: &&Path| Traced::new(|| one(path));
         let results = self.driver.map_or_else(|| paths.iter().map(one).collect(), |driver| driver.map(&paths, one));
-        results.into_iter().flatten().flatten().chain(self.replacement.map(visit)).collect()
+        results.into_iter().flat_map(Traced::into_inner).flatten().chain(self.replacement.map(visit)).collect()
     }
 
     /// Returns a result that depends on `options` and on all files, from the cache if neither the options nor the files
@@ -128,9 +119,10 @@ impl<'p, 'c> Collector<'p, 'c> {
         options: &impl Hash,
         compute: &dyn Fn(&mut Self) -> T,
     ) -> T {
-        match self.cache.filter(|_| self.replacement.is_none()) {
-            Some(cache) => cache.get_or_combine(self.project, digest(options), &mut || compute(self)),
-            None => compute(self),
-        }
+        let project = self.project;
+        let Some(cache) = project.cache().filter(|_| self.replacement.is_none()) else { return compute(self) };
+        let cache = cache.with_variant(&(options, project.paths(), Vec::from_iter(project.all_paths())));
+        let collector = RefCell::new(self);
+        cache.get_or_compute_for(Path::new(""), project.options(), &|| compute(&mut collector.borrow_mut()))
     }
 }

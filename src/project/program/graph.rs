@@ -4,6 +4,7 @@
 //! branch, may reach every procedure with the called name or with a name that it is an alias for. Procedures with the
 //! same qualified name are not distinguished. The graph therefore over-approximates the calls.
 
+use camfort_source::dependencies::{FactDigests, FactKey, FactKind};
 use camfort_syntax::intrinsics::{self, library_procedure};
 use fixedbitset::FixedBitSet;
 use petgraph::Direction;
@@ -140,7 +141,7 @@ impl CallGraph {
 
     fn add_procedures(&mut self, index: usize, file: &FileGraph) {
         for ProcedureCallees { path, .. } in &file.procedures {
-            let name = path.rsplit(':').next().unwrap_or_default();
+            let name = simple_name(path);
             let node = self.edges.add_node(()).index();
             self.by_name.entry(name.to_owned()).or_default().push(node);
             self.by_path.entry(path.clone()).or_default().push(node);
@@ -157,10 +158,12 @@ impl CallGraph {
         let (name, form) = (callee.name.clone(), callee.form);
         let mut targets = CallTargets { name, form, procedures: Vec::new(), missing: Vec::new() };
         // A separate module procedure is not found by its qualified name, because its host is a submodule.
+        callee.resolved.iter().for_each(|path| procedure_key(simple_name(path)).record());
         if !callee.resolved.is_empty() && callee.resolved.iter().all(|path| self.by_path.contains_key(path)) {
             targets.procedures.extend(callee.resolved.iter().flat_map(|path| &self.by_path[path]));
         } else if form != CalleeForm::Indirect {
             for name in self.meanings(&callee.name) {
+                procedure_key(name).record();
                 match self.by_name.get(name) {
                     Some(procedures) => targets.procedures.extend(procedures),
                     None if self.aliases.contains_key(name) => {}
@@ -195,7 +198,19 @@ impl CallGraph {
 
     /// Returns the procedures with the given name.
     pub(super) fn named(&self, name: &str) -> &[usize] {
+        procedure_key(name).record();
         self.by_name.get(name).map_or(&[], Vec::as_slice)
+    }
+
+    /// Adds a hash of the meanings of each name. `describe` returns a hash of the effects of a procedure.
+    pub(super) fn add_digests(&self, digests: &mut FactDigests, describe: &dyn Fn(usize) -> u128) {
+        // The effects of the untimed procedures are facts about the variables that they change.
+        for (path, nodes) in self.by_path.iter().filter(|(path, _)| !path.is_empty()) {
+            nodes.iter().for_each(|&node| digests.add(procedure_key(simple_name(path)), &(path, describe(node))));
+        }
+        for (alias, targets) in &self.aliases {
+            targets.iter().for_each(|target| digests.add(procedure_key(alias), target));
+        }
     }
 
     /// Returns each file's untimed procedure: the placeholder for code that may run at any time.
@@ -248,4 +263,13 @@ impl CallGraph {
         }
         reached
     }
+}
+
+/// Returns the name of a procedure without its module and hosts.
+fn simple_name(path: &str) -> &str {
+    path.rsplit(':').next().unwrap_or_default()
+}
+
+fn procedure_key(name: &str) -> FactKey {
+    FactKey::new(FactKind::Procedure, name)
 }

@@ -1,17 +1,17 @@
 //! The facts that are collected from each file, and the whole-program model that combines them.
 
-use std::hash::Hash;
-use std::path::Path;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::calls::{DesignatedCalls, FileLinkage, ProgramCalls};
+use super::calls::{DesignatedCalls, FileCalls, FileLinkage, ProgramCalls};
 use super::collector::Collector;
 use super::data::{self, DataFacts, FileData};
 use super::effects::{FileEffects, ProgramEffects};
 use super::graph::{CallGraph, FileGraph};
 use super::scan::{FileScan, ScannedText};
-use crate::workspace::{FileCache, FileView, Project, SummaryCache, digest, serialised_digest};
+use crate::workspace::{FileView, Project, ResultCache};
 
 /// The contribution of one file to the [`ProgramModel`].
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -46,10 +46,12 @@ pub struct ProgramModel {
     pub effects: ProgramEffects,
     /// The facts about module variables, components and dummy arrays.
     pub data: DataFacts,
-    /// A hash of the model, or `None` if serialisation fails. It changes when a call, a side effect, a fact about data
-    /// or the line of such a fact changes.
-    pub digest: Option<u128>,
+    /// The project's cache, for results that may also depend on this model.
+    pub cache: Option<ResultCache>,
 }
+
+#[derive(Serialize, Deserialize)]
+struct CalleeFiles(Vec<PathBuf>);
 
 impl ProgramModel {
     /// Collects the facts of all files of a project and combines them.
@@ -58,22 +60,27 @@ impl ProgramModel {
         ProgramModel::solve(&files.parts(|model| model), collector.project())
     }
 
-    /// Returns the cache for summaries that depend on this model and on the given options.
-    pub fn summary_cache(&self, files: Option<&FileCache>, options: &impl Hash) -> Option<SummaryCache> {
-        Some(SummaryCache { files: files?.clone(), options: digest(options), program: self.digest? })
-    }
-
     /// Combines the facts of all files of a project.
     pub fn solve(files: &[(&Path, &FileModel)], project: &Project) -> Self {
         let calls: Vec<_> = files.iter().map(|&(path, model)| (path, &model.calls)).collect();
         let data: Vec<_> = files.iter().map(|&(path, model)| (path, &model.data)).collect();
         let graphs: Vec<_> = files.iter().map(|(_, model)| &model.graph).collect();
         let effects: Vec<_> = files.iter().map(|(_, model)| &model.effects).collect();
-        let effects_digest = serialised_digest(&(&graphs, &effects));
         let effects = ProgramEffects::solve(CallGraph::new(&graphs), &effects);
         let data = data::solve(&data, &effects);
         let calls = ProgramCalls::solve(&calls, project.paths());
-        let digest = effects_digest.map(|of_effects| digest(&(of_effects, calls.digest(), data.digest())));
-        ProgramModel { calls, effects, data, digest }
+        let cache = project.cache().map(|cache| {
+            let mut facts = calls.digests();
+            effects.add_digests(&mut facts);
+            data.add_digests(&mut facts);
+            cache.with_facts(Arc::new(facts))
+        });
+        ProgramModel { calls, effects, data, cache }
+    }
+
+    /// Returns the files that define the callees whose summaries a file needs.
+    pub fn callee_files(&self, view: &FileView<'_>) -> Vec<PathBuf> {
+        let find = || CalleeFiles(FileCalls::new(view, &self.calls).dependencies());
+        self.cache.as_ref().map_or_else(find, |cache| cache.get_or_compute(view, &find)).0
     }
 }

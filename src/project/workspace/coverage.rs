@@ -5,11 +5,12 @@ use std::collections::BTreeSet;
 use camfort_diagnostics::counts::{Additive, grouped};
 use camfort_semantics::names::NameNote;
 use camfort_source::{LineRole, SourceNote, line_role};
+use serde::{Deserialize, Serialize};
 
 use super::view::FileView;
 
 /// The coverage of one file or of a whole run, in all configurations. Lines of included files are not counted.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Coverage {
     files: usize,
     /// The number of lines, including comments and blank lines.

@@ -8,14 +8,12 @@ use std::path::{Path, PathBuf};
 use anyhow::anyhow;
 use camfort_semantics::names::ModuleSummary;
 use camfort_semantics::names::external::external_module;
-use rustc_hash::FxHashMap;
 
-use super::digest::digest;
 use super::in_order::in_order;
-use super::{FileView, ModuleSearch, Project, SourceOptions, discovery};
+use super::{FileView, ModuleSearch, Project, ResultCache, SourceOptions, discovery};
 
 /// The stack size of a thread. Deeply nested expressions are parsed recursively.
-const STACK_BYTES: usize = 64 << 20;
+pub(super) const STACK_BYTES: usize = 64 << 20;
 
 /// The thread pool of a run.
 #[derive(Debug)]
@@ -110,18 +108,21 @@ impl Driver {
         indexed: &[PathBuf],
         options: SourceOptions,
         others: OtherFiles<'_>,
+        cache: Option<&ResultCache>,
         mut looked: impl FnMut(),
     ) -> Project {
         let _phase = tracing::info_span!("index", files = indexed.len()).entered();
         let (mut modules, mut used, mut inclusions) = (Vec::new(), HashSet::new(), Vec::new());
-        let mut declarations = Vec::new();
         let search = ModuleSearch::new(&options);
+        let look = |path: &PathBuf| match cache {
+            Some(cache) => cache.get_or_compute_for(path, &options, &|| search.look(path)),
+            None => search.look(path),
+        };
         self.each(
             indexed,
-            |path| (path.clone(), search.look(path)),
+            |path| (path.clone(), look(path)),
             |(path, found)| {
                 inclusions.push((path, found.included));
-                declarations.push(found.declarations);
                 modules.extend(found.modules);
                 used.extend(found.used);
                 looked();
@@ -133,8 +134,7 @@ impl Driver {
             OtherFiles::Always(find) => find(),
             OtherFiles::ForMissingModules(_) | OtherFiles::Never => Vec::new(),
         };
-        let found = self.map(&other_paths, |path| search.look(path));
-        declarations.extend(found.iter().map(|file| file.declarations));
+        let found = self.map(&other_paths, look);
         let found: Vec<Vec<ModuleSummary>> = found.into_iter().map(|file| file.modules).collect();
         // A module or external function in the named files hides its namesakes, so that the user can choose among them.
         let given: HashSet<String> = modules.iter().map(|module| module.name.clone()).collect();
@@ -147,8 +147,7 @@ impl Driver {
             module.external_functions.retain(|function| !given_functions.contains(&function.name));
             modules.push(module);
         }
-        let declarations = digest(&(declarations, indexed, &other_paths, digest_of_bodies(&modules)));
-        Project::new(paths, modules, options).with_inclusions(inclusions).with_rest(other_paths, declarations)
+        Project::new(paths, modules, options).with_inclusions(inclusions).with_rest(other_paths)
     }
 
     /// Processes files of a project as [`Driver::each`] does. An internal error in one file does not affect the others.
@@ -174,18 +173,6 @@ impl Driver {
             None => ControlFlow::Continue(()),
         })
     }
-}
-
-/// Returns a hash of the properties of executable statements that other files can observe: whether modules or functions
-/// with the same name are identical, and whether an external function has side effects.
-fn digest_of_bodies(modules: &[ModuleSummary]) -> u128 {
-    let functions = || modules.iter().flat_map(|module| &module.external_functions);
-    let bodies = modules.iter().map(|module| (&module.name, module.fingerprint));
-    let bodies = bodies.chain(functions().map(|function| (&function.name, function.fingerprint)));
-    let mut first_copies = FxHashMap::default();
-    let copies: Vec<usize> =
-        bodies.enumerate().map(|(index, body)| *first_copies.entry(body).or_insert(index)).collect();
-    digest(&(copies, functions().map(|function| function.has_side_effects).collect::<Vec<_>>()))
 }
 
 /// Returns whether any of these module names is neither among `modules` nor a known external module.

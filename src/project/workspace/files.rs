@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use camfort_diagnostics::edit::refuse_escaping_links;
+use camfort_source::dependencies::record_file;
 use camfort_source::prescan::ReadFile;
 use rustc_hash::FxHashSet;
 
@@ -139,18 +140,20 @@ impl Files {
         })
     }
 
-    /// Reads a file.
+    /// Reads a file, and records it as a dependency of the current computation.
     ///
     /// # Errors
     ///
     /// When the file is missing or cannot be read.
     pub fn read(&self, path: &Path) -> io::Result<Vec<u8>> {
+        record_file(path);
         (self.0)(path)
     }
 
     /// Returns the function that reads files, for code that does not know this type.
     pub(super) fn function(&self) -> ReadFile {
-        self.0.clone()
+        let files = self.clone();
+        Arc::new(move |path| files.read(path))
     }
 }
 

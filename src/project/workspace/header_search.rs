@@ -8,6 +8,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use camfort_diagnostics::paths;
 use camfort_source::HeaderChoice;
+use camfort_source::dependencies::record_header;
 use rustc_hash::FxHashMap;
 
 use super::digest::digest;
@@ -125,6 +126,7 @@ impl HeaderSearch {
 
 impl HeaderIndex {
     fn candidates(&self, name: &str) -> HeaderCandidates {
+        record_header(name);
         let known = || self.candidates.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(candidates) = known().get(name) {
             return Arc::clone(candidates);

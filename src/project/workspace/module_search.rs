@@ -9,17 +9,17 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use camfort_semantics::names::{self, ModuleSummary};
+use camfort_source::dependencies::record_file;
 use camfort_source::{BranchScope, Configuration, Prescanned, paths_of_included};
-use camfort_syntax::{StatementKind, Tree};
 use memchr::memmem;
+use serde::{Deserialize, Serialize};
 
-use super::digest::digest;
 use super::openings::{MODULE, Openings, holds_word};
 use super::options::SourceOptions;
 use super::reading::{branch_model, first_prescan, parse_declarations, parse_declarations_in};
 
 /// The module dependencies of a file.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, Serialize, Deserialize)]
 pub struct FileModules {
     /// The modules and external functions of the file. If any of them differs in another preprocessor configuration,
     /// the [merged](ModuleSummary::is_merged) summaries follow.
@@ -28,8 +28,6 @@ pub struct FileModules {
     pub used: HashSet<String>,
     /// The files that the file includes directly or indirectly, according to a quick scan of its text.
     pub included: HashSet<PathBuf>,
-    /// A hash of the statements from which `modules` were derived. It ignores most executable statements.
-    pub declarations: u128,
 }
 
 /// A source file, with the directories in which its includes are looked for.
@@ -58,29 +56,25 @@ impl<'o> ModuleSearch<'o> {
     pub fn look(&self, path: &Path) -> FileModules {
         let Ok(bytes) = self.options.files.read(path) else { return FileModules::default() };
         let openings = Openings::from_text(&bytes);
-        let (modules, declarations) = match self.may_export(path, &bytes, &openings) {
-            true => self.summaries(path, &bytes, &openings),
-            false => (Vec::new(), 0),
-        };
+        let may_export = self.may_export(path, &bytes, &openings);
+        let modules = if may_export { self.summaries(path, &bytes, &openings) } else { Vec::new() };
         let mut used = HashSet::new();
         used.extend(modules.iter().flat_map(|module| &module.uses).map(|declared| declared.module.clone()));
         let mut included = HashSet::new();
         self.note_used(&self.source(path), path, &openings, &mut used, &mut included);
-        FileModules { modules, used, included, declarations }
+        FileModules { modules, used, included }
     }
 
     /// Returns a file's module summaries in the primary configuration, followed by the summaries merged over all
-    /// configurations if these differ. Also returns the hash for [`FileModules::declarations`].
-    fn summaries(&self, path: &Path, bytes: &[u8], openings: &Openings) -> (Vec<ModuleSummary>, u128) {
+    /// configurations if these differ.
+    fn summaries(&self, path: &Path, bytes: &[u8], openings: &Openings) -> Vec<ModuleSummary> {
         let tree = parse_declarations(path, bytes, self.options);
         let mut summaries = names::summarise(&tree);
         // Other files know only the names of external functions, and headers do not change these.
         let scope = if openings.function && !openings.module { BranchScope::Code } else { BranchScope::Declarations };
         let mut further = Vec::new();
-        let mut declarations = digest_of_declarations(&tree);
         for configuration in self.further_configurations(path, bytes, &tree.source, scope) {
             let tree = parse_declarations_in(path, bytes, self.options, &configuration);
-            declarations = digest(&(declarations, digest_of_declarations(&tree)));
             let variant = names::summarise(&tree);
             if variant != summaries {
                 further.extend(variant);
@@ -89,7 +83,7 @@ impl<'o> ModuleSearch<'o> {
         if !further.is_empty() {
             summaries.extend(names::merge_branches([summaries.clone(), further].concat()));
         }
-        (summaries, declarations)
+        summaries
     }
 
     fn further_configurations(
@@ -102,7 +96,7 @@ impl<'o> ModuleSearch<'o> {
         if self.options.max_configurations == 0 || primary.inactive.is_empty() {
             return Vec::new();
         }
-        branch_model(path, bytes, primary.form, self.options, None)
+        branch_model(path, bytes, primary.form, self.options)
             .further_configurations(scope, self.options.max_configurations)
     }
 
@@ -141,6 +135,7 @@ impl<'o> ModuleSearch<'o> {
         let in_project =
             std::iter::once(name).filter_map(|name| Some(self.options.headers.find(source.path, name)?.path));
         paths_of_included(including, name, &source.include_path).chain(in_project).find_map(|path| {
+            record_file(&path);
             let found = known().get(&path).cloned();
             let openings = found.unwrap_or_else(|| {
                 let bytes = self.options.files.read(&path).ok().filter(|_| self.options.roots.enclose(&path));
@@ -207,13 +202,6 @@ impl<'o> ModuleSearch<'o> {
         known().insert(path, may_bring);
         may_bring
     }
-}
-
-/// Returns a hash of the statements of a tree, without the executable ones that the parser replaced by CONTINUE.
-fn digest_of_declarations(tree: &Tree) -> u128 {
-    let statements = tree.statements.iter().zip(&tree.source.statements);
-    let kept = statements.filter(|(statement, _)| statement.kind != StatementKind::Continue);
-    digest(&kept.map(|(_, logical)| tree.source.text(logical)).collect::<Vec<_>>())
 }
 
 #[cfg(test)]

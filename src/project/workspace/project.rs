@@ -7,13 +7,15 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use camfort_semantics::names::{BuildTargets, ModuleIndex, ModuleSummary};
+use camfort_source::dependencies::{FactDigests, FactKey, FactKind};
 use camfort_source::form::guess_form;
 use camfort_source::{Configuration, Prescanned, SourceForm};
 use camfort_syntax::Tree;
 use rustc_hash::{FxHashMap, FxHashSet, FxHasher};
+use serde::{Deserialize, Serialize};
 
+use super::cache::ResultCache;
 use super::discovery::RealPaths;
-use super::lookups::IncludeLookups;
 use super::module_search::ModuleSearch;
 use super::options::SourceOptions;
 use super::reading::{self, prescan_like};
@@ -36,8 +38,7 @@ pub struct Project {
     paths: Vec<PathBuf>,
     /// Further files of the same program. They contribute facts, but a run does not report on them.
     other_paths: Vec<PathBuf>,
-    /// A hash of the paths of all files and of their declarations.
-    declarations_digest: u128,
+    cache: Option<ResultCache>,
     /// The project's file paths with symbolic links resolved, computed on first use.
     real_paths: OnceLock<HashSet<PathBuf>>,
     /// Resolves symbolic links for [`Project::includers`], which is called for every file.
@@ -46,8 +47,6 @@ pub struct Project {
     /// The files that include each included file (with links resolved), computed on first use.
     includers: OnceLock<HashMap<PathBuf, Vec<PathBuf>>>,
     pub(super) parsed: ParsedFiles,
-    /// The places in which all views have looked for included files.
-    pub(super) lookups: Arc<IncludeLookups>,
 }
 
 impl Project {
@@ -82,13 +81,12 @@ impl Project {
             options,
             paths: paths.to_vec(),
             other_paths: Vec::new(),
-            declarations_digest: 0,
+            cache: None,
             real_paths: OnceLock::new(),
             resolver: Mutex::default(),
             inclusions: Vec::new(),
             includers: OnceLock::new(),
             parsed: ParsedFiles::default(),
-            lookups: Arc::default(),
         }
     }
 
@@ -99,16 +97,31 @@ impl Project {
         self
     }
 
-    /// Adds the files that belong to the same program but on which a run does not report, and the hash of the
-    /// declarations of all files.
+    /// Adds the files that belong to the same program but on which a run does not report.
     #[must_use]
-    pub(super) fn with_rest(self, other_paths: Vec<PathBuf>, declarations_digest: u128) -> Project {
-        Project { other_paths, declarations_digest, ..self }
+    pub(super) fn with_rest(self, other_paths: Vec<PathBuf>) -> Project {
+        Project { other_paths, ..self }
     }
 
-    /// Returns a hash that changes whenever the names in some file may resolve differently.
-    pub(super) fn declarations_digest(&self) -> u128 {
-        self.declarations_digest
+    /// Lets the analyses of this project reuse results. This must be the last step in building the project.
+    #[must_use]
+    pub fn with_cache(self, cache: Option<&ResultCache>) -> Project {
+        let Some(cache) = cache else { return self };
+        let indices = [Some(&self.index), self.merged_index.as_ref()];
+        let mut facts = FactDigests::default();
+        indices.iter().flatten().for_each(|index| index.add_digests(&mut facts));
+        facts.add(files_key(), &self.paths);
+        for (file, included) in &self.inclusions {
+            included.iter().for_each(|included| facts.add(files_key(), &(file, included)));
+        }
+        // Results contain the ids of derived types.
+        let types = indices.map(|index| index.map(ModuleIndex::type_names));
+        Project { cache: Some(cache.with_facts(Arc::new(facts)).with_variant(&types)), ..self }
+    }
+
+    /// Returns the cache of results, if the run has one.
+    pub fn cache(&self) -> Option<&ResultCache> {
+        self.cache.as_ref()
     }
 
     /// Keeps only the included files that `is_own` accepts as part of the project.
@@ -124,6 +137,7 @@ impl Project {
     /// Returns the source files that include the file `included`, in path order. Only included files that belong to the
     /// project are tracked.
     pub fn includers(&self, included: &Path) -> &[PathBuf] {
+        files_key().record();
         let index = || {
             let mut real_paths: HashMap<&Path, Option<PathBuf>> = HashMap::new();
             let mut includers: HashMap<PathBuf, Vec<PathBuf>> = HashMap::new();
@@ -190,9 +204,9 @@ impl Project {
         let lock = || self.switches.lock().unwrap_or_else(PoisonError::into_inner);
         let known = lock().get(file).cloned();
         known.unwrap_or_else(|| {
-            let bytes = self.options.files.read(file).unwrap_or_default();
-            let model = reading::branch_model(file, &bytes, guess_form(file, &bytes), &self.options, None);
-            let switches = Arc::new(model.switches());
+            let view = self.view(file, self.options.files.read(file).unwrap_or_default());
+            let model = || reading::branch_model(file, view.bytes(), guess_form(file, view.bytes()), &self.options);
+            let switches = Arc::new(view.cached(&|| Switches(model().switches())).0);
             lock().insert(file.to_path_buf(), Arc::clone(&switches));
             switches
         })
@@ -200,6 +214,7 @@ impl Project {
 
     /// Returns whether a file belongs to the project.
     pub fn is_given(&self, path: &Path) -> bool {
+        files_key().record();
         let real = |path: &Path| path.canonicalize().ok();
         let real_paths = || self.paths.iter().filter_map(|path| real(path)).collect();
         real(path).is_some_and(|path| self.real_paths.get_or_init(real_paths).contains(&path))
@@ -239,6 +254,14 @@ impl Project {
         let files = self.options.files.clone().with_overlay(overlay);
         Project::new(&[], Vec::new(), SourceOptions { files, ..self.options.clone() })
     }
+}
+
+/// The macros that the conditionals of a file test.
+#[derive(Serialize, Deserialize)]
+struct Switches(FxHashSet<String>);
+
+fn files_key() -> FactKey {
+    FactKey::new(FactKind::Files, &())
 }
 
 pub(super) fn fingerprint(source: &Prescanned) -> u64 {

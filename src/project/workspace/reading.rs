@@ -17,7 +17,6 @@ use camfort_syntax::{ConstructKind, StatementKind, Tree, nesting};
 use super::build_description::macro_name;
 use super::expansion::{ExpandedText, not_expanded};
 use super::forms::{FixedLineLength, SpecialFile};
-use super::lookups::IncludeLookups;
 use super::options::SourceOptions;
 use super::syntax_faults::fails_only_by_design;
 
@@ -37,18 +36,12 @@ struct LineLayout {
 
 /// Parses a file in its primary configuration.
 pub fn parse(path: &Path, bytes: &[u8], options: &SourceOptions) -> Tree {
-    parse_in(path, bytes, options, &Configuration::default(), None)
+    parse_in(path, bytes, options, &Configuration::default())
 }
 
-/// Parses a file in a configuration, and records the search for included files in `lookups`.
-pub(super) fn parse_in(
-    path: &Path,
-    bytes: &[u8],
-    options: &SourceOptions,
-    configuration: &Configuration,
-    lookups: Option<&Arc<IncludeLookups>>,
-) -> Tree {
-    let reading = PendingFile { lookups, ..PendingFile::new(path, bytes, options, configuration) };
+/// Parses a file in a configuration.
+pub(super) fn parse_in(path: &Path, bytes: &[u8], options: &SourceOptions, configuration: &Configuration) -> Tree {
+    let reading = PendingFile::new(path, bytes, options, configuration);
     reading.parse_from(reading.first_prescan())
 }
 
@@ -101,15 +94,9 @@ pub(super) fn prescan_like(
 }
 
 /// Returns the conditions of a file's preprocessor branches. The file is read in the source form `form`.
-pub(super) fn branch_model(
-    path: &Path,
-    bytes: &[u8],
-    form: SourceForm,
-    options: &SourceOptions,
-    lookups: Option<&Arc<IncludeLookups>>,
-) -> BranchModel {
+pub(super) fn branch_model(path: &Path, bytes: &[u8], form: SourceForm, options: &SourceOptions) -> BranchModel {
     let primary = Configuration::default();
-    let reading = PendingFile { lookups, ..PendingFile::new(path, bytes, options, &primary) };
+    let reading = PendingFile::new(path, bytes, options, &primary);
     BranchModel::new(path, reading.text(), form, &reading.prescan_options(reading.first_layout()))
 }
 
@@ -127,8 +114,6 @@ struct PendingFile<'f> {
     /// The requested form and line length.
     form: FormChoice,
     length: FixedLineLength,
-    /// The record of the search for included files, if one is wanted.
-    lookups: Option<&'f Arc<IncludeLookups>>,
 }
 
 impl<'f> PendingFile<'f> {
@@ -142,18 +127,7 @@ impl<'f> PendingFile<'f> {
         let length =
             special.fixed_line_length.or(chosen_length).or_else(|| build?.fixed_line_length).unwrap_or_default();
         let build_defines = build.map_or(&[][..], |build| &build.defines);
-        PendingFile {
-            path,
-            bytes,
-            options,
-            configuration,
-            special,
-            build_defines,
-            expansion,
-            form,
-            length,
-            lookups: None,
-        }
+        PendingFile { path, bytes, options, configuration, special, build_defines, expansion, form, length }
     }
 
     /// Returns the text to parse: the output of the user's preprocessor command if there is any, or else the file's
@@ -186,7 +160,7 @@ impl<'f> PendingFile<'f> {
         let defines = defines.chain(self.special.defines.iter().copied());
         let defines = defines.filter(|define| !undefines.iter().any(|name| name == macro_name(define)));
         let (headers, source) = (headers.clone(), self.path.to_path_buf());
-        let options = PrescanOptions {
+        PrescanOptions {
             form: layout.form,
             fixed_line_length: layout.columns,
             include_directories: self.options.include_path(self.path),
@@ -196,10 +170,6 @@ impl<'f> PendingFile<'f> {
             may_include: roots.function(),
             find_header: Arc::new(move |name: &str| headers.find(&source, name)),
             configuration: self.configuration.clone(),
-        };
-        match self.lookups {
-            Some(lookups) => lookups.recording(options),
-            None => options,
         }
     }
 

@@ -1,26 +1,30 @@
 //! Per-file summaries: the facts that an analysis exports from one file to others, apart from module declarations. Each
 //! file is summarised when another file first needs it, and the result is cached.
 
-use std::cell::{Cell, RefCell};
 use std::collections::{BTreeSet, HashMap};
-use std::hash::{Hash, Hasher};
+use std::hash::Hash;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicU8, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
+use camfort_source::dependencies::{Traced, untraced};
 use camfort_source::{Configuration, limits};
-use rustc_hash::FxHasher;
+use camfort_syntax::Tree;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use super::order::{FileDependencies, Order, SccId};
-use super::{FileCache, FileView, Project};
+use super::{FileView, Project, ResultCache};
+use crate::program::calls::PublicProcedures;
 
 /// The maximum depth of cross-file summary lookups.
 const MAX_SUMMARY_DEPTH: u8 = 3;
+/// The lookup depth of a computation that reached the limit.
+const LIMIT_REACHED: u8 = u8::MAX;
 
 /// A table that several threads fill. Two threads may compute the same entry at once, with equal results.
 #[derive(Debug)]
-struct SharedTable<K, T>(Mutex<HashMap<K, Option<Arc<T>>>>);
+struct SharedTable<K, T>(Mutex<HashMap<K, Arc<T>>>);
 
 impl<K, T> Default for SharedTable<K, T> {
     fn default() -> Self {
@@ -29,18 +33,18 @@ impl<K, T> Default for SharedTable<K, T> {
 }
 
 impl<K: Eq + Hash, T> SharedTable<K, T> {
-    fn get(&self, key: &K) -> Option<Option<Arc<T>>> {
+    fn get(&self, key: &K) -> Option<Arc<T>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).get(key).cloned()
     }
 
-    fn extend(&self, entries: impl Iterator<Item = (K, Option<Arc<T>>)>) {
+    fn extend(&self, entries: impl Iterator<Item = (K, Arc<T>)>) {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).extend(entries);
     }
 }
 
 /// A cache with one value per file. An unreadable file has `None`.
 #[derive(Debug)]
-pub struct PerFile<T>(SharedTable<PathBuf, T>);
+pub struct PerFile<T>(SharedTable<PathBuf, Traced<Option<Arc<T>>>>);
 
 impl<T> Default for PerFile<T> {
     fn default() -> Self {
@@ -52,11 +56,12 @@ impl<T> PerFile<T> {
     /// Returns the value for a file, computing it if necessary.
     pub fn get(&self, file: &Path, find_out: impl FnOnce(&Path) -> Option<T>) -> Option<Arc<T>> {
         let key = file.to_path_buf();
-        self.0.get(&key).unwrap_or_else(|| {
-            let found = find_out(file).map(Arc::new);
-            self.0.extend(std::iter::once((key, found.clone())));
+        let found = self.0.get(&key).unwrap_or_else(|| {
+            let found = Arc::new(Traced::new(|| find_out(file).map(Arc::new)));
+            self.0.extend(std::iter::once((key, Arc::clone(&found))));
             found
-        })
+        });
+        found.get().clone()
     }
 }
 
@@ -75,13 +80,13 @@ pub struct FileSummaries<S> {
 #[derive(Debug)]
 struct Limited<S> {
     /// The summary, or `None` if the file cannot be read.
-    summary: Option<Arc<S>>,
-    /// The lookup depth that the computation needed, or `None` if it reached the limit.
-    depth: Option<u8>,
+    summary: Traced<Option<Arc<S>>>,
+    /// The lookup depth that the computation needed, or [`LIMIT_REACHED`].
+    depth: u8,
 }
 
 /// A summary with a hash of the bytes from which it was computed.
-type StampedSummary<S> = Option<(u64, Arc<S>)>;
+type StampedSummary<S> = Option<(u128, Arc<S>)>;
 
 impl<S> Default for FileSummaries<S> {
     fn default() -> Self {
@@ -108,59 +113,65 @@ pub struct SummaryLookup<'s, S> {
     cycle: Option<SccId>,
     /// The number of further cross-file lookups that may be nested within the requesting file's dependency cycle.
     files: u8,
-    /// The lookup depth used so far, or `None` if the limit was reached.
-    depth: Cell<Option<u8>>,
-    /// The files whose summaries have been requested.
-    requested: RefCell<BTreeSet<PathBuf>>,
+    /// The lookup depth used so far, or [`LIMIT_REACHED`].
+    depth: AtomicU8,
+    /// The procedures whose summaries have been requested.
+    requested: Mutex<BTreeSet<ProcedureKey>>,
 }
 
-/// A summary that can be stored between runs.
+/// A procedure that other files can call.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+struct ProcedureKey {
+    /// The file that defines the procedure.
+    file: PathBuf,
+    /// The procedure's module, or `None` for an external procedure.
+    module: Option<String>,
+    /// The procedure's name.
+    name: String,
+}
+
+/// A summary that can be stored between runs. Other files use it only through [`SummaryLookup::of_procedure`].
 pub trait StoredSummary: Serialize + DeserializeOwned {
-    /// Returns a hash of the part of the summary that other files use, or `None` if it cannot be computed.
-    fn exported_digest(&self) -> Option<u128>;
-}
+    /// The summary of one procedure.
+    type Procedure: Clone + Serialize;
 
-/// The cache for the summaries of an analysis, with hashes of its options and of the program model.
-#[derive(Clone, Debug)]
-pub struct SummaryCache {
-    /// The stored entries.
-    pub files: FileCache,
-    /// A hash of the options of the analysis. Summaries for different options are stored side by side.
-    pub options: u128,
-    /// A hash of the facts about the whole program. A summary for other facts is replaced.
-    pub program: u128,
-}
-
-/// A stored summary with the hashes of its inputs.
-#[derive(Serialize, Deserialize)]
-struct SummaryEntry<S> {
-    program: u128,
-    /// The exported digest of each summary that was used, in the order of the paths.
-    used: Vec<(PathBuf, u128)>,
-    summary: S,
+    /// Returns the part of the summary that other files use.
+    fn procedures(&self) -> &PublicProcedures<Self::Procedure>;
 }
 
 impl<S: StoredSummary> SummaryLookup<'_, S> {
-    /// Returns the stored summary of a file if its text, the facts about the program and the summaries that it used are
-    /// all unchanged. Otherwise calls `summarise` and stores the result. `summarise` must get the summaries of other
-    /// files from this lookup.
-    pub fn load_or(&self, cache: Option<&SummaryCache>, view: &FileView<'_>, summarise: &dyn Fn() -> S) -> S {
-        let Some(&SummaryCache { ref files, options, program }) = cache else { return summarise() };
-        let variant = (options, view.configuration(), self.files);
-        let digest_of = |file: &Path| self.of_file(file).map_or(Some(0), |summary| summary.exported_digest());
-        if let Some(entry) = files.load::<SummaryEntry<S>>(view, &variant)
-            && entry.program == program
-            && entry.used.iter().all(|(file, stored)| digest_of(file) == Some(*stored))
-        {
-            return entry.summary;
-        }
-        tracing::debug!(path = ?view.path(), "no valid summary is stored");
-        let summary = summarise();
-        let used = self.requested.take().into_iter().map(|file| digest_of(&file).map(|digest| (file, digest)));
-        let Some(used) = used.collect() else { return summary };
-        let entry = SummaryEntry { program, used, summary };
-        files.store(view, &variant, &entry);
-        entry.summary
+    /// Returns the summary of a procedure in another file, as the file `from` sees it.
+    pub fn of_procedure(&self, file: &Path, module: Option<&str>, name: &str, from: &Tree) -> Option<S::Procedure> {
+        self.note_request(file, module, name);
+        untraced(|| self.of_file(file))?.procedures().get(module, name, from).cloned()
+    }
+
+    /// Returns a hash of the summary of a procedure in another file, or `None` if it cannot be computed. The procedure
+    /// counts as used.
+    pub fn digest_of(&self, file: &Path, module: Option<&str>, name: &str) -> Option<u128> {
+        self.note_request(file, module, name);
+        self.probe(file, module, name)
+    }
+
+    fn note_request(&self, file: &Path, module: Option<&str>, name: &str) {
+        let key = ProcedureKey { file: file.to_path_buf(), module: module.map(str::to_owned), name: name.to_owned() };
+        self.requested.lock().unwrap_or_else(PoisonError::into_inner).insert(key);
+    }
+
+    fn probe(&self, file: &Path, module: Option<&str>, name: &str) -> Option<u128> {
+        untraced(|| self.of_file(file)).map_or(Some(0), |summary| summary.procedures().digest(module, name))
+    }
+
+    /// Returns the stored summary of a file if everything that it used is unchanged, including the summaries of its
+    /// callees. Otherwise calls `summarise` and stores the result. `summarise` must get other summaries from this lookup.
+    pub fn load_or(&self, cache: Option<&ResultCache>, view: &FileView<'_>, summarise: &dyn Fn() -> S) -> S {
+        let Some(cache) = cache else { return summarise() };
+        let digest_of = |callee: &ProcedureKey| self.probe(&callee.file, callee.module.as_deref(), &callee.name);
+        cache.with_variant(&self.files).get_or_probe(view, &digest_of, &|| {
+            let summary = summarise();
+            let requested = std::mem::take(&mut *self.requested.lock().unwrap_or_else(PoisonError::into_inner));
+            (summary, requested.into_iter().map(|callee| (callee.clone(), digest_of(&callee))).collect())
+        })
     }
 }
 
@@ -180,8 +191,8 @@ impl<'s, S> SummaryLookup<'s, S> {
             configuration: None,
             cycle: None,
             files: MAX_SUMMARY_DEPTH,
-            depth: Cell::new(Some(0)),
-            requested: RefCell::default(),
+            depth: AtomicU8::new(0),
+            requested: Mutex::default(),
         }
     }
 
@@ -197,8 +208,8 @@ impl<'s, S> SummaryLookup<'s, S> {
             configuration: None,
             cycle,
             files,
-            depth: Cell::new(Some(0)),
-            requested: RefCell::default(),
+            depth: AtomicU8::new(0),
+            requested: Mutex::default(),
             ..*self
         }
     }
@@ -206,9 +217,6 @@ impl<'s, S> SummaryLookup<'s, S> {
     /// Returns the summary of a file. Returns `None` if the file is unreadable, if the requesting file's macro
     /// overrides may change it, or if too many summaries are already in progress.
     pub fn of_file(&self, file: &Path) -> Option<Arc<S>> {
-        if !self.requested.borrow().contains(file) {
-            self.requested.borrow_mut().insert(file.to_path_buf());
-        }
         if self.configuration.is_some_and(|configuration| self.project.is_affected(file, configuration)) {
             return None;
         }
@@ -231,7 +239,7 @@ impl<'s, S> SummaryLookup<'s, S> {
             let others = self.inner(None, MAX_SUMMARY_DEPTH).in_configuration(view.configuration());
             return Arc::new((self.summarise)(view, &others));
         }
-        let own = fingerprint(view.bytes());
+        let own = view.text_digest();
         let mut cycle = None;
         if let Some(asks) = self.asks {
             self.explore(asks, view.path(), Some(view));
@@ -264,7 +272,7 @@ impl<'s, S> SummaryLookup<'s, S> {
         };
         let make = |view: &FileView<'_>| {
             let made = (self.summarise)(view, &self.inner(Some(cycle), MAX_SUMMARY_DEPTH));
-            (fingerprint(view.bytes()), Arc::new(made))
+            (view.text_digest(), Arc::new(made))
         };
         let found = cell.get_or_init(|| match view {
             Some(view) => Some(make(view)),
@@ -277,31 +285,24 @@ impl<'s, S> SummaryLookup<'s, S> {
     fn limited(&self, file: &Path) -> Option<Arc<S>> {
         let Some(files) = self.files.checked_sub(1) else {
             limits::report!(MAX_SUMMARY_DEPTH);
-            self.depth.set(None);
+            self.depth.store(LIMIT_REACHED, Ordering::Relaxed);
             return None;
         };
         let key = (file.to_path_buf(), files);
-        let known = self.known.limited.get(&key).flatten().unwrap_or_else(|| self.find_out(file, files));
-        let depth = self.depth.get().zip(known.depth).map(|(own, of_file)| own.max(of_file + 1));
-        self.depth.set(depth);
-        known.summary.clone()
+        let known = self.known.limited.get(&key).unwrap_or_else(|| self.find_out(file, files));
+        self.depth.fetch_max(known.depth.saturating_add(1), Ordering::Relaxed);
+        known.summary.get().clone()
     }
 
     /// Computes the summary of a file with a remaining lookup depth of `files`.
     fn find_out(&self, file: &Path, files: u8) -> Arc<Limited<S>> {
         let inner = self.inner(self.cycle, files);
-        let summary = self.project.read(file).ok().map(|view| Arc::new((self.summarise)(&view, &inner)));
-        let depth = inner.depth.get();
+        let summary = Traced::new(|| Some(Arc::new((self.summarise)(&self.project.read(file).ok()?, &inner))));
+        let depth = inner.depth.into_inner();
         let found = Arc::new(Limited { summary, depth });
         // The result is the same for every limit that is at least the depth used.
-        let alike = depth.map_or(files..files + 1, |depth| depth..MAX_SUMMARY_DEPTH);
-        self.known.limited.extend(alike.map(|files| ((file.to_path_buf(), files), Some(found.clone()))));
+        let alike = if depth == LIMIT_REACHED { files..files + 1 } else { depth..MAX_SUMMARY_DEPTH };
+        self.known.limited.extend(alike.map(|files| ((file.to_path_buf(), files), found.clone())));
         found
     }
-}
-
-fn fingerprint(bytes: &[u8]) -> u64 {
-    let mut hasher = FxHasher::default();
-    hasher.write(bytes);
-    hasher.finish()
 }

@@ -7,10 +7,14 @@ use std::sync::Arc;
 use camfort_diagnostics::Finding;
 use camfort_semantics::names::{self, Resolved};
 use camfort_source::{BranchModel, BranchScope, Configuration, SourceText, SourceTexts, Span, is_conditional_line};
-use camfort_syntax::Tree;
+use camfort_syntax::{Tree, UnitId};
 use rustc_hash::FxHashSet;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 
-use super::lookups::IncludeLookups;
+use super::digest::digest;
+use super::outline::FileOutline;
+use super::procedure_texts::ProcedureTexts;
 use super::project::{Project, fingerprint};
 use super::view_data::ViewData;
 use super::{front_end, reading};
@@ -40,7 +44,7 @@ impl Project {
     /// Returns a view, in the primary configuration, that treats `bytes` as the contents of the file `path`.
     pub fn view(&self, path: &Path, bytes: impl Into<Vec<u8>>) -> FileView<'_> {
         let (path, bytes) = (path.to_path_buf(), Arc::new(bytes.into()));
-        let data = ViewData { path, bytes, lookups: self.lookups.for_file(), ..ViewData::default() };
+        let data = ViewData { path, bytes, ..ViewData::default() };
         FileView { project: self, data: Arc::new(data) }
     }
 }
@@ -77,8 +81,7 @@ impl<'p> FileView<'p> {
 
     /// Returns the file's syntax tree, in the source form and line length that parse best.
     pub fn tree(&self) -> &Tree {
-        let (options, lookups) = (self.project.options(), Some(self.lookups()));
-        let parse = || reading::parse_in(self.path(), self.bytes(), options, self.configuration(), lookups);
+        let parse = || reading::parse_in(self.path(), self.bytes(), self.project.options(), self.configuration());
         self.data.tree.get_or_init(|| tracing::debug_span!("parse").in_scope(parse))
     }
 
@@ -152,43 +155,74 @@ impl<'p> FileView<'p> {
     }
 
     /// Returns a new view of the same text in another configuration.
-    pub(super) fn in_configuration(&self, configuration: Configuration) -> FileView<'p> {
+    pub fn in_configuration(&self, configuration: Configuration) -> FileView<'p> {
         tracing::debug!("configuration: {}", configuration.description());
         let (path, bytes) = (self.data.path.clone(), Arc::clone(&self.data.bytes));
+        let is_primary = *self.configuration() == Configuration::default();
+        let primary = if is_primary { Arc::downgrade(&self.data) } else { self.data.primary.clone() };
         FileView {
             project: self.project,
-            data: Arc::new(ViewData {
-                path,
-                bytes,
-                configuration,
-                lookups: Arc::clone(self.lookups()),
-                ..ViewData::default()
-            }),
+            data: Arc::new(ViewData { path, bytes, configuration, primary, ..ViewData::default() }),
         }
     }
 
     /// Returns the conditions of the file's preprocessor branches.
     pub(super) fn branch_model(&self) -> &BranchModel {
-        let form = self.tree().source.form;
-        let (options, lookups) = (self.project.options(), Some(self.lookups()));
-        self.data.branch_model.get_or_init(|| reading::branch_model(self.path(), self.bytes(), form, options, lookups))
+        let (form, options) = (self.tree().source.form, self.project.options());
+        self.data.branch_model.get_or_init(|| reading::branch_model(self.path(), self.bytes(), form, options))
     }
 
-    /// Returns the places in which included files were looked for so far, in any configuration.
-    pub(super) fn lookups(&self) -> &Arc<IncludeLookups> {
-        &self.data.lookups
+    /// Returns a result about this view from the project's cache, or computes and stores it. The result must depend only
+    /// on the view, on other files and on the project's declarations. Its type identifies the computation.
+    pub fn cached<T: Serialize + DeserializeOwned>(&self, compute: &dyn Fn() -> T) -> T {
+        self.project.cache().map_or_else(compute, |cache| cache.get_or_compute(self, compute))
+    }
+
+    /// Returns a hash of the file's contents.
+    pub(super) fn text_digest(&self) -> u128 {
+        *self.data.text_digest.get_or_init(|| digest(self.bytes()))
+    }
+
+    /// Returns the hashes of the texts of the procedures.
+    pub fn procedure_texts(&self) -> &ProcedureTexts {
+        self.data.procedure_texts.get_or_init(|| ProcedureTexts::new(self.tree()))
+    }
+
+    /// Returns whether this is a further configuration, and the primary one has a unit with the same
+    /// [text](ProcedureTexts).
+    pub fn repeats_primary(&self, unit: UnitId) -> bool {
+        let compare = || {
+            let kept = self.data.primary.upgrade().map(|data| FileView { project: self.project, data });
+            let primary = kept.unwrap_or_else(|| self.in_configuration(Configuration::default()));
+            let is_repeated = |unit| primary.procedure_texts().contains(self.procedure_texts().of_unit(unit));
+            self.tree().units.indices().map(is_repeated).collect()
+        };
+        !self.configuration().is_primary() && self.data.is_repeated.get_or_init(compare)[unit.index()]
+    }
+
+    /// Returns what a report needs to know about the file, without parsing the file if the cache knows it.
+    pub fn outline(&self) -> &FileOutline {
+        self.data.outline.get_or_init(|| self.cached(&|| FileOutline::new(self)))
     }
 
     /// Returns whether the project has files of this name with different contents. A build may use any of these files,
     /// even if one of them is in the directory of the including file.
     pub fn has_header_versions(&self, name: &str) -> bool {
-        self.lookups().add_header_name(name);
         self.project.options().headers.has_versions(name)
     }
 
     /// Returns [`FileView::texts`], followed by the files that only further configurations include. Merged findings
     /// refer to these texts.
     pub fn all_texts(&self) -> &SourceTexts {
+        if !self.data.tree.is_set() && self.project.cache().is_some() {
+            let outline = self.outline();
+            return self.data.all_texts.get_or_init(|| outline.texts(self));
+        }
+        self.parsed_texts()
+    }
+
+    /// Like [`FileView::all_texts`], but takes the texts from the syntax trees.
+    pub(super) fn parsed_texts(&self) -> &SourceTexts {
         let views = self.configurations();
         if views.len() == 1 {
             return self.texts();
@@ -217,7 +251,7 @@ impl<'p> FileView<'p> {
         if views.len() > 1 {
             let mut seen: FxHashSet<u32> = FxHashSet::default();
             for view in &views {
-                let translate = self.all_texts().translation(view.texts());
+                let translate = self.parsed_texts().translation(view.texts());
                 let starts = view.tree().statements.iter().map(|statement| translate(statement.span).start);
                 let new = starts.filter(|&start| seen.insert(start)).count();
                 count += if view.configuration().is_primary() { 0 } else { new };

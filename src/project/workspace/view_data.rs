@@ -1,14 +1,16 @@
 //! The parsed forms of a file, which views share, and the cache in which a run keeps them between its phases.
 
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
 
 use camfort_semantics::names::Resolved;
+use camfort_source::dependencies::TracedCell;
 use camfort_source::{BranchModel, Configuration, SourceTexts};
 use camfort_syntax::Tree;
 use rustc_hash::FxHashMap;
 
-use super::lookups::IncludeLookups;
+use super::outline::FileOutline;
+use super::procedure_texts::ProcedureTexts;
 
 /// The maximum memory, in bytes, for the syntax trees and names that a project caches.
 const MAX_CACHED_BYTES: usize = 200 << 20;
@@ -23,13 +25,17 @@ pub(super) struct ViewData {
     pub path: PathBuf,
     pub bytes: Arc<Vec<u8>>,
     pub configuration: Configuration,
-    /// The search for included files. All configurations of the text share it.
-    pub lookups: Arc<IncludeLookups>,
-    pub tree: OnceLock<Tree>,
-    pub names: OnceLock<Resolved>,
-    pub branch_model: OnceLock<BranchModel>,
-    pub further: OnceLock<Vec<Arc<ViewData>>>,
-    pub all_texts: OnceLock<SourceTexts>,
+    /// The same text in the primary configuration, if this is another configuration and that view still exists.
+    pub primary: Weak<ViewData>,
+    pub text_digest: OnceLock<u128>,
+    pub tree: TracedCell<Tree>,
+    pub names: TracedCell<Resolved>,
+    pub branch_model: TracedCell<BranchModel>,
+    pub further: TracedCell<Vec<Arc<ViewData>>>,
+    pub all_texts: TracedCell<SourceTexts>,
+    pub procedure_texts: TracedCell<ProcedureTexts>,
+    pub is_repeated: TracedCell<Vec<bool>>,
+    pub outline: TracedCell<FileOutline>,
 }
 
 /// The parsed files that a project caches for the later phases of a run.

@@ -34,8 +34,10 @@ pub struct PreconditionSummary {
 }
 
 impl StoredSummary for PreconditionSummary {
-    fn exported_digest(&self) -> Option<u128> {
-        self.procedures.digest()
+    type Procedure = Arc<ProcedureContract>;
+
+    fn procedures(&self) -> &PublicProcedures<Self::Procedure> {
+        &self.procedures
     }
 }
 
@@ -107,8 +109,7 @@ impl<'v> FileConditions<'v> {
         match location {
             ProcedureLocation::Here(unit) => self.outcome(unit).map(|outcome| outcome.procedure.clone()),
             ProcedureLocation::OtherFile { file, module, name } => {
-                let of_file = self.others.of_file(file)?;
-                of_file.procedures.get(module, name, self.calls.procedures.tree).cloned()
+                self.others.of_procedure(file, module, name, self.calls.procedures.tree)
             }
         }
     }

@@ -13,6 +13,7 @@ use camfort_syntax::{
     ArgumentList, ArgumentValue, BinaryOperator, Expression, ExpressionKind, Literal, LiteralKind, Name, NameTable,
     UnaryOperator,
 };
+use serde::{Deserialize, Serialize};
 
 use super::symbol::{BaseType, Bounds, SymbolType};
 
@@ -23,7 +24,7 @@ const DEPTH_LIMIT: u32 = 64;
 const MAX_ARGUMENTS: usize = 64;
 
 /// A constant expression over names of type `N`.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Constant<N> {
     /// An integer literal.
     Integer(i64),
@@ -44,7 +45,7 @@ pub enum Constant<N> {
 }
 
 /// A literal that is not a plain default integer.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct TypedLiteral<N> {
     base: BaseType,
     value: Option<i64>,

@@ -9,12 +9,13 @@ use std::hash::Hash;
 use camfort_source::Span;
 use camfort_syntax::{Intent, Name, StatementId};
 use rustc_hash::{FxHashMap, FxHashSet};
+use serde::{Deserialize, Serialize};
 
 use super::constant::Constant;
 use super::symbol::BaseType;
 
 /// A declared name.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Declared<N> {
     /// The name being declared.
     pub name: N,
@@ -31,7 +32,7 @@ pub struct Declared<N> {
 }
 
 /// The kind of entity that a name declares.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum DeclaredKind<N> {
     /// A variable. This is the default.
     Data,
@@ -61,7 +62,7 @@ pub enum DeclaredKind<N> {
 }
 
 /// Attributes of a data object.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, Hash)]
 #[allow(missing_docs, reason = "each is named after its attribute")]
 pub struct Properties {
     pub dummy: bool,
@@ -81,7 +82,7 @@ pub struct Properties {
 }
 
 /// A type as written.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct DeclaredType<N> {
     /// The base type, without its kind.
     pub base: DeclaredBase<N>,
@@ -92,7 +93,7 @@ pub struct DeclaredType<N> {
 }
 
 /// A declared type without its kind and length.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum DeclaredBase<N> {
     /// An intrinsic or unknown type.
     Known(BaseType),
@@ -105,7 +106,7 @@ pub enum DeclaredBase<N> {
 }
 
 /// The rank and bounds of an array, as written in its declaration.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct DeclaredShape<N> {
     /// The bounds of each dimension. The list is empty for an assumed rank, or if only the rank is declared.
     pub dimensions: Vec<DeclaredBounds<N>>,
@@ -114,7 +115,7 @@ pub struct DeclaredShape<N> {
 }
 
 /// Bounds of one dimension as written.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct DeclaredBounds<N> {
     /// The lower bound, or `None` for a deferred shape, whose bounds are set by allocation.
     pub lower: Option<Constant<N>>,
@@ -123,7 +124,7 @@ pub struct DeclaredBounds<N> {
 }
 
 /// A procedure's interface as declared.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct DeclaredInterface<N> {
     /// The dummy arguments in order. An alternate return is `None`.
     pub dummies: Vec<Option<Declared<N>>>,
@@ -140,7 +141,7 @@ pub struct DeclaredInterface<N> {
 }
 
 /// A type-bound procedure (R748), a generic binding or a final procedure.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, Hash)]
 pub struct DeclaredBinding<N> {
     /// The binding's name.
     pub name: N,
@@ -155,7 +156,7 @@ pub struct DeclaredBinding<N> {
 }
 
 /// The dummy argument that the object is passed to (clause 7.5.4.5).
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, Hash)]
 pub enum PassedObject<N> {
     /// The object is passed as the first dummy argument.
     First,
@@ -185,7 +186,7 @@ impl<N> DeclaredBinding<N> {
 }
 
 /// A derived type as declared.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct DeclaredDerivedType<N> {
     /// The type's name, or `None` for an unnamed DEC structure.
     pub name: Option<N>,
@@ -200,7 +201,7 @@ pub struct DeclaredDerivedType<N> {
 }
 
 /// A USE statement.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct DeclaredUse<N: Eq + Hash> {
     /// The name of the used module.
     pub module: N,
@@ -242,7 +243,7 @@ impl DeclaredUse<String> {
 }
 
 /// The default accessibility of a module's names, and the names that override it.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Accessibility<N: Eq + Hash> {
     /// Whether the module has a PRIVATE statement without a list.
     pub default_private: bool,
@@ -268,7 +269,7 @@ impl<N: Eq + Hash> Accessibility<N> {
 
 /// The exported declarations of a module or submodule, as owned data. A summary with an empty name holds the file's
 /// external functions.
-#[derive(Clone, PartialEq, Debug, Default)]
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct ModuleSummary {
     /// The lower-case name, or `ancestor:name` for a submodule.
     pub name: String,
@@ -300,7 +301,7 @@ pub struct ModuleSummary {
 }
 
 /// The summary of an external function, for use by other files.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct ExternalFunction {
     /// The lower-case name.
     pub name: String,

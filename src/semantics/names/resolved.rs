@@ -1,5 +1,6 @@
 //! The result of name resolution for one file, and its queries.
 
+use std::hash::Hash;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -158,6 +159,19 @@ impl Resolved {
     /// Returns all symbols of the file.
     pub fn symbols(&self) -> impl Iterator<Item = &Symbol> {
         self.symbols.iter()
+    }
+
+    /// Returns a value that is equal for two versions of a file with the same declarations if all names have the same
+    /// ids and meanings in both. Executable statements can change these, for example by using an undeclared name as an
+    /// array.
+    pub fn meanings<'r>(&'r self, tree: &'r Tree) -> impl Hash + 'r {
+        let is_name = |text: &&str| text.starts_with(|first: char| first.is_ascii_alphabetic());
+        let meaning = |symbol: &'r Symbol| {
+            let Symbol { name, scope, kind, type_, shape, is_doubtful, is_volatile, is_saved, .. } = symbol;
+            (tree.names.text(*name), scope, kind, type_, shape, [is_doubtful, is_volatile, is_saved])
+        };
+        let names: Vec<&str> = tree.names.texts().filter(is_name).collect();
+        (names, Vec::from_iter(self.symbols().map(meaning)), self.unseen.components())
     }
 
     /// Returns the definition of the derived type with this id.

@@ -96,7 +96,7 @@ impl Symbol {
 }
 
 /// The kind of entity that a symbol denotes.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Hash)]
 pub enum SymbolKind {
     /// A variable, which may be a function's result variable.
     Variable,
@@ -163,7 +163,7 @@ impl SymbolKind {
 }
 
 /// A resolved type with its kind and length.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize, Hash)]
 pub struct SymbolType {
     /// The base type, without its kind.
     pub base: BaseType,
@@ -219,7 +219,7 @@ impl SymbolType {
 }
 
 /// A resolved type without its kind and length.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize, Hash)]
 #[allow(missing_docs, reason = "the intrinsic ones are named after their types")]
 pub enum BaseType {
     Integer,
@@ -262,7 +262,7 @@ impl BaseType {
 }
 
 /// Rank and bounds of an array.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Hash)]
 pub struct Shape {
     /// The rank, 0 when it is assumed (`..`).
     pub rank: u8,
@@ -291,7 +291,7 @@ impl Shape {
 }
 
 /// Bounds of one dimension.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Hash)]
 pub struct Bounds {
     /// The lower bound, if it is constant. It defaults to 1 for an explicit shape, an assumed size or an assumed shape.
     pub lower: Option<i64>,
@@ -300,7 +300,7 @@ pub struct Bounds {
 }
 
 /// The interface of a procedure.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Hash)]
 pub struct ProcedureInterface {
     /// Dummy arguments in order; an alternate return has the name `*`.
     pub dummies: Vec<InterfaceDummy>,
@@ -332,7 +332,7 @@ impl ProcedureInterface {
 }
 
 /// A dummy argument or function result in an interface.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Hash)]
 pub struct InterfaceDummy {
     /// The lower-case name.
     pub name: String,
@@ -376,7 +376,7 @@ pub(super) enum MemberIndex {
 }
 
 /// A component of a derived type.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Hash)]
 pub struct TypeComponent {
     /// The lower-case name.
     pub name: String,

@@ -58,6 +58,11 @@ impl UnseenTypes {
         id
     }
 
+    /// Returns the components of each type.
+    pub(super) fn components(&self) -> Vec<&[TypeComponent]> {
+        self.tables.iter().map(|table| &table.components[..]).collect()
+    }
+
     /// Adds a component to a type.
     pub(super) fn add(&mut self, id: TypeId, component: TypeComponent) {
         let at = id.raw().checked_sub(self.first).map(|at| at as usize);

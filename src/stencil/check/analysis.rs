@@ -5,6 +5,7 @@ use camfort_project::analysis::{Analysis, Context};
 use camfort_project::workspace::{FileView, SummaryLookup, analyse_branches};
 use camfort_solve::Solver;
 use rustc_hash::FxHashMap;
+use serde::{Deserialize, Serialize};
 
 use super::check;
 use super::input::{CheckInput, CheckRequest, Checked, ClaimFilter, Require};
@@ -30,7 +31,7 @@ pub struct CheckOutcome {
 }
 
 /// The specifications of a file, and which of them hold.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct SpecificationVerdicts {
     /// Number of stencil and access specifications among the comments.
     pub specifications: usize,

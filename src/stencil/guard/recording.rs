@@ -148,8 +148,9 @@ impl ProgramRecorder<'_> {
         reduce: &(dyn Fn(&SourceFile, &mut [UnitSnapshot]) + Sync),
     ) -> (Recorded, Project) {
         let project =
-            self.driver
-                .project(&program.paths(), indexed, program.options.clone(), OtherFiles::Never, || (self.progress)(1));
+            self.driver.project(&program.paths(), indexed, program.options.clone(), OtherFiles::Never, None, || {
+                (self.progress)(1)
+            });
         let session: Session<'_, Guard> = Session::new(&project, self.options);
         let mut recorded = Recorded::default();
         let mut all_spellings = Vec::new();

@@ -162,7 +162,7 @@ impl Attribute {
 }
 
 /// The value of an INTENT attribute (R826 intent-spec).
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize, Hash)]
 #[allow(missing_docs, reason = "each is named after its intent")]
 pub enum Intent {
     In,

@@ -1,12 +1,13 @@
 //! Interned names, which are compared and hashed as integers.
 
 use camfort_source::Span;
+use serde::{Deserialize, Serialize};
 use string_interner::StringInterner;
 use string_interner::backend::StringBackend;
 use string_interner::symbol::SymbolU32;
 
 /// An interned lower-case name or literal text. It is valid only in the tree that created it.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct Name(SymbolU32);
 
 /// The table of the interned names of one syntax tree.
@@ -34,6 +35,11 @@ impl NameTable {
     /// Returns the text of a name.
     pub fn text(&self, name: Name) -> &str {
         self.interner.resolve(name.0).unwrap_or_default()
+    }
+
+    /// Returns the texts of all names, in the order of their ids.
+    pub fn texts(&self) -> impl Iterator<Item = &str> {
+        self.interner.iter().map(|(_, text)| text)
     }
 }
 

@@ -1,10 +1,11 @@
 //! Constant folding: evaluates intrinsic operations and functions on integers, and compares strings. All arithmetic is
 //! checked: overflow and division by zero give `None`.
 
+use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
 
 /// The binary operations of integer arithmetic.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "each is named after its operator")]
 pub enum IntegerOperation {
     Add,

@@ -4,11 +4,10 @@ use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::paths;
 use camfort_semantics::names::{fingerprint, nearest_files};
+use camfort_source::dependencies::{FactDigests, FactKey, FactKind};
 use camfort_syntax::{StatementKind, Tree, UnitKind};
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
-
-use crate::workspace::digest;
 
 /// An external procedure, or one of its ENTRY statements.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -69,27 +68,26 @@ impl ExternalProcedures {
         ExternalProcedures(by_name)
     }
 
-    /// Returns a hash of the definitions. The text of a procedure counts only if another procedure has the same name.
-    pub(super) fn digest(&self) -> u128 {
-        let mut facts = Vec::new();
+    /// Adds a hash of each definition. The text of a procedure counts only if another procedure has the same name.
+    pub(super) fn add_digests(&self, digests: &mut FactDigests) {
         for definitions in self.0.values() {
-            for (file, ExternalDefinition { name, is_function, is_entry, is_beside_program, fingerprint }) in
-                definitions
-            {
+            for (index, (file, definition)) in definitions.iter().enumerate() {
+                let ExternalDefinition { name, is_function, is_entry, is_beside_program, fingerprint } = definition;
                 let text = (definitions.len() > 1).then_some(fingerprint);
-                facts.push((file, name, is_function, is_entry, is_beside_program, text));
+                let fact = (index, file, is_function, is_entry, is_beside_program, text);
+                digests.add(FactKey::new(FactKind::Linkage, name), &fact);
             }
         }
-        digest(&facts)
     }
 
     fn all(&self, name: &str) -> &[LocatedDefinition] {
+        FactKey::new(FactKind::Linkage, name).record();
         self.0.get(name).map_or(&[], Vec::as_slice)
     }
 
     /// Returns whether the project has an external procedure or an ENTRY of this name.
     pub fn is_defined(&self, name: &str) -> bool {
-        self.0.contains_key(name)
+        !self.all(name).is_empty()
     }
 
     /// Returns whether the project has several procedures of this name that are not copies of each other.

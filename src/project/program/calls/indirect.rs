@@ -10,6 +10,7 @@ use std::path::PathBuf;
 use camfort_semantics::flow::names_in_text;
 use camfort_semantics::names::{ScopeKind, SymbolId, SymbolKind};
 use camfort_semantics::procedures::{FileProcedures, ProcedureLocation};
+use camfort_source::dependencies::{FactDigests, FactKey, FactKind};
 use camfort_source::limits;
 use camfort_syntax::{
     Binding, DummyArgument, Expression, ExpressionKind, Initializer, Name, StatementId, StatementKind, UnitId,
@@ -274,8 +275,8 @@ pub(super) fn variable(procedures: &FileProcedures<'_>, id: SymbolId) -> Option<
 pub(super) struct IndirectTargets(FxHashMap<ProcedureVariable, Vec<ProcedureId>>);
 
 impl IndirectTargets {
-    pub(super) fn digest(&self) -> u128 {
-        crate::workspace::digest(&Vec::from_iter(&self.0))
+    pub(super) fn add_digests(&self, digests: &mut FactDigests) {
+        self.0.iter().for_each(|(variable, targets)| digests.add(FactKey::new(FactKind::Linkage, variable), targets));
     }
 
     pub(super) fn solve(files: &[&ProcedureFlows]) -> Self {
@@ -297,6 +298,7 @@ impl IndirectTargets {
 
     /// Returns the procedures that a procedure pointer or dummy procedure may denote, if all of them are known.
     pub(super) fn get(&self, variable: &ProcedureVariable) -> Option<&[ProcedureId]> {
+        FactKey::new(FactKind::Linkage, variable).record();
         self.0.get(variable).map(Vec::as_slice)
     }
 }

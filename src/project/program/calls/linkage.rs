@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use camfort_source::dependencies::FactDigests;
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 
@@ -9,7 +10,6 @@ use super::designated::DesignatedCalls;
 use super::external::{ExternalDefinition, ExternalProcedures, definitions};
 use super::indirect::{IndirectTargets, ProcedureFlows};
 use crate::program::collector::Collector;
-use crate::workspace::digest;
 
 /// The contribution of one file to [`ProgramCalls`].
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -42,9 +42,12 @@ impl ProgramCalls {
         ProgramCalls::solve(&files.parts(|file| file), collector.project().paths())
     }
 
-    /// Returns a hash of everything that can affect the resolution of a call.
-    pub(in crate::program) fn digest(&self) -> u128 {
-        digest(&(self.externals.digest(), self.indirect.digest()))
+    /// Returns the hashes of all facts that can affect the resolution of a call.
+    pub fn digests(&self) -> FactDigests {
+        let mut digests = FactDigests::default();
+        self.externals.add_digests(&mut digests);
+        self.indirect.add_digests(&mut digests);
+        digests
     }
 
     /// Combines the contributions of all files. `named` lists the files that the user named.

@@ -13,15 +13,20 @@ use crate::workspace::serialised_digest;
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct PublicProcedures<P> {
     /// The summaries, keyed by module (`None` for external procedures) and procedure name.
-    by_name: BTreeMap<(Option<String>, String), P>,
+    by_name: BTreeMap<(Option<String>, String), PublicProcedure<P>>,
     has_program: bool,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+struct PublicProcedure<P> {
+    summary: P,
     #[serde(skip)]
     digest: OnceLock<Option<u128>>,
 }
 
 impl<P> Default for PublicProcedures<P> {
     fn default() -> Self {
-        PublicProcedures { by_name: BTreeMap::new(), has_program: false, digest: OnceLock::new() }
+        PublicProcedures { by_name: BTreeMap::new(), has_program: false }
     }
 }
 
@@ -31,16 +36,19 @@ impl<P> PublicProcedures<P> {
         let tree = procedures.tree;
         let text = |name| tree.names.text(name).to_owned();
         let public = procedures.public_procedures().into_iter();
-        let named = public.filter_map(|(unit, module, name)| Some(((module.map(text), text(name)), known(unit)?)));
-        PublicProcedures { by_name: named.collect(), has_program: tree.has_main_program(), digest: OnceLock::new() }
+        let named = public.filter_map(|(unit, module, name)| {
+            Some(((module.map(text), text(name)), PublicProcedure { summary: known(unit)?, digest: OnceLock::new() }))
+        });
+        PublicProcedures { by_name: named.collect(), has_program: tree.has_main_program() }
     }
 
-    /// Returns a hash of the summaries, or `None` if they cannot be serialised.
-    pub fn digest(&self) -> Option<u128>
+    /// Returns a hash of all that [`PublicProcedures::get`] knows about a name, or `None` if serialisation fails.
+    pub fn digest(&self, module: Option<&str>, name: &str) -> Option<u128>
     where
         P: Serialize,
     {
-        *self.digest.get_or_init(|| serialised_digest(self))
+        let Some(PublicProcedure { summary, digest }) = self.find(module, name) else { return Some(0) };
+        *digest.get_or_init(|| serialised_digest(&(summary, self.has_program)))
     }
 
     /// Returns the module procedure or external procedure that a name denotes in the file `from`. An external procedure
@@ -49,6 +57,10 @@ impl<P> PublicProcedures<P> {
         if module.is_none() && self.has_program && from.has_main_program() {
             return None;
         }
+        Some(&self.find(module, name)?.summary)
+    }
+
+    fn find(&self, module: Option<&str>, name: &str) -> Option<&PublicProcedure<P>> {
         self.by_name.get(&(module.map(str::to_owned), name.to_owned()))
     }
 }

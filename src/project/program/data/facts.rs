@@ -3,11 +3,11 @@
 use std::fmt;
 use std::path::{Path, PathBuf};
 
+use camfort_source::dependencies::{FactDigests, FactKey, FactKind};
 use rustc_hash::FxHashMap;
 
 use super::record::DataLine;
 use super::size::{SizeSum, bounds_distance};
-use crate::workspace::digest;
 
 /// The statement from which a fact was derived. It is displayed as `path:line`.
 #[derive(Clone, PartialEq, Eq, Debug, Hash)]
@@ -74,13 +74,15 @@ pub struct DataFacts {
 }
 
 impl DataFacts {
-    /// Returns a hash of all facts and their origins.
-    pub fn digest(&self) -> u128 {
-        digest(&(Vec::from_iter(&self.facts), Vec::from_iter(&self.from_callers)))
+    /// Adds a hash of each fact and its origin.
+    pub(in crate::program) fn add_digests(&self, digests: &mut FactDigests) {
+        self.facts.iter().for_each(|(name, fact)| digests.add(FactKey::new(FactKind::Data, name), fact));
+        self.from_callers.iter().for_each(|(name, facts)| digests.add(FactKey::new(FactKind::Data, name), facts));
     }
 
     /// Returns the fact about the variable or component with a data name such as `grid::nx`.
     pub fn fact(&self, name: &str) -> Option<&DataFact> {
+        FactKey::new(FactKind::Data, name).record();
         self.facts.get(name)
     }
 
@@ -93,6 +95,7 @@ impl DataFacts {
 
     /// Returns the extents that the assumed-shape dummy arguments of a procedure have in every call.
     pub fn caller_facts(&self, procedure: &str) -> &[CallerFact] {
+        FactKey::new(FactKind::Data, procedure).record();
         self.from_callers.get(procedure).map_or(&[], Vec::as_slice)
     }
 }

@@ -5,6 +5,7 @@ use camfort_syntax::intrinsics::{self, LibraryProcedure, library_procedure};
 use super::record::{DummyEffect, OwnEffects};
 use crate::program::graph::{CallGraph, CallTargets};
 use crate::program::scan::{CalleeForm, PassedArgument};
+use crate::workspace::digest;
 
 /// An actual argument of a call whose possible callees have been looked up in the call graph.
 #[derive(Clone, Copy)]
@@ -78,6 +79,16 @@ impl DummyEffects {
             }
         }
         has_grown
+    }
+
+    /// Returns a hash of the effects of a procedure on its dummy arguments.
+    pub(super) fn digest(&self, procedure: usize) -> u128 {
+        let dummies = self.procedures[procedure].1.as_ref().map(|dummies| {
+            Vec::from_iter(
+                dummies.iter().map(|it| (&it.name, [it.is_optional, it.has_other_type, it.is_changed, it.is_reshaped])),
+            )
+        });
+        digest(&dummies)
     }
 
     /// Returns whether a procedure leaves a dummy argument unchanged.

@@ -28,7 +28,7 @@ pub(super) struct ModuleVariable {
 }
 
 /// Which code can change a module variable. The variants are ordered from least to most exposed.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize, Hash)]
 pub(super) enum VariableExposure {
     /// Only the variable's own module, because the variable is PRIVATE or PROTECTED.
     Module,

@@ -1,6 +1,7 @@
 //! The *solve* phase: the module variables that each procedure may change.
 
 use camfort_semantics::procedures::FileProcedures;
+use camfort_source::dependencies::{FactDigests, FactKey, FactKind};
 use fixedbitset::FixedBitSet;
 use rustc_hash::FxHashMap;
 
@@ -9,6 +10,7 @@ use super::record::{FileEffects, OwnEffects, VariableExposure};
 use crate::program::calls::{CallForm, CallResolution, CallSite, qualified_name};
 use crate::program::graph::{CallGraph, CallTargets};
 use crate::program::scan::{CalleeForm, CalleeName};
+use crate::workspace::digest;
 
 /// A module variable whose changes are tracked. Variables of the same name in modules of the same name count as one.
 #[derive(Clone, Copy, Debug)]
@@ -103,6 +105,24 @@ impl ProgramEffects {
         }
     }
 
+    /// Adds a hash of the effects of each procedure, and of the ways in which each variable may change without a call.
+    pub(in crate::program) fn add_digests(&self, digests: &mut FactDigests) {
+        let is_open = self.graph.untimed_procedures().iter().any(|&node| self.leaves_project(node));
+        let mut names = vec![0; self.variables.len()];
+        for (name, &FollowedVariable { index, exposure, .. }) in &self.variables {
+            names[index] = digest(name);
+            digests.add(FactKey::new(FactKind::Variable, name), &(exposure, self.untimed.contains(index), is_open));
+        }
+        let changed = |changes: &ComponentChanges| {
+            changes.variables.difference(&self.untimed).map(|index| names[index]).fold(0, u128::wrapping_add)
+        };
+        let changed: Vec<u128> = self.components.iter().map(changed).collect();
+        let describe = |node: usize| {
+            digest(&(changed[self.component_of[node]], self.leaves_project(node), self.dummies.digest(node)))
+        };
+        self.graph.add_digests(digests, &describe);
+    }
+
     /// Returns whether a procedure or one of its callees may call code outside the project.
     pub(in crate::program) fn leaves_project(&self, procedure: usize) -> bool {
         self.components[self.component_of[procedure]].leaves_project
@@ -111,6 +131,7 @@ impl ProgramEffects {
     /// Returns whether any of `procedures` may change a variable. If `is_open` is set, procedures outside the project
     /// count too.
     fn may_change(&self, variable: &str, procedures: &[usize], is_open: bool) -> bool {
+        FactKey::new(FactKind::Variable, variable).record();
         let Some(&FollowedVariable { index, exposure, .. }) = self.variables.get(variable) else { return true };
         let is_exposed = match exposure {
             VariableExposure::Module => false,

@@ -6,19 +6,19 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use camfort_diagnostics::paths;
-use rustc_hash::{FxHashMap, FxHashSet};
+use camfort_source::dependencies::Dependencies;
+use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
 use crate::workspace::digest::digest;
 use crate::workspace::files::Files;
 use crate::workspace::header_search::HeaderSearch;
-use crate::workspace::lookups::{IncludeLookups, SearchedPlaces};
 use crate::workspace::options::SourceOptions;
 use crate::workspace::roots::SourceRoots;
 
 /// The state of a file that could be read.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-pub(super) struct FileState {
+struct FileState {
     /// The hash of the file's text.
     text: u128,
     /// A hash of the path to which symbolic links lead, and of whether the file may be included.
@@ -37,9 +37,9 @@ pub struct InputLog {
 }
 
 /// The state of some inputs at the time when they were read.
-#[derive(Debug, Hash, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize)]
 pub struct InputRecord {
-    /// The files that were read or looked for, sorted by path.
+    /// The files that were read or looked for.
     files: Vec<(PathBuf, Option<FileState>)>,
     /// The names of the included files that were searched for in the project, each with a hash of the files that have
     /// that name.
@@ -72,34 +72,31 @@ impl InputLog {
         self.has_seen_change.load(Ordering::SeqCst)
     }
 
-    /// Returns the inputs that were read so far, except for the `omitted` files.
-    pub fn record(&self, omitted: &FxHashSet<&Path>) -> InputRecord {
-        let paths = self.states().keys().filter(|path| !omitted.contains(path.as_path())).cloned().collect();
-        self.record_of(SearchedPlaces { paths, header_names: self.headers.searched_names() })
-    }
-
-    /// Returns the state of the given inputs.
-    pub(super) fn record_of(&self, places: SearchedPlaces) -> InputRecord {
-        let files = places.paths.iter().map(|path| (path.clone(), self.state(path)));
-        let headers = places.header_names.iter().map(|name| (name.clone(), self.headers.digest_of_candidates(name)));
-        InputRecord { files: files.collect(), headers: headers.collect() }
-    }
-
-    /// Returns whether the inputs in a record are unchanged. They become inputs of this run.
-    pub(super) fn confirms(&self, record: &InputRecord) -> bool {
-        record.files.iter().all(|(path, state)| self.state(path) == *state)
-            && record.headers.iter().all(|(name, candidates)| self.headers.digest_of_candidates(name) == *candidates)
+    /// Returns the inputs that were read so far.
+    pub fn record(&self) -> InputRecord {
+        let files = self.states().iter().map(|(path, state)| (path.clone(), *state)).collect();
+        let with_digest = |name: String| (name.clone(), self.headers.digest_of_candidates(&name));
+        InputRecord { files, headers: self.headers.searched_names().into_iter().map(with_digest).collect() }
     }
 
     /// Returns whether the inputs in a record are unchanged. They do not become inputs of this run.
     pub fn is_current(&self, record: &InputRecord) -> bool {
         let (files, roots) = (self.files.clone(), self.roots.clone());
         let headers = self.headers.below(self.headers.directories());
-        InputLog::new(&SourceOptions { files, roots, headers, ..SourceOptions::default() }).confirms(record)
+        let now = InputLog::new(&SourceOptions { files, roots, headers, ..SourceOptions::default() });
+        record.files.iter().all(|(path, state)| now.state(path) == *state)
+            && record.headers.iter().all(|(name, candidates)| now.headers.digest_of_candidates(name) == *candidates)
+    }
+
+    /// Returns a hash of the files that a computation depends on, in any order. They become inputs of this run.
+    pub(super) fn digest_of(&self, dependencies: &Dependencies) -> u128 {
+        let files = dependencies.files.iter().map(|path| digest(&(path, self.state(path))));
+        let headers = dependencies.headers.iter().map(|name| digest(&(name, self.headers.digest_of_candidates(name))));
+        files.chain(headers).fold(0, u128::wrapping_add)
     }
 
     /// Returns the state of a file when it was first read, and reads it if necessary.
-    pub(super) fn state(&self, path: &Path) -> Option<FileState> {
+    fn state(&self, path: &Path) -> Option<FileState> {
         if !self.states().contains_key(path) {
             self.read(path).ok()?;
         }
@@ -124,13 +121,5 @@ impl InputLog {
 
     fn states(&self) -> MutexGuard<'_, FxHashMap<PathBuf, Option<FileState>>> {
         self.states.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-}
-
-impl InputRecord {
-    /// Adds the recorded inputs to `lookups`, as if the stored result had been computed again.
-    pub(super) fn add_to(&self, lookups: &IncludeLookups) {
-        self.files.iter().for_each(|(path, _)| lookups.add_path(path));
-        self.headers.iter().for_each(|(name, _)| lookups.add_header_name(name));
     }
 }

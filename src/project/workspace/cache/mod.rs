@@ -1,10 +1,10 @@
-//! The cache that persists between runs: the on-disk store, the record of a run's inputs, and per-file results.
+//! The cache that persists between runs: the on-disk store, the record of a run's inputs, and reusable results.
 
 mod database;
-mod file_results;
 mod inputs;
+mod results;
 mod store;
 
-pub use file_results::FileCache;
 pub use inputs::{InputLog, InputRecord};
+pub use results::{Probed, ResultCache};
 pub use store::Cache;

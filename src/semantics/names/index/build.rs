@@ -7,6 +7,7 @@ use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::digests::key;
 use super::{ExternalFile, Layer, LookUp, ModuleEntry, ModuleIndex, SharedSymbol, Tables, UseTarget};
 use crate::names::constant::Environment;
 use crate::names::declared::{DeclaredDerivedType, DeclaredKind, DeclaredUse, ModuleSummary};
@@ -185,6 +186,7 @@ fn enter(layer: &mut Layer, summary: &mut ModuleSummary) -> ModuleEntry {
     let uses = std::mem::take(&mut summary.uses).into_iter().map(|declared| (declared, UseTarget::Missing));
     ModuleEntry {
         name: summary.name.clone(),
+        key: key(&summary.name),
         file: std::mem::take(&mut summary.file),
         tied: Vec::new(),
         host: None,

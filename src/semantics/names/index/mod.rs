@@ -6,16 +6,21 @@
 //!
 //! If several modules have the same name, a file sees the nearest (`namesakes`). If several are equally near, it sees a
 //! *tie*: a module that declares the data on which they all agree, and that may declare anything else.
+//!
+//! Every lookup is recorded as a [dependency](camfort_source::dependencies) of the current computation.
 
 mod build;
+mod digests;
 
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use camfort_source::dependencies::FactKey;
 use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::{SmallVec, smallvec};
 
+use self::digests::{key, private_import_key, uses_key};
 use super::declared::{Accessibility, DeclaredUse, Properties};
 use super::entity::EntityProperties;
 use super::external::{External, external_constant, external_module};
@@ -57,6 +62,8 @@ struct ExternalFile {
 #[derive(Debug)]
 struct ModuleEntry {
     name: String,
+    /// The key of `name`, which every visit of the module records.
+    key: FactKey,
     /// The file that defines the module. The path is empty if the entry stands for several different modules with the
     /// same name.
     file: PathBuf,
@@ -159,13 +166,15 @@ pub(super) struct Tables<'a> {
 
 impl<'a> Tables<'a> {
     fn module(self, id: u32) -> Option<&'a ModuleEntry> {
-        match id.checked_sub(self.own.first_module) {
+        let entry = match id.checked_sub(self.own.first_module) {
             Some(at) => self.own.modules.get(at as usize),
             None => self.base?.modules.get(id as usize),
-        }
+        };
+        entry.inspect(|entry| entry.key.record())
     }
 
     fn module_named(self, name: &str, user: &Path) -> Option<u32> {
+        key(name).record();
         self.own.names.find(name, user).or_else(|| self.base?.names.find(name, user))
     }
 
@@ -189,6 +198,7 @@ impl<'a> Tables<'a> {
         let mut pending: SmallVec<[_; 8]> = smallvec![(module, name, host_view)];
         // Most lookups end at the first module. Keeping it out of the set avoids an allocation.
         let mut first = None;
+        key(name).record();
         while let Some((id, name, host_view)) = pending.pop() {
             let Some(entry) = self.module(id) else { continue };
             let is_new = first.is_none_or(|first| first != (id, name) && seen.insert((id, name)));
@@ -196,12 +206,18 @@ impl<'a> Tables<'a> {
             if !is_new || !(host_view || entry.access.is_public(name)) {
                 continue;
             }
+            if host_view {
+                private_import_key(entry, name).record();
+            }
             let own = entry.by_name.get(name).and_then(|&at| entry.symbols.get(at as usize));
             visit(NameSource::Module { id, own, is_open: entry.is_open })?;
             // The last pushed is visited first: a module's USE statements in order, then the host.
             pending.extend(entry.host.filter(|_| host_view).map(|host| (host, name, true)));
             for (declared, target) in entry.uses.iter().rev() {
                 let Some(remote) = declared.remote(name) else { continue };
+                if remote != name {
+                    key(remote).record();
+                }
                 match target {
                     UseTarget::Module(used) => pending.push((*used, remote, false)),
                     UseTarget::External(external) => visit(NameSource::External(external, remote, &declared.module))?,
@@ -256,6 +272,7 @@ impl ModuleIndex {
     /// Returns the symbol that a module itself declares with this name, ignoring imported names.
     pub(super) fn own_symbol(&self, module: u32, name: &str) -> Option<&SharedSymbol> {
         let entry = self.tables().module(module)?;
+        key(name).record();
         entry.symbols.get(*entry.by_name.get(name)? as usize)
     }
 
@@ -271,10 +288,11 @@ impl ModuleIndex {
 
     /// Returns a derived type of a module.
     pub(super) fn derived_type(&self, id: TypeId) -> Option<&DerivedTypeTable> {
-        match id.raw().checked_sub(self.own.first_type) {
+        let table = match id.raw().checked_sub(self.own.first_type) {
             Some(at) => self.own.types.get(at as usize),
             None => self.base.as_ref()?.types.get(id.index()),
-        }
+        };
+        table.inspect(|table| key(&table.name).record())
     }
 
     /// Returns the number of derived types, which is the first free id.
@@ -294,6 +312,7 @@ impl ModuleIndex {
     }
 
     fn external_function(&self, name: &str) -> Option<&ExternalFile> {
+        key(name).record();
         let layers = [Some(&self.own), self.base.as_ref()];
         layers.into_iter().flatten().find_map(|layer| layer.external_functions.get(name))
     }
@@ -311,6 +330,7 @@ impl ModuleIndex {
     /// Returns the cycle of USE statements as text (`a -> b -> a`), if it contains the module `used` and `user` is its
     /// alphabetically first module. The cycle may pass through modules of other files.
     pub(super) fn cycle(&self, user: &str, used: &str) -> Option<&str> {
+        [user, used].map(key).into_iter().for_each(FactKey::record);
         [Some(&self.own), self.base.as_ref()].into_iter().flatten().find_map(|layer| {
             let at = |name: &str| layer.names.find(name, &self.user);
             let entry = layer.modules.get((at(user)? - layer.first_module) as usize)?;
@@ -332,6 +352,7 @@ impl ModuleIndex {
         let Some(entry) = tables.module_named(module, &self.user).and_then(|id| tables.module(id)) else {
             return Vec::new();
         };
+        uses_key(entry).record();
         let used = entry.uses.iter().filter_map(|(_, target)| target.module());
         let used = used.filter_map(|id| tables.module(id)).map(|entry| entry.name.as_str());
         used.collect()

@@ -1,0 +1,258 @@
+//! Reuses a result until something that it used has changed.
+//!
+//! Each result is stored with its *trace*: the files and [facts](camfort_source::dependencies) that its computation
+//! read, and a hash of their state. A result is valid if that hash is still the same, whatever else has changed. This is
+//! the method of verifying traces in Mokhov, Mitchell and Peyton Jones, *Build Systems à la Carte* (ICFP 2018).
+//!
+//! A computation may also use other results, such as the summary of a callee. It lists them as *probes*, each with a hash
+//! of the answer. A probe is asked again, so an edit stops at the first result that it leaves unchanged.
+//!
+//! salsa implements the same method, but for one process. Its inputs and results would have to be its own types.
+
+use std::any::type_name;
+use std::hash::Hash;
+use std::path::Path;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use camfort_source::dependencies::{Dependencies, FactDigests, Traced, untraced};
+use rustc_hash::FxHashMap;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+
+use super::inputs::InputLog;
+use super::store::Cache;
+use crate::workspace::digest::{digest, serialised_digest};
+use crate::workspace::options::SourceOptions;
+use crate::workspace::view::FileView;
+
+/// The number of results that are kept for one computation: for the work tree, for the base of `--since`, and for the
+/// state before the last edit.
+const MAX_VERSIONS: usize = 3;
+
+/// A cache of results, and the present state of the facts that they may depend on. Clones share their entries.
+#[derive(Clone, Debug)]
+pub struct ResultCache {
+    store: ResultStore,
+    facts: Vec<Arc<FactDigests>>,
+    /// A hash of the inputs that are not traced. It is part of every key.
+    variant: u128,
+}
+
+#[derive(Clone, Debug)]
+enum ResultStore {
+    /// Entries on the disk, and the log of the files that the run has read.
+    Disk(Arc<Cache>, Arc<InputLog>),
+    /// Serialised entries in memory.
+    Memory(Arc<Mutex<FxHashMap<u128, Vec<u8>>>>),
+}
+
+/// A result, and its probes with the hashes of their answers. A hash is `None` if it cannot be computed.
+pub type Probed<T, P> = (T, Vec<(P, Option<u128>)>);
+
+/// A computation whose result is wanted.
+#[derive(Clone, Copy)]
+struct Request<'r> {
+    /// The identity of the computation, which an edit does not change.
+    key: u128,
+    /// A hash of the text that the computation works on.
+    text: u128,
+    path: &'r Path,
+    options: &'r SourceOptions,
+}
+
+/// The conditions under which a stored result is valid.
+#[derive(Serialize, Deserialize)]
+struct Version<P> {
+    text: u128,
+    dependencies: Dependencies,
+    /// A hash of the state of the dependencies.
+    state: u128,
+    probes: Vec<(P, Option<u128>)>,
+    /// The place of the result, below [`MAX_VERSIONS`].
+    slot: usize,
+    /// A hash that is stored with the result too, because another run may have filled the slot since.
+    stamp: u128,
+}
+
+impl ResultCache {
+    /// Creates a cache on the disk. `log` must see all files that the run reads.
+    pub fn new(cache: Arc<Cache>, log: Arc<InputLog>) -> Self {
+        ResultCache { store: ResultStore::Disk(cache, log), facts: Vec::new(), variant: 0 }
+    }
+
+    /// Creates a cache that is not written to disk. It must be used with one set of settings only.
+    pub fn in_memory() -> Self {
+        ResultCache { store: ResultStore::Memory(Arc::default()), facts: Vec::new(), variant: 0 }
+    }
+
+    /// Returns the cache for computations that may also look up these facts.
+    #[must_use]
+    pub fn with_facts(&self, facts: Arc<FactDigests>) -> Self {
+        ResultCache { facts: [&self.facts[..], &[facts]].concat(), ..self.clone() }
+    }
+
+    /// Returns the cache for computations that also depend on a value, such as their options.
+    #[must_use]
+    pub fn with_variant(&self, variant: &impl Hash) -> Self {
+        ResultCache { variant: digest(&(self.variant, variant)), ..self.clone() }
+    }
+
+    /// Returns the stored result for a file in one configuration, or computes and stores it. The type of the result
+    /// identifies the computation.
+    pub fn get_or_compute<T: Serialize + DeserializeOwned>(&self, view: &FileView<'_>, compute: &dyn Fn() -> T) -> T {
+        self.get_or_probe(view, &|()| None, &|| (compute(), Vec::new()))
+    }
+
+    /// Like [`ResultCache::get_or_compute`], for a computation with probes. `ask` returns the hash of the present answer
+    /// to a probe. It is called only if the other dependencies and the earlier probes are unchanged.
+    pub fn get_or_probe<T: Serialize + DeserializeOwned, P: Serialize + DeserializeOwned>(
+        &self,
+        view: &FileView<'_>,
+        ask: &dyn Fn(&P) -> Option<u128>,
+        compute: &dyn Fn() -> Probed<T, P>,
+    ) -> T {
+        self.answer(self.request(type_name::<T>(), view), ask, compute)
+    }
+
+    /// Replaces a result about a file. `compute` gets the result for an earlier text of the file if its other
+    /// dependencies are unchanged, and may keep the parts that the edit has left valid.
+    pub fn update<T: Serialize + DeserializeOwned>(&self, view: &FileView<'_>, compute: &dyn Fn(Option<T>) -> T) {
+        let request = Request { text: 0, ..self.request(type_name::<T>(), view) };
+        let mut versions: Vec<Version<()>> = self.get(request.key).unwrap_or_default();
+        let earlier = self.load(request, &mut versions, &|()| None);
+        let result = Traced::new(|| compute(earlier.map(Traced::into_inner)));
+        self.store(request, versions, &result, Vec::new());
+        result.into_inner();
+    }
+
+    /// Like [`ResultCache::get_or_compute`], for a computation that reads its files itself, with the given options.
+    /// `path` and the type of the result identify the computation.
+    pub fn get_or_compute_for<T: Serialize + DeserializeOwned>(
+        &self,
+        path: &Path,
+        options: &SourceOptions,
+        compute: &dyn Fn() -> T,
+    ) -> T {
+        let request = Request { key: digest(&(self.variant, type_name::<T>(), path)), text: 0, path, options };
+        self.answer(request, &|()| None, &|| (compute(), Vec::new()))
+    }
+
+    fn request<'v>(&self, computation: &str, view: &'v FileView<'_>) -> Request<'v> {
+        let key = digest(&(self.variant, computation, view.path(), view.configuration()));
+        Request { key, text: view.text_digest(), path: view.path(), options: view.project().options() }
+    }
+
+    fn answer<T: Serialize + DeserializeOwned, P: Serialize + DeserializeOwned>(
+        &self,
+        request: Request<'_>,
+        ask: &dyn Fn(&P) -> Option<u128>,
+        compute: &dyn Fn() -> Probed<T, P>,
+    ) -> T {
+        let mut versions: Vec<Version<P>> = self.get(request.key).unwrap_or_default();
+        if let Some(result) = self.load(request, &mut versions, ask) {
+            return result.into_inner();
+        }
+        tracing::debug!(result = type_name::<T>(), path = ?request.path, "not in the cache");
+        let mut probes = Vec::new();
+        let result = Traced::new(|| {
+            let result;
+            (result, probes) = compute();
+            result
+        });
+        self.store(request, versions, &result, probes);
+        result.into_inner()
+    }
+
+    /// Returns the result that is valid now, and removes its version from the list.
+    fn load<T: DeserializeOwned, P: Serialize>(
+        &self,
+        request: Request<'_>,
+        versions: &mut Vec<Version<P>>,
+        ask: &dyn Fn(&P) -> Option<u128>,
+    ) -> Option<Traced<T>> {
+        let version = self.take_valid(request, versions, ask)?;
+        let (stamp, result): (u128, T) = self.get(digest(&(request.key, version.slot)))?;
+        (stamp == version.stamp).then(|| Traced::with_dependencies(result, version.dependencies))
+    }
+
+    fn store<T: Serialize, P: Serialize>(
+        &self,
+        request: Request<'_>,
+        others: Vec<Version<P>>,
+        result: &Traced<T>,
+        probes: Vec<(P, Option<u128>)>,
+    ) {
+        if let Some((slot, stamp)) = self.add_version(request, others, result.dependencies(), probes) {
+            self.put(digest(&(request.key, slot)), &(stamp, result.get()));
+        }
+    }
+
+    /// Removes and returns the version that is valid now, and marks it in the store as the most recently used one.
+    fn take_valid<P: Serialize>(
+        &self,
+        request: Request<'_>,
+        versions: &mut Vec<Version<P>>,
+        ask: &dyn Fn(&P) -> Option<u128>,
+    ) -> Option<Version<P>> {
+        let is_valid = |version: &Version<P>| {
+            version.text == request.text
+                && version.state == self.state(request, &version.dependencies)
+                && version.probes.iter().all(|(probe, answer)| untraced(|| ask(probe)) == *answer)
+        };
+        let position = versions.iter().position(is_valid)?;
+        if position > 0 {
+            versions[..=position].rotate_right(1);
+            self.put(request.key, versions);
+        }
+        Some(versions.remove(0))
+    }
+
+    /// Stores the conditions for a new result, in place of the least recently used version if necessary. Returns the slot
+    /// and the stamp for the result, or `None` if the result cannot be verified later.
+    fn add_version<P: Serialize>(
+        &self,
+        request: Request<'_>,
+        mut versions: Vec<Version<P>>,
+        dependencies: &Dependencies,
+        probes: Vec<(P, Option<u128>)>,
+    ) -> Option<(usize, u128)> {
+        versions.truncate(MAX_VERSIONS - 1);
+        let slot = (0..MAX_VERSIONS).find(|&slot| versions.iter().all(|other| other.slot != slot))?;
+        let (text, state) = (request.text, self.state(request, dependencies));
+        let answers = serialised_digest(&probes).filter(|_| probes.iter().all(|(_, answer)| answer.is_some()))?;
+        let stamp = digest(&(text, state, answers));
+        versions.insert(0, Version { text, dependencies: dependencies.clone(), state, probes, slot, stamp });
+        self.put(request.key, &versions);
+        Some((slot, stamp))
+    }
+
+    /// Returns a hash of the present state of some dependencies.
+    fn state(&self, request: Request<'_>, dependencies: &Dependencies) -> u128 {
+        let files = untraced(|| match &self.store {
+            ResultStore::Disk(_, log) => log.digest_of(dependencies),
+            // A project in an editor outlasts changes to its files, so they are read each time.
+            ResultStore::Memory(_) => InputLog::new(request.options).digest_of(dependencies),
+        });
+        digest(&(files, Vec::from_iter(self.facts.iter().map(|facts| facts.combined(&dependencies.facts)))))
+    }
+
+    fn get<T: DeserializeOwned>(&self, key: u128) -> Option<T> {
+        match &self.store {
+            ResultStore::Disk(cache, _) => cache.get(key),
+            ResultStore::Memory(entries) => {
+                postcard::from_bytes(entries.lock().unwrap_or_else(PoisonError::into_inner).get(&key)?).ok()
+            }
+        }
+    }
+
+    fn put<T: Serialize>(&self, key: u128, value: &T) {
+        match &self.store {
+            ResultStore::Disk(_, log) if log.has_seen_change() => {}
+            ResultStore::Disk(cache, _) => cache.put(key, value),
+            ResultStore::Memory(entries) => {
+                let entry = postcard::to_stdvec(value).ok().map(|bytes| (key, bytes));
+                entries.lock().unwrap_or_else(PoisonError::into_inner).extend(entry);
+            }
+        }
+    }
+}

@@ -1,0 +1,37 @@
+//! The facts about a file that a report needs. They are cached, so that an unchanged file need not be parsed.
+
+use std::path::PathBuf;
+
+use camfort_source::SourceTexts;
+use serde::{Deserialize, Serialize};
+
+use super::coverage::Coverage;
+use super::view::FileView;
+
+/// The size, coverage and included files of a file, in all its configurations.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct FileOutline {
+    /// The result of [`FileView::statement_count`].
+    pub statements: usize,
+    /// How much of the file was analysed.
+    pub coverage: Coverage,
+    /// The paths of [`FileView::all_texts`], after the file's own.
+    included: Vec<PathBuf>,
+}
+
+impl FileOutline {
+    pub(super) fn new(view: &FileView<'_>) -> Self {
+        let included = view.parsed_texts().all()[1..].iter().map(|text| text.path.clone()).collect();
+        FileOutline { statements: view.statement_count(), coverage: Coverage::new(view), included }
+    }
+
+    /// Reads the texts of the file that this outline describes.
+    pub(super) fn texts(&self, view: &FileView<'_>) -> SourceTexts {
+        let mut texts = SourceTexts::new(view.path(), view.bytes().to_vec());
+        for path in &self.included {
+            let earlier = texts.of_path(path).map(|text| text.bytes.clone());
+            texts.add(path, earlier.or_else(|| view.project().options().files.read(path).ok()).unwrap_or_default());
+        }
+        texts
+    }
+}

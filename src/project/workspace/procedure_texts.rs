@@ -1,0 +1,82 @@
+//! Hashes the text of each procedure, so that an analysis can tell which procedures an edit or a configuration of the
+//! preprocessor has left as they were.
+
+use std::hash::Hash;
+
+use camfort_source::Span;
+use camfort_syntax::{StatementId, Tree, UnitId, UnitKind};
+use rustc_hash::FxHashSet;
+
+use super::digest::{WideHasher, digest};
+
+/// A hash of the text of each procedure of a file in one configuration.
+///
+/// The hash covers the preprocessed statements with their spelling and positions, because findings quote them. A
+/// procedure counts together with its host and its internal procedures, and with all statements outside procedures.
+#[derive(Debug)]
+pub struct ProcedureTexts {
+    by_unit: Vec<u128>,
+    all: FxHashSet<u128>,
+}
+
+impl ProcedureTexts {
+    pub(super) fn new(tree: &Tree) -> Self {
+        let is_procedure = |unit: &UnitId| {
+            matches!(tree.units[*unit].kind, UnitKind::MainProgram | UnitKind::Subroutine | UnitKind::Function)
+        };
+        let outermost =
+            |unit: UnitId| std::iter::successors(Some(unit), |&it| tree.units[it].parent).filter(is_procedure).last();
+        let owners: Vec<Option<UnitId>> = tree.units.indices().map(outermost).collect();
+        let mut outside = WideHasher::default();
+        for id in tree.statements.indices() {
+            // The END of a module moves whenever a line is added to any of its procedures.
+            let is_elsewhere = |unit: UnitId| owners[unit.index()].is_some() || tree.units[unit].last == id;
+            if !tree.unit_of[id].is_some_and(is_elsewhere) {
+                hash_statement(tree, id, None, &mut outside);
+            }
+        }
+        let (outside, mut by_unit) = (outside.digest(), vec![0; owners.len()]);
+        for unit in tree.units.indices().filter(|&unit| owners[unit.index()] == Some(unit)) {
+            by_unit[unit.index()] = digest(&(outside, digest_of_procedure(tree, unit)));
+        }
+        let by_unit: Vec<u128> = owners.iter().map(|owner| owner.map_or(outside, |it| by_unit[it.index()])).collect();
+        ProcedureTexts { all: by_unit.iter().copied().collect(), by_unit }
+    }
+
+    /// Returns the hash of a unit.
+    pub fn of_unit(&self, unit: UnitId) -> u128 {
+        self.by_unit[unit.index()]
+    }
+
+    /// Returns whether some unit has this hash.
+    pub(super) fn contains(&self, digest: u128) -> bool {
+        self.all.contains(&digest)
+    }
+}
+
+fn digest_of_procedure(tree: &Tree, unit: UnitId) -> u128 {
+    let (first, last) = (tree.units[unit].first.index(), tree.units[unit].last.index());
+    let (mut hasher, mut previous) = (WideHasher::default(), None);
+    for id in (first..=last).map(StatementId::new) {
+        hash_statement(tree, id, previous.replace(tree.statements[id].span), &mut hasher);
+    }
+    let directives = &tree.source.directives;
+    let start = directives.partition_point(|it| it.statements_before as usize <= first);
+    for directive in directives[start..].iter().take_while(|it| it.statements_before as usize <= last) {
+        (tree.source.texts.bytes(directive.span), &directive.expansion).hash(&mut hasher);
+    }
+    hasher.digest()
+}
+
+/// Hashes a statement, and the comments and inactive lines between the `previous` statement and it.
+fn hash_statement(tree: &Tree, id: StatementId, previous: Option<Span>, hasher: &mut WideHasher) {
+    let (texts, logical) = (&tree.source.texts, &tree.source.statements[id.index()]);
+    let text = texts.text_at(logical.span.start);
+    let follows = |previous: &Span| (text.base..=logical.span.start).contains(&previous.end);
+    let start = previous.filter(follows).map(|previous| previous.end);
+    if start.is_none() {
+        (text.path.as_os_str(), text.line_column(logical.span.start - text.base)).hash(hasher);
+    }
+    let written = texts.bytes(Span::new(start.unwrap_or(logical.span.start), logical.span.end));
+    (tree.source.text(logical), written).hash(hasher);
+}

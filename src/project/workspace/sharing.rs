@@ -1,0 +1,34 @@
+//! Shares the procedures of one large file among threads, so that the file does not hold up a run.
+
+use std::panic::resume_unwind;
+use std::thread::{Builder, scope};
+
+use camfort_source::dependencies::Traced;
+
+use super::driver::STACK_BYTES;
+
+/// The number of executable statements that justify a thread, which must first repeat the set-up for the file.
+const STATEMENTS_PER_THREAD: usize = 2_000;
+
+/// Calls `here` on this thread, and `elsewhere` on further threads if there are many `statements` to analyse. The calls
+/// must divide the work among themselves. The number of threads is at most that of the [`Driver`](super::Driver)
+/// whose thread this is.
+///
+/// The further threads are not the driver's: a thread that waits in a pool takes on other tasks, and another file may
+/// need the summary of this one.
+pub fn share_among_threads(statements: usize, here: impl FnOnce(), elsewhere: &(dyn Fn() + Sync)) {
+    let available = rayon_core::current_thread_index().map_or(1, |_| rayon_core::current_num_threads());
+    let count = available.min(statements / STATEMENTS_PER_THREAD);
+    if count > 1 {
+        tracing::debug!(threads = count, "sharing the procedures of a file");
+    }
+    scope(|scope| {
+        // If a thread cannot be started, the others do its share.
+        let start = |_| Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, || Traced::new(elsewhere)).ok();
+        let threads: Vec<_> = (1..count).filter_map(start).collect();
+        here();
+        for thread in threads {
+            thread.join().unwrap_or_else(|panic| resume_unwind(panic)).into_inner();
+        }
+    });
+}

@@ -1,0 +1,82 @@
+//! Hashes the contents of a module index by name, so that a result depends only on the names that it looked up.
+//!
+//! An entry that refers to another by name needs no hash of the other, because following the reference is a lookup too.
+
+use std::hash::{Hash, Hasher};
+
+use camfort_source::dependencies::{FactDigests, FactKey, FactKind};
+use rustc_hash::FxHashMap;
+
+use super::{ModuleEntry, ModuleIndex, SharedSymbol, UseTarget};
+use crate::names::entity::EntityProperties;
+use crate::names::symbol::DerivedTypeTable;
+
+/// Returns the key of all declarations of a name.
+pub(super) fn key(name: &str) -> FactKey {
+    FactKey::new(FactKind::Declaration, name)
+}
+
+/// Returns the key of a name that a module imports for itself only, which does not concern the module's users.
+pub(super) fn private_import_key(module: &ModuleEntry, name: &str) -> FactKey {
+    FactKey::new(FactKind::Declaration, &(&module.name, name))
+}
+
+/// Returns the key of the list of a module's USE statements.
+pub(super) fn uses_key(module: &ModuleEntry) -> FactKey {
+    private_import_key(module, "")
+}
+
+impl ModuleIndex {
+    /// Adds a hash of each declaration of the project to `digests`. The hashes are comparable only between indices with
+    /// the same [`ModuleIndex::type_names`].
+    pub fn add_digests(&self, digests: &mut FactDigests) {
+        self.own.modules.iter().for_each(|module| self.add_module(module, digests));
+        for DerivedTypeTable { name, parent, is_open, components, module, bindings, by_name: _ } in &self.own.types {
+            digests.add(key(name), &(parent, is_open, components, module, bindings));
+        }
+        for (name, function) in &self.own.external_functions {
+            digests.add(key(name), &function.file);
+        }
+    }
+
+    /// Returns the module and name of each derived type, in the order of their ids.
+    pub fn type_names(&self) -> Vec<(Option<&str>, &str)> {
+        self.own.types.iter().map(|table| (table.module.as_deref(), table.name.as_str())).collect()
+    }
+
+    fn add_module(&self, module: &ModuleEntry, digests: &mut FactDigests) {
+        let identity = |id: u32| self.tables().module(id).map(|other| (&other.name, &other.file, other.tied.len()));
+        let target = |target: UseTarget| target.module().map(identity);
+        let own = (&module.name, &module.file, module.tied.iter().map(|&id| identity(id)).collect::<Vec<_>>());
+        // The order of the USE statements counts only among those that may supply the same name.
+        let (mut unrestricted, mut suppliers) = (Vec::new(), FxHashMap::<&str, u32>::default());
+        for (declared, used) in &module.uses {
+            let source = (&own, &declared.module, target(*used), unrestricted.len());
+            for (local, remote) in &declared.remote_of {
+                let rank = *suppliers.entry(local).and_modify(|rank| *rank += 1).or_default();
+                let is_public = module.access.is_public(local);
+                let key = if is_public { key(local) } else { private_import_key(module, local) };
+                digests.add(key, &(&source, remote, rank));
+            }
+            if !declared.only {
+                declared.renamed.iter().for_each(|remote| digests.add(key(remote), &source));
+                unrestricted.push((&declared.module, target(*used)));
+            }
+        }
+        digests.add(uses_key(module), &(&own, Vec::from_iter(module.uses.iter().map(|(_, used)| target(*used)))));
+        let cycle = (&module.cycle, module.cycle_members.iter().map(|&id| identity(id)).collect::<Vec<_>>());
+        let (host, is_private) = (module.host.map(identity), module.access.default_private);
+        digests.add(module.key, &(&own, host, unrestricted, is_private, module.is_open, cycle));
+        module.access.private.iter().for_each(|(name, is_private)| digests.add(key(name), &(&own, is_private)));
+        for SharedSymbol { name, facts, properties } in &module.symbols {
+            digests.add(key(name), &(&own, facts, properties));
+        }
+    }
+}
+
+impl Hash for EntityProperties {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        let EntityProperties { kind, type_, shape, elements, real_value } = self;
+        (kind, type_, shape, elements, real_value.map(f64::to_bits)).hash(hasher);
+    }
+}

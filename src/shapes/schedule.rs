@@ -1,0 +1,188 @@
+//! Decides which procedures of a file must be analysed, and analyses them, callees first.
+//!
+//! The unit of work is a *component*: one procedure, or several that call each other. Its result depends only on its
+//! text, on the declarations and facts that it uses, and on the summaries of its callees. Therefore:
+//!
+//! - a further configuration leaves out the components that are the same in the primary configuration, unless a
+//!   different component calls them;
+//! - after an edit to a large file, the components that the edit does not reach keep their stored results;
+//! - the components of a very large file are analysed on several threads.
+
+use std::cell::LazyCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, OnceLock};
+
+use camfort_project::program::ProgramModel;
+use camfort_project::program::calls::{CallComponent, FileCalls};
+use camfort_project::workspace::{FileView, ResultCache, SummaryLookup, digest, share_among_threads};
+use camfort_semantics::procedures::ProcedureLocation;
+use camfort_source::dependencies::Traced;
+use camfort_syntax::{UnitId, declarative};
+use rustc_hash::FxHashMap;
+use serde::{Deserialize, Serialize};
+
+use super::file::{ComponentShapes, FileRequest, UnitAnalysis};
+use super::kept::ShapesOfFile;
+
+/// The number of executable statements from which the results of a file's components are stored. A smaller file is
+/// analysed again in a few milliseconds.
+const MIN_STATEMENTS_TO_STORE: usize = 300;
+
+/// The components of one configuration of a file.
+pub(super) struct Schedule<'v> {
+    view: &'v FileView<'v>,
+    program: &'v ProgramModel,
+    others: &'v SummaryLookup<'v, ShapesOfFile>,
+    calls: Traced<FileCalls<'v>>,
+    /// The components, callees before their callers.
+    components: Vec<ScheduledComponent>,
+}
+
+/// A component and its place in the call graph of the file.
+pub(super) struct ScheduledComponent {
+    pub units: Vec<UnitId>,
+    pub is_recursive: bool,
+    /// Whether no procedure of the file calls the component.
+    pub is_outermost: bool,
+    /// The indices of the other components that it calls.
+    callees: BTreeSet<usize>,
+}
+
+/// The results of the components of a file, by a hash of their inputs.
+#[derive(Default, Serialize, Deserialize)]
+struct StoredComponents(FxHashMap<u128, Arc<ComponentShapes>>);
+
+impl<'v> Schedule<'v> {
+    pub(super) fn new(
+        view: &'v FileView<'v>,
+        program: &'v ProgramModel,
+        others: &'v SummaryLookup<'v, ShapesOfFile>,
+    ) -> Self {
+        let traced = Traced::new(|| FileCalls::new(view, &program.calls));
+        let calls = traced.get();
+        let (mut components, mut index_of) = (Vec::<ScheduledComponent>::new(), BTreeMap::new());
+        for CallComponent { units, is_recursive } in calls.components() {
+            let callees = units.iter().flat_map(|&unit| calls.callees(unit));
+            let callees: BTreeSet<usize> = callees.filter_map(|callee| index_of.get(&callee).copied()).collect();
+            callees.iter().for_each(|&callee| components[callee].is_outermost = false);
+            index_of.extend(units.iter().map(|&unit| (unit, components.len())));
+            components.push(ScheduledComponent { units, is_recursive, is_outermost: !is_recursive, callees });
+        }
+        Schedule { view, program, others, calls: traced, components }
+    }
+
+    /// Returns the calls of the file.
+    pub(super) fn calls(&self) -> &FileCalls<'v> {
+        self.calls.get()
+    }
+
+    /// Returns for each component whether it is new in this configuration: whether its text, or that of a direct or
+    /// indirect callee, differs from the primary configuration. In the primary configuration, every component is new.
+    pub(super) fn new_components(&self) -> Vec<bool> {
+        let mut is_new = Vec::with_capacity(self.components.len());
+        for ScheduledComponent { units, callees, .. } in &self.components {
+            is_new.push(callees.iter().any(|&it| is_new[it]) || !units.iter().all(|&it| self.view.repeats_primary(it)));
+        }
+        is_new
+    }
+
+    /// Returns for each component whether it contains or directly calls one of the `units`.
+    pub(super) fn components_around(&self, units: &BTreeSet<UnitId>) -> Vec<bool> {
+        let contains = |index: &usize| self.components[*index].units.iter().any(|unit| units.contains(unit));
+        (0..self.components.len()).map(|it| contains(&it) || self.components[it].callees.iter().any(contains)).collect()
+    }
+
+    /// Returns the results of the wanted components and of their direct and indirect callees.
+    pub(super) fn run(
+        &self,
+        mut is_wanted: Vec<bool>,
+        request: &FileRequest<'v>,
+        cache: Option<&ResultCache>,
+    ) -> Vec<Arc<ComponentShapes>> {
+        for (index, component) in self.components.iter().enumerate().rev() {
+            if is_wanted[index] {
+                component.callees.iter().for_each(|&callee| is_wanted[callee] = true);
+            }
+        }
+        let wanted: Vec<usize> = (0..is_wanted.len()).filter(|&index| is_wanted[index]).collect();
+        let results: Vec<OnceLock<Arc<ComponentShapes>>> = self.components.iter().map(|_| OnceLock::new()).collect();
+        match cache.filter(|_| self.statement_count(&wanted) >= MIN_STATEMENTS_TO_STORE) {
+            None => self.analyse(&wanted, request, &results),
+            Some(cache) => cache.update(self.view, &|stored: Option<StoredComponents>| {
+                let (keys, stored) = (self.keys(&wanted), stored.unwrap_or_default().0);
+                for (&index, key) in &keys {
+                    if let Some(result) = key.and_then(|key| stored.get(&key)) {
+                        results[index].get_or_init(|| Arc::clone(result));
+                    }
+                }
+                self.analyse(&wanted, request, &results);
+                let keyed = |(&index, &key): (&usize, &Option<u128>)| key.zip(results[index].get().cloned());
+                StoredComponents(keys.iter().filter_map(keyed).collect())
+            }),
+        }
+        results.into_iter().filter_map(OnceLock::into_inner).collect()
+    }
+
+    /// Fills in the missing results of the `wanted` components.
+    fn analyse(&self, wanted: &[usize], request: &FileRequest<'v>, results: &[OnceLock<Arc<ComponentShapes>>]) {
+        let missing: Vec<usize> = wanted.iter().copied().filter(|&index| results[index].get().is_none()).collect();
+        tracing::debug!(path = ?self.view.path(), analysed = missing.len(), of = self.components.len(), "components");
+        let Schedule { view, program, others, ref components, .. } = *self;
+        let next = AtomicUsize::new(0);
+        let work = |calls: &FileCalls<'_>| {
+            let analysis = LazyCell::new(|| UnitAnalysis::new(view, calls, others, request));
+            while let Some(&index) = missing.get(next.fetch_add(1, Ordering::Relaxed)) {
+                result(index, &analysis, components, results);
+            }
+        };
+        // The calls of a file have caches that threads cannot share.
+        let elsewhere = || work(&FileCalls::new(view, &program.calls));
+        share_among_threads(self.statement_count(&missing), || work(self.calls()), &elsewhere);
+    }
+
+    /// Returns a hash of the inputs of each wanted component, apart from the facts about the program, on which the
+    /// stored results depend as a whole. The hash is `None` if it cannot be computed.
+    fn keys(&self, wanted: &[usize]) -> BTreeMap<usize, Option<u128>> {
+        let (tree, texts) = (self.view.tree(), self.view.procedure_texts());
+        let declarations = tree.statements.iter().zip(&tree.source.statements);
+        let declarations = declarations.filter(|(statement, _)| matches!(statement.kind, declarative!()));
+        let declarations: Vec<&[u8]> = declarations.map(|(_, logical)| tree.source.text(logical)).collect();
+        let of_file = digest(&(declarations, self.view.names().meanings(tree)));
+        let mut keys: BTreeMap<usize, Option<u128>> = BTreeMap::new();
+        for &index in wanted {
+            let ScheduledComponent { units, is_outermost, callees, .. } = &self.components[index];
+            let own = Vec::from_iter(units.iter().map(|&unit| (unit, tree.units[unit].first, texts.of_unit(unit))));
+            let statements = units.iter().flat_map(|&unit| self.calls().procedures.statements(unit));
+            let locations =
+                statements.flat_map(|&id| self.calls().sites(id)).flat_map(|it| self.calls().summarised(it));
+            let summaries = locations.filter_map(|location| match location {
+                ProcedureLocation::Here(_) => None,
+                ProcedureLocation::OtherFile { file, module, name } => Some(self.others.digest_of(file, module, name)),
+            });
+            let used: Option<Vec<u128>> = callees.iter().map(|callee| keys[callee]).chain(summaries).collect();
+            keys.insert(index, used.map(|used| digest(&(of_file, own, is_outermost, used))));
+        }
+        keys
+    }
+
+    /// Returns the number of executable statements in some components.
+    fn statement_count(&self, components: &[usize]) -> usize {
+        let units = components.iter().flat_map(|&index| &self.components[index].units);
+        let statements = units.flat_map(|&unit| self.calls().procedures.statements(unit));
+        statements.filter(|&&id| !matches!(self.calls().procedures.tree.statements[id].kind, declarative!())).count()
+    }
+}
+
+/// Returns the result of a component. Analyses the component, or waits for the thread that does.
+fn result<'r>(
+    index: usize,
+    analysis: &UnitAnalysis<'_>,
+    components: &[ScheduledComponent],
+    results: &'r [OnceLock<Arc<ComponentShapes>>],
+) -> &'r ComponentShapes {
+    results[index].get_or_init(|| {
+        let callees = components[index].callees.iter().map(|&callee| result(callee, analysis, components, results));
+        Arc::new(analysis.component(&components[index], &Vec::from_iter(callees)))
+    })
+}

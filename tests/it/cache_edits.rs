@@ -1,0 +1,197 @@
+//! After any sequence of edits, a run with the cache prints the same as a run without it, and repeats little work.
+#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
+
+use std::fmt::Write;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use rayon::prelude::*;
+use regex::Regex;
+
+use crate::common::random::Random;
+use crate::common::{Folder, git, root, setting};
+
+/// The topics of `tests/fixtures/marked` whose cases with several files are edited.
+const TOPICS: [&str; 9] =
+    ["axes", "branches", "calls", "effects", "facts", "false_alarms", "modules", "parallel", "undefined"];
+
+/// A project in the folder `code`, with its own cache.
+struct EditedProject {
+    folder: Folder,
+    /// The name and first text of each source file and included file.
+    sources: Vec<(String, String)>,
+}
+
+impl EditedProject {
+    fn new(mut files: Vec<(String, String)>) -> Self {
+        files.iter_mut().for_each(|(name, _)| name.insert_str(0, "code/"));
+        let folder = Folder::with(&Vec::from_iter(files.iter().map(|(name, text)| (name.as_str(), text.as_str()))));
+        git(&folder, "code", &["init", "--quiet"], "");
+        git(&folder, "code", &["add", "."], "");
+        git(&folder, "code", &["commit", "--quiet", "--message", "Before"], "");
+        files.retain(|(name, _)| ![".toml", ".json"].iter().any(|extension| name.ends_with(extension)));
+        EditedProject { folder, sources: files }
+    }
+
+    /// Returns standard output and standard error.
+    fn run(&self, arguments: &[&str], log: &str) -> (String, String) {
+        let mut command = self.folder.command_in("code", arguments);
+        let output =
+            command.env("CAMFORT_CACHE_DIR", self.folder.path("cache")).env("CAMFORT_LOG", log).output().unwrap();
+        (String::from_utf8_lossy(&output.stdout).into(), String::from_utf8_lossy(&output.stderr).into())
+    }
+
+    /// Runs a command with the cache, asserts that it prints the same as without, and returns standard output.
+    fn compare(&self, arguments: &[&str], history: &str) -> String {
+        let cached = self.run(arguments, "off");
+        assert_eq!(cached, self.run(&[arguments, &["--no-cache"]].concat(), "off"), "{arguments:?} after\n{history}");
+        cached.0
+    }
+
+    fn replace(&self, name: &str, old: &str, new: &str) {
+        let (name, text) = (format!("code/{name}"), self.folder.text(&format!("code/{name}")));
+        assert!(text.contains(old), "{text}");
+        fs::write(self.folder.path(&name), text.replacen(old, new, 1)).unwrap();
+    }
+
+    /// Makes a random edit, and describes it.
+    fn edit(&self, random: &mut Random) -> String {
+        let (name, first) = random.pick(&self.sources);
+        let path = self.folder.path(name);
+        match fs::read_to_string(&path) {
+            Ok(_) if random.chance(4) => fs::remove_file(path).map(|()| format!("{name}: removed")),
+            Ok(text) if random.chance(85) => {
+                let (text, change) = edit_line(&text, random);
+                fs::write(path, text).map(|()| format!("{name}:{change}"))
+            }
+            _ => fs::write(path, first).map(|()| format!("{name}: restored")),
+        }
+        .unwrap()
+    }
+
+    /// Compares the outputs after each of some random edits. Returns how many edits changed the output of `lint`.
+    fn survive_edits(&self, seed: u64, count: u64) -> usize {
+        let (mut random, mut history) = (Random(seed), format!("the seed {seed}\n"));
+        let lint = ["lint", "--format", "json", "--select", "A,F,L,P,R,S,T,U,X"];
+        let mut outputs = vec![self.compare(&lint, &history)];
+        for _ in 0..count {
+            history += &(self.edit(&mut random) + "\n");
+            outputs.push(self.compare(&lint, &history));
+            let others: [&[&str]; 4] =
+                [&["lint", "--pedantic"], &["lint", "--pedantic", "--since", "HEAD"], &["shapes", "-v"], &["requires"]];
+            self.compare(others[random.below(4) as usize], &history);
+        }
+        outputs.windows(2).filter(|pair| pair[0] != pair[1]).count()
+    }
+}
+
+/// Changes a number or a name in a random line of code, or removes, copies or moves the line down. Returns the new text
+/// and a description.
+fn edit_line(text: &str, random: &mut Random) -> (String, String) {
+    let mut lines: Vec<String> = text.lines().map(str::to_owned).collect();
+    let code: Vec<usize> = (0..lines.len()).filter(|&index| !lines[index].starts_with('!')).collect();
+    if code.is_empty() {
+        return (text.to_owned(), "0: unchanged".to_owned());
+    }
+    let index = *random.pick(&code);
+    let line = lines[index].clone();
+    let pattern = Regex::new(if random.chance(60) { r"\b\d+\b" } else { r"\b[a-z]\w{0,3}\b" }).unwrap();
+    let (tokens, others) = (Vec::from_iter(pattern.find_iter(&line)), Vec::from_iter(pattern.find_iter(text)));
+    lines[index] = match random.below(10) {
+        0 => String::new(),
+        1 => format!("{line}\n{line}"),
+        _ if tokens.is_empty() => format!("\n{line}"),
+        _ => {
+            let old = random.pick(&tokens);
+            [&line[..old.start()], random.pick(&others).as_str(), &line[old.end()..]].concat()
+        }
+    };
+    (lines.join("\n") + "\n", format!("{}: {:?} for {line:?}", index + 1, lines[index]))
+}
+
+/// Returns the relative path and the text of each file below a folder.
+fn files_below(folder: &Path) -> Vec<(String, String)> {
+    let entries = walkdir::WalkDir::new(folder).sort_by_file_name().into_iter().flatten();
+    let read =
+        |path: &Path| Some((path.strip_prefix(folder).ok()?.to_str()?.to_owned(), fs::read_to_string(path).ok()?));
+    entries.filter_map(|entry| read(entry.path())).collect()
+}
+
+/// A module of `count` procedures, every fourth of which calls the one before it, and a program that calls the last.
+fn large_project(count: usize) -> EditedProject {
+    let mut module = "module steps\nuse grid\nimplicit none\ncontains\n".to_owned();
+    for number in 0..count {
+        writeln!(module, "subroutine s{number}(a, n)\ninteger :: n, i\nreal :: a(n), w(8)\nw = 0").unwrap();
+        writeln!(module, "do i = 2, n - 1\na(i) = a(i-1) + w(8)*{number}.5\nend do\nw(nx) = h(4)\na(3) = w(1)")
+            .unwrap();
+        if number % 4 == 3 {
+            writeln!(module, "call s{}(w, 8)", number - 1).unwrap();
+        }
+        module += if number == 5 { "#ifdef WIDE\nw(9) = 0\n#endif\nend subroutine\n" } else { "end subroutine\n" };
+    }
+    let grid = "module grid\ninteger, parameter :: nx = 8\nreal :: h(4)\nend module\n";
+    let main = format!("program main\nuse steps\nreal :: b(5)\nb = 0\ncall s{}(b, 5)\nend\n", count - 1);
+    let files = [("grid.f90", grid.to_owned()), ("main.f90", main), ("steps.F90", module + "end module\n")];
+    EditedProject::new(files.map(|(name, text)| (name.to_owned(), text)).into())
+}
+
+/// Runs `lint`, and returns the log lines that contain a phrase.
+fn logged(project: &EditedProject, arguments: &[&str], phrase: &str) -> Vec<String> {
+    let log = project.run(&[&["lint"], arguments].concat(), "debug").1;
+    log.lines().filter(|line| line.contains(phrase)).map(str::to_owned).collect()
+}
+
+/// Runs `lint`, and returns how many components of `steps.F90` it analyses in each configuration.
+fn analysed(project: &EditedProject) -> Vec<usize> {
+    let pattern = Regex::new(r#"steps.F90" analysed=(\d+)"#).unwrap();
+    let lines = logged(project, &[], "components");
+    lines.iter().filter_map(|line| pattern.captures(line)?[1].parse().ok()).collect()
+}
+
+/// Set `CAMFORT_SEED` and `CAMFORT_EDITS` for a longer search.
+#[test]
+fn random_edits_never_leave_a_stale_result() {
+    let topics =
+        TOPICS.iter().flat_map(|topic| fs::read_dir(root().join("tests/fixtures/marked").join(topic)).unwrap());
+    let mut cases: Vec<PathBuf> = topics.flatten().map(|entry| entry.path()).filter(|path| path.is_dir()).collect();
+    cases.sort();
+    let (seed, count) = (setting("CAMFORT_SEED").unwrap_or(1), setting("CAMFORT_EDITS").unwrap_or(8));
+    let edit = |(index, case): (usize, &PathBuf)| {
+        EditedProject::new(files_below(case)).survive_edits(seed + index as u64, count)
+    };
+    let effective: usize = cases.par_iter().enumerate().map(edit).sum();
+    assert!(effective > cases.len(), "only {effective} edits changed the output");
+    assert!(large_project(60).survive_edits(seed, 3 * count) > 0);
+}
+
+#[test]
+fn only_the_procedures_that_an_edit_or_a_configuration_reaches_are_analysed() {
+    let project = large_project(60);
+    assert_eq!(analysed(&project), [60, 1]);
+    // `s11` calls `s10`.
+    project.replace("steps.F90", "w(8)*10.5", "w(9)*10.25");
+    assert_eq!(analysed(&project), [2, 1]);
+    let output = project.compare(&["lint", "--pedantic"], "");
+    assert!(output.contains("w(9)*10.25") && output.contains("w(9) = 0"), "{output}");
+}
+
+#[test]
+fn a_new_module_variable_does_not_concern_the_users_of_the_module() {
+    let project = large_project(8);
+    project.compare(&["lint", "--since", "HEAD"], "");
+    project.replace("grid.f90", "end module", "integer :: added = 0\nend module");
+    let missing = logged(&project, &["--since", "HEAD"], "not in the cache");
+    assert!(!missing.is_empty() && missing.iter().all(|line| line.contains("grid.f90")), "{missing:#?}");
+    project.replace("grid.f90", "nx = 8", "nx = 9");
+    assert!(project.compare(&["lint", "--since", "HEAD"], "").contains("w(nx)"));
+}
+
+#[test]
+fn threads_share_a_very_large_file_and_find_the_same() {
+    let project = large_project(1000);
+    project.replace("grid.f90", "h(4)", "h(3)");
+    let arguments = |jobs| ["--no-cache", "--select", "A", "--format", "json", "--jobs", jobs];
+    assert!(logged(&project, &arguments("4"), "sharing the procedures").iter().any(|line| line.contains("threads=3")));
+    let output = |jobs| project.run(&[&["lint"], &arguments(jobs)[..]].concat(), "off");
+    assert!(output("1").0.contains("A004") && output("4") == output("1"));
+}
