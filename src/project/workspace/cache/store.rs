@@ -1,7 +1,7 @@
 //! A store for results that outlive a run, in the user's cache directory.
 //!
-//! The key of an entry is a hash of everything that the result depends on, so an entry is never out of date: it just
-//! stops being looked up. An entry begins with a checksum, and a damaged entry counts as absent. New entries are
+//! The store maps hashes to values; its users decide whether a value is still valid. An entry
+//! begins with a checksum, and a damaged entry counts as absent. New entries are
 //! collected in memory, and written to the [database](super::database) in batches. No failure of the store stops a run.
 
 use std::ffi::OsStr;
