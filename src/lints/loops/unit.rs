@@ -72,12 +72,12 @@ impl<'f, 't> LoopUnit<'f, 't> {
         FlowPosition::new(0)..=FlowPosition::new(self.flow.statements.len().saturating_sub(1))
     }
 
-    /// Returns the positions of the statements of a loop after its header.
+    /// Returns the positions of the statements of a loop after its header, including its END DO.
     pub(super) fn body(&self, id: LoopId) -> RangeInclusive<FlowPosition> {
         self.flow.loops.loops[id].first + 1..=self.flow.loops.loops[id].end
     }
 
-    /// Returns all counted loops in source order.
+    /// Returns the counted loops in source order. A loop whose step is 0 is not among them.
     pub(super) fn counted_loops(&self) -> impl Iterator<Item = &CountedLoop<'t>> {
         self.counted.iter().flatten()
     }
@@ -122,7 +122,8 @@ impl<'f, 't> LoopUnit<'f, 't> {
             || self.flow.effects.implicit_in(range).any(|effect| effect == ImplicitEffect::Call)
     }
 
-    /// Tests whether only the statements of this unit can access a variable, and only by this name.
+    /// Tests whether only the statements of this unit can access a variable, and only by this name. A dummy
+    /// argument may pass the test, although the caller sees its final value.
     pub(super) fn is_private(&self, symbol: SymbolId) -> bool {
         let variable = self.file.resolved.symbol(symbol);
         let is_shared = variable.in_common || variable.equivalenced || variable.is_volatile;
