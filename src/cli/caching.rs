@@ -64,12 +64,12 @@ impl RunCache {
 
     /// Returns the stored results for the files as they are now.
     pub(super) fn results(&self) -> ResultCache {
-        ResultCache::new(Arc::clone(&self.cache), Arc::clone(&self.log))
+        ResultCache::new(Some(Arc::clone(&self.cache)), Arc::clone(&self.log))
     }
 
     /// Returns the stored results for another version of the files, and makes its `options` log what they read.
     pub(super) fn results_for(&self, options: &mut SourceOptions) -> ResultCache {
-        ResultCache::new(Arc::clone(&self.cache), InputLog::start(options))
+        ResultCache::new(Some(Arc::clone(&self.cache)), InputLog::start(options))
     }
 
     /// Ends the run: stores the run's output if all of it was recorded. Returns a note for the user if the cache could

@@ -16,7 +16,7 @@ use camfort_inputs::{InputFile, InputOptions, Inputs, validate};
 use camfort_lints::axes::ProgramAxes;
 use camfort_project::analysis::Session;
 use camfort_project::program::Collector;
-use camfort_project::workspace::{Project, files, findings_in_all_branches};
+use camfort_project::workspace::{InputLog, Project, files, findings_in_all_branches};
 use crossbeam_channel::Sender;
 use gen_lsp_types::{Diagnostic, PublishDiagnosticsParams};
 use lsp_server::{Message, Notification};
@@ -181,6 +181,8 @@ fn of_document(path: &Path, document: &OpenDocument, findings: &[Finding]) -> Ve
 /// The background analysis of documents.
 pub(super) struct BackgroundAnalysis<'l> {
     pub project: &'l Project,
+    /// The log of the files that are read, against which the project's cache checks its results.
+    pub reads: &'l InputLog,
     /// The options of the interprocedural rules.
     pub lint: &'l LintOptions,
     /// The options for checking data files.
@@ -202,7 +204,8 @@ impl BackgroundAnalysis<'_> {
         while let Some(path) = waiting.next() {
             let Some(document) = self.documents.get(&path) else { continue };
             // The worker thread reports internal errors in the code that both threads use.
-            let findings = catch_unwind(AssertUnwindSafe(|| self.findings(&path, &document))).unwrap_or_default();
+            let analyse = || catch_unwind(AssertUnwindSafe(|| self.findings(&path, &document))).unwrap_or_default();
+            let findings = self.reads.as_new_run(analyse);
             if self.documents.get(&path).is_some_and(|now| now == document) {
                 self.board.publish_more(&path, &document, findings);
             }

@@ -13,7 +13,7 @@ use camfort_diagnostics::Finding;
 use camfort_inputs::{InputFile, InputOptions, validate};
 use camfort_lints::FILE_FAMILIES;
 use camfort_project::analysis::{Analysis, Session};
-use camfort_project::workspace::{Driver, ModuleSearch, Project, ResultCache, SourceOptions};
+use camfort_project::workspace::{Driver, InputLog, ModuleSearch, Project, ResultCache, SourceOptions};
 use camfort_semantics::names::ModuleSummary;
 use camfort_stencil::{Assist, AssistOptions, AssistOutcome};
 use crossbeam_channel::Sender;
@@ -95,16 +95,17 @@ impl Worker<'_> {
                 let document = documents.get(&camfort_diagnostics::paths::resolved(path))?;
                 Some(document.text.as_bytes().to_vec())
             };
-            let options = SourceOptions { files: source.files.clone().with_overlay(overlay), ..source };
+            let mut options = SourceOptions { files: source.files.clone().with_overlay(overlay), ..source };
+            let reads = InputLog::start(&mut options);
             let search = ModuleSearch::new(&options);
             let modules = self.driver.map(&paths, |path| search.look(path).modules);
             let mut state = WorkerState { paths, modules, known: HashMap::new(), has_changed_sources: true };
             self.check_all();
-            let cache = ResultCache::in_memory();
+            let cache = ResultCache::new(None, Arc::clone(&reads));
             loop {
                 let project =
                     Project::new(&state.paths, state.modules.concat(), options.clone()).with_cache(Some(&cache));
-                match self.work_on(&project, &assist, (&lint, &inputs, &data, guard.as_ref()), &mut state) {
+                match self.work_on((&project, &reads), &assist, (&lint, &inputs, &data, guard.as_ref()), &mut state) {
                     Next::Session | Next::Project => {}
                     Next::Settings => break,
                     Next::Stop => return,
@@ -116,7 +117,7 @@ impl Worker<'_> {
     /// Works until the project must be rebuilt, with the background thread running alongside.
     fn work_on(
         &self,
-        project: &Project,
+        (project, reads): (&Project, &InputLog),
         assist: &AssistOptions,
         (lint, inputs, data, guard): (&LintOptions, &InputOptions, &[DataSettings], Option<&GuardSettings>),
         state: &mut WorkerState,
@@ -132,7 +133,7 @@ impl Worker<'_> {
         let log = |message| self.log(MessageType::Warning, message);
         let (documents, board, queue) = (self.documents, &self.board, self.queue);
         let background =
-            BackgroundAnalysis { project, lint, inputs, data, comparison, documents, board, queue, log: &log };
+            BackgroundAnalysis { project, reads, lint, inputs, data, comparison, documents, board, queue, log: &log };
         std::thread::scope(|scope| {
             let builder = std::thread::Builder::new().stack_size(STACK_BYTES);
             if let Err(error) = builder.spawn_scoped(scope, || background.run(&waiting)) {

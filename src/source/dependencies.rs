@@ -22,7 +22,7 @@ use serde::{Deserialize, Serialize};
 pub enum FactKind {
     /// The modules, module entities, derived types and external functions with one name.
     Declaration,
-    /// The list of the project's files, and which files they include. This fact has no name.
+    /// A list of files, such as the project's files.
     Files,
     /// The definitions of an external procedure, or the targets of a procedure variable.
     Linkage,

@@ -195,3 +195,56 @@ fn threads_share_a_very_large_file_and_find_the_same() {
     let output = |jobs| project.run(&[&["lint"], &arguments(jobs)[..]].concat(), "off");
     assert!(output("1").0.contains("A004") && output("4") == output("1"));
 }
+
+/// Asserts that replacing `old` by `new` in a file changes the output, and that the cache notices.
+fn assert_noticed(project: &EditedProject, (name, old, new): (&str, &str, &str)) {
+    let lint = ["lint", "--pedantic", "--jobs", "1"];
+    let before = project.compare(&lint, "");
+    project.replace(name, old, new);
+    assert_ne!(project.compare(&lint, name), before);
+}
+
+fn project_of(files: &[(&str, &str)]) -> EditedProject {
+    EditedProject::new(files.iter().map(|&(name, text)| (name.to_owned(), text.to_owned())).collect())
+}
+
+#[test]
+fn the_macros_that_a_callee_tests_are_a_dependency() {
+    let callee = "module m\ncontains\npure real function d(a, i)\nreal, intent(in) :: a(:)\n\
+        integer, intent(in) :: i\nd = a(i+1) + a(i-1)\n#ifdef X\nd = 2*d\n#endif\nend function\nend module\n";
+    let caller = "subroutine u(a, b, n)\nuse m\nreal :: a(n), b(n)\n#ifdef X\ndo i = 2, n-1\n\
+        != stencil readOnce, forward(depth=1, dim=1) :: a\nb(i) = d(a, i)\nend do\n#endif\nend\n";
+    assert_noticed(&project_of(&[("f.F90", callee), ("u.F90", caller)]), ("f.F90", "ifdef X", "ifdef Y"));
+}
+
+#[test]
+fn a_macro_that_stops_being_a_default_changes_a_stored_procedure() {
+    let guard = "#ifndef N\n#define N 6\n#endif\n";
+    let text = format!("{guard}program p\nreal :: a(5)\ninteger :: k = N\n{}a(k) = 1\nend\n", "a = 0\n".repeat(300));
+    assert_noticed(&project_of(&[("p.F90", &text)]), ("p.F90", guard, "\n#define N 6\n\n"));
+}
+
+#[test]
+fn types_with_the_same_name_are_told_apart() {
+    let module = |size| format!("module m\ntype t\nreal :: v({size})\nend type\nend module\n");
+    let user = "subroutine s(x)\nuse m\ntype(t) :: x\nx%v(7) = 0\nend\n";
+    let project = project_of(&[("a/m.f90", &module(5)), ("b/m.f90", &module(9)), ("a/s.f90", user)]);
+    project.compare(&["lint", "--pedantic", "--jobs", "1"], "");
+    project.replace("b/m.f90", "9", "5");
+    project.replace("a/m.f90", "5", "9");
+    assert!(!project.compare(&["lint", "--pedantic", "--jobs", "1"], "").contains("A004"));
+}
+
+#[test]
+fn a_shared_header_may_bring_a_module_into_only_one_of_its_users() {
+    let include = "#include \"../inc/w.h\"\n";
+    let project = project_of(&[
+        ("a/x.F90", include),
+        ("a/m.h", "! Nothing.\n"),
+        ("b/y.F90", include),
+        ("b/m.h", "module g\nreal :: v(3)\nend module\n"),
+        ("inc/w.h", "#include \"m.h\"\n"),
+        ("p.f90", "use g\nv(4) = 0\nend\n"),
+    ]);
+    assert!(project.compare(&["lint", "--jobs", "1"], "").contains("A004"));
+}

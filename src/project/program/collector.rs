@@ -123,6 +123,6 @@ impl<'p, 'c> Collector<'p, 'c> {
         let Some(cache) = project.cache().filter(|_| self.replacement.is_none()) else { return compute(self) };
         let cache = cache.with_variant(&(options, project.paths(), Vec::from_iter(project.all_paths())));
         let collector = RefCell::new(self);
-        cache.get_or_compute_for(Path::new(""), project.options(), &|| compute(&mut collector.borrow_mut()))
+        cache.get_or_compute_for(Path::new(""), &|| compute(&mut collector.borrow_mut()))
     }
 }

@@ -115,7 +115,7 @@ impl Driver {
         let (mut modules, mut used, mut inclusions) = (Vec::new(), HashSet::new(), Vec::new());
         let search = ModuleSearch::new(&options);
         let look = |path: &PathBuf| match cache {
-            Some(cache) => cache.get_or_compute_for(path, &options, &|| search.look(path)),
+            Some(cache) => cache.get_or_compute_for(path, &|| search.look(path)),
             None => search.look(path),
         };
         self.each(

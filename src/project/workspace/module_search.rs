@@ -42,14 +42,12 @@ pub struct ModuleSearch<'o> {
     /// The result of the quick scan of each included file, by path. It is `None` if the file is unreadable or lies
     /// outside the permitted directories.
     included: Mutex<HashMap<PathBuf, Option<Arc<Openings>>>>,
-    /// Whether each included file may contain the word MODULE.
-    may_bring: Mutex<HashMap<PathBuf, bool>>,
 }
 
 impl<'o> ModuleSearch<'o> {
-    /// Creates a search with empty caches.
+    /// Creates a search with an empty cache.
     pub fn new(options: &'o SourceOptions) -> Self {
-        ModuleSearch { options, included: Mutex::default(), may_bring: Mutex::default() }
+        ModuleSearch { options, included: Mutex::default() }
     }
 
     /// Returns the modules that a file defines and uses. An unreadable file has none.
@@ -189,18 +187,10 @@ impl<'o> ModuleSearch<'o> {
         name: &str,
         seen: &mut HashSet<PathBuf>,
     ) -> bool {
-        let known = || self.may_bring.lock().unwrap_or_else(PoisonError::into_inner);
-        let Some((path, openings)) = self.openings_of_included(source, including, name) else { return false };
-        if let Some(&may_bring) = known().get(&path) {
-            return may_bring;
-        }
-        // Files that include each other are conservatively assumed to contain it.
-        let may_bring = !seen.insert(path.clone())
-            || openings.module
-            || openings.pastes
-            || self.may_include_it(source, &path, &openings.included, seen);
-        known().insert(path, may_bring);
-        may_bring
+        self.openings_of_included(source, including, name).is_some_and(|(path, openings)| {
+            seen.insert(path.clone())
+                && (openings.module || openings.pastes || self.may_include_it(source, &path, &openings.included, seen))
+        })
     }
 }
 

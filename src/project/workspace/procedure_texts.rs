@@ -2,8 +2,11 @@
 //! preprocessor has left as they were.
 
 use std::hash::Hash;
+use std::mem::discriminant;
 
+use camfort_semantics::names::{Resolved, Symbol, SymbolKind};
 use camfort_source::Span;
+use camfort_syntax::visit::walk_references;
 use camfort_syntax::{StatementId, Tree, UnitId, UnitKind};
 use rustc_hash::FxHashSet;
 
@@ -11,8 +14,9 @@ use super::digest::{WideHasher, digest};
 
 /// A hash of the text of each procedure of a file in one configuration.
 ///
-/// The hash covers the preprocessed statements with their spelling and positions, because findings quote them. A
-/// procedure counts together with its host and its internal procedures, and with all statements outside procedures.
+/// The hash covers the preprocessed statements with their spelling and positions, because findings quote them, and the
+/// constants and shapes that they use from other files. A procedure counts together with its host procedure, its
+/// internal procedures, and all statements outside procedures.
 #[derive(Debug)]
 pub struct ProcedureTexts {
     by_unit: Vec<u128>,
@@ -20,9 +24,10 @@ pub struct ProcedureTexts {
 }
 
 impl ProcedureTexts {
-    pub(super) fn new(tree: &Tree) -> Self {
+    pub(super) fn new(tree: &Tree, resolved: &Resolved) -> Self {
         let is_procedure = |unit: &UnitId| {
-            matches!(tree.units[*unit].kind, UnitKind::MainProgram | UnitKind::Subroutine | UnitKind::Function)
+            use UnitKind::{Function, MainProgram, ModuleProcedure, Subroutine};
+            matches!(tree.units[*unit].kind, MainProgram | Subroutine | Function | ModuleProcedure)
         };
         let outermost =
             |unit: UnitId| std::iter::successors(Some(unit), |&it| tree.units[it].parent).filter(is_procedure).last();
@@ -37,7 +42,7 @@ impl ProcedureTexts {
         }
         let (outside, mut by_unit) = (outside.digest(), vec![0; owners.len()]);
         for unit in tree.units.indices().filter(|&unit| owners[unit.index()] == Some(unit)) {
-            by_unit[unit.index()] = digest(&(outside, digest_of_procedure(tree, unit)));
+            by_unit[unit.index()] = digest(&(outside, tree.unit_path(unit), digest_of_procedure(tree, resolved, unit)));
         }
         let by_unit: Vec<u128> = owners.iter().map(|owner| owner.map_or(outside, |it| by_unit[it.index()])).collect();
         ProcedureTexts { all: by_unit.iter().copied().collect(), by_unit }
@@ -54,11 +59,17 @@ impl ProcedureTexts {
     }
 }
 
-fn digest_of_procedure(tree: &Tree, unit: UnitId) -> u128 {
+fn digest_of_procedure(tree: &Tree, resolved: &Resolved, unit: UnitId) -> u128 {
     let (first, last) = (tree.units[unit].first.index(), tree.units[unit].last.index());
     let (mut hasher, mut previous) = (WideHasher::default(), None);
     for id in (first..=last).map(StatementId::new) {
         hash_statement(tree, id, previous.replace(tree.statements[id].span), &mut hasher);
+        walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, _| {
+            let Some(symbol) = resolved.symbol_at(id, reference.parts[0].name.name) else { return };
+            let Symbol { kind, shape, is_doubtful, .. } = resolved.symbol(symbol);
+            let value = if let SymbolKind::Parameter(value) = kind { *value } else { None };
+            (discriminant(kind), value, shape, is_doubtful).hash(&mut hasher);
+        });
     }
     let directives = &tree.source.directives;
     let start = directives.partition_point(|it| it.statements_before as usize <= first);
@@ -78,5 +89,5 @@ fn hash_statement(tree: &Tree, id: StatementId, previous: Option<Span>, hasher: 
         (text.path.as_os_str(), text.line_column(logical.span.start - text.base)).hash(hasher);
     }
     let written = texts.bytes(Span::new(start.unwrap_or(logical.span.start), logical.span.end));
-    (tree.source.text(logical), written).hash(hasher);
+    (tree.source.text(logical), written, logical.label, tree.source.is_replaceable(logical.span)).hash(hasher);
 }

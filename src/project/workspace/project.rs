@@ -7,11 +7,11 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use camfort_semantics::names::{BuildTargets, ModuleIndex, ModuleSummary};
-use camfort_source::dependencies::{FactDigests, FactKey, FactKind};
+use camfort_source::dependencies::{FactDigests, FactKey, FactKind, TracedCell};
 use camfort_source::form::guess_form;
 use camfort_source::{Configuration, Prescanned, SourceForm};
 use camfort_syntax::Tree;
-use rustc_hash::{FxHashMap, FxHashSet, FxHasher};
+use rustc_hash::{FxHashSet, FxHasher};
 use serde::{Deserialize, Serialize};
 
 use super::cache::ResultCache;
@@ -19,6 +19,7 @@ use super::discovery::RealPaths;
 use super::module_search::ModuleSearch;
 use super::options::SourceOptions;
 use super::reading::{self, prescan_like};
+use super::summaries::PerFile;
 use super::view_data::ParsedFiles;
 
 /// The modules of all files, and how files are read.
@@ -32,9 +33,9 @@ pub struct Project {
     /// The files of the modules whose declarations depend on the configuration.
     varying_files: FxHashSet<PathBuf>,
     /// The macros on which `varying_files` depend, computed on first use.
-    module_switches: OnceLock<FxHashSet<String>>,
+    module_switches: TracedCell<FxHashSet<String>>,
     /// The macros on which each file depends, computed on first use.
-    switches: Mutex<FxHashMap<PathBuf, Arc<FxHashSet<String>>>>,
+    switches: PerFile<Switches>,
     paths: Vec<PathBuf>,
     /// Further files of the same program. They contribute facts, but a run does not report on them.
     other_paths: Vec<PathBuf>,
@@ -76,8 +77,8 @@ impl Project {
             merged_index: (!merged.is_empty()).then(|| index(unmerged.chain(merged).collect())),
             index: index(primary),
             varying_files: merged_files,
-            module_switches: OnceLock::new(),
-            switches: Mutex::default(),
+            module_switches: TracedCell::default(),
+            switches: PerFile::default(),
             options,
             paths: paths.to_vec(),
             other_paths: Vec::new(),
@@ -114,9 +115,10 @@ impl Project {
         for (file, included) in &self.inclusions {
             included.iter().for_each(|included| facts.add(files_key(), &(file, included)));
         }
+        self.varying_files.iter().for_each(|file| facts.add(varying_files_key(), file));
         // Results contain the ids of derived types.
         let types = indices.map(|index| index.map(ModuleIndex::type_names));
-        Project { cache: Some(cache.with_facts(Arc::new(facts)).with_variant(&types)), ..self }
+        Project { cache: Some(cache.with_facts(Arc::new(facts)).with_common_fact(&types)), ..self }
     }
 
     /// Returns the cache of results, if the run has one.
@@ -192,24 +194,21 @@ impl Project {
         }
         // The file may use any module, directly or through others.
         let of_modules = || {
-            let switches: Vec<_> = self.varying_files.iter().map(|file| self.switches(file)).collect();
-            switches.iter().flat_map(|names| names.iter().cloned()).collect()
+            varying_files_key().record();
+            self.varying_files.iter().flat_map(|file| self.switches(file).0.clone()).collect()
         };
         let (own, of_modules) = (self.switches(file), self.module_switches.get_or_init(of_modules));
-        configuration.overrides.iter().any(|one| own.contains(&one.name) || of_modules.contains(&one.name))
+        configuration.overrides.iter().any(|one| own.0.contains(&one.name) || of_modules.contains(&one.name))
     }
 
     /// Returns the macros that are tested by the preprocessor conditionals in a file and in its included files.
-    fn switches(&self, file: &Path) -> Arc<FxHashSet<String>> {
-        let lock = || self.switches.lock().unwrap_or_else(PoisonError::into_inner);
-        let known = lock().get(file).cloned();
-        known.unwrap_or_else(|| {
-            let view = self.view(file, self.options.files.read(file).unwrap_or_default());
+    fn switches(&self, file: &Path) -> Arc<Switches> {
+        let find = |file: &Path| {
+            let view = self.view(file, self.options.files.read(file).ok()?);
             let model = || reading::branch_model(file, view.bytes(), guess_form(file, view.bytes()), &self.options);
-            let switches = Arc::new(view.cached(&|| Switches(model().switches())).0);
-            lock().insert(file.to_path_buf(), Arc::clone(&switches));
-            switches
-        })
+            Some(view.cached(&|| Switches(model().switches())))
+        };
+        self.switches.get(file, find).unwrap_or_default()
     }
 
     /// Returns whether a file belongs to the project.
@@ -257,11 +256,15 @@ impl Project {
 }
 
 /// The macros that the conditionals of a file test.
-#[derive(Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize, Deserialize)]
 struct Switches(FxHashSet<String>);
 
 fn files_key() -> FactKey {
-    FactKey::new(FactKind::Files, &())
+    FactKey::new(FactKind::Files, "named and included")
+}
+
+fn varying_files_key() -> FactKey {
+    FactKey::new(FactKind::Files, "varying")
 }
 
 pub(super) fn fingerprint(source: &Prescanned) -> u64 {

@@ -185,7 +185,7 @@ impl<'p> FileView<'p> {
 
     /// Returns the hashes of the texts of the procedures.
     pub fn procedure_texts(&self) -> &ProcedureTexts {
-        self.data.procedure_texts.get_or_init(|| ProcedureTexts::new(self.tree()))
+        self.data.procedure_texts.get_or_init(|| ProcedureTexts::new(self.tree(), self.names()))
     }
 
     /// Returns whether this is a further configuration, and the primary one has a unit with the same

@@ -56,7 +56,7 @@ impl InputLog {
     }
 
     /// Creates a log that reads with these options, but does not see the reads of others.
-    pub(super) fn new(options: &SourceOptions) -> InputLog {
+    fn new(options: &SourceOptions) -> InputLog {
         InputLog {
             files: options.files.clone(),
             roots: options.roots.clone(),
@@ -67,9 +67,19 @@ impl InputLog {
     }
 
     /// Returns whether a file had different texts at different times of the run. Results then belong to no single state
-    /// of the inputs, and must not be stored.
+    /// of the inputs, so the cache is not used.
     pub fn has_seen_change(&self) -> bool {
         self.has_seen_change.load(Ordering::SeqCst)
+    }
+
+    /// Logs `work` as a run of its own, in a process that outlasts changes to the files. Afterwards, the log counts as
+    /// having seen a change.
+    pub fn as_new_run<R>(&self, work: impl FnOnce() -> R) -> R {
+        self.states().clear();
+        self.has_seen_change.store(false, Ordering::SeqCst);
+        let result = work();
+        self.has_seen_change.store(true, Ordering::SeqCst);
+        result
     }
 
     /// Returns the inputs that were read so far.

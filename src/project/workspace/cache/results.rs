@@ -22,7 +22,6 @@ use serde::{Deserialize, Serialize};
 use super::inputs::InputLog;
 use super::store::Cache;
 use crate::workspace::digest::{digest, serialised_digest};
-use crate::workspace::options::SourceOptions;
 use crate::workspace::view::FileView;
 
 /// The number of results that are kept for one computation: for the work tree, for the base of `--since`, and for the
@@ -33,16 +32,18 @@ const MAX_VERSIONS: usize = 3;
 #[derive(Clone, Debug)]
 pub struct ResultCache {
     store: ResultStore,
+    log: Arc<InputLog>,
     facts: Vec<Arc<FactDigests>>,
+    /// A hash of the facts on which every result depends.
+    common_facts: u128,
     /// A hash of the inputs that are not traced. It is part of every key.
     variant: u128,
 }
 
 #[derive(Clone, Debug)]
 enum ResultStore {
-    /// Entries on the disk, and the log of the files that the run has read.
-    Disk(Arc<Cache>, Arc<InputLog>),
-    /// Serialised entries in memory.
+    Disk(Arc<Cache>),
+    /// Serialised entries.
     Memory(Arc<Mutex<FxHashMap<u128, Vec<u8>>>>),
 }
 
@@ -57,7 +58,6 @@ struct Request<'r> {
     /// A hash of the text that the computation works on.
     text: u128,
     path: &'r Path,
-    options: &'r SourceOptions,
 }
 
 /// The conditions under which a stored result is valid.
@@ -75,20 +75,22 @@ struct Version<P> {
 }
 
 impl ResultCache {
-    /// Creates a cache on the disk. `log` must see all files that the run reads.
-    pub fn new(cache: Arc<Cache>, log: Arc<InputLog>) -> Self {
-        ResultCache { store: ResultStore::Disk(cache, log), facts: Vec::new(), variant: 0 }
-    }
-
-    /// Creates a cache that is not written to disk. It must be used with one set of settings only.
-    pub fn in_memory() -> Self {
-        ResultCache { store: ResultStore::Memory(Arc::default()), facts: Vec::new(), variant: 0 }
+    /// Creates a cache that keeps its entries in `disk`, or else in memory. `log` must see all files that are read.
+    pub fn new(disk: Option<Arc<Cache>>, log: Arc<InputLog>) -> Self {
+        let store = disk.map_or_else(|| ResultStore::Memory(Arc::default()), ResultStore::Disk);
+        ResultCache { store, log, facts: Vec::new(), common_facts: 0, variant: 0 }
     }
 
     /// Returns the cache for computations that may also look up these facts.
     #[must_use]
     pub fn with_facts(&self, facts: Arc<FactDigests>) -> Self {
         ResultCache { facts: [&self.facts[..], &[facts]].concat(), ..self.clone() }
+    }
+
+    /// Returns the cache for computations that all depend on a fact, without recording it.
+    #[must_use]
+    pub fn with_common_fact(&self, fact: &impl Hash) -> Self {
+        ResultCache { common_facts: digest(&(self.common_facts, fact)), ..self.clone() }
     }
 
     /// Returns the cache for computations that also depend on a value, such as their options.
@@ -125,21 +127,16 @@ impl ResultCache {
         result.into_inner();
     }
 
-    /// Like [`ResultCache::get_or_compute`], for a computation that reads its files itself, with the given options.
+    /// Like [`ResultCache::get_or_compute`], for a computation that reads its files itself.
     /// `path` and the type of the result identify the computation.
-    pub fn get_or_compute_for<T: Serialize + DeserializeOwned>(
-        &self,
-        path: &Path,
-        options: &SourceOptions,
-        compute: &dyn Fn() -> T,
-    ) -> T {
-        let request = Request { key: digest(&(self.variant, type_name::<T>(), path)), text: 0, path, options };
+    pub fn get_or_compute_for<T: Serialize + DeserializeOwned>(&self, path: &Path, compute: &dyn Fn() -> T) -> T {
+        let request = Request { key: digest(&(self.variant, type_name::<T>(), path)), text: 0, path };
         self.answer(request, &|()| None, &|| (compute(), Vec::new()))
     }
 
     fn request<'v>(&self, computation: &str, view: &'v FileView<'_>) -> Request<'v> {
         let key = digest(&(self.variant, computation, view.path(), view.configuration()));
-        Request { key, text: view.text_digest(), path: view.path(), options: view.project().options() }
+        Request { key, text: view.text_digest(), path: view.path() }
     }
 
     fn answer<T: Serialize + DeserializeOwned, P: Serialize + DeserializeOwned>(
@@ -196,7 +193,7 @@ impl ResultCache {
     ) -> Option<Version<P>> {
         let is_valid = |version: &Version<P>| {
             version.text == request.text
-                && version.state == self.state(request, &version.dependencies)
+                && version.state == self.state(&version.dependencies)
                 && version.probes.iter().all(|(probe, answer)| untraced(|| ask(probe)) == *answer)
         };
         let position = versions.iter().position(is_valid)?;
@@ -218,7 +215,7 @@ impl ResultCache {
     ) -> Option<(usize, u128)> {
         versions.truncate(MAX_VERSIONS - 1);
         let slot = (0..MAX_VERSIONS).find(|&slot| versions.iter().all(|other| other.slot != slot))?;
-        let (text, state) = (request.text, self.state(request, dependencies));
+        let (text, state) = (request.text, self.state(dependencies));
         let answers = serialised_digest(&probes).filter(|_| probes.iter().all(|(_, answer)| answer.is_some()))?;
         let stamp = digest(&(text, state, answers));
         versions.insert(0, Version { text, dependencies: dependencies.clone(), state, probes, slot, stamp });
@@ -227,18 +224,15 @@ impl ResultCache {
     }
 
     /// Returns a hash of the present state of some dependencies.
-    fn state(&self, request: Request<'_>, dependencies: &Dependencies) -> u128 {
-        let files = untraced(|| match &self.store {
-            ResultStore::Disk(_, log) => log.digest_of(dependencies),
-            // A project in an editor outlasts changes to its files, so they are read each time.
-            ResultStore::Memory(_) => InputLog::new(request.options).digest_of(dependencies),
-        });
-        digest(&(files, Vec::from_iter(self.facts.iter().map(|facts| facts.combined(&dependencies.facts)))))
+    fn state(&self, dependencies: &Dependencies) -> u128 {
+        let facts = Vec::from_iter(self.facts.iter().map(|facts| facts.combined(&dependencies.facts)));
+        digest(&(untraced(|| self.log.digest_of(dependencies)), facts, self.common_facts))
     }
 
     fn get<T: DeserializeOwned>(&self, key: u128) -> Option<T> {
         match &self.store {
-            ResultStore::Disk(cache, _) => cache.get(key),
+            _ if self.log.has_seen_change() => None,
+            ResultStore::Disk(cache) => cache.get(key),
             ResultStore::Memory(entries) => {
                 postcard::from_bytes(entries.lock().unwrap_or_else(PoisonError::into_inner).get(&key)?).ok()
             }
@@ -247,8 +241,8 @@ impl ResultCache {
 
     fn put<T: Serialize>(&self, key: u128, value: &T) {
         match &self.store {
-            ResultStore::Disk(_, log) if log.has_seen_change() => {}
-            ResultStore::Disk(cache, _) => cache.put(key, value),
+            _ if self.log.has_seen_change() => {}
+            ResultStore::Disk(cache) => cache.put(key, value),
             ResultStore::Memory(entries) => {
                 let entry = postcard::to_stdvec(value).ok().map(|bytes| (key, bytes));
                 entries.lock().unwrap_or_else(PoisonError::into_inner).extend(entry);

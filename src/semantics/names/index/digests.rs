@@ -31,8 +31,9 @@ impl ModuleIndex {
     /// the same [`ModuleIndex::type_names`].
     pub fn add_digests(&self, digests: &mut FactDigests) {
         self.own.modules.iter().for_each(|module| self.add_module(module, digests));
-        for DerivedTypeTable { name, parent, is_open, components, module, bindings, by_name: _ } in &self.own.types {
-            digests.add(key(name), &(parent, is_open, components, module, bindings));
+        for (id, table) in self.own.types.iter().enumerate() {
+            let DerivedTypeTable { name, parent, is_open, components, module, bindings, by_name: _ } = table;
+            digests.add(key(name), &(id, parent, is_open, components, module, bindings));
         }
         for (name, function) in &self.own.external_functions {
             digests.add(key(name), &function.file);
