@@ -163,7 +163,8 @@ impl<S: StoredSummary> SummaryLookup<'_, S> {
     }
 
     /// Returns the stored summary of a file if everything that it used is unchanged, including the summaries of its
-    /// callees. Otherwise calls `summarise` and stores the result. `summarise` must get other summaries from this lookup.
+    /// callees. Otherwise calls `summarise` and stores the result. `summarise` must get other summaries from this
+    /// lookup.
     pub fn load_or(&self, cache: Option<&ResultCache>, view: &FileView<'_>, summarise: &dyn Fn() -> S) -> S {
         let Some(cache) = cache else { return summarise() };
         let digest_of = |callee: &ProcedureKey| self.probe(&callee.file, callee.module.as_deref(), &callee.name);

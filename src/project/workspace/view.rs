@@ -172,8 +172,8 @@ impl<'p> FileView<'p> {
         self.data.branch_model.get_or_init(|| reading::branch_model(self.path(), self.bytes(), form, options))
     }
 
-    /// Returns a result about this view from the project's cache, or computes and stores it. The result must depend only
-    /// on the view, on other files and on the project's declarations. Its type identifies the computation.
+    /// Returns a result about this view from the project's cache, or computes and stores it. The result must depend
+    /// only on the view, on other files and on the project's declarations. Its type identifies the computation.
     pub fn cached<T: Serialize + DeserializeOwned>(&self, compute: &dyn Fn() -> T) -> T {
         self.project.cache().map_or_else(compute, |cache| cache.get_or_compute(self, compute))
     }

@@ -162,8 +162,8 @@ impl Resolved {
     }
 
     /// Returns a value that is equal for two versions of a file with the same declarations if all names have the same
-    /// order and meanings in both. Executable statements can change these, for example by using an undeclared name as an
-    /// array.
+    /// order and meanings in both. Executable statements can change these, for example by using an undeclared name as
+    /// an array.
     pub fn meanings<'r>(&'r self, tree: &'r Tree) -> impl Hash + 'r {
         let is_name = |text: &&str| text.starts_with(|first: char| first.is_ascii_alphabetic());
         let meaning = |symbol: &'r Symbol| {

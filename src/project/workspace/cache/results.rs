@@ -1,11 +1,11 @@
 //! Reuses a result until something that it used has changed.
 //!
 //! Each result is stored with its *trace*: the files and [facts](camfort_source::dependencies) that its computation
-//! read, and a hash of their state. A result is valid if that hash is still the same, whatever else has changed. This is
-//! the method of verifying traces in Mokhov, Mitchell and Peyton Jones, *Build Systems à la Carte* (ICFP 2018).
+//! read, and a hash of their state. A result is valid if that hash is still the same, whatever else has changed. This
+//! is the method of verifying traces in Mokhov, Mitchell and Peyton Jones, *Build Systems à la Carte* (ICFP 2018).
 //!
-//! A computation may also use other results, such as the summary of a callee. It lists them as *probes*, each with a hash
-//! of the answer. A probe is asked again, so an edit stops at the first result that it leaves unchanged.
+//! A computation may also use other results, such as the summary of a callee. It lists them as *probes*, each with a
+//! hash of the answer. A probe is asked again, so an edit stops at the first result that it leaves unchanged.
 //!
 //! salsa implements the same method, but for one process. Its inputs and results would have to be its own types.
 
@@ -105,8 +105,8 @@ impl ResultCache {
         self.get_or_probe(view, &|()| None, &|| (compute(), Vec::new()))
     }
 
-    /// Like [`ResultCache::get_or_compute`], for a computation with probes. `ask` returns the hash of the present answer
-    /// to a probe. It is called only if the other dependencies and the earlier probes are unchanged.
+    /// Like [`ResultCache::get_or_compute`], for a computation with probes. `ask` returns the hash of the present
+    /// answer to a probe. It is called only if the other dependencies and the earlier probes are unchanged.
     pub fn get_or_probe<T: Serialize + DeserializeOwned, P: Serialize + DeserializeOwned>(
         &self,
         view: &FileView<'_>,
@@ -204,8 +204,8 @@ impl ResultCache {
         Some(versions.remove(0))
     }
 
-    /// Stores the conditions for a new result, in place of the least recently used version if necessary. Returns the slot
-    /// and the stamp for the result, or `None` if the result cannot be verified later.
+    /// Stores the conditions for a new result, in place of the least recently used version if necessary. Returns the
+    /// slot and the stamp for the result, or `None` if the result cannot be verified later.
     fn add_version<P: Serialize>(
         &self,
         request: Request<'_>,
