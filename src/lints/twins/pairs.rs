@@ -73,14 +73,16 @@ impl TwinComparison<'_, '_> {
     }
 }
 
+/// The earlier fragments that were tried with one fragment, each with the index of the pair, or `None` if the two are
+/// not alike.
+type TriedPartners = SmallVec<[(FragmentId, Option<u32>); 6]>;
+
 /// The pairs of similar statements and terms in a file.
 pub(super) struct TwinPairs<'f, 't> {
     file: &'f FileFragments<'t>,
     names: &'t NameTable,
     pairs: Vec<TwinPair>,
-    /// For each fragment, the earlier fragments that were tried with it, and the index of each pair; `None` if the
-    /// fragments are not alike.
-    tried: IndexVec<FragmentId, SmallVec<[(FragmentId, Option<u32>); 6]>>,
+    tried: IndexVec<FragmentId, TriedPartners>,
     /// The [`content`] of each fragment that can be compared.
     contents: IndexVec<FragmentId, Option<u64>>,
     matchings: Vec<TwinMatching<'t>>,

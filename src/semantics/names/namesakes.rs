@@ -145,9 +145,10 @@ fn nearest_candidates(candidates: Vec<(usize, &Path)>) -> BTreeMap<PathBuf, Vec<
 fn enclosing_paths(file: &Path) -> Vec<PathBuf> {
     let mut resolved = PathBuf::new();
     for component in std::path::absolute(file).unwrap_or_default().components() {
-        match component {
-            Component::ParentDir => drop(resolved.pop()),
-            component => resolved.push(component),
+        if component == Component::ParentDir {
+            resolved.pop();
+        } else {
+            resolved.push(component);
         }
     }
     let named = resolved.ancestors().filter(|path| !path.as_os_str().is_empty());
