@@ -17,7 +17,7 @@ pub fn serialised_digest(value: &impl Serialize) -> Option<u128> {
     postcard::to_stdvec(value).ok().as_ref().map(digest)
 }
 
-/// The hasher behind [`digest`], for a value that comes in parts.
+/// The hasher that [`digest`] uses, for a value that comes in parts.
 #[derive(Default)]
 pub(super) struct WideHasher(XxHash3_128);
 
