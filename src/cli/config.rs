@@ -83,6 +83,8 @@ pub(super) struct Config {
     pub format: Option<Located<EnumValue<Format>>>,
     /// Whether warnings count as errors in the exit status.
     pub error_on_warning: Option<Located<bool>>,
+    /// Whether `lint` reports faults that cannot change a result at full severity, and not as notes.
+    pub report_harmless: Option<Located<bool>>,
     /// The statements that `requires` and `inputs` treat as failures.
     pub requires: RequiresTable,
     /// Axes by name, each with variables that are its sizes, bounds or indices. They override the inferred axes.
@@ -266,6 +268,7 @@ impl Config {
             rule_url: self.rule_url.or(other.rule_url),
             format: self.format.or(other.format),
             error_on_warning: self.error_on_warning.or(other.error_on_warning),
+            report_harmless: self.report_harmless.or(other.report_harmless),
             requires: self.requires.or(other.requires),
             axes,
             facts: FactsTable { assume: self.facts.assume.or(other.facts.assume) },

@@ -96,6 +96,7 @@ line-length = 100
 rule-url = "https://example.org/rules/{code}.html"
 format = "concise"
 error-on-warning = true
+report-harmless = true
 
 [rules]
 S011 = "warning"

@@ -100,6 +100,9 @@ impl FindingCommand for Linter {
                 result += " (--pedantic shows notes)";
             }
         }
+        if let Some(harmless) = summary.findings.harmless_phrase() {
+            result += &format!("; lowered to notes: {harmless}");
+        }
         if summary.counts.checked > 0 {
             result += &format!("; {} checked", counted(summary.counts.checked, "specification"));
         }

@@ -126,11 +126,13 @@ impl Settings {
         let format = merge.choice("format", flags.format, &config.format, Format::Full);
         let lists_reads = matches!(format, Format::Json | Format::Jsonl);
         let error_on_warning = merge.switch("error-on-warning", flags.error_on_warning, &config.error_on_warning);
+        let reports_harmless = merge.switch("report-harmless", false, &config.report_harmless);
         let failures = merge.failures(config)?;
         let facts = merge.facts(config)?;
         let data = merge.data(config, &directory);
         let axes = merge.axes(config)?;
         let mut levels = merge.levels(config, &directory)?;
+        levels.set_reports_harmless(reports_harmless);
         select(&mut levels, &flags.select, &flags.ignore)?;
         let forms = merge.forms(directory.clone(), &config.files, flags.allow_commands)?;
 

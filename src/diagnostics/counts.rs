@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use super::{Reported, Rule, Severity};
+use super::{Harmless, Reported, Rule, Severity};
 
 /// Counts of one file, which add up to those of a run.
 pub trait Additive: Default + Send {
@@ -21,6 +21,7 @@ impl Additive for () {
 pub struct FindingCounts {
     by_severity: BTreeMap<Severity, usize>,
     by_rule: BTreeMap<&'static Rule, usize>,
+    harmless: BTreeMap<Harmless, usize>,
 }
 
 impl FindingCounts {
@@ -28,6 +29,15 @@ impl FindingCounts {
     pub fn add(&mut self, finding: &Reported) {
         *self.by_severity.entry(finding.severity).or_default() += 1;
         *self.by_rule.entry(finding.rule).or_default() += 1;
+        if let Some(reason) = finding.harmless {
+            *self.harmless.entry(reason).or_default() += 1;
+        }
+    }
+
+    /// Returns a phrase such as `2 in unreachable procedures, 1 without effect`, or `None` if no finding is harmless.
+    pub fn harmless_phrase(&self) -> Option<String> {
+        let counts = Vec::from_iter(self.harmless.iter().map(|(reason, count)| format!("{count} {}", reason.phrase())));
+        (!counts.is_empty()).then(|| counts.join(", "))
     }
 
     /// Returns the number of findings of a severity.

@@ -17,6 +17,7 @@ pub struct Levels {
     /// rule wins.
     in_files: Vec<FileLevels>,
     everywhere: BTreeMap<&'static Rule, Level>,
+    reports_harmless: bool,
 }
 
 /// The levels of rules in the files that match a glob.
@@ -65,6 +66,16 @@ impl Levels {
     /// Sets the level of a rule, unless it already has a level for all files.
     pub fn ask(&mut self, rule: &'static Rule, level: Level) {
         self.everywhere.entry(rule).or_insert(level);
+    }
+
+    /// Sets whether [harmless](super::Harmless) findings keep the severity of their rule.
+    pub fn set_reports_harmless(&mut self, reports_harmless: bool) {
+        self.reports_harmless = reports_harmless;
+    }
+
+    /// Returns whether harmless findings keep the severity of their rule.
+    pub fn reports_harmless(&self) -> bool {
+        self.reports_harmless
     }
 
     /// Turns a rule off, overriding all other settings.

@@ -9,6 +9,8 @@ use std::hash::{Hash, Hasher};
 
 use serde::{Deserialize, Serialize};
 
+use super::harm::Harm;
+
 /// How much a finding matters.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum Severity {
@@ -121,6 +123,8 @@ pub struct Rule {
     pub aliases: &'static [&'static str],
     /// The default level.
     pub level: Level,
+    /// The way in which the rule's faults do harm.
+    pub harm: Harm,
     /// Markdown paragraphs headed `**What it does.**`, `**Why it matters.**` and, if any apply, `**Options.**`.
     pub explanation: &'static str,
     /// An example that violates the rule.
@@ -151,6 +155,7 @@ impl Rule {
         name: "",
         aliases: &[],
         level: Level::Error,
+        harm: Harm::Text,
         explanation: "",
         bad_example: Example::File(""),
         good_example: Example::File(""),

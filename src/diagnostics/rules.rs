@@ -259,7 +259,8 @@ pub static AMBIGUOUS_INCLUDE: Rule = Rule {
     level: Level::Warning,
     explanation: "\
 **What it does.** Reports an included file that is not on the include path, if the project has several files of that
-name with different contents. The file that is nearest to the source file in the directory tree is used.
+name with different contents. The file that is nearest to the source file in the directory tree is used. Also
+reports a template, such as `SIZE.template`, that is read because the included file has not been made yet.
 
 **Why it matters.** If your build uses a different file, the analysis may see the wrong macros and declarations. The
 values of the named constants in the file are treated as unknown, so faults that depend on them are not found.

@@ -54,6 +54,7 @@ pub struct Lint {
     arrays: ArrayRules,
     calls: FailingCalls,
     axes: Axes,
+    program: Arc<ProgramModel>,
 }
 
 impl Analysis for Lint {
@@ -76,6 +77,7 @@ impl Analysis for Lint {
             arrays: ArrayRules(AnalysisState::new(shapes)),
             calls: FailingCalls(AnalysisState::new(requires)),
             axes: Axes::new(axes),
+            program: Arc::default(),
         }
     }
 
@@ -90,7 +92,8 @@ impl Analysis for Lint {
             ProgramModel::new(collector)
         });
         self.arrays.0.analysis_mut().set_program(Arc::clone(&program));
-        self.calls.0.analysis_mut().set_program(program);
+        self.calls.0.analysis_mut().set_program(Arc::clone(&program));
+        self.program = program;
     }
 
     fn dependencies(&self, view: &FileView<'_>) -> Vec<PathBuf> {
@@ -121,7 +124,7 @@ impl Lint {
     /// The families that need facts from other files always run, and have their own cached results. If they find the
     /// same as before in an unchanged file, the stored result stands, and the file is not even parsed.
     pub fn outcome(session: &Session<'_, Lint>, view: &FileView<'_>) -> LintOutcome {
-        let Some(cache) = view.project().cache() else { return session.analyse(view) };
+        let Some(cache) = session.ask(|lint, _| lint.program.cache.clone()) else { return session.analyse(view) };
         let check = |view: &FileView<'_>| untraced(|| session.ask_about(view, |lint, it| lint.check_program(view, it)));
         let digest =
             |checked: &[CheckedFamily]| serialised_digest(&Vec::from_iter(checked.iter().map(|it| &it.findings)));
@@ -151,7 +154,7 @@ impl Lint {
 
     /// Returns only the findings of the families that need facts from other files.
     pub fn program_findings(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> Vec<Finding> {
-        self.reporter().findings(view, &self.program_families(view, context), Vec::new())
+        self.reporter().findings(view, Some(&self.program), &self.program_families(view, context), Vec::new())
     }
 
     /// Returns the families that need facts from other files, after summarising the callees of `view` for them.
@@ -175,7 +178,8 @@ impl Lint {
     fn report(&self, view: &FileView<'_>, checked: &[CheckedFamily]) -> LintOutcome {
         let CheckOutcome { findings, verdicts } = self.check.analyse(view);
         let families = checked.iter().map(|family| family as &dyn Family).chain(FILE_FAMILIES.iter().copied());
-        LintOutcome { findings: self.reporter().findings(view, &Vec::from_iter(families), findings), verdicts }
+        let findings = self.reporter().findings(view, Some(&self.program), &Vec::from_iter(families), findings);
+        LintOutcome { findings, verdicts }
     }
 
     fn reporter(&self) -> Reporter<'_> {

@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 
 use camfort_diagnostics::{Allowances, Finding, Levels, Location, Registry, Rule, sort_findings};
 use camfort_lints::context::FileContext;
-use camfort_lints::{Family, replacements, twins};
+use camfort_lints::{Family, consequence, replacements, twins};
 use camfort_project::analysis::Analysis;
+use camfort_project::program::ProgramModel;
 use camfort_project::workspace::{FileView, findings_in_all_branches};
 use camfort_source::Span;
 use camfort_syntax::{Statement, StatementId};
@@ -27,15 +28,22 @@ impl Reporter<'_> {
     ///
     /// The result is in source order and has the configured severities. It omits the findings that an `allow` comment
     /// suppresses, and includes the comments that suppress nothing. At most one rule reports on each token: if two are
-    /// equally certain, the family that is listed first wins.
-    pub fn findings(self, view: &FileView<'_>, families: &[&dyn Family], mut findings: Vec<Finding>) -> Vec<Finding> {
+    /// equally certain, the family that is listed first wins. Findings that cannot change a result become notes;
+    /// without `program`, every procedure counts as reachable.
+    pub fn findings(
+        self,
+        view: &FileView<'_>,
+        program: Option<&ProgramModel>,
+        families: &[&dyn Family],
+        mut findings: Vec<Finding>,
+    ) -> Vec<Finding> {
         let enabled = families.iter().copied().filter(|family| self.levels.is_any_on(family.rules(), view.path()));
         let (parallel, serial): (Vec<_>, Vec<_>) = enabled.partition(|family| family.needs_openmp());
         let file = FileContext::new(view);
-        findings.extend(self.unsuppressed(&file, &serial));
+        findings.extend(self.unsuppressed(&file, program, &serial));
         findings.extend(match parallel.first().and_then(|_| view.with_openmp()) {
-            Some(with_openmp) => self.unsuppressed(&FileContext::new(&with_openmp), &parallel),
-            None => self.unsuppressed(&file, &parallel),
+            Some(with_openmp) => self.unsuppressed(&FileContext::new(&with_openmp), program, &parallel),
+            None => self.unsuppressed(&file, program, &parallel),
         });
         self.levels.apply(&mut findings);
         let mut findings = flood::one_rule_per_token(view.tree(), flood::distinct(findings));
@@ -50,7 +58,8 @@ impl Reporter<'_> {
         if !self.levels.is_any_on(twins::RULES, view.path()) || !may_have_twin_findings(view, statements) {
             return Vec::new();
         }
-        let mut findings = findings_in_all_branches(view, &|view| self.findings(view, &[&twins::Twins], Vec::new()));
+        let mut findings =
+            findings_in_all_branches(view, &|view| self.findings(view, None, &[&twins::Twins], Vec::new()));
         findings.retain(|finding| {
             let encloses = |&span: &Span| Location::from_span(view.all_texts(), span).encloses(finding.suspect());
             twins::RULES.contains(&finding.rule) && statements.iter().any(encloses)
@@ -59,7 +68,12 @@ impl Reporter<'_> {
     }
 
     /// Runs families on a file, and applies the `allow` comments that are active in its configuration.
-    fn unsuppressed(self, file: &FileContext<'_>, families: &[&dyn Family]) -> Vec<Finding> {
+    fn unsuppressed(
+        self,
+        file: &FileContext<'_>,
+        program: Option<&ProgramModel>,
+        families: &[&dyn Family],
+    ) -> Vec<Finding> {
         if families.is_empty() {
             return Vec::new();
         }
@@ -72,6 +86,9 @@ impl Reporter<'_> {
             found.retain(|finding| is_lint_rule(finding.rule) && !allowances.silence(finding, None));
             sort_findings(&mut found);
             findings.append(&mut found);
+        }
+        if !self.levels.reports_harmless() {
+            consequence::lower_harmless(file, program, &mut findings);
         }
         let was_run = |rule: &Rule| is_lint_rule(rule) && families.iter().any(|family| family.rules().contains(&rule));
         findings.extend(allowances.unused(was_run));

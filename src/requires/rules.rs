@@ -1,6 +1,6 @@
 //! The R rules and their explanations.
 
-use camfort_diagnostics::{Example, Level, Rule};
+use camfort_diagnostics::{Example, Harm, Level, Rule};
 
 /// All R rules, ordered by code.
 pub(super) const ALL: &[&Rule] = &[&CALL_ALWAYS_FAILS, &NEVER_RETURNS, &REQUIREMENT_UNDOCUMENTED];
@@ -12,6 +12,7 @@ const OF_REQUIREMENTS: Rule = Rule { commands: &["requires"], ..Rule::DEFAULT };
 pub static CALL_ALWAYS_FAILS: Rule = Rule {
     code: "R001",
     name: "call-always-fails",
+    harm: Harm::Statement,
     commands: &["requires", "lint"],
     explanation: "\
 **What it does.** Reports a call that stops the program whenever it is reached. In such a call, the assignments and

@@ -249,7 +249,10 @@ impl Worker<'_> {
                 session.ask_about(view, |assist, context| {
                     let (outcome, options) = (assist.analyse(view, context), assist.options());
                     let reporter = Reporter { rules: options.rules, levels: &options.levels };
-                    AssistOutcome { findings: reporter.findings(view, FILE_FAMILIES, outcome.findings), ..outcome }
+                    AssistOutcome {
+                        findings: reporter.findings(view, None, FILE_FAMILIES, outcome.findings),
+                        ..outcome
+                    }
                 })
             })
         };

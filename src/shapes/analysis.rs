@@ -15,6 +15,7 @@ use camfort_solve::conditions::SharedAnswers;
 use super::file::{FileRequest, FileShapes};
 use super::kept::{DescribeReads, ShapesOfFile};
 use super::listed::ListedProcedure;
+use super::reasons::Mitigation;
 use super::rules;
 use super::schedule::Schedule;
 use crate::forward::{ProgramFacts, VerdictCounts};
@@ -119,14 +120,16 @@ impl Analysis for Shapes {
             let results = schedule.run(schedule.new_components(), &request, self.cache.as_ref());
             let shapes = FileShapes::new(schedule.calls(), results);
             let (certain, mut shapes) = (shapes.units_with_certain_findings(), shapes.kept());
+            if certain.is_empty() {
+                return shapes;
+            }
             // A halo width of 0 or a count of 1 selects a reduced build, in which the general code does not run.
-            if !certain.is_empty()
-                && let Some(names) = view.names().without_degenerate_imports(view.tree())
-            {
-                let view = view.with_names(names);
+            let reduced = (view.names().without_degenerate_imports(view.tree()), Mitigation::DegenerateConstant);
+            for (names, reason) in [reduced, (view.names_in_any_build(), Mitigation::ConditionalConstant)] {
+                let Some(view) = names.map(|names| view.with_names(names)) else { continue };
                 let schedule = Schedule::new(&view, &self.program, others);
                 let results = schedule.run(schedule.components_around(&certain), &request, None);
-                shapes.downgrade_unconfirmed(&FileShapes::new(schedule.calls(), results).kept());
+                shapes.downgrade_unconfirmed(&FileShapes::new(schedule.calls(), results).kept(), &reason);
             }
             shapes
         };

@@ -35,6 +35,9 @@ camfort_diagnostics::reasons! {
         /// The statement fails only because a named constant from another file is 0 or 1.
         DegenerateConstant => Note: "This depends on a named constant that is 0 or 1, so the statement may be meant \
             for other builds",
+        /// The statement fails only for the value that a constant of another file has if no macro is defined.
+        ConditionalConstant => Note: "This depends on a named constant that a macro selects, so the file may be meant \
+            for other builds",
         /// An earlier finding in the unit already reports an out-of-bounds access to the array.
         Consequence { array: String } => Note: "This probably follows from the earlier overrun of '{array}'",
         /// The statement is valid only if an extent is 1.

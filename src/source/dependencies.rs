@@ -32,6 +32,8 @@ pub enum FactKind {
     Variable,
     /// The values or bounds of a variable, or the extents that a procedure's callers pass.
     Data,
+    /// Whether the procedures with one name can run.
+    Reachability,
 }
 
 /// The identity of a fact. Two facts may share a key, and a change of either then counts as a change of both.

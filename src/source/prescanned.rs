@@ -140,12 +140,12 @@ pub enum SourceNote {
         /// The reason why the file cannot be included.
         obstacle: IncludeObstacle,
     },
-    /// F008: an include file name matches several different files in the project. The note is reported at the start of
-    /// the file that is used.
+    /// F008: an include file name matches several different files in the project, or only a template. The note is
+    /// reported at the start of the file that is used.
     AmbiguousInclude {
         /// The file name as written in the source.
         file: String,
-        /// The files that are not used, nearest first.
+        /// The files that are not used, nearest first. The list is empty if a template is used.
         rivals: Vec<PathBuf>,
     },
     /// F005: the detected source form differs from the form that the extension suggests.

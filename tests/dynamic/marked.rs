@@ -5,7 +5,7 @@ use std::fs;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
-use camfort_diagnostics::reason_name;
+use camfort_diagnostics::{Harmless, reason_name};
 use libtest_mimic::{Failed, Trial};
 use regex::RegexBuilder;
 use serde_json::Value;
@@ -29,6 +29,7 @@ pub fn trials() -> Vec<Trial> {
 /// Fails with the reasons that no case requires. `tests/it/syntax_faults.rs` requires those of the F rules.
 fn unasserted_reasons() -> Result<(), Failed> {
     let families = [
+        ("", Harmless::IDENTIFIERS),
         ("A", camfort_shapes::REASONS),
         ("I", camfort_inputs::REASONS),
         ("L", camfort_lints::loops::REASONS),

@@ -22,6 +22,7 @@ use super::quotation::printable;
 use super::style::Palette;
 use super::{concise, full, github, gitlab, html, jsonl, junit, rdjsonl, sarif};
 use crate::fingerprint::{Fingerprints, fnv1a};
+use crate::harm::Harmless;
 use crate::{Entry, Finding, GapPolicy, Levels, Registry, Report, Rule, Severity, paths};
 
 /// The maximum number of shared causes that are listed at the end of a report.
@@ -159,6 +160,8 @@ pub struct Reported {
     pub severity: Severity,
     /// The rule that reported the finding.
     pub rule: &'static Rule,
+    /// The reason why the finding cannot change a result, if there is one.
+    pub harmless: Option<Harmless>,
     /// A hash that is equal for duplicate findings.
     identity: u128,
 }
@@ -171,7 +174,12 @@ impl Reported {
         let text = finding.text();
         let parts = [rule.code.as_bytes(), path.as_os_str().as_encoded_bytes(), place.as_bytes(), text.as_bytes()];
         // NUL is an unambiguous separator, because codes, paths and locations cannot contain it.
-        Reported { severity: finding.severity, rule, identity: fnv1a(&parts.join(&0)) }
+        Reported {
+            severity: finding.severity,
+            rule,
+            harmless: Harmless::of_finding(finding),
+            identity: fnv1a(&parts.join(&0)),
+        }
     }
 }
 

@@ -1,6 +1,6 @@
 //! The X rules and their explanations.
 
-use camfort_diagnostics::{Example, Level, RetiredRule, Rule};
+use camfort_diagnostics::{Example, Harm, Level, RetiredRule, Rule};
 
 /// All X rules, ordered by code.
 pub const RULES: &[&Rule] = &[&MIXED_AXIS_RANGE, &WRONG_AXIS_SUBSCRIPT, &WRONG_AXIS_ARGUMENT];
@@ -12,7 +12,7 @@ pub const RETIRED: &[RetiredRule] = &[
     RetiredRule { code: "S023", name: "permuted-subscripts", successor: &WRONG_AXIS_SUBSCRIPT },
 ];
 
-const AXIS_RULE: Rule = Rule { level: Level::Warning, commands: &["lint"], ..Rule::DEFAULT };
+const AXIS_RULE: Rule = Rule { level: Level::Warning, harm: Harm::Statement, commands: &["lint"], ..Rule::DEFAULT };
 
 /// Builds the examples of X001 and X002, which differ only in their last loop.
 macro_rules! relaxation {
@@ -100,6 +100,7 @@ skips elements or accesses memory outside the array.",
 pub(super) static WRONG_AXIS_SUBSCRIPT: Rule = Rule {
     code: "X002",
     name: "wrong-axis-subscript",
+    harm: Harm::Value,
     explanation: "\
 **What it does.** Reports a subscript that runs along one axis (such as x) in an array dimension that belongs to a
 different axis (such as y). Examples are `a(i,i)` or `a(j,i)` for `a(i,j)`, and a cell number used to index an array

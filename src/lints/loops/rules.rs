@@ -1,6 +1,6 @@
 //! The L rules and their explanations.
 
-use camfort_diagnostics::{Example, Level, Rule};
+use camfort_diagnostics::{Example, Harm, Level, Rule};
 
 /// All L rules, ordered by code.
 pub const RULES: &[&Rule] = &[
@@ -13,12 +13,13 @@ pub const RULES: &[&Rule] = &[
     &SWAPPED_ARGUMENTS,
 ];
 
-const LOOP_RULE: Rule = Rule { level: Level::Warning, commands: &["lint"], ..Rule::DEFAULT };
+const LOOP_RULE: Rule = Rule { level: Level::Warning, harm: Harm::Statement, commands: &["lint"], ..Rule::DEFAULT };
 
 /// The rule L001, `stale-loop-variable`.
 pub(super) static STALE_LOOP_VARIABLE: Rule = Rule {
     code: "L001",
     name: "stale-loop-variable",
+    harm: Harm::Value,
     explanation: "\
 **What it does.** Reports a subscript that is the variable of a loop that has already ended, or a local integer that
 nothing has set. It does not report the variable of a search loop that can exit early, or of a loop with a step other
@@ -184,6 +185,7 @@ end subroutine
 pub(super) static DUPLICATE_OPERAND: Rule = Rule {
     code: "L005",
     name: "duplicate-operand",
+    harm: Harm::Value,
     explanation: "\
 **What it does.** Reports the same operand on both sides of an average, a difference, a quotient, a comparison or a
 logical operator; twice in MIN, MAX, a sum of squares or a stencil; or as the condition of two branches of an IF

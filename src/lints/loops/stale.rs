@@ -57,14 +57,16 @@ pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
             groups.entry((symbol, source)).or_default().extend(reads);
         }
     }
-    // Undeclared names may be declared elsewhere if several lack a value, or if the code is outside any procedure.
+    // Undeclared names may be declared elsewhere if several lack a value.
     let is_foreign = |&(symbol, source): &(SymbolId, StaleSource)| {
         source == StaleSource::Unset
             && unit.file.resolved.symbol(symbol).declared.is_none()
             && !counters.contains(&symbol)
     };
-    let is_fragment = unit.file.tree.is_fragment(unit.flow.unit);
-    if is_fragment || groups.keys().filter(|key| is_foreign(key)).count() > 1 {
+    if unit.file.tree.is_fragment(unit.flow.unit) {
+        // Any variable of a fragment may be a dummy argument, or be set by the code around it.
+        groups.retain(|&(_, source), _| source != StaleSource::Unset);
+    } else if groups.keys().filter(|key| is_foreign(key)).count() > 1 {
         groups.retain(|key, _| !is_foreign(key));
     }
     let report = |((_, source), reads): ((SymbolId, StaleSource), Vec<Mention<'_>>)| match source {

@@ -50,12 +50,7 @@ pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
         }
         for variable in variables.iter().filter(|variable| variable.is_visible()) {
             let finding = variable.uninitialised().or_else(|| variable.lost());
-            if let Some(mut advised) = finding.filter(|_| !file.threadprivate.may_apply(variable.symbol)) {
-                if file.accesses.is_unused(nest.id, variable.symbol) {
-                    advised.finding.lower(ParallelReason::UnusedVariable);
-                }
-                findings.push(advised);
-            }
+            findings.extend(finding.filter(|_| !file.threadprivate.may_apply(variable.symbol)));
         }
     }
     with_replacements(effects, findings)

@@ -6,7 +6,6 @@ camfort_diagnostics::reasons! {
     /// A sign that a race or a wrong clause may not change a result.
     pub(super) enum ParallelReason {
         // Several rules
-        UnusedVariable => Note: "No result depends on this variable",
         EqualityTest => Note: "A test for equality guards the access, and may hold in only one iteration",
         DataCondition => Note: "A condition on the data guards the access, and may prevent the conflict",
         ProtectedWrite => Note: "The write is protected, so the threads may be meant to exchange values in this way",

@@ -1,6 +1,6 @@
 //! The P rules and their explanations.
 
-use camfort_diagnostics::{Example, Level, Rule};
+use camfort_diagnostics::{Example, Harm, Level, Rule};
 
 /// All P rules, ordered by code.
 pub const RULES: &[&Rule] = &[
@@ -13,7 +13,7 @@ pub const RULES: &[&Rule] = &[
     &MALFORMED_DIRECTIVE,
 ];
 
-const PARALLEL_RULE: Rule = Rule { commands: &["lint"], ..Rule::DEFAULT };
+const PARALLEL_RULE: Rule = Rule { harm: Harm::Variable, commands: &["lint"], ..Rule::DEFAULT };
 
 /// The rule P001, `shared-write`.
 pub(super) static SHARED_WRITE: Rule = Rule {
@@ -237,6 +237,7 @@ end subroutine
 pub(super) static DATA_CLAUSE_TOO_SMALL: Rule = Rule {
     code: "P006",
     name: "data-clause-too-small",
+    harm: Harm::Statement,
     level: Level::Error,
     explanation: "\
 **What it does.** Reports an array section in MAP, COPY, COPYIN, COPYOUT or CREATE that lacks elements which the
@@ -275,6 +276,7 @@ end subroutine
 pub(super) static MALFORMED_DIRECTIVE: Rule = Rule {
     code: "P007",
     name: "malformed-directive",
+    harm: Harm::Text,
     level: Level::Error,
     explanation: "\
 **What it does.** Reports an OpenMP or OpenACC directive that does not parse, and a clause that names an undeclared

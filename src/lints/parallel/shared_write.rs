@@ -30,12 +30,10 @@ pub(super) struct SharedWrite<'a, 'n, 'f, 't> {
 impl<'t> SharedWrite<'_, '_, '_, 't> {
     /// Returns the reason to doubt that the race changes a result, if there is one.
     pub(super) fn reason(&self) -> Option<ParallelReason> {
-        let (nest, symbol) = (self.effects.nest, self.write.data.variable.symbol);
         let is_text = self.variable().type_.is_some_and(|type_| type_.is_character());
         let harmless = first_reason([
             (self.conflict.is_selective, ParallelReason::EqualityTest),
             (is_text && self.is_status(), ParallelReason::MessageText),
-            (nest.file.accesses.is_unused(nest.id, symbol), ParallelReason::UnusedVariable),
         ]);
         harmless.or_else(|| self.reason_from_values()).or_else(|| self.reason_from_reads())
     }

@@ -1,11 +1,12 @@
 //! The T rules and their explanations.
 
-use camfort_diagnostics::{Example, Level, Rule};
+use camfort_diagnostics::{Example, Harm, Level, Rule};
 
 /// All T rules, ordered by code.
 pub const RULES: &[&Rule] = &[&TWIN_OFFSET_DIFFERS, &TWIN_NAME_NOT_RENAMED, &TWIN_RANGE_DIFFERS, &ODD_ONE_OUT];
 
-const TWIN_RULE: Rule = Rule { level: Level::Warning, commands: &["lint", "infer"], ..Rule::DEFAULT };
+const TWIN_RULE: Rule =
+    Rule { level: Level::Warning, harm: Harm::Value, commands: &["lint", "infer"], ..Rule::DEFAULT };
 
 /// The rule T001, `twin-offset-differs`.
 pub(super) static TWIN_OFFSET_DIFFERS: Rule = Rule {
@@ -91,6 +92,7 @@ end subroutine
 pub(super) static TWIN_RANGE_DIFFERS: Rule = Rule {
     code: "T003",
     name: "twin-range-differs",
+    harm: Harm::Statement,
     explanation: "\
 **What it does.** Compares the bounds of twins: pairs of loops, sections, declarations or allocations that are near
 copies of each other. It reports a bound that was not renamed like the rest of the copy, or that breaks the pattern of

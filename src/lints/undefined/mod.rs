@@ -36,7 +36,6 @@ use crate::Family;
 use crate::context::FileContext;
 use never::ReadSelection;
 use reasons::UndefinedReason;
-use rules::NOT_ALLOCATED;
 use variable::TrackedVariable;
 
 /// The identifiers of the reasons that can lower a finding of this family.
@@ -66,9 +65,7 @@ impl Family for Undefined {
                     let general = in_any_build.iter().find(|other| other.id == variable.id);
                     general.and_then(|general| check(general, &mut solver)).as_ref().is_some_and(is_certain)
                 };
-                if is_certain(&finding) && finding.rule != &NOT_ALLOCATED && file.is_unused(unit, variable.id) {
-                    finding.lower(UndefinedReason::NoEffect);
-                } else if is_certain(&finding) && variable.has_dead_definition() {
+                if is_certain(&finding) && variable.has_dead_definition() {
                     finding.lower(UndefinedReason::DeadDefinition);
                 } else if is_certain(&finding) && !is_confirmed() {
                     finding.lower(UndefinedReason::DependsOnConstant);

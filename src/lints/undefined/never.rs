@@ -109,8 +109,6 @@ fn doubt(variable: &TrackedVariable<'_>, read: &DataAccess) -> Option<UndefinedR
         Some(UndefinedReason::OnlyPassed)
     } else if let Some(reason) = variable.idle_copy(read) {
         Some(reason)
-    } else if variable.is_dead_store(read) {
-        Some(UndefinedReason::DeadStore)
     } else if is_appended_to(variable, read) {
         Some(UndefinedReason::AppendedString)
     } else if read.is_by_callee {

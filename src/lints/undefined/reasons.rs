@@ -10,7 +10,6 @@ camfort_diagnostics::reasons! {
         OnlyPassed => Note: "The called procedure is not known to read the value",
         MayBeForeign => Note: "The name is neither declared nor assigned, so it may be a macro or a variable of a \
             host procedure in another file",
-        DeadStore => Note: "The result of this statement is overwritten before anything reads it",
         SelfCopy => Note: "The variable is only copied to itself, which changes no value",
         CopyOverwritten => Note: "The value is only copied, and a called procedure may overwrite the copy",
         PreviousIteration => Note: "The value is only saved as that of the previous iteration, which the first \
@@ -23,7 +22,6 @@ camfort_diagnostics::reasons! {
         OnlyCopied => Note: "The undefined elements are only copied to a local variable, whose users may skip them",
 
         // Several rules
-        NoEffect => Note: "No result of the procedure depends on this value",
         DeadDefinition => Note: "Code that never runs sets this variable, so this statement may never run either",
         DependsOnConstant => Note: "This depends on the value of a named constant, which may differ in other builds",
     }

@@ -1,11 +1,11 @@
 //! The U rules and their explanations.
 
-use camfort_diagnostics::{Example, Level, Rule};
+use camfort_diagnostics::{Example, Harm, Level, Rule};
 
 /// All U rules, ordered by code.
 pub const RULES: &[&Rule] = &[&NEVER_DEFINED, &ELEMENTS_NOT_DEFINED, &CONDITIONALLY_DEFINED, &NOT_ALLOCATED];
 
-const UNDEFINED_RULE: Rule = Rule { level: Level::Error, commands: &["lint"], ..Rule::DEFAULT };
+const UNDEFINED_RULE: Rule = Rule { level: Level::Error, harm: Harm::Variable, commands: &["lint"], ..Rule::DEFAULT };
 
 /// The rule U001, `never-defined`.
 pub(super) static NEVER_DEFINED: Rule = Rule {
@@ -140,6 +140,7 @@ end subroutine
 pub(super) static NOT_ALLOCATED: Rule = Rule {
     code: "U004",
     name: "not-allocated",
+    harm: Harm::Statement,
     explanation: "\
 **What it does.** Reports an allocatable local variable or dummy argument that is used or deallocated where it is
 certainly not allocated, or that is allocated where it certainly is already.

@@ -5,7 +5,7 @@ use camfort_math::symbolic::Condition;
 use camfort_semantics::names::{BaseType, Resolved, Symbol, SymbolId, SymbolKind};
 use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses, UnitAccesses};
 use camfort_source::Span;
-use camfort_syntax::{Identifier, Intent, Statement, StatementKind, Tree, UnitId};
+use camfort_syntax::{Identifier, Intent, Tree, UnitId};
 use rustc_hash::FxHashMap;
 
 use super::reasons::UndefinedReason;
@@ -126,22 +126,6 @@ impl<'a> TrackedVariable<'a> {
     pub(super) fn has_dead_definition(&self) -> bool {
         let mut own = self.unit.accesses.iter().filter(|access| access.variable.symbol == self.id);
         own.any(|access| access.kind.may_change() && access.guard == Condition::False)
-    }
-
-    /// Tests whether a read only serves to assign a scalar that is overwritten before anything reads it.
-    pub(super) fn is_dead_store(&self, read: &DataAccess) -> bool {
-        let unit = self.unit;
-        let Some((store, _)) = unit.assignment_of(self.tree, read) else { return false };
-        let is_call = |statement: &Statement| matches!(statement.kind.executed(), StatementKind::Call { .. });
-        let mut later = unit.accesses.iter().filter(|one| one.statement > read.statement);
-        let next = later.find(|one| one.variable.symbol == store.variable.symbol);
-        self.resolved.symbol(store.variable.symbol).is_scalar_variable()
-            && next.is_some_and(|next| {
-                next.kind == AccessKind::Write
-                    && (&next.variable, next.innermost) == (&store.variable, store.innermost)
-                    && store.guard.evidently_implies(&next.guard)
-                    && !self.tree.statements[read.statement..next.statement].iter().any(is_call)
-            })
     }
 
     /// Returns the reason why a copy of the undefined variable, as in `old = x`, may never be used. Returns `None` if

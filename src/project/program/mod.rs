@@ -5,7 +5,7 @@
 //! [`Collector`] runs the first phase, for this model and for any analysis that has facts of its own.
 //!
 //! Each part builds on those before it: the resolution of [`calls`], one `scan` of each file for writes and calls, the
-//! call `graph`, the side effects of procedures ([`ProgramEffects`]), and the facts about [`data`].
+//! call `graph`, the side effects of procedures ([`ProgramEffects`]), the facts about [`data`], and `reachability`.
 
 pub mod calls;
 mod collector;
@@ -16,6 +16,7 @@ mod failures;
 mod graph;
 mod initial_values;
 mod model;
+mod reachability;
 mod scan;
 
 pub use collector::{Collected, Collector};

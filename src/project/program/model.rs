@@ -3,6 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use camfort_diagnostics::Harmless;
+use camfort_syntax::UnitId;
 use serde::{Deserialize, Serialize};
 
 use super::calls::{DesignatedCalls, FileCalls, FileLinkage, ProgramCalls};
@@ -10,6 +12,7 @@ use super::collector::Collector;
 use super::data::{self, DataFacts, FileData};
 use super::effects::{FileEffects, ProgramEffects};
 use super::graph::{CallGraph, FileGraph};
+use super::reachability::{FileEntries, Reachability};
 use super::scan::{FileScan, ScannedText};
 use crate::workspace::{FileView, Project, ResultCache};
 
@@ -20,6 +23,7 @@ pub struct FileModel {
     graph: FileGraph,
     effects: FileEffects,
     data: FileData,
+    entries: FileEntries,
 }
 
 impl FileModel {
@@ -33,6 +37,7 @@ impl FileModel {
             graph: FileGraph::collect(&scan),
             effects: FileEffects::collect(&scan),
             data: data::collect(&scan, view.configuration().is_primary()),
+            entries: FileEntries::collect(&scan),
         }
     }
 }
@@ -46,6 +51,7 @@ pub struct ProgramModel {
     pub effects: ProgramEffects,
     /// The facts about module variables, components and dummy arrays.
     pub data: DataFacts,
+    reachability: Reachability,
     /// The project's cache, for results that may also depend on this model.
     pub cache: Option<ResultCache>,
 }
@@ -68,14 +74,22 @@ impl ProgramModel {
         let effects: Vec<_> = files.iter().map(|(_, model)| &model.effects).collect();
         let effects = ProgramEffects::solve(CallGraph::new(&graphs), &effects);
         let data = data::solve(&data, &effects);
-        let calls = ProgramCalls::solve(&calls, project.paths());
+        let calls = ProgramCalls::solve(&calls, project);
+        let entries: Vec<_> = files.iter().map(|&(path, model)| (path, &model.entries)).collect();
+        let reachability = Reachability::solve(&effects.graph, &entries, project);
         let cache = project.cache().map(|cache| {
             let mut facts = calls.digests();
             effects.add_digests(&mut facts);
             data.add_digests(&mut facts);
+            reachability.add_digests(&effects.graph, &mut facts);
             cache.with_facts(Arc::new(facts))
         });
-        ProgramModel { calls, effects, data, cache }
+        ProgramModel { calls, effects, data, reachability, cache }
+    }
+
+    /// Returns the reason why a procedure or main program of a file can never run, if there is one.
+    pub fn unreachable(&self, view: &FileView<'_>, unit: UnitId) -> Option<Harmless> {
+        self.reachability.reason(&self.effects.graph, view, unit)
     }
 
     /// Returns the files that define the callees whose summaries a file needs.

@@ -6,7 +6,7 @@
 //! configuration does not have must be *confirmed*: the file is analysed again with only the overrides that one branch
 //! needs. The finding is reported with these overrides as its condition.
 
-use camfort_diagnostics::{Finding, Location, Reason, Severity, rules, sort_findings};
+use camfort_diagnostics::{Finding, Harmless, Location, Reason, Severity, rules, sort_findings};
 use camfort_source::{Configuration, NamedCombinations, limits};
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -89,6 +89,9 @@ fn merge(
                 .filter(|(view, _)| view.is_active(&finding.location.path, finding.location.start.line))
                 .map(|(_, groups)| groups.get(&key).and_then(|group| group.first()));
             let counterparts: Vec<Option<&Finding>> = counterparts.collect();
+            if is_harmless(finding) && counterparts.iter().flatten().any(|other| other.severity > Severity::Note) {
+                continue;
+            }
             let accepted = if finding.rule.needs_all_configurations {
                 let agrees = |other: &Option<&Finding>| other.is_some_and(|other| other.notes == finding.notes);
                 counterparts.iter().all(agrees).then(|| own_groups[&key].clone())
@@ -115,6 +118,11 @@ fn merge(
     }
     sort_findings(&mut merged);
     merged
+}
+
+/// Returns whether a finding cannot change a result in its own configuration. It may still do so in another.
+fn is_harmless(finding: &Finding) -> bool {
+    Harmless::of_finding(finding).is_some()
 }
 
 /// Returns whether a finding is a syntax error on a line that another configuration reads without an error. `lists`
@@ -181,7 +189,9 @@ impl FindingConfirmation<'_> {
             }
             let results = if is_front_end { &self.parsed } else { &self.analysed };
             let (combination, groups) = &results[known.unwrap_or(count)];
-            if let Some(confirmed) = groups.get(&identity(finding)) {
+            if let Some(confirmed) = groups.get(&identity(finding))
+                && (is_harmless(finding) || !confirmed.iter().all(is_harmless))
+            {
                 // The findings of the front end alone lack the severities that the analysis has given them.
                 return Some(with_condition(if is_front_end { group } else { confirmed }, combination));
             }

@@ -45,6 +45,14 @@ pub fn read(path: &Path) -> io::Result<Vec<u8>> {
     }
 }
 
+/// Reads at most `limit` bytes from the start of a regular file.
+pub(super) fn read_start(path: &Path, limit: u64) -> io::Result<Vec<u8>> {
+    let (mut file, length) = open_with_length(path)?;
+    let mut bytes = vec![0; length.min(limit) as usize];
+    file.read_exact(&mut bytes)?;
+    Ok(bytes)
+}
+
 /// Reads a file that the user names in an option, which may be `/dev/null` or a pipe.
 ///
 /// # Errors

@@ -97,6 +97,11 @@ fn of_source(tree: &Tree, note: &SourceNote, span: Span) -> UnplacedFinding {
 /// Reports an ambiguous include file (F008) at the start of the file that is used, so that all files which include it
 /// give the same finding.
 fn ambiguous_include(name: &str, used: &Path, rivals: &[PathBuf], span: Span) -> UnplacedFinding {
+    if rivals.is_empty() {
+        let message = format!("This template is used because '{name}' was not found, so its constants are unknown");
+        let help = Some(format!("make '{name}' from the template, or pass its directory to -I"));
+        return UnplacedFinding { help, ..UnplacedFinding::new(&rules::AMBIGUOUS_INCLUDE, span, message) };
+    }
     let listed: Vec<String> = rivals.iter().take(MAX_RIVALS).map(|path| format!("'{}'", paths::text(path))).collect();
     let more = rivals.len() - listed.len();
     let more = if more > 0 { format!(" and {more} more") } else { String::new() };

@@ -1,5 +1,6 @@
 //! Finds included files that are not on the search path, so that a first run needs no `-I`.
 
+use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::ffi::OsString;
@@ -14,6 +15,7 @@ use rustc_hash::FxHashMap;
 use super::digest::digest;
 use super::discovery::{self, Exclusions};
 use super::files;
+use super::layout::ProgramLayout;
 
 /// The extensions of files that exist to be included.
 const HEADER_EXTENSIONS: [&str; 4] = ["h", "inc", "fh", "h90"];
@@ -34,10 +36,12 @@ struct HeaderIndex {
     directories: Vec<PathBuf>,
     exclusions: Arc<Exclusions>,
     working_directory: PathBuf,
-    /// All files by their names. The directories are walked when the first include file is missing.
+    /// All files by their names. The directories are walked on first use.
     files: OnceLock<FxHashMap<OsString, Vec<PathBuf>>>,
     /// Whether many include file names occur in several directories. Computed on first use.
     has_variants: OnceLock<bool>,
+    /// The programs in the directories, with a hash of them. Computed on first use.
+    layout: OnceLock<(Arc<ProgramLayout>, u128)>,
     /// The matching files for each include file name that was looked up.
     candidates: Mutex<FxHashMap<String, HeaderCandidates>>,
 }
@@ -54,6 +58,7 @@ impl HeaderSearch {
             working_directory: std::env::current_dir().unwrap_or_default(),
             files: OnceLock::new(),
             has_variants: OnceLock::new(),
+            layout: OnceLock::new(),
             candidates: Mutex::default(),
         })))
     }
@@ -70,6 +75,14 @@ impl HeaderSearch {
         self.0.as_ref().map(moved).unwrap_or_default()
     }
 
+    /// Returns the programs in the searched directories.
+    pub(crate) fn layout(&self) -> Arc<ProgramLayout> {
+        let Some(index) = &self.0 else { return Arc::default() };
+        // The hash of every search covers the layout, so a search for no file makes it an input of the run.
+        index.candidates("");
+        Arc::clone(&index.layout().0)
+    }
+
     /// Returns whether the project has files of this name with different contents.
     pub(super) fn has_versions(&self, name: &str) -> bool {
         self.0.as_ref().is_some_and(|index| index.candidates(name).windows(2).any(|pair| pair[0].1 != pair[1].1))
@@ -81,9 +94,10 @@ impl HeaderSearch {
         index.candidates.lock().unwrap_or_else(PoisonError::into_inner).keys().cloned().collect()
     }
 
-    /// Returns a hash of the paths and contents of all files that the include file name `name` may refer to.
+    /// Returns a hash of the paths and contents of all files that the include file name `name` may refer to, and
+    /// of the facts that decide between them.
     pub(super) fn digest_of_candidates(&self, name: &str) -> u128 {
-        digest(&(self.0.as_ref().map(|index| index.candidates(name)), self.has_variants()))
+        digest(&(self.0.as_ref().map(|index| (index.candidates(name), index.layout().1)), self.has_variants()))
     }
 
     /// Returns whether the project keeps several versions of many include files, such as one for each experiment.
@@ -100,20 +114,25 @@ impl HeaderSearch {
 
     /// Returns the file that the include file name `name` refers to when `source` is compiled. The file nearest to
     /// `source` in the directory tree wins, and ties are broken by path. The returned path is relative if it is below
-    /// the working directory.
+    /// the working directory. The files of other programs do not count, and a template is the last resort.
     pub(super) fn find(&self, source: &Path, name: &str) -> Option<HeaderChoice> {
         let index = self.0.as_ref()?;
-        let candidates = index.candidates(name);
+        let (all, layout) = (index.candidates(name), &index.layout().0);
+        let candidates = Vec::from_iter(all.iter().filter(|(path, _)| !layout.is_foreign(path, source)));
         let shown = |path: &Path| paths::below(&index.working_directory, path);
-        if let [(only, _)] = &candidates[..] {
-            return Some(HeaderChoice { path: shown(only), rivals: Vec::new() });
+        let single = |path: &Path| HeaderChoice { path: shown(path), rivals: Vec::new() };
+        if let [(only, _)] = candidates[..] {
+            return Some(single(only));
         }
-        candidates.first()?;
-        let source = paths::real(source);
-        let (nearest, hash) = candidates.iter().min_by_key(|(path, _)| {
+        let samples = layout.samples_of(Path::new(name)).filter(|path| !layout.is_foreign(path, source));
+        let source = LazyCell::new(|| paths::real(source));
+        let distance = |path: &Path| {
             let shared = path.components().zip(source.components()).take_while(|(one, other)| one == other).count();
             (Reverse(shared), path.components().count())
-        })?;
+        };
+        let Some((nearest, hash)) = candidates.iter().min_by_key(|(path, _)| distance(path)) else {
+            return Some(single(samples.min_by_key(|path| distance(path))?));
+        };
         // A header beside the source is the right one, unless it is a default that experiments further down replace.
         let is_deeper = |other: &PathBuf| other.components().count() > nearest.components().count();
         let is_default =
@@ -125,6 +144,14 @@ impl HeaderSearch {
 }
 
 impl HeaderIndex {
+    fn layout(&self) -> &(Arc<ProgramLayout>, u128) {
+        self.layout.get_or_init(|| {
+            let layout = ProgramLayout::new(self.files().values().flatten());
+            let hash = digest(&layout);
+            (Arc::new(layout), hash)
+        })
+    }
+
     fn candidates(&self, name: &str) -> HeaderCandidates {
         record_header(name);
         let known = || self.candidates.lock().unwrap_or_else(PoisonError::into_inner);

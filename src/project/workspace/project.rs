@@ -6,7 +6,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
-use camfort_semantics::names::{BuildTargets, ModuleIndex, ModuleSummary};
+use camfort_semantics::names::{BuildTarget, BuildTargets, ModuleIndex, ModuleSummary};
 use camfort_source::dependencies::{FactDigests, FactKey, FactKind, TracedCell};
 use camfort_source::form::guess_form;
 use camfort_source::{Configuration, Prescanned, SourceForm};
@@ -14,8 +14,10 @@ use camfort_syntax::Tree;
 use rustc_hash::{FxHashSet, FxHasher};
 use serde::{Deserialize, Serialize};
 
+use super::build_description::BuildDescription;
 use super::cache::ResultCache;
 use super::discovery::RealPaths;
+use super::layout::ProgramLayout;
 use super::module_search::ModuleSearch;
 use super::options::SourceOptions;
 use super::reading::{self, prescan_like};
@@ -26,10 +28,11 @@ use super::view_data::ParsedFiles;
 #[derive(Debug)]
 pub struct Project {
     options: SourceOptions,
+    targets: Arc<ModuleTargets>,
     index: ModuleIndex,
     /// The module index merged over all preprocessor branches. It is `None` unless some module declares something in a
     /// non-primary configuration.
-    merged_index: Option<ModuleIndex>,
+    pub(super) merged_index: Option<ModuleIndex>,
     /// The files of the modules whose declarations depend on the configuration.
     varying_files: FxHashSet<PathBuf>,
     /// The macros on which `varying_files` depend, computed on first use.
@@ -69,13 +72,18 @@ impl Project {
     pub fn new(paths: &[PathBuf], modules: Vec<ModuleSummary>, mut options: SourceOptions) -> Project {
         options.files = options.files.remembering_what_is_missing();
         let (merged, primary): (Vec<_>, Vec<_>) = modules.into_iter().partition(|module| module.is_merged);
-        let index =
-            |modules| ModuleIndex::with_targets(modules, Some(Arc::clone(&options.build) as Arc<dyn BuildTargets>));
+        // The files of one directory belong to the same programs, so a small run need not look at the whole tree.
+        let mut directories = primary.iter().map(|module| &module.file).chain(paths).map(|file| file.parent());
+        let is_spread = !primary.is_empty() && directories.next().is_some_and(|it| directories.any(|next| next != it));
+        let layout = if is_spread { options.headers.layout() } else { Arc::default() };
+        let targets = Arc::new(ModuleTargets { build: Arc::clone(&options.build), layout });
+        let index = |modules| ModuleIndex::with_targets(modules, Some(Arc::clone(&targets) as Arc<dyn BuildTargets>));
         let merged_files: FxHashSet<PathBuf> = merged.iter().map(|module| module.file.clone()).collect();
         let unmerged = primary.iter().filter(|module| !merged_files.contains(&module.file)).cloned();
         Project {
             merged_index: (!merged.is_empty()).then(|| index(unmerged.chain(merged).collect())),
             index: index(primary),
+            targets,
             varying_files: merged_files,
             module_switches: TracedCell::default(),
             switches: PerFile::default(),
@@ -118,7 +126,8 @@ impl Project {
         self.varying_files.iter().for_each(|file| facts.add(varying_files_key(), file));
         // Results contain the ids of derived types.
         let types = indices.map(|index| index.map(ModuleIndex::type_names));
-        Project { cache: Some(cache.with_facts(Arc::new(facts)).with_common_fact(&types)), ..self }
+        let cache = cache.with_facts(Arc::new(facts)).with_common_fact(&(types, &self.targets.layout));
+        Project { cache: Some(cache), ..self }
     }
 
     /// Returns the cache of results, if the run has one.
@@ -252,6 +261,27 @@ impl Project {
         let overlay = move |asked: &Path| (asked == path).then(|| text.clone());
         let files = self.options.files.clone().with_overlay(overlay);
         Project::new(&[], Vec::new(), SourceOptions { files, ..self.options.clone() })
+    }
+}
+
+/// The facts that decide between modules with the same name.
+#[derive(Debug)]
+struct ModuleTargets {
+    build: Arc<BuildDescription>,
+    layout: Arc<ProgramLayout>,
+}
+
+impl BuildTargets for ModuleTargets {
+    fn target(&self, file: &Path) -> Option<BuildTarget> {
+        self.build.target(file)
+    }
+
+    fn is_foreign(&self, file: &Path, user: &Path) -> bool {
+        self.layout.is_foreign(file, user)
+    }
+
+    fn is_private_copy(&self, file: &Path) -> bool {
+        self.layout.is_private_copy(file)
     }
 }
 

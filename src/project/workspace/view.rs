@@ -108,6 +108,16 @@ impl<'p> FileView<'p> {
         })
     }
 
+    /// Returns the file's names as the modules declare them in all their preprocessor branches. Returns `None` if no
+    /// imported integer constant depends on a branch, or if the user or the build description has chosen the macros.
+    pub fn names_in_any_build(&self) -> Option<Resolved> {
+        let (options, tree) = (self.project.options(), self.tree());
+        let is_chosen = || !options.defines.is_empty() || options.build.options(self.path()).is_some();
+        let merged =
+            self.project.merged_index.as_ref().filter(|_| self.configuration().is_primary() && !is_chosen())?;
+        self.names().has_varying_import(tree, merged).then(|| names::resolve(tree, merged))
+    }
+
     /// Returns the source text of the file and of the files that it includes.
     pub fn texts(&self) -> &SourceTexts {
         &self.tree().source.texts

@@ -4,7 +4,8 @@
 //! nearest candidate in the directory tree: the shallowest candidate below the innermost directory that contains both
 //! the using file and a candidate. Modules that are equally near form a *tie*, which has its own module id.
 //!
-//! A build description takes precedence: a USE refers to the module in the same target or module directory.
+//! A build description takes precedence: a USE refers to the module in the same target or module directory. Without
+//! one, the modules of other programs are not candidates.
 
 use std::collections::BTreeMap;
 use std::fmt::Debug;
@@ -28,6 +29,12 @@ pub struct BuildTarget {
 pub trait BuildTargets: Debug + Send + Sync {
     /// Returns the target of a source file, or `None` if the build does not compile the file.
     fn target(&self, file: &Path) -> Option<BuildTarget>;
+
+    /// Returns whether `file` belongs to another program than the file `user`.
+    fn is_foreign(&self, file: &Path, user: &Path) -> bool;
+
+    /// Returns whether other programs make their own versions of a file from a template.
+    fn is_private_copy(&self, file: &Path) -> bool;
 }
 
 /// A map from module names to module ids.
@@ -45,9 +52,14 @@ pub(super) struct ModuleNames {
 enum ModuleMeaning {
     /// The id of the only module with this name.
     Unique(u32),
-    /// Several modules have the name. Maps each file or directory that contains one of them to the id of the nearest
-    /// module, or to a shared id if several are equally near.
-    Nearest(FxHashMap<PathBuf, u32>),
+    /// Several modules have the name.
+    Nearest {
+        /// Maps each file or directory that contains one of them to the id of the nearest module, or to a shared id if
+        /// several are equally near.
+        by_path: FxHashMap<PathBuf, u32>,
+        /// The id and the file of each module.
+        files: Vec<(u32, PathBuf)>,
+    },
 }
 
 impl ModuleNames {
@@ -78,7 +90,9 @@ impl ModuleNames {
         };
         let (mut meanings, mut in_build) = (FxHashMap::default(), FxHashMap::default());
         for (name, candidates) in by_name {
-            let meaning = if candidates.len() == 1 {
+            let has_generated_namesake =
+                targets.as_ref().is_some_and(|it| it.is_private_copy(&modules[candidates[0]].file));
+            let meaning = if candidates.len() == 1 && !has_generated_namesake {
                 ModuleMeaning::Unique(id_of(candidates))
             } else {
                 for &candidate in &candidates {
@@ -91,7 +105,9 @@ impl ModuleNames {
                 }
                 let files = candidates.iter().map(|&index| (index, modules[index].file.as_path()));
                 let nearest = nearest_candidates(files.collect()).into_iter();
-                ModuleMeaning::Nearest(nearest.map(|(path, members)| (path, id_of(members))).collect())
+                let by_path = nearest.map(|(path, members)| (path, id_of(members))).collect();
+                let files = candidates.iter().map(|&index| (first_id + index as u32, modules[index].file.clone()));
+                ModuleMeaning::Nearest { by_path, files: files.collect() }
             };
             meanings.insert(name.to_owned(), meaning);
         }
@@ -103,9 +119,21 @@ impl ModuleNames {
     pub(super) fn find(&self, name: &str, user: &Path) -> Option<u32> {
         match self.meanings.get(name)? {
             ModuleMeaning::Unique(id) => Some(*id),
-            ModuleMeaning::Nearest(by_path) => self
-                .find_in_build(name, user)
-                .or_else(|| enclosing_paths(user).iter().find_map(|path| by_path.get(path)).copied()),
+            ModuleMeaning::Nearest { by_path, files } => self.find_in_build(name, user).or_else(|| {
+                let is_own = |file: &Path| !self.targets.as_ref().is_some_and(|it| it.is_foreign(file, user));
+                let own = files.iter().map(|(id, file)| (*id, file.as_path())).filter(|(_, file)| is_own(file));
+                let (ids, own): (Vec<u32>, Vec<&Path>) = own.unzip();
+                let nearest = || enclosing_paths(user).iter().find_map(|path| by_path.get(path)).copied();
+                if own.len() == files.len() {
+                    return nearest();
+                }
+                match nearest_files(&own, user)[..] {
+                    [] => None,
+                    [only] => Some(ids[only]),
+                    // The name is unknown unless the nearest modules of all form a tie.
+                    _ => nearest().filter(|id| files.iter().all(|(single, _)| single != id)),
+                }
+            }),
         }
     }
 

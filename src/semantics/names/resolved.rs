@@ -91,6 +91,18 @@ impl Resolved {
         Some(general)
     }
 
+    /// Returns whether an imported integer constant lacks its value in another index of the same modules.
+    pub fn has_varying_import(&self, tree: &Tree, other: &ModuleIndex) -> bool {
+        let other = other.seen_from(&tree.source.texts.root().path, Vec::new());
+        self.symbols.iter_enumerated().any(|(id, symbol)| {
+            let SymbolKind::Parameter(value @ Some(_)) = symbol.kind else { return false };
+            self.origin(tree, id).is_some_and(|origin| {
+                let UseTarget::Module(module) = other.target(origin.module) else { return false };
+                other.find(module, origin.name, true).constant() != value
+            })
+        })
+    }
+
     /// Returns whether a scope has a SAVE statement without a list.
     pub fn saves_all(&self, scope: ScopeId) -> bool {
         self.scopes.get(scope).saves_all

@@ -3,8 +3,10 @@
 use std::cell::OnceCell;
 
 use camfort_source::{FormChoice, PrescanOptions, SourceForm, SourceNote, Span, is_conditional_line, prescan};
-use camfort_syntax::{Name, StatementId, StatementKind, Tree, nesting};
+use camfort_syntax::{Name, StatementId, StatementKind, Tree, declarative, nesting};
 use rustc_hash::FxHashMap;
+
+use crate::names::external::external_include;
 
 /// The missing include files, undefined macros, unparsed statements and inactive preprocessor branches of a file.
 pub struct HiddenText<'t> {
@@ -44,6 +46,22 @@ impl<'t> HiddenText<'t> {
             offsets.get(offsets.partition_point(|&offset| offset < start)).is_some_and(|&offset| offset < end)
         })
     }
+}
+
+/// Tests whether a missing include file may hold executable statements. It cannot if it belongs to a known library,
+/// precedes a declaration, or lies between program units.
+pub fn lacks_code(tree: &Tree) -> bool {
+    let texts = &tree.source.texts;
+    tree.source.missing_includes.iter().filter(|(_, file)| external_include(file).is_none()).any(|(span, _)| {
+        let text = texts.text_at(span.start);
+        let rest = span.start..text.base + text.bytes.len() as u32;
+        let next = tree.statements.iter_enumerated().find(|(_, statement)| rest.contains(&statement.span.start));
+        next.is_some_and(|(id, statement)| {
+            let unit = tree.unit_of[id].map(|unit| &tree.units[unit]);
+            !matches!(statement.kind, declarative!())
+                || unit.is_some_and(|unit| unit.contains == Some(id) || unit.first == id && unit.parent.is_some())
+        })
+    })
 }
 
 /// Parses lines that were taken from a file, in the source form of that file.

@@ -28,7 +28,7 @@ mod tests;
 
 pub use effects::{effects, effects_knowing};
 pub use file::{FileProcedures, ProcedureLocation};
-pub use hidden::{HiddenText, parse_fragment};
+pub use hidden::{HiddenText, lacks_code, parse_fragment};
 pub use known::{ArgumentEffect, ArgumentEffects, KnownProcedures, NonlocalArrays};
 pub use namelist::{namelist_read, namelist_symbols};
 pub use sharing::{Sharing, common_members, listed_names};

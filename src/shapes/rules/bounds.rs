@@ -1,6 +1,6 @@
 //! The rules about subscripts, sections and substrings.
 
-use camfort_diagnostics::{Example, Level, Rule};
+use camfort_diagnostics::{Example, Harm, Level, Rule};
 
 use super::defaults::OF_SHAPES;
 
@@ -8,6 +8,7 @@ use super::defaults::OF_SHAPES;
 pub(crate) static OUT_OF_BOUNDS: Rule = Rule {
     code: "A004",
     name: "out-of-bounds",
+    harm: Harm::Value,
     explanation: "\
 **What it does.** Reports a subscript that is outside the bounds of its dimension in some loop iteration, for all
 values of the variables. The message gives the iteration, the value and the bounds. No upper bound is checked for the

@@ -1,6 +1,6 @@
 //! The rules about code that is correct only for some values, and about facts that the user states.
 
-use camfort_diagnostics::{Example, Level, Rule};
+use camfort_diagnostics::{Example, Harm, Level, Rule};
 
 use super::defaults::OF_SHAPES;
 
@@ -136,6 +136,7 @@ end program
 pub(crate) static CONTRADICTED_FACT: Rule = Rule {
     code: "A023",
     name: "contradicted-fact",
+    harm: Harm::Text,
     options: &["--config", "facts.assume=['halo>=2']"],
     explanation: "\
 **What it does.** Reports code that contradicts a fact under `[facts] assume` in the configuration. Either a procedure

@@ -71,8 +71,9 @@ impl Prescanner<'_> {
         if self.included_bytes > BYTE_LIMIT {
             return self.not_included(name, span, IncludeObstacle::TooMuchText);
         }
+        let is_template = path.file_name() != Path::new(&name).file_name();
         self.open_shared(path, bytes, by_include_line);
-        if !rivals.is_empty() && self.preprocessor.noted_files.insert(name.clone()) {
+        if (is_template || !rivals.is_empty()) && self.preprocessor.noted_files.insert(name.clone()) {
             let start = self.texts.last().map_or(0, |text| text.base);
             self.notes.add(Span::new(start, start), SourceNote::AmbiguousInclude { file: name, rivals });
         }

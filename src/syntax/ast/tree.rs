@@ -114,9 +114,9 @@ impl Tree {
         unit.opening.is_none() && !matches!(self.statements[unit.last].kind, StatementKind::End { .. })
     }
 
-    /// Returns whether the file has a main program.
+    /// Returns whether the file has a main program. A [fragment](Self::is_fragment) is not one.
     pub fn has_main_program(&self) -> bool {
-        self.units.iter().any(|unit| unit.kind == UnitKind::MainProgram)
+        self.units.iter_enumerated().any(|(id, unit)| unit.kind == UnitKind::MainProgram && !self.is_fragment(id))
     }
 
     /// Returns the main programs and subprograms of the file, excluding templates.

@@ -1,6 +1,7 @@
 //! The external procedures of a project, and the choice among procedures with the same name.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use camfort_diagnostics::paths;
 use camfort_semantics::names::{fingerprint, nearest_files};
@@ -8,6 +9,8 @@ use camfort_source::dependencies::{FactDigests, FactKey, FactKind};
 use camfort_syntax::{StatementKind, Tree, UnitKind};
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
+
+use crate::workspace::{ProgramLayout, digest};
 
 /// An external procedure, or one of its ENTRY statements.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -50,12 +53,19 @@ pub(super) type LocatedDefinition = (PathBuf, ExternalDefinition);
 
 /// The external procedures of a project, by their lower-case names.
 #[derive(Debug, Default)]
-pub struct ExternalProcedures(FxHashMap<String, Vec<LocatedDefinition>>);
+pub struct ExternalProcedures {
+    by_name: FxHashMap<String, Vec<LocatedDefinition>>,
+    layout: Arc<ProgramLayout>,
+}
 
 impl ExternalProcedures {
     /// Indexes the definitions of a project. As with modules, a procedure in a named file hides its namesakes in the
     /// other files, so that the user can choose among them. A procedure that belongs to a main program hides nothing.
-    pub(super) fn new(definitions: Vec<LocatedDefinition>, is_named: impl Fn(&Path) -> bool) -> Self {
+    pub(super) fn new(
+        definitions: Vec<LocatedDefinition>,
+        layout: Arc<ProgramLayout>,
+        is_named: impl Fn(&Path) -> bool,
+    ) -> Self {
         let mut by_name: FxHashMap<String, Vec<LocatedDefinition>> = FxHashMap::default();
         for located in definitions {
             by_name.entry(located.1.name.clone()).or_default().push(located);
@@ -65,16 +75,17 @@ impl ExternalProcedures {
                 namesakes.retain(|(file, _)| is_named(file));
             }
         }
-        ExternalProcedures(by_name)
+        ExternalProcedures { by_name, layout }
     }
 
     /// Adds a hash of each definition. The text of a procedure counts only if another procedure has the same name.
     pub(super) fn add_digests(&self, digests: &mut FactDigests) {
-        for definitions in self.0.values() {
+        let layout = digest(&self.layout);
+        for definitions in self.by_name.values() {
             for (index, (file, definition)) in definitions.iter().enumerate() {
                 let ExternalDefinition { name, is_function, is_entry, is_beside_program, fingerprint } = definition;
                 let text = (definitions.len() > 1).then_some(fingerprint);
-                let fact = (index, file, is_function, is_entry, is_beside_program, text);
+                let fact = (index, file, is_function, is_entry, is_beside_program, text, layout);
                 digests.add(FactKey::new(FactKind::Linkage, name), &fact);
             }
         }
@@ -82,7 +93,7 @@ impl ExternalProcedures {
 
     fn all(&self, name: &str) -> &[LocatedDefinition] {
         FactKey::new(FactKind::Linkage, name).record();
-        self.0.get(name).map_or(&[], Vec::as_slice)
+        self.by_name.get(name).map_or(&[], Vec::as_slice)
     }
 
     /// Returns whether the project has an external procedure or an ENTRY of this name.
@@ -112,7 +123,7 @@ impl ExternalProcedures {
     /// A procedure in the same file as a main program belongs to that program, so it is chosen last, and never for
     /// another program. Among the others, the nearest in the directory tree is chosen, as for modules. If that one is
     /// in another directory, the procedures of a program in the user's own directory remain candidates too. Identical
-    /// copies count as one procedure.
+    /// copies count as one procedure. The directories of other programs are not searched.
     pub(super) fn nearest(
         &self,
         name: &str,
@@ -121,7 +132,7 @@ impl ExternalProcedures {
     ) -> Vec<&LocatedDefinition> {
         let path = &user.source.texts.root().path;
         let is_foreign = |(file, definition): &&LocatedDefinition| definition.is_beside_program && file != path;
-        let suitable = self.all(name).iter().filter(|(_, definition)| suitable(definition));
+        let suitable = self.all(name).iter().filter(|(file, it)| suitable(it) && !self.layout.is_foreign(file, path));
         let (foreign, mut chosen): (Vec<_>, Vec<_>) = suitable.partition(is_foreign);
         if chosen.len() > 1 {
             let files: Vec<&Path> = chosen.iter().map(|(file, _)| file.as_path()).collect();

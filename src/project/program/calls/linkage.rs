@@ -10,6 +10,7 @@ use super::designated::DesignatedCalls;
 use super::external::{ExternalDefinition, ExternalProcedures, definitions};
 use super::indirect::{IndirectTargets, ProcedureFlows};
 use crate::program::collector::Collector;
+use crate::workspace::Project;
 
 /// The contribution of one file to [`ProgramCalls`].
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -39,7 +40,7 @@ impl ProgramCalls {
     /// model.
     pub fn new(collector: &mut Collector<'_, '_>) -> Self {
         let files = collector.collect(&|view| FileLinkage::collect(&DesignatedCalls::new(view)));
-        ProgramCalls::solve(&files.parts(|file| file), collector.project().paths())
+        ProgramCalls::solve(&files.parts(|file| file), collector.project())
     }
 
     /// Returns the hashes of all facts that can affect the resolution of a call.
@@ -50,15 +51,16 @@ impl ProgramCalls {
         digests
     }
 
-    /// Combines the contributions of all files. `named` lists the files that the user named.
-    pub fn solve(files: &[(&Path, &FileLinkage)], named: &[PathBuf]) -> Self {
-        let named: FxHashSet<&Path> = named.iter().map(PathBuf::as_path).collect();
+    /// Combines the contributions of all files of a project.
+    pub fn solve(files: &[(&Path, &FileLinkage)], project: &Project) -> Self {
+        let named: FxHashSet<&Path> = project.paths().iter().map(PathBuf::as_path).collect();
         let (mut definitions, mut seen) = (Vec::new(), FxHashSet::default());
         // Summaries describe the first configuration of a file, so the later ones define nothing.
         for (path, file) in files.iter().filter(|(path, _)| seen.insert(*path)) {
             definitions.extend(file.externals.iter().map(|definition| (path.to_path_buf(), definition.clone())));
         }
-        let externals = ExternalProcedures::new(definitions, |path| named.contains(path));
+        let externals =
+            ExternalProcedures::new(definitions, project.options().headers.layout(), |path| named.contains(path));
         let flows: Vec<&ProcedureFlows> = files.iter().map(|(_, file)| &file.flows).collect();
         ProgramCalls { externals, indirect: IndirectTargets::solve(&flows) }
     }

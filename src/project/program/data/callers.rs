@@ -67,7 +67,16 @@ impl CallerSolver<'_, '_> {
                 let is_evidence = has_several_calls || is_passed_on || uses_elements(&extent);
                 if is_evidence && calls.iter().all(agrees) {
                     let origin = FactOrigin::new(path, &first.line);
-                    found.push(CallerFact { dummy: dummy.clone(), dimension, extent, origin });
+                    found.push(CallerFact { dummy: dummy.clone(), dimension: Some(dimension), extent, origin });
+                }
+            }
+        }
+        // A constant argument may select the code for these extents, and so rule out the code for others.
+        if found.iter().any(|fact| fact.extent.as_constant().is_some()) {
+            for scalar @ (dummy, value) in first.scalars.iter().filter(|(_, value)| value.as_constant().is_some()) {
+                if calls.iter().all(|(_, call)| call.scalars.contains(scalar)) {
+                    let origin = FactOrigin::new(path, &first.line);
+                    found.push(CallerFact { dummy: dummy.clone(), dimension: None, extent: value.clone(), origin });
                 }
             }
         }
@@ -94,7 +103,8 @@ impl CallerSolver<'_, '_> {
             SizeOperand::Variable(name) => self.facts.extent(name, dimension),
             SizeOperand::Local(dummy, _) => {
                 let known = self.facts.caller_facts(self.program.graph.name(caller));
-                let extent = &known.iter().find(|fact| fact.dummy == *dummy && fact.dimension == dimension)?.extent;
+                let extent =
+                    &known.iter().find(|fact| fact.dummy == *dummy && fact.dimension == Some(dimension))?.extent;
                 let changes = |operand: &SizeOperand| {
                     let SizeOperand::Local(name, _) = operand else { return false };
                     !self.effects.dummies.keeps_dummy(caller, name)

@@ -51,13 +51,13 @@ pub enum DataFactKind {
     Bounds(Vec<Option<SizeSum>>),
 }
 
-/// The extent that an assumed-shape dummy argument has in every call of its procedure.
+/// The extent that an assumed-shape dummy argument has, or the value that a scalar has, in every call of its procedure.
 #[derive(Clone, Debug, Hash)]
 pub struct CallerFact {
     /// The name of the dummy argument.
     pub dummy: String,
-    /// The dimension, from 0.
-    pub dimension: usize,
+    /// The dimension, from 0, or `None` for the value of a scalar.
+    pub dimension: Option<usize>,
     /// The extent in terms of module variables and dummy arguments on entry. A negative sum means the extent 0.
     pub extent: SizeSum,
     /// The location of the first call.

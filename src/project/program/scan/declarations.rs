@@ -43,6 +43,8 @@ pub fn data_values(set: &DataSet) -> Vec<(Identifier, &Expression)> {
 pub(super) struct DeclaredAliases {
     /// Pairs of an alias and a name that it may stand for. Aliases are generic names, bindings and renames.
     pub named: Vec<(String, String)>,
+    /// The procedures that have a binding or a generic interface of their own name.
+    pub own: Vec<String>,
     /// The procedures that are called without being named: final procedures, defined operations and assignments.
     pub implicit: Vec<String>,
 }
@@ -53,7 +55,7 @@ impl DeclaredAliases {
     pub(super) fn add(&mut self, tree: &Tree) {
         let text = |name: Name| tree.names.text(name).to_owned();
         let mut add = |alias: Option<Name>, target: Name| match alias {
-            Some(alias) if alias == target => {}
+            Some(alias) if alias == target => self.own.push(text(target)),
             Some(alias) => self.named.push((text(alias), text(target))),
             None => self.implicit.push(text(target)),
         };

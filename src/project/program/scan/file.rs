@@ -22,6 +22,8 @@ pub(crate) struct ScannedText<'t> {
     pub hidden: HiddenAccesses,
     /// Pairs of an alias and a name that it may stand for. Aliases are generic names, bindings and renames.
     pub aliases: Vec<(String, String)>,
+    /// The procedures that have a binding or a generic interface of their own name.
+    pub own_aliases: Vec<String>,
 }
 
 impl<'t> ScannedText<'t> {
@@ -35,7 +37,8 @@ impl<'t> ScannedText<'t> {
         let hidden = HiddenAccesses::new(tree, inactive.as_ref(), aliases.implicit, &mut callees);
         let is_hidden = |name: &str| inactive.as_ref().is_some_and(|inactive| inactive.names.get(name).is_some());
         let FileWrites { writes, mentions, .. } = FileWrites::new(tree, Some(calls), &mut callees, &is_hidden);
-        ScannedText { tree, resolved, callees: callees.names, writes, mentions, hidden, aliases: aliases.named }
+        let (aliases, own_aliases) = (aliases.named, aliases.own);
+        ScannedText { tree, resolved, callees: callees.names, writes, mentions, hidden, aliases, own_aliases }
     }
 
     /// Returns the callee with the given id.

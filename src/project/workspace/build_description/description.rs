@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use anyhow::anyhow;
 use camfort_diagnostics::counts::grouped;
 use camfort_diagnostics::paths;
-use camfort_semantics::names::{BuildTarget, BuildTargets};
-use rustc_hash::FxHashMap;
+use camfort_semantics::names::BuildTarget;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::command_line::CompilerOptions;
 use super::{compile_commands, fpm};
@@ -21,6 +21,8 @@ pub struct BuildDescription {
     compilations: FxHashMap<PathBuf, Vec<CompilerOptions>>,
     /// The real paths of fpm packages, with the options for their files.
     packages: Vec<(PathBuf, CompilerOptions)>,
+    /// The real paths of the directories that the fpm packages build.
+    source_directories: Vec<PathBuf>,
     /// The compilation databases that were read.
     pub databases: Vec<PathBuf>,
     /// A warning message for each part of the build description that was skipped.
@@ -31,7 +33,7 @@ impl Hash for BuildDescription {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         // A sum does not depend on the order of the map.
         let compilations = self.compilations.iter().map(|entry| digest(&entry)).fold(0, u128::wrapping_add);
-        (compilations, &self.packages).hash(hasher);
+        (compilations, &self.packages, &self.source_directories).hash(hasher);
     }
 }
 
@@ -70,7 +72,10 @@ impl BuildDescription {
         let Ok(text) = files::read_text(path) else { return };
         let directory = paths::real(paths::resolved(path).parent().unwrap_or(path));
         match fpm::parse(&directory, &text) {
-            Some(options) => self.packages.push((directory, options)),
+            Some((options, sources)) => {
+                self.source_directories.extend(sources.iter().map(|source| paths::real(source)));
+                self.packages.push((directory, options));
+            }
             None if text.contains("macros") => {
                 self.warnings.push(format!("'{}' is not valid TOML, so its macros are not used", path.display()));
             }
@@ -98,10 +103,23 @@ impl BuildDescription {
         let package = packages.max_by_key(|(directory, _)| directory.as_os_str().len()).map(|(_, options)| options);
         self.compilations.get(&file).and_then(|all| all.first()).or(package)
     }
-}
 
-impl BuildTargets for BuildDescription {
-    fn target(&self, file: &Path) -> Option<BuildTarget> {
+    /// Returns the files that no target builds. A description that omits most files is taken to be incomplete, and then
+    /// the result is empty.
+    pub(crate) fn omitted<'f>(&self, files: &[&'f Path]) -> FxHashSet<&'f Path> {
+        if self.compilations.is_empty() && self.packages.is_empty() {
+            return FxHashSet::default();
+        }
+        // A build may compile a preprocessed copy, in another directory and with another extension.
+        let stems: FxHashSet<_> = self.compilations.keys().map(|file| file.file_stem()).collect();
+        let is_in_package = |file: PathBuf| self.source_directories.iter().any(|directory| file.starts_with(directory));
+        let is_omitted = |file: &&Path| !stems.contains(&file.file_stem()) && !is_in_package(paths::real(file));
+        let omitted: FxHashSet<&Path> = files.iter().copied().filter(is_omitted).collect();
+        if 2 * omitted.len() <= files.len() { omitted } else { FxHashSet::default() }
+    }
+
+    /// Returns the target of a source file, or `None` if no compilation database lists the file.
+    pub(in crate::workspace) fn target(&self, file: &Path) -> Option<BuildTarget> {
         if self.compilations.is_empty() {
             return None;
         }

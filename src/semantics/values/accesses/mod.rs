@@ -17,13 +17,13 @@
 //! its dummy arguments. Without either, the call may access any part of its arguments. Accesses of a callee to module
 //! and COMMON variables are not listed.
 
+mod confined;
 mod control;
 mod file;
 mod model;
 mod section;
 mod subscripts;
 mod summary;
-mod unused;
 mod uses;
 mod values;
 mod walk;

@@ -2,7 +2,7 @@
 
 use camfort_math::symbolic::{Condition, SymbolicVariable, Term};
 use camfort_project::program::ProgramEffects;
-use camfort_project::program::data::{DataClass, DataFacts, StatedFact, data_class};
+use camfort_project::program::data::{DataClass, DataFactKind, DataFacts, StatedFact, data_class};
 use camfort_semantics::names::SymbolId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -18,6 +18,18 @@ pub struct ProgramFacts<'t> {
     pub effects: &'t ProgramEffects,
     /// The facts that the configuration states.
     pub stated: &'t [StatedFact],
+}
+
+impl ProgramFacts<'_> {
+    /// Returns whether a module variable keeps its value during a procedure, or only ever has one value.
+    fn is_fixed_in(&self, variable: &str, procedure: &str) -> bool {
+        self.effects.is_fixed_in(variable, procedure)
+            || self.derived.fact(variable).is_some_and(|fact| match fact.kind {
+                DataFactKind::Initial(_) => true,
+                DataFactKind::Range(least, most) => least == most,
+                DataFactKind::Relation(_) | DataFactKind::Bounds(_) => false,
+            })
+    }
 }
 
 /// The whole-program facts that have been applied to one unit.
@@ -42,7 +54,7 @@ impl<'t> AppliedFacts<'t> {
         let procedure = code.tree.unit_name(code.flow.unit).map_or("", |name| code.tree.names.text(name));
         let is_fixed = |&symbol: &SymbolId| {
             let class = data_class(code.tree, code.resolved, symbol, &[]);
-            matches!(class, DataClass::Size(name) if program.effects.is_fixed_in(&name, procedure))
+            matches!(class, DataClass::Size(name) if program.is_fixed_in(&name, procedure))
         };
         let fixed = code.mentioned.symbols().filter(is_fixed).collect();
         let (variables, value_sources, array_sources) = Default::default();
@@ -82,7 +94,7 @@ impl<'t> AppliedFacts<'t> {
     }
 
     pub(super) fn is_fixed_name(&self, name: &str) -> bool {
-        self.program.effects.is_fixed_in(name, self.procedure)
+        self.program.is_fixed_in(name, self.procedure)
     }
 }
 

@@ -60,6 +60,9 @@ impl<'t> EntryValues<'t> {
             Aspect::Extent(dimension) if key.components.is_empty() && self.code.dummies.contains(&Some(key.symbol)) => {
                 self.define_extent(places, place, key, dimension);
             }
+            Aspect::Value if self.code.dummies.contains(&Some(key.symbol)) => {
+                self.define_argument(places, place, key);
+            }
             Aspect::Value | Aspect::Extent(_) | Aspect::Lower(_) | Aspect::Present | Aspect::Storage => {}
         }
     }
@@ -94,6 +97,15 @@ impl<'t> EntryValues<'t> {
         Some(())
     }
 
+    fn define_argument(&mut self, places: &mut Places, place: SymbolicVariable, dummy: &ArrayKey) -> Option<()> {
+        let facts = self.applied.program.derived.caller_facts(self.applied.procedure);
+        let fact = facts.iter().find(|fact| fact.dimension.is_none() && fact.dummy == self.code.name_of(dummy))?;
+        let value = fact.extent.as_constant()?;
+        let source = format!("every call passes {value} for '{}', as at {}", fact.dummy, fact.origin);
+        self.applied.add_fact(places, place, Condition::equal(&place_term(place), &constant(value))?, source);
+        Some(())
+    }
+
     fn define_extent(
         &mut self,
         places: &mut Places,
@@ -103,7 +115,7 @@ impl<'t> EntryValues<'t> {
     ) -> Option<()> {
         let name = self.code.name_of(dummy);
         let facts = self.applied.program.derived.caller_facts(self.applied.procedure);
-        let fact = facts.iter().find(|fact| fact.dummy == name && fact.dimension == dimension)?;
+        let fact = facts.iter().find(|fact| fact.dummy == name && fact.dimension == Some(dimension))?;
         let extent = sum_term(&fact.extent, |operand| self.operand(places, operand, None))?;
         let source = format!(
             "every call passes an array '{name}' with the extent {} in dimension {}, as at {}",

@@ -1,0 +1,56 @@
+//! The harm that a fault can do, and the reasons why a particular fault does none.
+
+use super::finding::Finding;
+use super::reason::{Reason, reason_name};
+
+/// The way in which the faults of a rule do harm. It decides which [`Harmless`] reasons can apply.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Harm {
+    /// The fault matters even in code that never runs, like a syntax error or a wrong specification.
+    Text,
+    /// The fault matters whenever its statement is executed.
+    Statement,
+    /// The blamed expression has a wrong value.
+    Value,
+    /// The blamed variable has a wrong value. One finding stands for all further accesses to it.
+    Variable,
+}
+
+crate::reasons! {
+    /// A reason why a fault of any rule family cannot change a result.
+    #[derive(Copy, PartialOrd, Ord)]
+    pub enum Harmless {
+        /// No entry point of the project leads to the procedure.
+        UnreachableProcedure => Note: "Nothing that can run calls this procedure",
+        /// The build description omits the file.
+        UnbuiltFile => Note: "No target of the build compiles this file",
+        /// The path condition of the statement is unsatisfiable.
+        InfeasiblePath => Note: "Constants or the conditions on the way rule out this statement",
+        /// The wrong value reaches nothing but local variables.
+        NoEffect => Note: "No result of the procedure depends on this value",
+        /// The wrong value reaches nothing but local variables and messages.
+        OnlyInMessage => Note: "The value only appears in a message",
+    }
+}
+
+impl Harmless {
+    const ALL: [Harmless; Self::IDENTIFIERS.len()] =
+        [Self::UnreachableProcedure, Self::UnbuiltFile, Self::InfeasiblePath, Self::NoEffect, Self::OnlyInMessage];
+
+    /// Returns the reason that has lowered a finding, if any.
+    pub fn of_finding(finding: &Finding) -> Option<Harmless> {
+        let has_name = |reason: &Harmless| finding.reasons.iter().any(|name| *name == reason_name(reason.identifier()));
+        Self::ALL.into_iter().find(has_name)
+    }
+
+    /// Returns the words that follow the number of such findings in the closing line.
+    pub(crate) fn phrase(self) -> &'static str {
+        match self {
+            Self::UnreachableProcedure => "in unreachable procedures",
+            Self::UnbuiltFile => "in files that are not built",
+            Self::InfeasiblePath => "on infeasible paths",
+            Self::NoEffect => "without effect",
+            Self::OnlyInMessage => "only in messages",
+        }
+    }
+}

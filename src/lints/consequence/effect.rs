@@ -1,0 +1,193 @@
+//! Follows a wrong value through the local variables of a procedure, to show that no result depends on it.
+//!
+//! A value is harmless only as an operand of an assignment or of a message. In a condition, a subscript or an argument
+//! it may change anything.
+
+use camfort_diagnostics::Harmless;
+use camfort_semantics::names::{PartClass, SymbolId};
+use camfort_semantics::procedures::{is_error_message, literal_text};
+use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses, UnitAccesses};
+use camfort_source::limits;
+use camfort_syntax::visit::{walk_references, walk_subexpressions};
+use camfort_syntax::{
+    BinaryOperator, Expression, ExpressionKind, InputOutput, IoOperation, StatementId, StatementKind, Tree, UnitId,
+    UnitKind,
+};
+
+use super::{FaultSite, overwrites};
+
+/// The maximum number of assignments through which one value is traced.
+const MAX_TRACED: usize = 32;
+/// The numbers of the units for standard error and standard output.
+const TERMINAL_UNITS: [i64; 2] = [0, 6];
+/// The usual names of those units.
+const TERMINAL_NAMES: [&str; 4] = ["error_unit", "output_unit", "stderr", "stdout"];
+
+/// The trace of one wrong value. Each step returns the greatest [`Harmless`] reason that the uses of the value need, or
+/// `None` if a result may depend on the value.
+pub(super) struct ValueTrace<'a, 't> {
+    file: &'a FileAccesses<'t>,
+    tree: &'t Tree,
+    id: UnitId,
+    is_infeasible: &'a dyn Fn(&FaultSite) -> bool,
+    /// The assignments that have been followed.
+    traced: Vec<StatementId>,
+}
+
+impl<'a, 't> ValueTrace<'a, 't> {
+    pub(super) fn new(file: &'a FileAccesses<'t>, id: UnitId, is_infeasible: &'a dyn Fn(&FaultSite) -> bool) -> Self {
+        ValueTrace { file, tree: file.procedures.tree, id, is_infeasible, traced: Vec::new() }
+    }
+
+    /// Traces the values of some wrong expressions.
+    pub(super) fn of_values(&mut self, sites: &[FaultSite]) -> Option<Harmless> {
+        let is_infeasible = self.is_infeasible;
+        let mut feasible = sites.iter().filter(|site| !is_infeasible(site));
+        feasible.try_fold(Harmless::InfeasiblePath, |reason, site| Some(reason.max(self.of_operand(site)?)))
+    }
+
+    /// Traces a variable whose reads yield wrong values, or whose writes leave a wrong value for all its reads.
+    pub(super) fn of_variable(&mut self, faulty: &[&DataAccess]) -> Option<Harmless> {
+        let first = faulty.first()?;
+        if faulty.iter().all(|access| (self.is_infeasible)(&FaultSite::of_access(self.tree, access))) {
+            Some(Harmless::InfeasiblePath)
+        } else if first.kind.may_read() {
+            self.of_reads(faulty)
+        } else if self.file.is_confined(self.id, first.variable.symbol) {
+            self.of_reads(&self.accesses_of(first.variable.symbol))
+        } else {
+            None
+        }
+    }
+
+    fn unit(&self) -> &'a UnitAccesses {
+        self.file.unit(self.id)
+    }
+
+    fn accesses_of(&self, symbol: SymbolId) -> Vec<&'a DataAccess> {
+        self.unit().accesses.iter().filter(|access| access.variable.symbol == symbol).collect()
+    }
+
+    /// Traces the values of the reads among some accesses.
+    fn of_reads(&mut self, accesses: &[&DataAccess]) -> Option<Harmless> {
+        let mut reason = Harmless::NoEffect;
+        for read in accesses.iter().filter(|access| access.kind.may_read()) {
+            let site = FaultSite::of_access(self.tree, read);
+            if !(self.is_infeasible)(&site) {
+                if read.is_by_callee || self.unit().is_subscript(read) {
+                    return None;
+                }
+                reason = reason.max(self.of_operand(&site)?);
+            }
+        }
+        Some(reason)
+    }
+
+    #[expect(clippy::wildcard_enum_match_arm, reason = "any other statement may use the value")]
+    fn of_operand(&mut self, site: &FaultSite) -> Option<Harmless> {
+        let (tree, id) = (self.tree, site.statement);
+        let has_site = |expression: &Expression| site.is_within(tree, expression.span) && !self.calls(site, expression);
+        let is_message = match tree.statements[id].kind.executed() {
+            StatementKind::Assignment { value, .. } if has_site(value) => return self.of_assignment(id),
+            StatementKind::InputOutput(output) => output.items.iter().any(has_site) && self.is_message(id, output),
+            StatementKind::Call { procedure } => {
+                let mut arguments = procedure.arguments().filter_map(|argument| argument.expression());
+                arguments.any(|argument| has_site(argument) && is_error_text(tree, argument))
+            }
+            _ => false,
+        };
+        is_message.then_some(Harmless::OnlyInMessage)
+    }
+
+    /// Tests whether an expression passes a site to a function that is not intrinsic.
+    fn calls(&self, site: &FaultSite, expression: &Expression) -> bool {
+        let mut is_passed = false;
+        walk_subexpressions(expression, &mut |inner| {
+            if let ExpressionKind::Reference(reference) = &inner.kind {
+                let classes = self.file.procedures.resolved.classify(self.tree, site.statement, reference);
+                is_passed |= classes.iter().any(may_be_call) && site.is_within(self.tree, inner.span);
+            }
+        });
+        is_passed
+    }
+
+    /// Traces the value that an assignment stores.
+    fn of_assignment(&mut self, id: StatementId) -> Option<Harmless> {
+        if self.traced.contains(&id) {
+            return Some(Harmless::NoEffect);
+        }
+        self.traced.push(id);
+        if limits::exceeds!(self.traced.len(), MAX_TRACED) {
+            return None;
+        }
+        let unit = self.unit();
+        let store = unit.within(id..=id).last().filter(|access| access.kind == AccessKind::Write)?;
+        let (symbol, all) = (store.variable.symbol, self.accesses_of(store.variable.symbol));
+        let (variable, is_confined) =
+            (self.file.procedures.resolved.symbol(symbol), self.file.is_confined(self.id, symbol));
+        let later = &all[all.partition_point(|access| access.statement <= id)..];
+        let replaces = |next: &&DataAccess| {
+            overwrites(next) && next.innermost == store.innermost && store.guard.evidently_implies(&next.guard)
+        };
+        let has_alias = variable.is_pointer || variable.is_target || variable.equivalenced;
+        if let Some(end) = later.iter().position(replaces)
+            && (is_confined || !has_alias && !self.has_call(id, later[end].statement))
+        {
+            return self.of_reads(&later[..end]);
+        }
+        let is_repeated = store.innermost.is_some() || unit.cycle_around(id).is_some() || variable.is_saved;
+        if is_confined { self.of_reads(if is_repeated { &all } else { later }) } else { None }
+    }
+
+    /// Tests whether a statement from `first` to `last` may call a procedure.
+    fn has_call(&self, first: StatementId, last: StatementId) -> bool {
+        let (tree, resolved) = (self.tree, self.file.procedures.resolved);
+        (first.raw()..=last.raw()).map(StatementId::from_raw).any(|id| {
+            let kind = &tree.statements[id].kind;
+            let mut has_call = matches!(kind.executed(), StatementKind::Call { .. });
+            walk_references(&tree.names, kind, &mut |reference, _| {
+                has_call |= resolved.classify(tree, id, reference).iter().any(may_be_call);
+            });
+            has_call
+        })
+    }
+
+    /// Tests whether a statement writes a message, and not a result: it reports an error, or it is in a subprogram and
+    /// writes labelled values to the terminal.
+    fn is_message(&self, id: StatementId, output: &InputOutput) -> bool {
+        let tree = self.tree;
+        let texts = Vec::from_iter(output.items.iter().flat_map(|item| literals(tree, item)));
+        let unit = output.control.first().filter(|it| it.keyword.is_none_or(|it| tree.names.text(it.name) == "unit"));
+        let is_terminal = |unit: &Expression| {
+            let name = if let ExpressionKind::Reference(unit) = &unit.kind { unit.as_name() } else { None };
+            unit.kind == ExpressionKind::Star
+                || name.is_some_and(|it| TERMINAL_NAMES.contains(&tree.names.text(it.name)))
+                || self.file.procedures.resolved.constant(tree, id, unit).is_some_and(|it| TERMINAL_UNITS.contains(&it))
+        };
+        let is_shown = match output.operation {
+            IoOperation::Print => true,
+            IoOperation::Write => unit.and_then(|unit| unit.value.as_ref()).is_some_and(is_terminal),
+            _ => return false,
+        };
+        let is_log = is_shown && !texts.is_empty() && tree.units[self.id].kind != UnitKind::MainProgram;
+        is_log || is_error_message(&texts.join(" "))
+    }
+}
+
+fn may_be_call(class: &PartClass) -> bool {
+    matches!(class, PartClass::Function | PartClass::StructureConstructor | PartClass::Unknown)
+}
+
+/// Tests whether an expression joins strings to the text of an error message.
+fn is_error_text(tree: &Tree, expression: &Expression) -> bool {
+    let ExpressionKind::Binary(operations) = &expression.kind else { return false };
+    operations.rest.iter().all(|(operator, _)| *operator == BinaryOperator::Concatenate)
+        && literals(tree, expression).iter().any(|text| text.contains(' ') && is_error_message(text))
+}
+
+/// Returns the character literals in an expression.
+fn literals(tree: &Tree, expression: &Expression) -> Vec<String> {
+    let mut texts = Vec::new();
+    walk_subexpressions(expression, &mut |inner| texts.extend(literal_text(tree, inner)));
+    texts
+}

@@ -1,0 +1,157 @@
+//! Lowers the findings of all families that cannot change a result.
+//!
+//! The *sites* of a finding are the places at which its fault takes effect. A finding is [`Harmless`] if its procedure
+//! is unreachable, or if each site is infeasible (`feasibility`) or yields a value that no result uses (`effect`).
+//!
+//! Entry point: [`lower_harmless`]. Nothing is computed for a file without errors and warnings.
+
+mod effect;
+mod feasibility;
+
+use std::cell::LazyCell;
+
+use camfort_diagnostics::{Finding, Harm, Harmless, Location, Severity};
+use camfort_math::symbolic::Condition;
+use camfort_project::program::ProgramModel;
+use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses, OuterConstants};
+use camfort_source::Span;
+use camfort_syntax::{StatementId, Tree, UnitId, declarative};
+
+use crate::context::FileContext;
+use effect::ValueTrace;
+use feasibility::Feasibility;
+
+/// Lowers each error and warning that cannot change a result to a note. Without `program`, every procedure counts as
+/// reachable.
+pub fn lower_harmless(file: &FileContext<'_>, program: Option<&ProgramModel>, findings: &mut [Finding]) {
+    let is_ranked = |finding: &Finding| finding.severity > Severity::Note && finding.rule.harm != Harm::Text;
+    if !findings.iter().any(is_ranked) {
+        return;
+    }
+    let (view, tree) = (file.view, file.tree());
+    // A constant that another preprocessor branch of its module changes rules nothing out.
+    let names = LazyCell::new(|| view.names_in_any_build());
+    let accesses = LazyCell::new(|| Some(FileAccesses::new(tree, names.as_ref()?, OuterConstants::Folded)));
+    let in_any_build = LazyCell::new(|| Some(Feasibility::new(view.project(), accesses.as_ref()?)));
+    let in_this_build = Feasibility::new(view.project(), file.accesses());
+    let is_infeasible = |site: &FaultSite| {
+        in_this_build.rules_out(site) && in_any_build.as_ref().is_none_or(|general| general.rules_out(site))
+    };
+    let mut statements = Vec::from_iter(tree.statements.indices());
+    statements.sort_by_key(|&id| tree.statements[id].span.start);
+    let judge = Consequences { file, program, statements, is_infeasible: &is_infeasible };
+    for finding in findings.iter_mut().filter(|finding| is_ranked(finding)) {
+        // A file that is included twice has two statements at one location, and both must be harmless.
+        let reasons: Option<Vec<_>> = judge.sites(&finding.location).map(|it| judge.reason(finding, &it)).collect();
+        if let Some(reason) = reasons.into_iter().flatten().max() {
+            finding.lower(reason);
+        }
+    }
+}
+
+/// A part of a statement at which a fault takes effect.
+struct FaultSite {
+    statement: StatementId,
+    location: Location,
+}
+
+impl FaultSite {
+    fn of_access(tree: &Tree, access: &DataAccess) -> Self {
+        FaultSite { statement: access.statement, location: Location::from_span(&tree.source.texts, access.span) }
+    }
+
+    fn is_within(&self, tree: &Tree, span: Span) -> bool {
+        Location::from_span(&tree.source.texts, span).encloses(&self.location)
+    }
+}
+
+/// The facts by which the findings of one file are judged.
+struct Consequences<'a, 't> {
+    file: &'a FileContext<'t>,
+    program: Option<&'a ProgramModel>,
+    /// The statements in the order of their offsets.
+    statements: Vec<StatementId>,
+    is_infeasible: &'a dyn Fn(&FaultSite) -> bool,
+}
+
+impl Consequences<'_, '_> {
+    /// Returns a site for each inclusion of the file of a location. The site of a directive is the next statement.
+    fn sites(&self, location: &Location) -> impl Iterator<Item = FaultSite> {
+        let tree = self.file.tree();
+        let (texts, span) = (&tree.source.texts, move |id: StatementId| tree.statements[id].span);
+        texts.all().iter().filter(move |text| text.path == location.path).filter_map(move |text| {
+            let line_start = text.base + text.line_start(location.start.line);
+            let later = &self.statements[self.statements.partition_point(|&id| span(id).end <= line_start)..];
+            let mut in_text = later.iter().take_while(|&&id| texts.text_at(span(id).start).base == text.base);
+            let &statement = in_text.find(|&&id| texts.locate(span(id)).2 > location.start)?;
+            Some(FaultSite { statement, location: location.clone() })
+        })
+    }
+
+    /// Returns the reason why a finding on the statement of `main` is harmless, if there is one.
+    fn reason(&self, finding: &Finding, main: &FaultSite) -> Option<Harmless> {
+        let tree = self.file.tree();
+        let (unit, statement) = (tree.unit_of[main.statement]?, &tree.statements[main.statement]);
+        let unreachable = |unit| self.program?.unreachable(self.file.view, unit);
+        if matches!(statement.kind, declarative!()) {
+            // Other files share a declaration that is included.
+            return unreachable(unit).filter(|_| tree.source.texts.in_root(statement.span));
+        }
+        let mut trace = ValueTrace::new(self.file.accesses(), unit, self.is_infeasible);
+        if finding.rule.harm == Harm::Variable {
+            let Some(blamed) = self.blamed_access(finding, unit) else { return unreachable(unit) };
+            if self.other_readers(unit, blamed).any(|other| unreachable(other).is_none()) {
+                return None;
+            }
+            return unreachable(unit).or_else(|| trace.of_variable(&self.like_accesses(unit, blamed)));
+        }
+        // The labels after a fault may show further places that have it, or a twin that may be the wrong one.
+        let marks = finding.marks.iter().filter(|it| it.is_primary || it.location.start > finding.location.end);
+        let locations = marks.map(|mark| &mark.location).chain(&finding.repeats).chain([finding.suspect()]);
+        let sites = locations.flat_map(|location| self.sites(location));
+        let sites = Vec::from_iter(sites.filter(|site| tree.unit_of[site.statement] == Some(unit)));
+        unreachable(unit).or_else(|| match finding.rule.harm {
+            _ if sites.is_empty() => None,
+            Harm::Value => trace.of_values(&sites),
+            _ => sites.iter().all(self.is_infeasible).then_some(Harmless::InfeasiblePath),
+        })
+    }
+
+    /// Returns the access that a finding blames. If a call both reads and writes the variable, returns the write.
+    fn blamed_access(&self, finding: &Finding, unit: UnitId) -> Option<&DataAccess> {
+        let (tree, accesses) = (self.file.tree(), self.file.accesses().unit(unit));
+        let in_statement = |site: FaultSite| accesses.within(site.statement..=site.statement);
+        let candidates = self.sites(finding.suspect()).flat_map(in_statement);
+        candidates.filter(|access| FaultSite::of_access(tree, access).location == *finding.suspect()).last()
+    }
+
+    /// Returns the other procedures that read the variable of a blamed read.
+    fn other_readers(&self, unit: UnitId, blamed: &DataAccess) -> impl Iterator<Item = UnitId> {
+        let (file, symbol) = (self.file.accesses(), blamed.variable.symbol);
+        let others = match blamed.kind.may_read() {
+            true if file.procedures.is_local(unit, self.file.names().symbol(symbol)) => file.contained(unit).to_vec(),
+            true => self.file.tree().executable_units(),
+            false => Vec::new(),
+        };
+        let is_read = move |access: &DataAccess| access.variable.symbol == symbol && access.kind.may_read();
+        others.into_iter().filter(move |&other| other != unit && file.unit(other).accesses.iter().any(is_read))
+    }
+
+    /// Returns the accesses that may have the same fault as a blamed one: all later writes for a write, and otherwise
+    /// the other uses until the variable is certainly defined.
+    fn like_accesses(&self, unit: UnitId, blamed: &DataAccess) -> Vec<&DataAccess> {
+        let is_later =
+            |it: &&DataAccess| it.variable.symbol == blamed.variable.symbol && it.statement >= blamed.statement;
+        let later = self.file.accesses().unit(unit).accesses.iter().filter(is_later);
+        if blamed.kind.may_write() {
+            return later.filter(|access| access.kind.may_write()).collect();
+        }
+        let defines = |it: &DataAccess| overwrites(it) && it.guard == Condition::True && it.innermost.is_none();
+        later.take_while(|access| !defines(access)).filter(|access| access.kind.may_read()).collect()
+    }
+}
+
+/// Tests whether an access replaces the whole value of its variable.
+fn overwrites(access: &DataAccess) -> bool {
+    access.kind == AccessKind::Write && access.is_whole && !access.is_masked && !access.is_by_callee
+}

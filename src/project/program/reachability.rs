@@ -1,0 +1,187 @@
+//! The procedures that can never run. When in doubt, a procedure is reachable.
+//!
+//! The *entry points* are main programs, procedures that may be called without their names (bindings, callbacks,
+//! targets of pointers, BIND(C)), and the public procedures of libraries. A file belongs to a library unless three
+//! things show that the project has all its callers: the file lies in the directory of a program, a main program
+//! reaches one of its procedures, and main programs reach half the public procedures of that directory. A library with a
+//! small test and a component for another driver each fail one of these tests.
+
+use std::ops::Range;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use camfort_diagnostics::Harmless;
+use camfort_semantics::procedures::lacks_code;
+use camfort_source::dependencies::{FactDigests, FactKey, FactKind, TracedCell};
+use camfort_syntax::{UnitId, UnitKind, intrinsics};
+use fixedbitset::FixedBitSet;
+use rustc_hash::{FxHashMap, FxHashSet};
+use serde::{Deserialize, Serialize};
+
+use super::graph::CallGraph;
+use super::scan::FileScan;
+use crate::workspace::{FileView, ProgramLayout, Project};
+
+/// The code that can start a procedure.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+enum Callers {
+    /// The operating system: the procedure is a main program.
+    System,
+    /// Code that the call graph does not show.
+    Unseen,
+    /// Any code that names the procedure.
+    Public,
+    /// Only the procedure's module or host.
+    Private,
+}
+
+/// The contribution of one file to [`Reachability`].
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub(super) struct FileEntries {
+    /// The possible callers of each procedure, in the order of the call graph.
+    procedures: Vec<Callers>,
+    /// Whether a missing include file may contain calls.
+    lacks_code: bool,
+}
+
+impl FileEntries {
+    /// Finds the possible callers of the procedures of a file.
+    pub(super) fn collect(scan: &FileScan<'_>) -> Self {
+        let (tree, lacks_code) = (scan.tree, lacks_code(scan.tree));
+        let aliased = scan.text.aliases.iter().map(|(_, target)| target);
+        let aliased: FxHashSet<&str> = aliased.chain(&scan.text.own_aliases).map(String::as_str).collect();
+        let callers = |&id: &UnitId| {
+            let unit = &tree.units[id];
+            if unit.kind == UnitKind::MainProgram && !tree.is_fragment(id) {
+                return Callers::System;
+            }
+            let Some(subprogram) = tree.subprogram(id) else { return Callers::Unseen };
+            let name = tree.names.text(subprogram.name.name);
+            let is_unseen = lacks_code || subprogram.suffix.bind.is_some() || aliased.contains(name);
+            match unit.parent.map(|host| (host, tree.module_name(host))) {
+                _ if is_unseen || intrinsics::procedure(name).is_some() => Callers::Unseen,
+                Some((_, Some(module))) if scan.is_private(module, subprogram.name.name) => Callers::Private,
+                None | Some((_, Some(_))) => Callers::Public,
+                Some((host, _)) if scan.units.binary_search(&host).is_ok() && !tree.is_fragment(host) => {
+                    Callers::Private
+                }
+                Some(_) => Callers::Unseen,
+            }
+        };
+        FileEntries { procedures: scan.units.iter().map(callers).chain([Callers::Unseen]).collect(), lacks_code }
+    }
+}
+
+/// The nodes of the call graph that belong to one file, in all its configurations.
+struct FileNodes<'f> {
+    path: &'f Path,
+    nodes: Range<usize>,
+    lacks_code: bool,
+}
+
+/// The unreachable procedures of a program. In the default value, all procedures are reachable.
+#[derive(Debug, Default)]
+pub(super) struct Reachability {
+    /// The nodes of each file, and the reason that applies to those that are not reached.
+    files: FxHashMap<PathBuf, (Range<usize>, Harmless)>,
+    callers: Vec<Callers>,
+    reached: FixedBitSet,
+    layout: Arc<ProgramLayout>,
+    /// The words of the sources that are not analysed, in lower case and without trailing underscores.
+    other_words: TracedCell<FxHashSet<Vec<u8>>>,
+}
+
+impl Reachability {
+    /// Follows the calls from all entry points. `entries` must be in the same order as in the graph.
+    pub(super) fn solve(graph: &CallGraph, entries: &[(&Path, &FileEntries)], project: &Project) -> Self {
+        let (mut callers, mut files) = (Vec::new(), Vec::new());
+        for configurations in entries.chunk_by(|one, next| one.0 == next.0) {
+            let (start, lacks_code) = (callers.len(), configurations.iter().any(|(_, file)| file.lacks_code));
+            callers.extend(configurations.iter().flat_map(|(_, file)| &file.procedures).copied());
+            files.push(FileNodes { path: configurations[0].0, nodes: start..callers.len(), lacks_code });
+        }
+        let omitted = project.options().build.omitted(&Vec::from_iter(files.iter().map(|file| file.path)));
+        let is_built = |file: &&FileNodes<'_>| !omitted.contains(file.path) || !project.includers(file.path).is_empty();
+        let (built, unbuilt): (Vec<_>, Vec<_>) = files.iter().partition(is_built);
+        let nodes = |files: &[&FileNodes<'_>], wanted: Callers| -> Vec<usize> {
+            files.iter().flat_map(|file| file.nodes.clone()).filter(|&node| callers[node] == wanted).collect()
+        };
+        let reach = |start| graph.closure(start, &|node, next| next.extend(graph.callees(node)));
+        let (layout, mains) = (project.options().headers.layout(), nodes(&built, Callers::System));
+        let libraries = libraries(&built, &callers, &reach(mains.clone()), &layout);
+        let reached = reach([mains, nodes(&built, Callers::Unseen), nodes(&libraries, Callers::Public)].concat());
+        let built = built.into_iter().map(|file| (file, Harmless::UnreachableProcedure));
+        let files = built.chain(unbuilt.into_iter().map(|file| (file, Harmless::UnbuiltFile)));
+        let files = files.map(|(file, reason)| (file.path.to_path_buf(), (file.nodes.clone(), reason))).collect();
+        Reachability { files, callers, reached, layout, other_words: TracedCell::default() }
+    }
+
+    /// Adds a hash of each unreached procedure, and one of the calls between such procedures.
+    pub(super) fn add_digests(&self, graph: &CallGraph, digests: &mut FactDigests) {
+        digests.add(key(""), &self.layout);
+        for (path, (nodes, reason)) in &self.files {
+            for node in nodes.clone().filter(|&node| !self.reached.contains(node)) {
+                let (name, callers) = (graph.name(node), Vec::from_iter(graph.callers(node).map(|it| graph.name(it))));
+                digests.add(key(name), &(path, *reason as u8, graph.named(name).len()));
+                digests.add(key(""), &(name, self.callers[node] as u8, callers));
+            }
+        }
+    }
+
+    /// Returns the reason why a procedure or main program can never run, if there is one.
+    pub(super) fn reason(&self, graph: &CallGraph, view: &FileView<'_>, unit: UnitId) -> Option<Harmless> {
+        let name = view.tree().names.text(view.tree().unit_name(unit)?);
+        key(name).record();
+        let (of_file, reason) = self.files.get(view.path())?;
+        let nodes = Vec::from_iter(of_file.clone().filter(|&node| graph.name(node) == name));
+        if nodes.is_empty() || nodes.iter().any(|&node| self.reached.contains(node)) {
+            return None;
+        }
+        key("").record();
+        let is_named_elsewhere = |node: usize| {
+            self.callers[node] == Callers::Public
+                && self.other_words(view.project()).contains(graph.name(node).trim_end_matches('_').as_bytes())
+        };
+        let ancestors = graph.closure(nodes, &|node, next| next.extend(graph.callers(node)));
+        (!ancestors.ones().any(is_named_elsewhere)).then_some(*reason)
+    }
+
+    fn other_words(&self, project: &Project) -> &FxHashSet<Vec<u8>> {
+        self.other_words.get_or_init(|| {
+            let mut words = FxHashSet::default();
+            for text in self.layout.other_sources.iter().filter_map(|path| project.options().files.read(path).ok()) {
+                for word in camfort_source::words(&text).collect::<FxHashSet<_>>() {
+                    let last = word.iter().rposition(|&byte| byte != b'_');
+                    words.extend(last.map(|last| word[..=last].to_ascii_lowercase()));
+                }
+            }
+            words
+        })
+    }
+}
+
+/// Returns the files whose public procedures may have callers outside the project. `used` holds the procedures that the
+/// main programs reach.
+fn libraries<'a, 'f>(
+    files: &[&'a FileNodes<'f>],
+    callers: &[Callers],
+    used: &FixedBitSet,
+    layout: &ProgramLayout,
+) -> Vec<&'a FileNodes<'f>> {
+    let mut by_home: FxHashMap<Option<PathBuf>, Vec<&FileNodes<'_>>> = FxHashMap::default();
+    files.iter().for_each(|&file| by_home.entry(layout.home(file.path)).or_default().push(file));
+    let is_linked = |file: &FileNodes<'_>| file.nodes.clone().any(|node| used.contains(node));
+    let mut libraries = Vec::new();
+    for (home, files) in by_home {
+        let public = files.iter().flat_map(|file| file.nodes.clone()).filter(|&node| callers[node] == Callers::Public);
+        let is_application = home.is_some()
+            && 2 * public.clone().filter(|&node| used.contains(node)).count() >= public.count()
+            && !files.iter().any(|file| file.lacks_code && is_linked(file));
+        libraries.extend(files.into_iter().filter(|file| !is_application || !is_linked(file)));
+    }
+    libraries
+}
+
+fn key(procedure: &str) -> FactKey {
+    FactKey::new(FactKind::Reachability, procedure)
+}
