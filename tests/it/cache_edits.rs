@@ -253,12 +253,12 @@ fn a_shared_header_may_bring_a_module_into_only_one_of_its_users() {
 fn a_new_caller_in_any_language_raises_a_finding_in_an_unchanged_file() {
     let files = [
         ("main.f90", "program main\n  call first\nend\n"),
-        ("steps.f90", "subroutine first\nend\nsubroutine second\n  real :: a(3)\n  a(4) = 0\nend\n"),
+        ("steps.f90", "subroutine first\nend\nsubroutine other\n  real :: a(3)\n  a(4) = 0\nend\n"),
         ("window.c", "void redraw(void) {}\n"),
     ];
     let project = EditedProject::new(files.map(|(name, text)| (name.to_owned(), text.to_owned())).to_vec());
     let is_reported = || project.compare(&["lint"], "").contains("A004");
-    for (name, without, with) in [("main.f90", "first", "first; call second"), ("window.c", "{}", "{ second_(); }")] {
+    for (name, without, with) in [("main.f90", "first", "first; call other"), ("window.c", "{}", "{ other_(); }")] {
         assert!(!is_reported());
         project.replace(name, without, with);
         assert!(is_reported());

@@ -10,8 +10,8 @@ use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses, 
 use camfort_source::limits;
 use camfort_syntax::visit::{walk_references, walk_subexpressions};
 use camfort_syntax::{
-    BinaryOperator, Expression, ExpressionKind, InputOutput, IoOperation, StatementId, StatementKind, Tree, UnitId,
-    UnitKind,
+    BinaryOperator, Expression, ExpressionKind, InputOutput, IoControl, IoOperation, StatementId, StatementKind, Tree,
+    UnitId, UnitKind,
 };
 
 use super::{FaultSite, overwrites};
@@ -20,8 +20,8 @@ use super::{FaultSite, overwrites};
 const MAX_TRACED: usize = 32;
 /// The numbers of the units for standard error and standard output.
 const TERMINAL_UNITS: [i64; 2] = [0, 6];
-/// The usual names of those units.
-const TERMINAL_NAMES: [&str; 4] = ["error_unit", "output_unit", "stderr", "stdout"];
+/// Parts of the usual names of those units and of log files, as in `stdout`, `iulog` and `error_unit`.
+const LOG_NAMES: [&str; 5] = ["output_unit", "std", "err", "log", "debug"];
 
 /// The trace of one wrong value. Each step returns the greatest [`Harmless`] reason that the uses of the value need, or
 /// `None` if a result may depend on the value.
@@ -153,24 +153,41 @@ impl<'a, 't> ValueTrace<'a, 't> {
     }
 
     /// Tests whether a statement writes a message, and not a result: it reports an error, or it is in a subprogram and
-    /// writes labelled values to the terminal.
+    /// writes labelled values to the terminal or a log.
     fn is_message(&self, id: StatementId, output: &InputOutput) -> bool {
         let tree = self.tree;
-        let texts = Vec::from_iter(output.items.iter().flat_map(|item| literals(tree, item)));
-        let unit = output.control.first().filter(|it| it.keyword.is_none_or(|it| tree.names.text(it.name) == "unit"));
+        let control = |position: usize, keyword: &str| {
+            let is_named = |it: &&IoControl| it.keyword.is_some_and(|it| tree.names.text(it.name) == keyword);
+            let positional = output.control.get(position).filter(|it| it.keyword.is_none());
+            positional.or_else(|| output.control.iter().find(is_named))?.value.as_ref()
+        };
         let is_terminal = |unit: &Expression| {
             let name = if let ExpressionKind::Reference(unit) = &unit.kind { unit.as_name() } else { None };
             unit.kind == ExpressionKind::Star
-                || name.is_some_and(|it| TERMINAL_NAMES.contains(&tree.names.text(it.name)))
+                || name.is_some_and(|it| LOG_NAMES.iter().any(|part| tree.names.text(it.name).contains(part)))
                 || self.file.procedures.resolved.constant(tree, id, unit).is_some_and(|it| TERMINAL_UNITS.contains(&it))
         };
-        let is_shown = match output.operation {
-            IoOperation::Print => true,
-            IoOperation::Write => unit.and_then(|unit| unit.value.as_ref()).is_some_and(is_terminal),
+        let (is_shown, format) = match output.operation {
+            IoOperation::Print => (true, control(0, "fmt")),
+            IoOperation::Write => (control(0, "unit").is_some_and(is_terminal), control(1, "fmt")),
             _ => return false,
         };
-        let is_log = is_shown && !texts.is_empty() && tree.units[self.id].kind != UnitKind::MainProgram;
-        is_log || is_error_message(&texts.join(" "))
+        let mut texts = Vec::from_iter(output.items.iter().flat_map(|item| literals(tree, item)));
+        texts.extend(format.and_then(|format| self.format_text(id, format)).filter(|text| text.contains(['\'', '"'])));
+        if is_shown && tree.units[self.id].kind != UnitKind::MainProgram {
+            !texts.is_empty()
+        } else {
+            is_error_message(&texts.join(" "))
+        }
+    }
+
+    /// Returns the text of a format that is a character literal or the label of a FORMAT statement.
+    fn format_text(&self, id: StatementId, format: &Expression) -> Option<String> {
+        let (tree, procedures) = (self.tree, &self.file.procedures);
+        let Some(label) = procedures.resolved.constant(tree, id, format) else { return literal_text(tree, format) };
+        let mut statements = procedures.statements(self.id).iter().map(|&own| &tree.statements[own]);
+        let labelled = statements.find(|statement| statement.label.map(i64::from) == Some(label))?;
+        if let StatementKind::Format(text) = labelled.kind { Some(tree.names.text(text).to_owned()) } else { None }
     }
 }
 

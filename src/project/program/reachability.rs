@@ -3,8 +3,8 @@
 //! The *entry points* are main programs, procedures that may be called without their names (bindings, callbacks,
 //! targets of pointers, BIND(C)), and the public procedures of libraries. A file belongs to a library unless three
 //! things show that the project has all its callers: the file lies in the directory of a program, a main program
-//! reaches one of its procedures, and main programs reach half the public procedures of that directory. A library with a
-//! small test and a component for another driver each fail one of these tests.
+//! reaches one of its procedures, and main programs reach half the public procedures of that directory. A library with
+//! a small test and a component for another driver each fail one of these tests.
 
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -79,6 +79,9 @@ struct FileNodes<'f> {
     lacks_code: bool,
 }
 
+/// The files of each program directory. Those of no such directory have the key `None`.
+type FilesByHome<'f> = FxHashMap<Option<PathBuf>, Vec<&'f FileNodes<'f>>>;
+
 /// The unreachable procedures of a program. In the default value, all procedures are reachable.
 #[derive(Debug, Default)]
 pub(super) struct Reachability {
@@ -87,8 +90,7 @@ pub(super) struct Reachability {
     callers: Vec<Callers>,
     reached: FixedBitSet,
     layout: Arc<ProgramLayout>,
-    /// The words of the sources that are not analysed, in lower case and without trailing underscores.
-    other_words: TracedCell<FxHashSet<Vec<u8>>>,
+    other_words: TracedCell<OtherWords>,
 }
 
 impl Reachability {
@@ -108,7 +110,16 @@ impl Reachability {
         };
         let reach = |start| graph.closure(start, &|node, next| next.extend(graph.callees(node)));
         let (layout, mains) = (project.options().headers.layout(), nodes(&built, Callers::System));
-        let libraries = libraries(&built, &callers, &reach(mains.clone()), &layout);
+        let mut by_home: FilesByHome<'_> = FxHashMap::default();
+        built.iter().for_each(|&file| by_home.entry(layout.home(file.path)).or_default().push(file));
+        // The main loop of a program may be written in C.
+        let mut drivers = mains.clone();
+        for (home, files) in &by_home {
+            let Some(home) = home else { continue };
+            let words = OtherWords::read(project, layout.other_sources_in(home));
+            drivers.extend(nodes(files, Callers::Public).into_iter().filter(|&node| words.has(graph.name(node))));
+        }
+        let libraries = libraries(by_home, &callers, &reach(drivers));
         let reached = reach([mains, nodes(&built, Callers::Unseen), nodes(&libraries, Callers::Public)].concat());
         let built = built.into_iter().map(|file| (file, Harmless::UnreachableProcedure));
         let files = built.chain(unbuilt.into_iter().map(|file| (file, Harmless::UnbuiltFile)));
@@ -138,38 +149,38 @@ impl Reachability {
             return None;
         }
         key("").record();
-        let is_named_elsewhere = |node: usize| {
-            self.callers[node] == Callers::Public
-                && self.other_words(view.project()).contains(graph.name(node).trim_end_matches('_').as_bytes())
-        };
+        let words =
+            || self.other_words.get_or_init(|| OtherWords::read(view.project(), self.layout.other_sources.iter()));
+        let is_named_elsewhere = |node: usize| self.callers[node] == Callers::Public && words().has(graph.name(node));
         let ancestors = graph.closure(nodes, &|node, next| next.extend(graph.callers(node)));
         (!ancestors.ones().any(is_named_elsewhere)).then_some(*reason)
     }
+}
 
-    fn other_words(&self, project: &Project) -> &FxHashSet<Vec<u8>> {
-        self.other_words.get_or_init(|| {
-            let mut words = FxHashSet::default();
-            for text in self.layout.other_sources.iter().filter_map(|path| project.options().files.read(path).ok()) {
-                for word in camfort_source::words(&text).collect::<FxHashSet<_>>() {
-                    let last = word.iter().rposition(|&byte| byte != b'_');
-                    words.extend(last.map(|last| word[..=last].to_ascii_lowercase()));
-                }
+/// The words of sources that are not analysed, in lower case and without the underscores that compilers append.
+#[derive(Debug)]
+struct OtherWords(FxHashSet<Vec<u8>>);
+
+impl OtherWords {
+    fn read<'p>(project: &Project, paths: impl Iterator<Item = &'p PathBuf>) -> Self {
+        let mut words = FxHashSet::default();
+        for text in paths.filter_map(|path| project.options().files.read(path).ok()) {
+            for word in camfort_source::words(&text).collect::<FxHashSet<_>>() {
+                let last = word.iter().rposition(|&byte| byte != b'_');
+                words.extend(last.map(|last| word[..=last].to_ascii_lowercase()));
             }
-            words
-        })
+        }
+        OtherWords(words)
+    }
+
+    fn has(&self, procedure: &str) -> bool {
+        self.0.contains(procedure.trim_end_matches('_').as_bytes())
     }
 }
 
 /// Returns the files whose public procedures may have callers outside the project. `used` holds the procedures that the
 /// main programs reach.
-fn libraries<'a, 'f>(
-    files: &[&'a FileNodes<'f>],
-    callers: &[Callers],
-    used: &FixedBitSet,
-    layout: &ProgramLayout,
-) -> Vec<&'a FileNodes<'f>> {
-    let mut by_home: FxHashMap<Option<PathBuf>, Vec<&FileNodes<'_>>> = FxHashMap::default();
-    files.iter().for_each(|&file| by_home.entry(layout.home(file.path)).or_default().push(file));
+fn libraries<'f>(by_home: FilesByHome<'f>, callers: &[Callers], used: &FixedBitSet) -> Vec<&'f FileNodes<'f>> {
     let is_linked = |file: &FileNodes<'_>| file.nodes.clone().any(|node| used.contains(node));
     let mut libraries = Vec::new();
     for (home, files) in by_home {

@@ -80,6 +80,12 @@ impl ProgramLayout {
         homes.entry(directory.as_os_str().to_owned()).or_insert_with(find).clone()
     }
 
+    /// Returns the other sources that lie directly in a directory.
+    pub(crate) fn other_sources_in(&self, directory: &Path) -> impl Iterator<Item = &PathBuf> {
+        let below = self.other_sources.range(directory.to_path_buf()..).take_while(move |it| it.starts_with(directory));
+        below.filter(move |path| path.parent() == Some(directory))
+    }
+
     /// Returns whether `file` belongs to another program than `user`, so that the two are not built together.
     ///
     /// Tools and tests often borrow files from the principal program, but it does not borrow from them. A program
