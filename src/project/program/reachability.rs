@@ -108,8 +108,9 @@ impl Reachability {
         let nodes = |files: &[&FileNodes<'_>], wanted: Callers| -> Vec<usize> {
             files.iter().flat_map(|file| file.nodes.clone()).filter(|&node| callers[node] == wanted).collect()
         };
-        let reach = |start| graph.closure(start, &|node, next| next.extend(graph.callees(node)));
         let (layout, mains) = (project.options().headers.layout(), nodes(&built, Callers::System));
+        let reach =
+            |start| graph.closure(start, &|node, next| next.extend(linked_callees(graph, &files, &layout, node)));
         let mut by_home: FilesByHome<'_> = FxHashMap::default();
         built.iter().for_each(|&file| by_home.entry(layout.home(file.path)).or_default().push(file));
         // The main loop of a program may be written in C.
@@ -152,7 +153,8 @@ impl Reachability {
         let words =
             || self.other_words.get_or_init(|| OtherWords::read(view.project(), self.layout.other_sources.iter()));
         let is_named_elsewhere = |node: usize| self.callers[node] == Callers::Public && words().has(graph.name(node));
-        let ancestors = graph.closure(nodes, &|node, next| next.extend(graph.callers(node)));
+        let ancestors = graph
+            .closure(nodes, &|node, next| next.extend(graph.callers(node).filter(|&it| !self.reached.contains(it))));
         (!ancestors.ones().any(is_named_elsewhere)).then_some(*reason)
     }
 }
@@ -176,6 +178,22 @@ impl OtherWords {
     fn has(&self, procedure: &str) -> bool {
         self.0.contains(procedure.trim_end_matches('_').as_bytes())
     }
+}
+
+/// Returns the callees of a procedure. The graph joins all procedures with one name, so this omits those of other
+/// programs if the caller's own directory has one too.
+fn linked_callees(graph: &CallGraph, files: &[FileNodes<'_>], layout: &ProgramLayout, caller: usize) -> Vec<usize> {
+    let index = |node: usize| files.partition_point(|file| file.nodes.end <= node);
+    let path = |node: usize| files[index(node)].path;
+    let is_near = |node: usize| path(node).parent() == path(caller).parent();
+    let is_replaced = |callee: usize| {
+        let namesakes = graph.named(graph.name(callee));
+        let file = &files[index(callee)];
+        namesakes.iter().any(|other| !file.nodes.contains(other))
+            && layout.is_foreign(file.path, path(caller))
+            && namesakes.iter().any(|&other| is_near(other) && graph.callees(caller).any(|called| called == other))
+    };
+    graph.callees(caller).filter(|&callee| !is_replaced(callee)).collect()
 }
 
 /// Returns the files whose public procedures may have callers outside the project. `used` holds the procedures that the
