@@ -47,7 +47,8 @@ impl Family for Loops {
         let file = LoopFile::new(context);
         let ranges = RangeCounts::new(&file);
         let (mut findings, mut duplicates, mut swaps) = (Vec::new(), Vec::new(), Vec::new());
-        for procedure in context.procedures() {
+        let (repeated, new): (Vec<_>, Vec<_>) = context.procedures().partition(|it| it.repeats_primary());
+        for procedure in new {
             let unit = LoopUnit::new(&file, procedure);
             findings.extend(stale::findings(&unit));
             findings.extend(missing_subscript::findings(&unit));
@@ -55,6 +56,13 @@ impl Family for Loops {
             duplicates.extend(duplicate::duplicates(&unit));
             findings.extend(overwritten::findings(&unit));
             swaps.extend(swapped::swapped_calls(&unit));
+        }
+        // Whether these slips are a convention depends on the whole file.
+        if !(duplicates.is_empty() && swaps.is_empty()) {
+            for unit in repeated.into_iter().map(|procedure| LoopUnit::new(&file, procedure)) {
+                duplicates.extend(duplicate::duplicates(&unit));
+                swaps.extend(swapped::swapped_calls(&unit));
+            }
         }
         findings.extend(duplicate::findings(&file, duplicates));
         findings.extend(swapped::findings(&swaps));

@@ -11,9 +11,10 @@ use camfort_source::Span;
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{
     Argument, ArraySpec, BinaryOperator, DimensionSpec, DoControl, Expression, ExpressionKind, Identifier, Literal,
-    LiteralKind, Name, Operations, Reference, StatementId, StatementKind, Tree, UnaryOperator, UnitId,
+    LiteralKind, Name, Operations, Reference, StatementId, StatementKind, Tree, UnaryOperator, UnitId, declarative,
 };
 use oxc_index::{IndexVec, define_index_type};
+use rustc_hash::FxHashMap;
 use smallvec::{SmallVec, smallvec};
 
 use super::indices::{IndexList, NeighbourNames};
@@ -21,6 +22,9 @@ use super::site::{OffsetIndex, SiteId, SiteKind, SiteReference, TwinSite, key_of
 
 /// The maximum length of an array constructor that is compared. Longer ones are tables of data.
 const MAX_CONSTRUCTOR_LENGTH: usize = 6;
+/// The number of copies of an included declaration that are compared. Every procedure may include the same header, and
+/// the second copy already shows that the declaration recurs.
+const INCLUDED_COPIES: usize = 2;
 
 define_index_type! {
     /// The index of a node in [`FileFragments::nodes`].
@@ -110,8 +114,16 @@ impl<'t> FileFragments<'t> {
     /// Builds the fragments for all statements in the selected units of a file.
     pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved, is_selected: &dyn Fn(UnitId) -> bool) -> Self {
         let (neighbours, mut file) = (NeighbourNames::new(tree), FileFragments::default());
-        for (statement, unit) in tree.unit_of.iter_enumerated() {
+        let mut copies: FxHashMap<&[u8], usize> = FxHashMap::default();
+        for ((statement, unit), logical) in tree.unit_of.iter_enumerated().zip(&tree.source.statements) {
             let Some(unit) = unit.filter(|&unit| is_selected(unit)) else { continue };
+            if !tree.source.texts.in_root(logical.span) && matches!(tree.statements[statement].kind, declarative!()) {
+                let count = copies.entry(tree.source.text(logical)).or_default();
+                *count += 1;
+                if *count > INCLUDED_COPIES {
+                    continue;
+                }
+            }
             Reducer { tree, resolved, neighbours: &neighbours, file: &mut file, statement, unit, negations: 0 }
                 .reduce();
         }

@@ -53,8 +53,8 @@ impl Family for Undefined {
     fn check(&self, context: &FileContext<'_>) -> Vec<Finding> {
         let (view, file) = (context.view, context.accesses());
         let answers: Arc<SharedAnswers> = Arc::default();
-        let mut findings = module_data::findings(file);
-        for unit in view.tree().executable_units() {
+        let mut findings = module_data::findings(context);
+        for unit in context.procedures().filter(|it| !it.repeats_primary()).map(|it| it.id) {
             let mut solver = ConditionSolver::new(DecisionProcedure::Native, Arc::clone(&answers));
             let mut variables = variable::own_variables(file, unit);
             variables.retain(|variable| !is_switch(view, view.tree().names.text(variable.symbol.name)));

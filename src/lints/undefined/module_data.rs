@@ -10,18 +10,23 @@ use rustc_hash::FxHashSet;
 use super::reasons::UndefinedReason;
 use super::rules::NEVER_DEFINED;
 use super::variable::{TrackedVariable, is_plain_data};
+use crate::context::FileContext;
 
 /// Returns a finding on the first read of each private variable that its module never defines.
-pub(super) fn findings(file: &FileAccesses<'_>) -> Vec<Finding> {
-    let tree = file.procedures.tree;
-    let modules = tree.units.iter_enumerated().filter(|(_, unit)| unit.kind == UnitKind::Module);
-    modules.flat_map(|(module, _)| module_findings(file, module)).collect()
+pub(super) fn findings(context: &FileContext<'_>) -> Vec<Finding> {
+    let modules = context.tree().units.iter_enumerated().filter(|(_, unit)| unit.kind == UnitKind::Module);
+    modules.flat_map(|(module, _)| module_findings(context, module)).collect()
 }
 
-fn module_findings(file: &FileAccesses<'_>, module: UnitId) -> Vec<Finding> {
-    let (tree, resolved) = (file.procedures.tree, file.procedures.resolved);
+fn module_findings(context: &FileContext<'_>, module: UnitId) -> Vec<Finding> {
+    let (file, tree, resolved) = (context.accesses(), context.tree(), context.names());
     let (first, last) = (tree.units[module].first, tree.units[module].last);
     let mut unset = private_without_value(file, module);
+    if !unset.is_empty() && !context.view.configuration().is_primary() {
+        let new = context.procedures().filter(|procedure| !procedure.repeats_primary());
+        let accessed = new.flat_map(|procedure| &procedure.accesses().accesses).map(|access| access.variable.symbol);
+        unset = accessed.filter(|symbol| unset.contains(symbol)).collect();
+    }
     let is_inside = |unit: &UnitId| (first..=last).contains(&tree.units[*unit].first);
     let units: Vec<UnitId> = tree.units.indices().filter(is_inside).collect();
     // A submodule can define the private variables of its ancestor.
@@ -34,6 +39,9 @@ fn module_findings(file: &FileAccesses<'_>, module: UnitId) -> Vec<Finding> {
             unit.accesses.iter().filter(|access| access.kind.may_write()).map(|access| &access.variable.symbol);
         for symbol in written.chain(&unit.escaped) {
             unset.remove(symbol);
+        }
+        if unset.is_empty() {
+            return Vec::new();
         }
     }
     let mut findings = Vec::new();

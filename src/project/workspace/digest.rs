@@ -14,25 +14,26 @@ pub fn digest(value: &(impl Hash + ?Sized)) -> u128 {
 
 /// Returns the hash of a value's serialised form, or `None` if the value cannot be serialised.
 pub fn serialised_digest(value: &impl Serialize) -> Option<u128> {
-    postcard::to_stdvec(value).ok().as_ref().map(digest)
+    postcard::to_stdvec(value).ok().as_deref().map(XxHash3_128::oneshot)
 }
 
-/// The hasher that [`digest`] uses, for a value that comes in parts.
+/// The hasher that [`digest`] uses, for a value that comes in parts. It collects the parts first, because most are a
+/// few bytes long, and XXH3 is only fast on long input.
 #[derive(Default)]
-pub(super) struct WideHasher(XxHash3_128);
+pub(super) struct WideHasher(Vec<u8>);
 
 impl WideHasher {
     pub(super) fn digest(&self) -> u128 {
-        self.0.finish_128()
+        XxHash3_128::oneshot(&self.0)
     }
 }
 
 impl Hasher for WideHasher {
     fn write(&mut self, bytes: &[u8]) {
-        self.0.write(bytes);
+        self.0.extend_from_slice(bytes);
     }
 
     fn finish(&self) -> u64 {
-        self.0.finish_128() as u64
+        self.digest() as u64
     }
 }

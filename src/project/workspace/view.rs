@@ -7,7 +7,7 @@ use std::sync::Arc;
 use camfort_diagnostics::Finding;
 use camfort_semantics::names::{self, Resolved};
 use camfort_source::{BranchModel, BranchScope, Configuration, SourceText, SourceTexts, Span, is_conditional_line};
-use camfort_syntax::{Tree, UnitId};
+use camfort_syntax::{StatementId, Tree, UnitId};
 use rustc_hash::FxHashSet;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -202,12 +202,28 @@ impl<'p> FileView<'p> {
     /// [text](ProcedureTexts).
     pub fn repeats_primary(&self, unit: UnitId) -> bool {
         let compare = || {
-            let kept = self.data.primary.upgrade().map(|data| FileView { project: self.project, data });
-            let primary = kept.unwrap_or_else(|| self.in_configuration(Configuration::default()));
+            let primary = self.primary();
             let is_repeated = |unit| primary.procedure_texts().contains(self.procedure_texts().of_unit(unit));
             self.tree().units.indices().map(is_repeated).collect()
         };
         !self.configuration().is_primary() && self.data.is_repeated.get_or_init(compare)[unit.index()]
+    }
+
+    /// Returns the statements that the primary configuration lacks or expands differently, in ascending order. Returns
+    /// `None` if this is the primary configuration.
+    pub fn added_statements(&self) -> Option<Vec<StatementId>> {
+        let primary = (!self.configuration().is_primary()).then(|| self.primary())?;
+        let (old, new) = (&primary.tree().source, &self.tree().source);
+        let known: FxHashSet<_> = old.statements.iter().map(|it| (it.span, old.text(it))).collect();
+        let translate = old.texts.translation(&new.texts);
+        let statements = self.tree().statements.indices().zip(&new.statements);
+        Some(statements.filter(|(_, it)| !known.contains(&(translate(it.span), new.text(it)))).map(|it| it.0).collect())
+    }
+
+    /// Returns the view of the same text in the primary configuration.
+    fn primary(&self) -> FileView<'p> {
+        let kept = self.data.primary.upgrade().map(|data| FileView { project: self.project, data });
+        kept.unwrap_or_else(|| self.in_configuration(Configuration::default()))
     }
 
     /// Returns what a report needs to know about the file, without parsing the file if the cache knows it.

@@ -34,7 +34,7 @@ impl FileProcedures<'_> {
     }
 
     /// Returns the given procedures with their direct and indirect callees in this file.
-    pub(super) fn with_callees(&self, mut pending: Vec<UnitId>) -> BTreeSet<UnitId> {
+    pub fn with_callees(&self, mut pending: Vec<UnitId>) -> BTreeSet<UnitId> {
         let mut met: BTreeSet<UnitId> = pending.iter().copied().collect();
         while let Some(unit) = pending.pop() {
             pending.extend(self.callees(unit).iter().map(|&(_, callee)| callee).filter(|&callee| met.insert(callee)));
