@@ -240,6 +240,7 @@ pub(super) fn run<T: Task>(
         settings.source.files = settings.source.files.with_overlay(move |path| (path == name).then(|| text.clone()));
     }
     task.inspect(&found.files)?;
+    settings.source.omits_unused_declarations = !T::Analysis::NEEDS_UNUSED_DECLARATIONS;
     let mut cache = if paths.no_cache || from_stdin { None } else { RunCache::open(&mut settings) };
     let rest = LazyCell::new(|| discovery::rest_of_projects(&found.files, &exclusions));
     // The cache does not record baselines and old revisions.

@@ -146,6 +146,7 @@ impl Settings {
             build: Arc::new(build),
             headers,
             max_configurations,
+            omits_unused_declarations: false,
             roots,
             files: Files::default(),
         };

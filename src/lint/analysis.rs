@@ -63,6 +63,7 @@ impl Analysis for Lint {
     const RULES: &'static [&'static Rule] = &[];
     const HAS_DEPENDENCIES: bool = true;
     const NEEDS_WHOLE_PROGRAM: bool = true;
+    const NEEDS_UNUSED_DECLARATIONS: bool = false;
     type Options = LintOptions;
     /// Empty, because the families store their own summaries.
     type Summary = ();

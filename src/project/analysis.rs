@@ -27,6 +27,8 @@ pub trait Analysis: Sync {
     /// Whether [`Analysis::prepare`] collects facts from all files of the project, including files that the user did
     /// not name.
     const NEEDS_WHOLE_PROGRAM: bool = false;
+    /// Whether the analysis reads the declarations of variables that a procedure includes but never mentions.
+    const NEEDS_UNUSED_DECLARATIONS: bool = true;
     /// The options of the analysis.
     type Options;
     /// The facts about a file that are needed to analyse other files.

@@ -94,6 +94,7 @@ impl Analysis for Shapes {
     const RULES: &'static [&'static Rule] = rules::ALL;
     const HAS_DEPENDENCIES: bool = true;
     const NEEDS_WHOLE_PROGRAM: bool = true;
+    const NEEDS_UNUSED_DECLARATIONS: bool = false;
     type Options = ShapeOptions;
     type Summary = ShapesOfFile;
     type Outcome = ShapesOutcome;

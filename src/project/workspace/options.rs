@@ -38,6 +38,9 @@ pub struct SourceOptions {
     /// The maximum number of preprocessor configurations per file in addition to the primary one. With 0, only the
     /// primary configuration is analysed.
     pub max_configurations: usize,
+    /// Whether a procedure [omits](camfort_syntax::nesting::parse_without_unused_declarations) the included
+    /// declarations that it does not use.
+    pub omits_unused_declarations: bool,
     /// The directories from which files may be included.
     pub roots: SourceRoots,
     /// The source of file contents.
@@ -56,6 +59,7 @@ impl Default for SourceOptions {
             build: Arc::default(),
             headers: HeaderSearch::default(),
             max_configurations: DEFAULT_MAX_CONFIGURATIONS,
+            omits_unused_declarations: false,
             roots: SourceRoots::default(),
             files: Files::default(),
         }

@@ -185,6 +185,14 @@ impl<'f> PendingFile<'f> {
         }
     }
 
+    fn parse(&self, source: Prescanned) -> Tree {
+        if self.options.omits_unused_declarations {
+            nesting::parse_without_unused_declarations(source)
+        } else {
+            nesting::parse(source)
+        }
+    }
+
     /// Reparses in free form a file that looks like fixed form, if the file or an included file has free-form
     /// continuation marks. Returns the new tree if it has fewer syntax errors. Code that is written for both forms is
     /// usually compiled in free form, so nobody notices a statement in column 6 or a line of 73 columns.
@@ -194,7 +202,7 @@ impl<'f> PendingFile<'f> {
             && tree.source.form == SourceForm::Fixed
             && tree.source.texts.all().iter().any(|text| has_marks(&text.bytes));
         let layout = is_needed.then_some(LineLayout { form: FormChoice::Free, ..self.first_layout() })?;
-        let free = nesting::parse(self.prescan(layout));
+        let free = self.parse(self.prescan(layout));
         let faults = |tree: &Tree| failures(tree) + tree.unbalanced.len();
         let is_better = faults(&free) < faults(tree) && failures(&free) <= failures(tree);
         is_better.then(|| with_note(free, self.path, layout))
@@ -203,7 +211,7 @@ impl<'f> PendingFile<'f> {
     /// Parses a file that was prescanned with the first guess at its source form and line length. Tries other guesses
     /// if necessary.
     fn parse_from(&self, source: Prescanned) -> Tree {
-        let tree = nesting::parse(source);
+        let tree = self.parse(source);
         let failed = failures(&tree);
         let is_parsed = failed == tree.not_understood().count() && fails_only_by_design(&tree);
         if is_parsed && tree.unbalanced.is_empty() {
@@ -218,7 +226,7 @@ impl<'f> PendingFile<'f> {
         }
         let better = alternatives(text, &tree, self.form, self.length)
             .into_iter()
-            .map(|layout| (nesting::parse(self.prescan(layout)), layout))
+            .map(|layout| (self.parse(self.prescan(layout)), layout))
             // The other form must be clearly better, because a misread file rarely has only one bad statement.
             .filter(|(other, _)| failures(other) * 4 < failed && may_replace(text, other, &tree))
             .min_by_key(|(other, _)| failures(other));

@@ -12,12 +12,15 @@
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
+mod omission;
 mod roles;
 #[cfg(test)]
 #[allow(clippy::wildcard_enum_match_arm, reason = "a test fails on what it does not expect")]
 mod tests;
 pub(super) mod unbalanced;
 mod units;
+
+pub use omission::parse_without_unused_declarations;
 
 use camfort_source::Prescanned;
 use oxc_index::IndexVec;

@@ -1,0 +1,168 @@
+//! Parses only those included declarations that a procedure needs.
+//!
+//! In FORTRAN 77 codes, every procedure includes the same headers, which may declare thousands of variables. The
+//! first copy of each declaration in a file is always parsed. A later copy is parsed only if it declares a variable or
+//! COMMON block that the procedure mentions, directly or through other declarations. Otherwise it becomes an empty
+//! COMMON statement, so every statement keeps its id.
+
+use std::rc::Rc;
+
+use camfort_source::Prescanned;
+use memchr::memmem;
+use oxc_index::IndexVec;
+use rustc_hash::{FxHashMap, FxHashSet};
+use smallvec::SmallVec;
+
+use super::nest;
+use crate::parse::lexical::{ParseContext, ParsedStatements};
+use crate::parse::statement::statement;
+use crate::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
+use crate::{
+    Expression, Identifier, Name, NameTable, Reference, Statement, StatementId, StatementKind, Tree, TypeSpecKind,
+    UnitId, UnitKind,
+};
+
+/// The names in a declaration that may be omitted.
+struct DeclarationNames {
+    /// The variables and COMMON blocks that it declares.
+    declared: Vec<Name>,
+    /// All its names, including those in bounds.
+    mentioned: Vec<Name>,
+}
+
+/// A later copy of a declaration, which has not been parsed yet.
+type Deferred = (StatementId, Rc<DeclarationNames>);
+
+/// Like [`parse`](super::parse()), but omits the repeated declarations from included files that a procedure does not
+/// use. Every name that a remaining statement mentions keeps its meaning.
+pub fn parse_without_unused_declarations(source: Prescanned) -> Tree {
+    let (mut tree, deferred) = parse_first_copies(source);
+    let by_unit = deferred.chunk_by(|(one, _), (next, _)| tree.unit_of[*one] == tree.unit_of[*next]);
+    let needed: Vec<StatementId> = by_unit.flat_map(|deferred| needed(&tree, deferred)).collect();
+    let context = ParseContext::new(&tree.source, ParsedStatements::All);
+    context.names.replace(std::mem::take(&mut tree.names));
+    for id in needed {
+        tree.statements[id] = statement(&context, &tree.source.statements[id.index()]);
+    }
+    tree.names = context.names.into_inner();
+    tree
+}
+
+/// Returns a tree without the later copies of included declarations, and these copies in order.
+fn parse_first_copies(source: Prescanned) -> (Tree, Vec<Deferred>) {
+    let context = ParseContext::new(&source, ParsedStatements::All);
+    let (mut statements, mut deferred) = (IndexVec::with_capacity(source.statements.len()), Vec::new());
+    let mut known: FxHashMap<&[u8], Rc<DeclarationNames>> = FxHashMap::default();
+    for logical in &source.statements {
+        let included = (!source.texts.in_root(logical.span)).then(|| source.text(logical));
+        if let Some(names) = included.and_then(|text| known.get(text)) {
+            let kind = StatementKind::Common(Vec::new());
+            let empty = Statement { kind, span: logical.span, label: logical.label, construct_name: None };
+            deferred.push((statements.push(empty), Rc::clone(names)));
+            continue;
+        }
+        let parsed = statement(&context, logical);
+        if let Some(text) = included
+            && let Some(declared) = declared_names(&parsed.kind, text)
+            && let Some(mentioned) = mentioned_names(&context.names.borrow(), std::slice::from_ref(&parsed))
+        {
+            known.insert(text, Rc::new(DeclarationNames { declared, mentioned: mentioned.into_iter().collect() }));
+        }
+        statements.push(parsed);
+    }
+    let names = context.names.into_inner();
+    (nest(source, statements, names), deferred)
+}
+
+/// Returns the names that a statement declares, if it matters only to code that mentions one of them.
+fn declared_names(kind: &StatementKind, text: &[u8]) -> Option<Vec<Name>> {
+    if let StatementKind::Common(groups) = kind {
+        // Blank COMMON has no name by which its parts could be kept together.
+        let mut names: Vec<Name> = groups.iter().map(|group| Some(group.name?.name)).collect::<Option<_>>()?;
+        names.extend(groups.iter().flat_map(|group| &group.entities).map(|entity| entity.name.name));
+        return Some(names);
+    }
+    let StatementKind::TypeDeclaration(declaration) = kind else { return None };
+    // The block builder may read `real function f(n)` in another way, and an object of a derived type may be finalised.
+    let is_plain = matches!(declaration.type_spec.kind, TypeSpecKind::Intrinsic { .. })
+        && declaration.entities.iter().all(|entity| entity.initial.is_none())
+        && memmem::find(text, b"function").is_none();
+    is_plain.then(|| declaration.entities.iter().map(|entity| entity.name.name).collect())
+}
+
+/// Returns those deferred declarations of one unit that must be parsed.
+fn needed(tree: &Tree, deferred: &[Deferred]) -> Vec<StatementId> {
+    let Some(mut used) = tree.unit_of[deferred[0].0].and_then(|unit| used_names(tree, unit)) else {
+        return deferred.iter().map(|&(id, _)| id).collect();
+    };
+    let mut declarations: FxHashMap<Name, SmallVec<[usize; 2]>> = FxHashMap::default();
+    let mut pending = Vec::new();
+    for (index, (id, names)) in deferred.iter().enumerate() {
+        // A declaration in a construct may define a component.
+        if tree.construct_of[*id].is_some() || names.declared.iter().any(|name| used.contains(name)) {
+            pending.push(index);
+        } else {
+            names.declared.iter().for_each(|&name| declarations.entry(name).or_default().push(index));
+        }
+    }
+    let mut is_needed = vec![false; deferred.len()];
+    while let Some(index) = pending.pop() {
+        if !std::mem::replace(&mut is_needed[index], true) {
+            let new = deferred[index].1.mentioned.iter().filter(|&&name| used.insert(name));
+            pending.extend(new.filter_map(|name| declarations.get(name)).flatten());
+        }
+    }
+    deferred.iter().zip(is_needed).filter_map(|(&(id, _), is_needed)| is_needed.then_some(id)).collect()
+}
+
+/// Returns the names in the parsed statements of a unit, or `None` if other code may use its declarations too.
+fn used_names(tree: &Tree, id: UnitId) -> Option<FxHashSet<Name>> {
+    let (unit, directives) = (&tree.units[id], &tree.source.directives);
+    let directives_before = |id: StatementId| directives.partition_point(|it| it.statements_before <= id.raw());
+    let is_closed = matches!(unit.kind, UnitKind::Subroutine | UnitKind::Function)
+        && tree.units.get(id + 1).is_none_or(|next| next.parent != Some(id))
+        && directives_before(unit.first) == directives_before(unit.last);
+    mentioned_names(&tree.names, is_closed.then(|| &tree.statements.raw[unit.first.index()..=unit.last.index()])?)
+}
+
+/// Returns the names in some statements, or `None` if one of them could not be parsed.
+fn mentioned_names(names: &NameTable, statements: &[Statement]) -> Option<FxHashSet<Name>> {
+    let mut collector = NameCollector { names, found: FxHashSet::default(), is_complete: true };
+    statements.iter().for_each(|statement| collector.action(statement));
+    collector.is_complete.then_some(collector.found)
+}
+
+struct NameCollector<'t> {
+    names: &'t NameTable,
+    found: FxHashSet<Name>,
+    is_complete: bool,
+}
+
+impl<'t> Visitor<'t> for NameCollector<'t> {
+    fn name(&mut self, name: Identifier, _: Access) {
+        self.found.insert(name.name);
+    }
+
+    fn reference(&mut self, reference: &'t Reference, access: Access) {
+        self.found.extend(reference.parts.first().map(|part| part.name.name));
+        walk_reference(self, reference, access);
+    }
+
+    fn expression(&mut self, expression: &'t Expression, access: Access) {
+        walk_expression(self, expression, access);
+    }
+}
+
+impl<'t> StatementVisitor<'t> for NameCollector<'t> {
+    fn names(&self) -> &'t NameTable {
+        self.names
+    }
+
+    fn action(&mut self, action: &'t Statement) {
+        walk_statement(self, &action.kind);
+    }
+
+    fn not_understood(&mut self) {
+        self.is_complete = false;
+    }
+}
