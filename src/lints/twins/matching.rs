@@ -51,7 +51,11 @@ impl<'t> TwinMatching<'t> {
                 best = Some(TwinMatching { fragments, sites: sites.to_vec(), forward, backward: OnceCell::new() });
             }
         };
+        let has_choices = fragments.iter().any(|&id| has_commutative_node(file, file.fragments[id].root));
         let reordered = |exchange| {
+            if !has_choices {
+                return None;
+            }
             let sites = SiteMatcher { exchange, reorders: true, ..matcher }.align(fragments);
             (sites != written.sites && sites.iter().any(|pair| !written.sites.contains(pair))).then_some(sites)
         };
@@ -72,6 +76,12 @@ impl<'t> TwinMatching<'t> {
     pub(super) fn backward(&self) -> &TwinSubstitution<'t> {
         self.backward.get_or_init(|| self.forward.reversed())
     }
+}
+
+/// Returns whether a tree has operands that can be matched in another order.
+fn has_commutative_node(file: &FileFragments<'_>, node: SkeletonId) -> bool {
+    let node = &file.nodes[node];
+    node.label.is_commutative() || node.object.iter().chain(&node.operands).any(|&it| has_commutative_node(file, it))
 }
 
 /// Returns whether two tokens are subscripts that confirm an exchange of loop variables.

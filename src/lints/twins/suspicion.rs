@@ -101,15 +101,19 @@ impl FileSuspicions {
         let (suspicions, faults, habits, irregular) = Default::default();
         let mut found = FileSuspicions { suspicions, records: site_records(context), faults, habits, irregular };
         let (mut predictor, mut known) = (SitePredictor::new(context), FxHashMap::default());
-        let mut predictions = Vec::new();
+        // Most patterns occur once, so their predictions are kept only until their last use.
+        let mut last_uses = vec![0; context.comparisons.len()];
+        context.comparisons.iter().enumerate().for_each(|(index, comparison)| last_uses[comparison.pattern] = index);
+        let mut kept = FxHashMap::default();
         for (index, comparison) in context.comparisons.iter().enumerate() {
-            if comparison.pattern == predictions.len() {
-                predictions.push(predictor.predict_all(index));
-            }
-            for suspicion in found.compare(context, &predictions[comparison.pattern], index) {
+            let predictions = kept.remove(&comparison.pattern).unwrap_or_else(|| predictor.predict_all(index));
+            for suspicion in found.compare(context, &predictions, index) {
                 let key = (suspicion.suspect, suspicion.expected.as_ref().map(key_of));
                 let index = *known.entry(key).or_insert(found.suspicions.len());
                 found.insert(context, index, suspicion);
+            }
+            if index < last_uses[comparison.pattern] {
+                kept.insert(comparison.pattern, predictions);
             }
         }
         for suspicion in &found.suspicions {

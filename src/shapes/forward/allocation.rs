@@ -20,7 +20,7 @@ impl SymbolicUnit<'_> {
         let mut found = Vec::new();
         for key in &self.code.mentioned.keys {
             let variable = self.code.resolved.symbol(key.symbol);
-            if !variable.is_dummy && !self.code.is_shared(key.symbol) {
+            if !self.history.is_given_shape(key) || !variable.is_dummy && !self.code.is_shared(key.symbol) {
                 continue;
             }
             let Some(Some(dimensions)) = self.changed_shape(first, key) else { continue };

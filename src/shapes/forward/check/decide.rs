@@ -152,16 +152,18 @@ impl ObligationChecker<'_> {
 
     fn always_holds(&mut self, reached: &Condition, obligation: &Obligation) -> bool {
         let Obligation { guard, condition, .. } = obligation;
-        if *guard == Condition::False
-            || reached.evidently_implies(condition)
-            || self.facts.contains(reached, &Condition::implies(guard, condition.clone()))
-        {
+        let claim = Condition::implies(guard, condition.clone());
+        if *guard == Condition::False || self.facts.contains(reached, &claim) || reached.evidently_implies(condition) {
             return true;
         }
         let broken = condition.not();
-        let reached = self.store.relevant(reached, &[guard.clone(), broken.clone()]);
-        let question = self.with_known([reached, guard.clone(), broken], false);
-        self.solver.is_impossible(&question)
+        let context = self.store.relevant(reached, &[guard.clone(), broken.clone()]);
+        let question = self.with_known([context, guard.clone(), broken], false);
+        let holds = self.solver.is_impossible(&question);
+        if holds {
+            self.facts.add_proved(reached.clone(), claim);
+        }
+        holds
     }
 
     fn certain_anomalies(&mut self, reached: &Condition, anomalies: Vec<Anomaly>) -> Vec<Anomaly> {

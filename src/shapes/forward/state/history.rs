@@ -132,6 +132,11 @@ impl<'t> StateHistory<'t> {
         self.ids.get(key).is_some_and(|&id| state.values.get(id) != ON_ENTRY)
     }
 
+    /// Returns whether some statement has given an array a known shape.
+    pub(crate) fn is_given_shape(&self, key: &ArrayKey) -> bool {
+        self.ids.get(key).is_some_and(|id| self.ranks.contains_key(id))
+    }
+
     /// Sets the value of a scalar.
     pub(crate) fn set_scalar(&mut self, state: &mut SymbolicState, key: &ArrayKey, value: Term) {
         state.values.set(self.id(key), self.values.changes.push(Change::Assigned(value)));

@@ -48,4 +48,9 @@ impl Facts {
     pub fn contains(&self, premise: &Condition, what: &Condition) -> bool {
         self.known.contains(&(premise.clone(), what.clone()))
     }
+
+    /// Records an implication that follows from the definitions alone, so that no query needs it as a premise.
+    pub fn add_proved(&mut self, premise: Condition, what: Condition) {
+        self.known.insert((premise, what));
+    }
 }
