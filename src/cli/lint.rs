@@ -71,8 +71,7 @@ impl FindingCommand for Linter {
 
     fn adjust_output(&self, settings: &mut OutputSettings) {
         settings.output.gaps.summarised.extend(&self.summarised_rules);
-        let is_for_programs = !self.format.is_for_people() && self.format != Format::Html;
-        if self.shows_notes || is_for_programs {
+        if self.shows_notes || self.format.is_complete() {
             settings.output.lowest_severity = Severity::Note;
         }
     }

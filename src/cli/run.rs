@@ -13,8 +13,8 @@ use anyhow::{Context, bail};
 use camfort_diagnostics::counts::{Additive, counted};
 use camfort_diagnostics::render::quotation;
 use camfort_diagnostics::{
-    Causes, Contents, Document, Emitted, FileSummary, Finding, FindingCounts, Format, GapPolicy, Location, Output,
-    Palette, Rendered, Report, Rule, Severity, rules,
+    Causes, Contents, Document, Emitted, FileSummary, Finding, FindingCounts, GapPolicy, Location, Output, Palette,
+    Rendered, Report, Rule, Severity, rules,
 };
 use camfort_project::analysis::{Analysis, Session};
 use camfort_project::program::Collector;
@@ -153,7 +153,7 @@ impl OutputSettings {
         };
         let is_terminal = !prints_data && options.output_file.is_none() && io::stdout().is_terminal();
         let root = std::env::current_dir().unwrap_or_default();
-        let is_listed = options.verbose || matches!(settings.format, Format::Json | Format::Jsonl);
+        let is_listed = options.verbose || settings.format.is_complete();
         let summarised = unselected(&[&rules::INCLUDE_NOT_FOUND, &rules::MODULE_NOT_FOUND], options);
         let output = Output {
             gaps: GapPolicy { summarised, is_listed },

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize, Serializer, ser};
 use serde_json::value::RawValue;
 
 use super::comparison::StatementComparison;
+use super::counts::counted;
 use super::edit::LineChange;
 use super::reason::{Reason, reason_name};
 use super::rule::{Rule, Severity};
@@ -85,6 +86,8 @@ pub struct Finding {
     /// The external cause of the finding, such as the name of a missing module. Thousands of files may report the same
     /// cause, and the user needs to see it only once.
     pub cause: Option<String>,
+    /// The code that the fault keeps from running, such as the body of a reversed loop.
+    pub skipped_code: Option<Location>,
 }
 
 /// Refuses to serialise a finding that has a part which cannot be read back. Such a finding is not cached.
@@ -122,6 +125,7 @@ impl Finding {
             comparison: None,
             records: Vec::new(),
             cause: None,
+            skipped_code: None,
         }
     }
 
@@ -184,7 +188,7 @@ impl Finding {
         let mut lines: Vec<String> = locations.iter().map(|location| location.start.line.to_string()).collect();
         lines.dedup();
         let noun = if lines.len() == 1 { "line" } else { "lines" };
-        self.remark(format!("This occurs {} more times, in {noun} {}", locations.len(), lines.join(", ")));
+        self.remark(format!("This occurs {}, in {noun} {}", counted(locations.len(), "more time"), lines.join(", ")));
         self.repeats.extend(locations);
     }
 
@@ -238,6 +242,16 @@ impl Finding {
             Note::Inferred(text) => Some(text.as_str()),
             Note::Remark(_) => None,
         })
+    }
+
+    /// Returns a text that tells this fault from other faults of the same rule at the same location. It omits the
+    /// evidence for a fault that concerns particular names, because each unit that includes a file has its own evidence.
+    pub fn identity(&self) -> String {
+        if self.subjects.is_empty() {
+            return self.text();
+        }
+        let starts: Vec<LineColumn> = [self.suspect()].into_iter().chain(&self.repeats).map(|it| it.start).collect();
+        format!("{} {starts:?} {}", self.severity.name(), self.message)
     }
 
     /// Returns the whole finding as one line of text, for formats that show neither the source nor separate fields.

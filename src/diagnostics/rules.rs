@@ -218,6 +218,7 @@ pub static UNUSED_ALLOW: Rule = Rule {
     explanation: "\
 **What it does.** Reports an `allow` comment that suppresses nothing, or that names an unknown rule. A comment such
 as `! camfort: allow(S011)` suppresses findings in the next statement and in the specifications of that statement.
+At the end of a line, it applies to the statement on that line.
 
 **Why it matters.** A leftover comment misleads readers, and would hide a new finding at the same place.",
     bad_example: Example::File(

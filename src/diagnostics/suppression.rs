@@ -1,7 +1,8 @@
 //! Comments that suppress findings.
 //!
-//! `! camfort: allow(S011)` in the comment block above a statement covers the block and the statement. The comment may
-//! name any rule, by code or name. A run reports an unused comment only for the rules that it runs.
+//! `! camfort: allow(S011)` in the comment block above a statement covers the block and the statement. At the end of a
+//! line, it covers the statement on that line. The comment may name any rule, by code or name. A run reports an unused
+//! comment only for the rules that it runs.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -17,14 +18,14 @@ const KEY: &[u8] = b"camfort:";
 /// The `allow` comments of a file.
 #[derive(Debug, Default)]
 pub struct Allowances {
-    /// The allowances, keyed by the location of the rule's name and the lines of the statement below the comment. Equal
+    /// The allowances, keyed by the location of the rule's name and the lines of the covered statement. Equal
     /// keys merge the duplicates from a file that is included twice.
     allowances: BTreeMap<(Location, LineRange), Allowance>,
     /// The findings about malformed `allow` comments.
     pub faults: Vec<Finding>,
 }
 
-/// One rule that a comment allows above one statement.
+/// One rule that a comment allows for one statement.
 #[derive(Debug)]
 struct Allowance {
     rule: &'static Rule,
@@ -77,6 +78,14 @@ impl Allowances {
             for comment in block {
                 read.read_comment(texts, comment.span, registry, (&lines, &statement));
             }
+        }
+        for comment in source.comments.iter().filter(|it| !it.own_line && entries(texts.bytes(it.span)).is_some()) {
+            let line = LineRange::between(texts, comment.span, comment.span);
+            let latest = comment.statements_before.checked_sub(1).and_then(|at| source.statements.get(at as usize));
+            let statement = latest
+                .map(|latest| LineRange::between(texts, latest.span, latest.span))
+                .filter(|lines| lines.hold(&Location::from_span(texts, comment.span)));
+            read.read_comment(texts, comment.span, registry, (&line, statement.as_ref().unwrap_or(&line)));
         }
         read
     }

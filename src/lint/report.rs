@@ -46,7 +46,8 @@ impl Reporter<'_> {
             None => self.unsuppressed(&file, program, &parallel),
         });
         self.levels.apply(&mut findings);
-        let mut findings = flood::one_rule_per_token(view.tree(), flood::distinct(findings));
+        let findings = flood::without_consequences(flood::distinct(findings));
+        let mut findings = flood::one_rule_per_token(view.tree(), findings);
         replacements::withhold_unsafe(view, &mut findings);
         sort_findings(&mut findings);
         findings

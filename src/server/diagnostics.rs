@@ -1,5 +1,6 @@
 //! Converts findings to the protocol's diagnostics.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use camfort_diagnostics::counts::capitalised;
@@ -16,7 +17,20 @@ use super::lines::PositionMap;
 /// published with those files.
 pub(super) fn diagnostics(findings: &[Finding], path: &Path, uri: &Uri, places: &PositionMap<'_>) -> Vec<Diagnostic> {
     let here = findings.iter().filter(|finding| finding.location.path == path);
-    here.map(|finding| diagnostic(finding, path, uri, places)).collect()
+    let (modules, others): (Vec<_>, Vec<_>) = here.partition(|finding| finding.rule == &rules::MODULE_NOT_FOUND);
+    let modules = combined(&modules);
+    modules.iter().chain(others).map(|finding| diagnostic(finding, path, uri, places)).collect()
+}
+
+/// Combines the findings about missing modules into the first one, which then names each module once.
+fn combined(findings: &[&Finding]) -> Option<Finding> {
+    let mut combined = (*findings.first()?).clone();
+    let mut causes = BTreeSet::new();
+    for other in findings.iter().filter(|finding| causes.insert(finding.cause.clone())).skip(1) {
+        combined.remark(&other.message);
+        combined.cite(other.location.clone(), &other.message);
+    }
+    Some(combined)
 }
 
 /// Moves diagnostics to their lines in a new version of the text, and drops those whose line was deleted.

@@ -8,7 +8,9 @@ use super::collect::ObligationCollector;
 use super::reasons::Mitigation;
 use super::rules;
 use super::storage::has_same_layout;
-use crate::forward::{Amount, CallSubstitution, DimensionBounds, ExplicitArgument, Point, ProcedureCall, Subject};
+use crate::forward::{
+    Amount, CallSubstitution, DimensionBounds, ExplicitArgument, Point, ProcedureCall, Subject, Tolerance,
+};
 
 impl ObligationCollector {
     /// Checks that an explicit-shape dummy array does not shift the elements of a whole array of the same rank that is
@@ -75,16 +77,14 @@ impl ObligationCollector {
 
     /// Checks that each string argument of a call is at least as long as its scalar dummy argument (Fortran 2023,
     /// 15.5.2.5).
-    pub(super) fn string_lengths(&mut self, point: &Point<'_, '_>, call: &ProcedureCall<'_>) -> Option<()> {
+    pub(super) fn string_lengths(&mut self, point: &mut Point<'_, '_>, call: &ProcedureCall<'_>) -> Option<()> {
         let callee = call.callee()?;
         if !callee.dummies.iter().any(|dummy| dummy.type_.is_some_and(|type_| type_.length.is_some())) {
             return None;
         }
-        let binding = CallSubstitution::new(callee, call.site);
+        let mut binding = CallSubstitution::new(callee, call.site);
         for (at, dummy) in callee.dummies.iter().enumerate() {
-            let needed = dummy.type_.filter(|type_| type_.is_character()).and_then(|type_| type_.length);
-            let is_scalar = !dummy.is_explicit && dummy.dimensions.is_none();
-            if let (Some(needed), Some(actual), true) = (needed, binding.actual(at), is_scalar)
+            if let (Some(needed), Some(actual)) = (dummy.string_length(), binding.actual(at))
                 && let Some(length) = string_length(point, actual).filter(|&length| length < needed)
             {
                 let subject = Subject::Sizes {
@@ -99,7 +99,11 @@ impl ObligationCollector {
                     )
                     .with_owner(dummy.name.to_string()),
                 };
-                self.require(&rules::SUBSTRING_OUT_OF_BOUNDS, actual.span, Some(Condition::False), subject);
+                let accesses = binding.accesses(point, &dummy.footprint);
+                let fits = accesses.iter().filter_map(|last| Condition::at_most(&last.position, &constant(length)));
+                let tolerance = Some(Tolerance::UnusedSurplus(Condition::all(fits)));
+                let rule = &rules::SUBSTRING_OUT_OF_BOUNDS;
+                self.require_tolerantly(rule, actual.span, Some(Condition::False), subject, tolerance);
             }
         }
         Some(())

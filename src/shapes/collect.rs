@@ -294,6 +294,7 @@ impl ObligationCollector {
             return self.intrinsic(point, function, list, span);
         }
         self.substring(point, reference, &classes, span);
+        self.record_string_access(point, reference, span);
         let mut shape: Extents = Some(Vec::new());
         for (at, (part, class)) in reference.parts.iter().zip(&classes).enumerate() {
             let of_part = match class {

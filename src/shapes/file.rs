@@ -392,7 +392,7 @@ impl<'v> UnitAnalysis<'v> {
         let mut overruns = ReportedOverruns::default();
         for (of, mitigation) in checked.iter().zip(mitigations) {
             outcome.counts.note(of);
-            let mut finding = text::finding(analysed, of, is_outermost);
+            let mut finding = text::finding(analysed, of, &checked, is_outermost);
             if let (Some(finding), Some(mitigation)) = (&mut finding, mitigation) {
                 finding.lower(mitigation);
             }

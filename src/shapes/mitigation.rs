@@ -56,7 +56,9 @@ pub(super) fn mitigation(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement
     match &checked.verdict {
         Verdict::Fails(number, None) => untracked_test(unit, checked, &checked.obligations[*number]),
         Verdict::OnlyIf(equality) if may_be_one_by_design(unit, checked, equality) => Some(Mitigation::DeliberateOne),
-        Verdict::OnlyIf(equality) if may_be_equal_by_design(unit, equality) => Some(Mitigation::DeliberatelyEqual),
+        Verdict::OnlyIf(equality) if may_be_equal_by_design(unit, checked, equality) => {
+            Some(Mitigation::DeliberatelyEqual)
+        }
         Verdict::Fails(..)
         | Verdict::OnlyIf(_)
         | Verdict::Contradicts(_)
@@ -267,10 +269,29 @@ fn may_be_one_by_design(unit: &SymbolicUnit<'_>, checked: &CheckedStatement, equ
 }
 
 /// Returns whether code that works only if two extents are equal may be written that way on purpose, as most code for
-/// matrices is. It is taken to be a mistake only if the procedure receives the two sizes as separate arguments.
-fn may_be_equal_by_design(unit: &SymbolicUnit<'_>, equality: &Equality) -> bool {
+/// matrices is. It is taken to be a mistake only if the procedure receives the two sizes as separate arguments. It
+/// does not receive them if it only matches the whole shape of an array that is allocated elsewhere.
+fn may_be_equal_by_design(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement, equality: &Equality) -> bool {
+    let Some((_, right)) = &equality.right else { return false };
     let is_set_elsewhere = |extent: &Term| any_place(extent, &mut |place| !is_argument_value(unit, place));
-    equality.right.as_ref().is_some_and(|(_, right)| is_set_elsewhere(right) || is_set_elsewhere(&equality.left.1))
+    let matches_shapes =
+        checked.open.iter().all(|&at| matches!(checked.obligations[at].subject, Subject::Shapes { .. }));
+    is_set_elsewhere(right)
+        || is_set_elsewhere(&equality.left.1)
+        || matches_shapes && !unit.fact_sources(&[], &[equality.array.as_str()]).is_empty()
+}
+
+/// Recognises code that needs equal extents, and runs only under a logical option of the program. If the extents are
+/// global too, the code that sets the option may ensure that they are equal.
+pub(super) fn equal_under_option(unit: &SymbolicUnit<'_>, reached: &Condition, extents: &[Term]) -> Option<Mitigation> {
+    let is_global = |place: SymbolicVariable| {
+        let origin = &unit.store.places.info(place).origin;
+        matches!(origin, PlaceOrigin::Entry(entry) if !matches!(entry.root, EntryVariable::Dummy(_)))
+    };
+    let is_option = |test: &Condition| matches!(test, Condition::Logical(place, _) if is_global(*place));
+    let are_global = !extents.iter().any(|extent| any_place(extent, &mut |place| !is_global(place)));
+    let are_constant = extents.iter().all(|extent| extent.as_constant().is_some());
+    (are_global && !are_constant && reached.conjuncts().iter().any(is_option)).then_some(Mitigation::DeliberatelyEqual)
 }
 
 /// Returns whether a symbolic variable is the value of a dummy argument on entry.

@@ -5,8 +5,8 @@ camfort_diagnostics::reasons! {
     pub enum Mitigation {
         /// A subscript deliberately runs over several columns of a contiguous array.
         Walk => Note: "The subscript treats several columns of the array as one long vector, which looks deliberate",
-        /// A dummy array is declared larger than its actual argument, but no access to the extra elements was found.
-        UnusedSurplus => Note: "The called procedure is not known to access the missing elements",
+        /// A dummy array or string is declared larger than its actual argument, but no access to the surplus was found.
+        UnusedSurplus => Note: "The called procedure is not known to access the missing elements or characters",
         /// A dummy array is accessed beyond its declared size, but within its actual arguments.
         LargerActual => Note: "Every call in this file passes enough elements, so only the declaration is too small",
         /// A named constant sets the size of `array`, and a test of `variable` selects code for a larger size.

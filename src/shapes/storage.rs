@@ -18,8 +18,24 @@ impl ObligationCollector {
     /// If a reference names a dummy array, records the last element that the reference accesses.
     pub(super) fn record_access(&mut self, point: &mut Point<'_, '_>, reference: &Reference, span: Span) {
         let Some(dummy) = dummy_array(point, reference) else { return };
+        let last = last_position(point, reference);
+        self.record_last(point, dummy, span, last);
+    }
+
+    /// If a reference names a dummy string, records the last character that the reference accesses.
+    pub(super) fn record_string_access(&mut self, point: &mut Point<'_, '_>, reference: &Reference, span: Span) {
+        let Some((dummy, length)) = dummy_string(point, reference) else { return };
+        let characters = DimensionBounds { lower: constant(1), upper: Some(constant(length)), extent: None };
+        let last = match reference.arguments().next() {
+            Some(range) => last_subscript(point, range, &characters).and_then(|last| largest_reached(point, &last)),
+            None => characters.upper,
+        };
+        self.record_last(point, dummy, span, last);
+    }
+
+    fn record_last(&mut self, point: &Point<'_, '_>, dummy: SymbolId, span: Span, last: Option<Term>) {
         let guard = point.unit.store.tests_of_entry(&Condition::all([point.reached.clone(), self.guard()]));
-        let ends = last_position(point, reference).map(|position| LastAccess { position, guard }).into_iter().collect();
+        let ends = last.map(|position| LastAccess { position, guard }).into_iter().collect();
         self.found.accesses.push(DummyAccess { dummy, span, ends });
     }
 
@@ -36,7 +52,8 @@ impl ObligationCollector {
             if subscripts.is_some_and(|items| items.iter().any(|item| item.expression().is_none())) {
                 continue;
             }
-            let Some(ends) = passed_footprint(point, call, position) else { continue };
+            let is_string = dummy_string(point, reference).is_some();
+            let Some(ends) = passed_footprint(point, call, position, is_string) else { continue };
             let Some(own) = access.ends.pop() else { continue };
             let first = if subscripts.is_some() { own.position } else { constant(1) };
             let shifted = ends.iter().filter_map(|end| {
@@ -54,6 +71,14 @@ fn dummy_array(point: &Point<'_, '_>, reference: &Reference) -> Option<SymbolId>
     let symbol = canonical(point.unit.code.resolved, point.symbol(reference).filter(|_| reference.parts.len() == 1)?);
     let is_dummy = point.unit.code.resolved.symbol(symbol).is_dummy && point.unit.code.dummies.contains(&Some(symbol));
     (is_dummy && point.unit.code.declared.has_explicit_shape(symbol)).then_some(symbol)
+}
+
+/// Returns the scalar dummy string of constant length that a reference names, and that length.
+fn dummy_string(point: &Point<'_, '_>, reference: &Reference) -> Option<(SymbolId, i64)> {
+    let symbol = point.symbol(reference)?;
+    let variable = point.unit.code.resolved.symbol(symbol);
+    let length = variable.type_.filter(|type_| type_.is_character() && variable.is_scalar_variable())?.length?;
+    point.unit.code.dummies.contains(&Some(symbol)).then_some((symbol, length))
 }
 
 /// Returns the position, in array element order, of the last element that a reference accesses in its enclosing loops.

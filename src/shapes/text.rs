@@ -2,7 +2,7 @@
 
 use camfort_diagnostics::counts::capitalised;
 use camfort_diagnostics::{Finding, Location, Mark, Rule};
-use camfort_math::symbolic::{Condition, SymbolicVariable, Term, substitute, value_of};
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term, places_of, substitute, value_of};
 use camfort_solve::conditions::Model;
 use camfort_source::Span;
 
@@ -11,19 +11,27 @@ use super::reasons::Mitigation;
 use super::rules;
 use crate::forward::{
     BoundedSubscript, CheckedStatement, Equality, Instance, Obligation, PlaceOrigin, Subject, SymbolicUnit, Verdict,
-    is_of_callee, truths,
+    is_at_least, is_of_callee, truths,
 };
 
 /// The maximum number of obligations that one finding lists.
 const MAX_REQUIREMENTS: usize = 6;
 
 /// Returns the finding for a checked statement, or `None` if the statement's verdict does not need to be reported.
-pub(super) fn finding(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement, is_outermost: bool) -> Option<Finding> {
+/// `all` holds the checked statements of the unit.
+pub(super) fn finding(
+    unit: &mut SymbolicUnit<'_>,
+    checked: &CheckedStatement,
+    all: &[CheckedStatement],
+    is_outermost: bool,
+) -> Option<Finding> {
+    let obligation = |&(id, number): &(_, usize)| all.iter().find(|it| it.statement == id)?.obligations.get(number);
+    let earlier: Vec<&Obligation> = checked.earlier.iter().filter_map(obligation).collect();
     match &checked.verdict {
         Verdict::Holds | Verdict::Unreachable | Verdict::Undecided(_) => None,
         Verdict::Fails(number, instance) => Some(failing(unit, checked, *number, instance.as_ref())),
-        Verdict::Contradicts(with_earlier) => Some(contradiction(unit, checked, *with_earlier)),
-        Verdict::OnlyIf(equality) => Some(only_if(unit, checked, equality)),
+        Verdict::Contradicts(with_earlier) => Some(contradiction(unit, checked, *with_earlier, &earlier)),
+        Verdict::OnlyIf(equality) => Some(only_if(unit, checked, equality, &earlier)),
         Verdict::Assumed => {
             let (number, model) = checked.counterexample.as_ref().filter(|_| is_outermost)?;
             Some(may_fail(unit, checked, *number, model))
@@ -95,7 +103,10 @@ fn failing(
     instance: Option<&Instance>,
 ) -> Finding {
     let obligation = &checked.obligations[number];
-    let message = described(unit, obligation, instance);
+    let mut message = described(unit, obligation, instance);
+    if let Some(name) = ambiguous_name(unit, obligation, instance) {
+        message += &format!(" (with two different values of '{name}')");
+    }
     let mut finding = Finding::new(obligation.rule, location(unit, checked), message);
     blame(unit, obligation, &mut finding);
     if let Some(instance) = instance {
@@ -103,6 +114,15 @@ fn failing(
     }
     known_values(unit, checked, obligation, instance, &mut finding);
     finding
+}
+
+/// Returns a name that stands for two values in a message, such as those before and after a READ statement.
+fn ambiguous_name(unit: &SymbolicUnit<'_>, obligation: &Obligation, instance: Option<&Instance>) -> Option<String> {
+    let mut places = Vec::new();
+    obligation.subject.terms().into_iter().for_each(|term| places_of(&in_iteration(unit, term, instance), &mut places));
+    let name = |place: &SymbolicVariable| &unit.store.places.info(*place).text;
+    let ambiguous = places.iter().find(|&one| places.iter().any(|other| other != one && name(other) == name(one)))?;
+    Some(name(ambiguous).to_string())
 }
 
 /// Adds to a finding the values that the variables in a failing obligation must have when the statement fails.
@@ -113,20 +133,12 @@ fn known_values(
     instance: Option<&Instance>,
     finding: &mut Finding,
 ) {
-    let terms: Vec<Term> = match &obligation.subject {
-        Subject::Subscript(of) => {
-            [Some(&of.value), Some(&of.lower), of.upper.as_ref()].into_iter().flatten().cloned().collect()
-        }
-        Subject::Shapes { left, right, .. } => vec![left.1.clone(), right.1.clone()],
-        Subject::Sizes { there, needed } => vec![there.number.clone(), needed.number.clone()],
-        Subject::Callee { .. } => Vec::new(),
-    };
     let reached = match instance {
         Some(instance) => instance.reached.clone(),
         None => Condition::all([checked.reached.clone(), obligation.guard.clone()]),
     };
-    for term in terms {
-        let term = in_iteration(unit, &term, instance);
+    for term in obligation.subject.terms() {
+        let term = in_iteration(unit, term, instance);
         if term.as_constant().is_none()
             && let Some(value) = unit.checker().only_value(&reached, &term)
         {
@@ -149,12 +161,12 @@ fn described(unit: &SymbolicUnit<'_>, obligation: &Obligation, instance: Option<
         Subject::Subscript(of) => {
             let value = in_iteration(unit, &of.value, instance);
             format!(
-                "'{}' is outside the bounds of '{}': subscript {} is {}{at}, but the bounds are {}",
+                "'{}' is outside the bounds of '{}': subscript {} is {}{at}, {}",
                 of.reference,
                 of.array,
                 of.dimension.0,
                 places.text(&value),
-                bounds_text(unit, of)
+                violated_bounds(unit, of, &value)
             )
         }
         Subject::Shapes { left, right, dimension } => format!(
@@ -176,6 +188,21 @@ fn described(unit: &SymbolicUnit<'_>, obligation: &Obligation, instance: Option<
             };
             format!("Call to '{procedure}'{at} violates its precondition: {text} (required at {place})")
         }
+    }
+}
+
+/// Describes the bounds that a subscript violates. A value such as `m` looks valid beside the bounds `1:m`, and fails
+/// only for the sizes with which the statement is reached. The text then names the violated bound.
+fn violated_bounds(unit: &SymbolicUnit<'_>, of: &BoundedSubscript, value: &Term) -> String {
+    let places = &unit.store.places;
+    match &of.upper {
+        Some(upper) if is_at_least(upper, value) && !is_at_least(&of.lower, value) => {
+            format!("which is below the lower bound {} here", places.text(&of.lower))
+        }
+        Some(upper) if is_at_least(value, &of.lower) && !is_at_least(value, upper) => {
+            format!("which is above the upper bound {} here", places.text(upper))
+        }
+        _ => format!("but the bounds are {}", bounds_text(unit, of)),
     }
 }
 
@@ -256,21 +283,38 @@ fn hint(
 }
 
 /// Adds a remark for each of the first few unproven obligations. The obligations for the lower and upper bound of a
-/// subscript have the same text, which is shown once.
-fn list_requirements(unit: &SymbolicUnit<'_>, checked: &CheckedStatement, finding: &mut Finding) {
+/// subscript have the same text, which is shown once. Also blames the `earlier` obligations on which the finding rests.
+fn list_requirements(
+    unit: &SymbolicUnit<'_>,
+    checked: &CheckedStatement,
+    earlier: &[&Obligation],
+    finding: &mut Finding,
+) {
+    if !earlier.is_empty() {
+        finding.blame(location(unit, checked), "the fault is either here or in the earlier code");
+    }
+    for obligation in earlier {
+        finding.marks.push(mark(&unit.code.tree.source.texts, obligation.span, &obligation_text(unit, obligation)));
+    }
+    finding.marks.dedup();
     let mut texts: Vec<String> = Vec::new();
     for text in checked.open.iter().map(|&number| obligation_text(unit, &checked.obligations[number])) {
         if !texts.contains(&text) {
             texts.push(text);
         }
     }
-    texts.iter().take(MAX_REQUIREMENTS).for_each(|text| finding.remark(format!("the statement requires: {text}")));
+    texts.iter().take(MAX_REQUIREMENTS).for_each(|text| finding.remark(format!("in this statement, {text}")));
     if texts.len() > MAX_REQUIREMENTS {
         finding.remark(format!("and {} more", texts.len() - MAX_REQUIREMENTS));
     }
 }
 
-fn contradiction(unit: &SymbolicUnit<'_>, checked: &CheckedStatement, with_earlier: bool) -> Finding {
+fn contradiction(
+    unit: &SymbolicUnit<'_>,
+    checked: &CheckedStatement,
+    with_earlier: bool,
+    earlier: &[&Obligation],
+) -> Finding {
     let message = match with_earlier {
         true => "The array sizes that this statement requires contradict those of earlier statements",
         false => "The array sizes that this statement requires contradict each other",
@@ -278,7 +322,7 @@ fn contradiction(unit: &SymbolicUnit<'_>, checked: &CheckedStatement, with_earli
     let mut finding = Finding::new(&rules::CONTRADICTORY_SIZES, location(unit, checked), message);
     let quoted = checked.open.iter().flat_map(|&number| checked.obligations[number].subject.quoted());
     quoted.for_each(|code| finding.concerns(code));
-    list_requirements(unit, checked, &mut finding);
+    list_requirements(unit, checked, earlier, &mut finding);
     finding
 }
 
@@ -287,52 +331,58 @@ pub(super) fn obligation_text(unit: &SymbolicUnit<'_>, obligation: &Obligation) 
     let places = &unit.store.places;
     match &obligation.subject {
         Subject::Subscript(of) => {
-            format!("subscript {} of '{}' within {}", of.dimension.0, of.reference, bounds_text(unit, of))
+            format!("subscript {} of '{}' must be within {}", of.dimension.0, of.reference, bounds_text(unit, of))
         }
         Subject::Shapes { left, right, dimension } => {
             let (one, other) = (places.extent_text(&left.1), places.extent_text(&right.1));
-            format!("'{}' and '{}' have equal extents in dimension {dimension}: {one} = {other}", left.0, right.0)
+            format!("'{}' and '{}' must have equal extents in dimension {dimension}: {one} = {other}", left.0, right.0)
         }
         Subject::Sizes { there, needed } => {
-            format!("{}, {}", there.text(&places.text(&there.number)), needed.text(&places.text(&needed.number)))
+            format!("{}, and {}", there.text(&places.text(&there.number)), needed.text(&places.text(&needed.number)))
         }
-        Subject::Callee { procedure, line, text, .. } => format!("'{procedure}' (line {line}): {text}"),
+        Subject::Callee { procedure, line, text, .. } => format!("in '{procedure}' (line {line}), {text}"),
     }
 }
 
-fn only_if(unit: &SymbolicUnit<'_>, checked: &CheckedStatement, equality: &Equality) -> Finding {
+fn only_if(
+    unit: &SymbolicUnit<'_>,
+    checked: &CheckedStatement,
+    equality: &Equality,
+    earlier: &[&Obligation],
+) -> Finding {
     let places = &unit.store.places;
     let Equality { array, left, right, slack } = equality;
     let of_callee = is_of_callee(checked, &rules::CALL_BREAKS_ASSUMPTION);
-    let (rule, message) = match right {
+    let one = places.extent_text(&left.1);
+    let (rule, condition) = match right {
         Some(right) => {
-            let (one, other) = (places.extent_text(&left.1), places.extent_text(&right.1));
+            let other = places.extent_text(&right.1);
             let relation = match slack {
                 // Two different values can have the same name, for example before and after an assignment.
                 0 if one == other => format!("are equal: they come from two different values of {one}"),
                 0 => format!("are equal: {one} = {other}"),
                 _ => format!("differ by at most {slack}: they are {one} and {other}"),
             };
-            let message =
-                format!("Correct only if the extents of '{array}' in dimensions {} and {} {relation}", left.0, right.0);
-            (&rules::ONLY_WHEN_SQUARE, message)
+            (
+                &rules::ONLY_WHEN_SQUARE,
+                format!("extents of '{array}' in dimensions {} and {} {relation}", left.0, right.0),
+            )
         }
-        None => {
-            let message = format!(
-                "Correct only if the extent of '{array}' in dimension {} is 1: {} = 1",
-                left.0,
-                places.extent_text(&left.1)
-            );
-            (&rules::ONLY_WHEN_ONE, message)
-        }
+        None => (&rules::ONLY_WHEN_ONE, format!("extent of '{array}' in dimension {} is 1: {one} = 1", left.0)),
     };
-    let rule = if of_callee { &rules::CALL_BREAKS_ASSUMPTION } else { rule };
-    let mut finding = Finding::new(rule, location(unit, checked), message);
+    let (rule, noun) = if of_callee { (&rules::CALL_BREAKS_ASSUMPTION, "call") } else { (rule, "statement") };
+    let mut finding =
+        Finding::new(rule, location(unit, checked), format!("The {noun} is correct only if the {condition}"));
+    if let Some(other) = earlier.iter().flat_map(|obligation| obligation.subject.quoted()).find(|name| name != array) {
+        finding.message =
+            format!("An earlier use of '{other}' and this {noun} are both correct only for special sizes");
+        finding.remark(format!("both are correct only if the {condition}"));
+    }
     finding.concerns(array);
     if of_callee {
         finding.lower(Mitigation::ValidForSomeExtents);
     }
-    list_requirements(unit, checked, &mut finding);
+    list_requirements(unit, checked, earlier, &mut finding);
     finding
 }
 
@@ -369,7 +419,8 @@ fn may_fail(unit: &SymbolicUnit<'_>, checked: &CheckedStatement, number: usize, 
         Subject::Callee { .. } => obligation_text(unit, obligation),
     };
     let with = if values.is_empty() { String::new() } else { format!(" for {}", values.join(", ")) };
-    let mut finding = Finding::new(&rules::MAY_FAIL, location(unit, checked), format!("May fail{with}: {what}"));
+    let mut finding =
+        Finding::new(&rules::MAY_FAIL, location(unit, checked), format!("The statement may fail{with}: {what}"));
     blame(unit, obligation, &mut finding);
     finding
 }

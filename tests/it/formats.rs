@@ -174,7 +174,7 @@ fn missing_files_and_modules_are_reported_once_in_text_output() {
     assert_eq!(count(&full, "[F004]"), 1, "{full}");
     assert_eq!(count(&full, "[F003]"), 1, "{full}");
     let end = "\
-Shown once, but found in more places (--format concise lists them all):
+Shown once, but found in more places (--format json lists them all):
        3  Module 'lost' is in none of the files
 ";
     assert!(full.contains("--> one.f90:1:1") && full.ends_with(end), "{full}");

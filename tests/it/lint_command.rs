@@ -62,7 +62,7 @@ fn calls_are_followed_into_other_files() {
 }
 
 #[test]
-fn notes_need_pedantic_except_in_formats_for_programs() {
+fn notes_need_pedantic_except_in_json() {
     let text = subroutine(&overruns("a", 1));
     let folder = Folder::with(&[("a.f90", &text), ("camfort.toml", "rules.A004 = \"note\"\n")]);
     let ran = folder.run(&["lint"]);
@@ -71,8 +71,20 @@ fn notes_need_pedantic_except_in_formats_for_programs() {
     let ran = folder.run(&["lint", "--pedantic"]);
     assert!(ran.output.starts_with("note[A004]") && ran.notes.ends_with("1 note\n"), "{}{}", ran.output, ran.notes);
     for format in ["json", "jsonl", "sarif", "github", "gitlab", "junit", "rdjsonl"] {
-        let output = folder.run(&["lint", "--format", format]).output;
-        assert!(output.contains("'a(4)'") || output.contains("&apos;a(4)"), "{format}: {output}");
+        let has_note = |arguments: &[&str]| folder.run(arguments).output.contains("is outside the bounds of");
+        assert_eq!(has_note(&["lint", "--format", format]), format.starts_with("json"), "{format}");
+        assert!(has_note(&["lint", "--format", format, "--pedantic"]), "{format}");
+    }
+}
+
+#[test]
+fn a_missing_module_is_one_note() {
+    let uses = |name: &str| format!("subroutine {name}\n{}  use ice\nend\n", "  use ocean\n".repeat(30));
+    let folder = Folder::with(&[("a.f90", &uses("a")), ("b.f90", &uses("b"))]);
+    for format in ["full", "concise", "github"] {
+        let ran = folder.run(&["lint", "-v", "--format", format]);
+        assert_eq!(ran.output.matches("F004").count(), 2, "{}", ran.output);
+        assert!(ran.notes.ends_with(" 2 notes\n"), "{}", ran.notes);
     }
 }
 

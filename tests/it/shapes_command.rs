@@ -8,7 +8,11 @@ fn assumptions_of_procedures_are_listed() {
                 if (m > 1) a(m) = 0\nend subroutine\n";
     let folder = Folder::with(&[("a.f90", text)]);
     let ran = folder.run(&["shapes", "--assumptions", "a.f90"]);
-    assert!(ran.output.contains("= subscript 1 of 'a(m)' within 1:size(a)  exact  A004  line 4"), "{}", ran.output);
+    assert!(
+        ran.output.contains("= subscript 1 of 'a(m)' must be within 1:size(a)  exact  A004  line 4"),
+        "{}",
+        ran.output
+    );
     let json = folder.run(&["shapes", "--assumptions", "--format", "json", "a.f90"]).output;
     let document: serde_json::Value = serde_json::from_str(&json).unwrap();
     assert_eq!(document["procedures"][0]["procedure"], "step");
@@ -22,7 +26,7 @@ fn undecided_checks_are_listed() {
                 if (all(a(1:n) > b(1:n)) .eqv. is_wide(n)) a(n + 1) = 0\nend subroutine\n";
     let folder = Folder::with(&[("a.f90", text)]);
     let ran = folder.run(&["shapes", "--undecided", "a.f90"]);
-    let line = "= subscript 1 of 'a(n+1)' within 1:n  undecided  A004  line 4  (depends on '";
+    let line = "= subscript 1 of 'a(n+1)' must be within 1:n  undecided  A004  line 4  (depends on '";
     assert!(ran.output.contains(line), "{}", ran.output);
     let json = folder.run(&["shapes", "--undecided", "--format", "json", "a.f90"]).output;
     let document: serde_json::Value = serde_json::from_str(&json).unwrap();

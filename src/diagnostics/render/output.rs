@@ -6,7 +6,8 @@
 //!
 //! A finding in an included file is produced once per including file. The document emits only the first of the findings
 //! with the same rule, location and message. The `full` format also shows a finding with an external cause, such as a
-//! missing module, only once, and counts the other occurrences at the end.
+//! missing module, only once, and counts the other occurrences at the end. If that finding is a note, then
+//! every format except JSON shows it once, and it counts as one note.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::fmt::Write;
@@ -54,6 +55,11 @@ pub enum Format {
 }
 
 impl Format {
+    /// Returns whether the format holds every finding, whatever its severity.
+    pub fn is_complete(self) -> bool {
+        matches!(self, Format::Json | Format::Jsonl)
+    }
+
     /// Returns whether the format is meant for a terminal. Other formats must not be mixed with any other output.
     pub fn is_for_people(self) -> bool {
         matches!(self, Format::Full | Format::Concise)
@@ -118,7 +124,7 @@ impl Causes {
         again.sort_by(|(left, _), (right, _)| right.cmp(left));
         let mut text = String::new();
         if !again.is_empty() {
-            text.push_str("Shown once, but found in more places (--format concise lists them all):\n");
+            text.push_str("Shown once, but found in more places (--format json lists them all):\n");
         }
         for (count, message) in again.iter().take(MAX_CAUSES) {
             let _ = writeln!(text, "{count:8}  {}", printable(message));
@@ -171,7 +177,7 @@ impl Reported {
         let (rule, at) = (finding.rule, &finding.location);
         let path = paths::below(&output.root, &at.path);
         let place = format!("{}:{}:{}:{}", at.start.line, at.start.column, at.end.line, at.end.column);
-        let text = finding.text();
+        let text = finding.identity();
         let parts = [rule.code.as_bytes(), path.as_os_str().as_encoded_bytes(), place.as_bytes(), text.as_bytes()];
         // NUL is an unambiguous separator, because codes, paths and locations cannot contain it.
         Reported {
@@ -207,14 +213,14 @@ impl Output {
         let findings = &report.findings;
         let mut selected: Vec<usize> =
             (0..findings.len()).filter(|&number| findings[number].severity >= self.lowest_severity).collect();
-        let mut causes = Vec::new();
-        if self.format == Format::Full {
-            let with_cause = selected.iter().filter_map(|&number| {
-                cause(&findings[number]).map(|cause| (number, cause, findings[number].message.clone()))
-            });
-            causes = with_cause.collect();
-            selected.retain(|&number| !self.causes.were_reported(&findings[number]));
-        }
+        let is_shown_once = |finding: &Finding| {
+            self.format == Format::Full || finding.severity == Severity::Note && !self.format.is_complete()
+        };
+        let with_cause = selected.iter().filter(|&&number| is_shown_once(&findings[number])).filter_map(|&number| {
+            cause(&findings[number]).map(|cause| (number, cause, findings[number].message.clone()))
+        });
+        let causes = with_cause.collect();
+        selected.retain(|&number| !(is_shown_once(&findings[number]) && self.causes.were_reported(&findings[number])));
         let each = |render: &mut dyn FnMut(&Finding) -> String| {
             let piece = |&number: &usize| Piece::of_finding(number, render(&findings[number]));
             DocumentContent::Pieces(selected.iter().map(piece).collect())
@@ -326,11 +332,12 @@ impl Document {
     /// If buffered output cannot be written to a temporary file.
     pub fn add(&mut self, rendered: Rendered) -> io::Result<Emitted> {
         let Rendered { findings, causes, content } = rendered;
-        let is_new: Vec<bool> = findings.iter().map(|finding| self.emitted.insert(finding.identity)).collect();
+        let mut is_new: Vec<bool> = findings.iter().map(|finding| self.emitted.insert(finding.identity)).collect();
         self.rules.extend(findings.iter().map(|finding| finding.rule));
         let mut is_shown = is_new.clone();
         for (number, cause, message) in causes {
             is_shown[number] = is_new[number] && self.causes.is_first(cause, message);
+            is_new[number] &= is_shown[number] || findings[number].severity > Severity::Note;
         }
         let passes = |piece: &Piece| piece.finding.is_none_or(|number| is_shown[number]);
         let mut text = String::new();

@@ -15,6 +15,7 @@ use super::model::Contrast;
 use super::reasons::AxisReason;
 use super::rules::WRONG_AXIS_ARGUMENT;
 use super::sites::{ArgumentSite, CallWithAxes, IndexOrigin, PassedValue, spelling};
+use super::uses::IndexUse;
 
 /// If at least this many calls in a file pass a value of an unexpected axis to the same dummy argument, the deviation
 /// counts as intended.
@@ -87,6 +88,26 @@ fn alternatives(call: &CallWithAxes) -> Option<(ConstructId, &str, Vec<usize>)> 
     let mut arguments: Vec<usize> = call.arguments.iter().map(identity).collect();
     arguments.sort_unstable();
     Some((construct, &call.callee, arguments))
+}
+
+/// Tests whether a call confirms the size of a declared dimension: it passes the array, and passes that size as the
+/// bound of the dummy array.
+pub(super) fn is_passed_with_size(file: &AxisFile<'_>, declared: &IndexUse<'_>) -> bool {
+    file.sites.calls.iter().any(|call| {
+        let dummies = file.model.signature(&call.callee).unwrap_or_default();
+        let (mut bounds, mut sizes) = (Vec::new(), Vec::new());
+        for argument in &call.arguments {
+            let Some(dummy) = dummy_for(dummies, argument.position, argument.keyword.as_deref()) else { continue };
+            match &argument.value {
+                PassedValue::Array(array, kept) if *array == declared.tuple.array => {
+                    bounds.extend(kept.iter().zip(&dummy.variables).find(|(at, _)| **at == declared.dimension));
+                }
+                PassedValue::Integer(size) if size.set == declared.index().set => sizes.extend(&dummy.variables),
+                PassedValue::Array(..) | PassedValue::Integer(_) | PassedValue::Element(_) => {}
+            }
+        }
+        bounds.iter().any(|(_, bound)| sizes.contains(bound))
+    })
 }
 
 fn bindings<'c>(file: &'c AxisFile<'_>, call: &'c CallWithAxes) -> Vec<AxisBinding<'c>> {

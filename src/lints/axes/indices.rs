@@ -197,6 +197,11 @@ impl<'t> IndexReader<'t> {
         if set == NO_VARIABLES && counter.is_none() {
             return opaque(span);
         }
+        // `do j = i, n` covers a triangle of a matrix, so it relates the axes of `i` and `n`.
+        if counter.is_some() && ends[0].variables.is_empty() && !ends[0].counters.is_empty() {
+            let (rows, columns) = (self.set_of(&ends[..1]), self.set_of(&ends[1..]));
+            self.sites.comparisons.push((self.unit, rows, columns));
+        }
         let is_base = |term: &BoundTerm| {
             ends[1].variables.iter().any(|other| other.variable == term.variable && other.is_negated == term.is_negated)
         };

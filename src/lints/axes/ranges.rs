@@ -9,6 +9,7 @@ use camfort_source::Span;
 use camfort_syntax::{StatementId, UnitId};
 use rustc_hash::FxHashMap;
 
+use super::arguments::is_passed_with_size;
 use super::dimension::{AxisBasis, common_axis};
 use super::file::AxisFile;
 use super::model::Contrast;
@@ -180,7 +181,10 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
             // An array is often declared with a maximum size in a unit that does not know the exact size.
             let knows_size =
                 |term: BoundTerm| self.fillers().contains_key(&self.pattern(range, term.span, used.expected.axis));
-            return (!only.is_some_and(knows_size)).then_some(AxisReason::Capacity);
+            if !only.is_some_and(knows_size) || is_growing_list(self.file, used) {
+                return Some(AxisReason::Capacity);
+            }
+            return is_passed_with_size(self.file, used).then_some(AxisReason::SizeOfDummy);
         }
         let is_prefix = range.counter.is_none() && range.ends[0].is_empty();
         let is_list = used.tuple.indices.len() == 1 || used.expected.basis != AxisBasis::Bounds;
@@ -219,6 +223,14 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
         let variables = terms(range).map(|(end, term)| (end, (term.span != gap).then_some(term.variable)));
         (range.unit, axis, variables.collect())
     }
+}
+
+/// Tests whether a counter that a loop advances by hand, as in `n = n + 1`, indexes a declared dimension.
+fn is_growing_list(file: &AxisFile<'_>, declared: &IndexUse<'_>) -> bool {
+    let sites = &file.sites;
+    let own = sites.tuples.iter().filter(|tuple| tuple.array == declared.tuple.array);
+    let indices = own.map(|tuple| tuple.indices[declared.dimension]).filter(|it| it.origin == IndexOrigin::Variable);
+    indices.flat_map(|index| &sites.sets[index.set]).any(|&variable| sites.variables[variable].is_running)
 }
 
 /// Returns the variables of a range, each with the bound in which it occurs: 0 for the first and 1 for the second.

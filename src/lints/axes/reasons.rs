@@ -16,6 +16,10 @@ camfort_diagnostics::reasons! {
         PlainStart => Note: "The lower bound is only assigned values such as 1 or 2, which are valid on every axis",
         ListPrefix => Note: "The section may select the used part of a list, whose capacity is unrelated to this bound",
         SquareMatrix => Note: "The array may be a square matrix for a transform along one axis",
+        SizeOfDummy => Note: "A procedure receives the array with this size, so it may use all of the array",
+
+        // X002
+        Diagonal => Note: "The loop has no index for the other axis, so it may be meant for the diagonal of a matrix",
 
         // X003
         FewAgree => Note: "Few other arguments of the call confirm the expected axis",

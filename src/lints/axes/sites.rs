@@ -52,8 +52,8 @@ pub(super) struct FileSites {
     /// The expressions that map one axis to another, such as `owner(t)` or `i + (j-1)*nx`. Each entry holds the unit,
     /// the variable set of the result and the variable set of one index.
     pub lookups: Vec<(UnitId, usize, usize)>,
-    /// For each test that relates two axes, such as `nx /= ny` or `a(i,j) == a(j,i)`: the unit and the variable sets of
-    /// the two sides.
+    /// For each test or loop that relates two axes, such as `nx /= ny`, `a(i,j) == a(j,i)` or `do j = i, ny`: the unit
+    /// and the variable sets of the two sides.
     pub comparisons: Vec<(UnitId, usize, usize)>,
     pub calls: Vec<CallWithAxes>,
     pub procedures: Vec<ProcedureSite>,

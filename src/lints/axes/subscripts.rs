@@ -6,6 +6,7 @@ use rustc_hash::FxHashSet;
 
 use super::dimension::AxisBasis;
 use super::file::AxisFile;
+use super::reasons::AxisReason;
 use super::rules::WRONG_AXIS_SUBSCRIPT;
 use super::sites::{IndexOrigin, RangeSite, TupleRole};
 use super::uses::{IndexSource, IndexUse, IndexUses, Suspect};
@@ -42,7 +43,8 @@ fn finding(file: &AxisFile<'_>, suspect: Suspect<'_>) -> Finding {
             format!("Subscript '{text}' is on a different axis from dimension {number} of '{array}'")
         }
     };
-    let mut finding = file.finding(&WRONG_AXIS_SUBSCRIPT, tuple.statement, suspect.doubt, message);
+    let doubt = suspect.doubt.or_else(|| is_diagonal(file, wrong).then_some(AxisReason::Diagonal));
+    let mut finding = file.finding(&WRONG_AXIS_SUBSCRIPT, tuple.statement, doubt, message);
     finding.concerns(&array);
     if partner.is_none() {
         finding.concerns(&text);
@@ -66,6 +68,18 @@ fn finding(file: &AxisFile<'_>, suspect: Suspect<'_>) -> Finding {
         file.suggest(&mut finding, tuple.statement, name, file.text(statement, counter));
     }
     finding
+}
+
+/// Tests whether a reference repeats a loop variable, as `a(i,i)` does, where no other index could have been meant:
+/// neither the enclosing loops nor the other subscripts in the loop are on the axis of the dimension.
+fn is_diagonal(file: &AxisFile<'_>, wrong: &IndexUse<'_>) -> bool {
+    let (sites, tuple) = (&file.sites, wrong.tuple);
+    let IndexOrigin::Counter(range, _) = wrong.index().origin else { return false };
+    let repeats = tuple.indices.iter().filter(|it| matches!(it.origin, IndexOrigin::Counter(own, _) if own == range));
+    let loops = std::iter::successors(tuple.outer, |&outer| sites.ranges[outer].outer).map(|it| sites.ranges[it].set);
+    let in_loop = sites.tuples.iter().filter(|other| other.outer == tuple.outer).flat_map(|other| &other.indices);
+    let mut sets = loops.chain(in_loop.map(|index| index.set));
+    repeats.count() > 1 && sets.all(|set| file.axis(set) != Some(wrong.expected.axis))
 }
 
 /// Adds to a finding the evidence for the axis of the wrongly indexed dimension.

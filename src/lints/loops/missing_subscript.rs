@@ -227,12 +227,33 @@ impl<'u, 't> LoopStore<'u, 't> {
             return None;
         }
         if self.varies(counted) || others.iter().any(|one| guards.contains(&one.position)) {
-            return Some(Vec::new());
+            return Some(Vec::from_iter(self.records_best(counted).then_some(LoopReason::SearchResult)));
         }
         // A constant erases the elements of earlier iterations. If the loop reads the array, it is only work space.
         let is_only_written = others.iter().all(|one| one.access == Access::Assigned);
         (guards.is_empty() && is_only_written && others.iter().any(is_element))
             .then(|| vec![LoopReason::InvariantValue])
+    }
+
+    /// Tests whether the assignment is in an IF construct that keeps a running best, as in `if (d < best) then;
+    /// best = d`. The condition reads a value that passes between the iterations, and that only this construct assigns.
+    fn records_best(&self, counted: &CountedLoop<'_>) -> bool {
+        let (unit, tree) = (self.unit, self.unit.file.tree);
+        let Some(&guard) = self.guards(counted).first().filter(|&&guard| guard != self.position) else { return false };
+        let is_in_branch = |position| tree.construct_of[unit.flow.statements[position]] == tree.construct_of[self.id];
+        let is_update = |store: &Mention<'_>| {
+            let is_subscript = |one: &&Mention<'_>| {
+                one.access != Access::Assigned && span_of(store.reference).encloses(span_of(one.reference))
+            };
+            let mut subscripts = unit.mentions.at(store.position).iter().filter(is_subscript);
+            is_in_branch(store.position) && subscripts.all(|one| self.is_invariant(one, counted))
+        };
+        unit.mentions.at(guard).iter().filter(|tested| tested.symbol != self.array.symbol).any(|tested| {
+            let key = ArrayKey::new(tested.symbol, &tested.reference.parts);
+            let in_loop = unit.mentions.within(&key, unit.body(counted.id));
+            let mut stores = in_loop.filter(|one| one.access == Access::Assigned).peekable();
+            stores.peek().is_some() && stores.all(is_update)
+        })
     }
 
     /// Returns an L003 finding if a scalar is assigned to a whole array or section inside the loops over its

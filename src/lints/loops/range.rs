@@ -1,7 +1,7 @@
 //! L004: the range of a DO loop is reversed, has its step in the wrong place, or has only one iteration.
 
-use camfort_diagnostics::Finding;
 use camfort_diagnostics::counts::counted as counted_noun;
+use camfort_diagnostics::{Finding, Location};
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
 use camfort_syntax::visit::Access;
@@ -58,9 +58,17 @@ pub(super) fn findings(unit: &LoopUnit<'_, '_>, counts: &RangeCounts) -> Vec<Fin
     let check = |counted| {
         misplaced_step(unit, counted)
             .or_else(|| reversed(unit, counted, counts))
+            .map(|finding| Finding { skipped_code: body_location(unit, counted), ..finding })
             .or_else(|| single_point(unit, counted))
     };
     written.filter_map(check).collect()
+}
+
+/// Returns the location of a loop without its DO statement, unless the loop ends in another file.
+fn body_location(unit: &LoopUnit<'_, '_>, counted: &CountedLoop<'_>) -> Option<Location> {
+    let ends = [counted.header, unit.flow.loops.loops[counted.id].last];
+    let [header, last] = ends.map(|id| unit.file.location(unit.file.tree.statements[id].span));
+    (header.path == last.path).then_some(Location { start: header.end, ..last })
 }
 
 fn range_span(counted: &CountedLoop<'_>) -> Span {

@@ -12,6 +12,7 @@ camfort_diagnostics::reasons! {
         // L002 and L003
         KeepsLastValue => Note: "The loop treats the other elements too, so this one may be meant for the last value",
         InvariantValue => Note: "The value is the same in every iteration, so resetting the array may be intended",
+        SearchResult => Note: "The loop searches for a best value, so only the iteration that finds it may matter",
 
         // L004
         DisabledLoop => Note: "The range is empty for all inputs, which is also a way to disable a loop",

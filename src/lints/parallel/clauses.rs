@@ -1,8 +1,9 @@
 //! Suggests corrections to the clauses of a directive.
 
+use std::collections::BTreeMap;
 use std::fmt;
 
-use camfort_diagnostics::{Finding, Severity, Suggestion};
+use camfort_diagnostics::{Finding, Suggestion};
 use camfort_semantics::names::SymbolId;
 use camfort_source::Span;
 use camfort_syntax::directives::{Clause, ParsedDirective};
@@ -65,43 +66,61 @@ impl From<Finding> for AdvisedFinding {
 /// Adds the advice to each finding, with a replacement if its preconditions hold.
 ///
 /// Findings of one rule and severity that change the same text share one replacement, which covers all their variables.
-/// Separate replacements would overlap, and a merged finding would fix only its first variable.
+/// Separate replacements would overlap, and a merged finding would fix only its first variable. They also share one
+/// `help:` line, which includes the variables whose replacement is withheld.
 pub(super) fn with_replacements(effects: &NestEffects<'_, '_, '_>, advised: Vec<AdvisedFinding>) -> Vec<Finding> {
     let (nest, file) = (effects.nest, effects.nest.file);
-    let (mut findings, mut edits) = (Vec::new(), Vec::<DirectiveEdit<'_, '_>>::new());
-    for AdvisedFinding { mut finding, advice } in advised {
+    let (mut findings, mut groups) = (Vec::new(), BTreeMap::<_, Vec<_>>::new());
+    for AdvisedFinding { finding, advice } in advised {
         if let Some(advice) = advice {
-            let construct = &nest.constructs[advice.construct];
-            finding.help(help(file, construct, &advice));
-            if let Some(edit) = DirectiveEdit::new(file, construct, &advice, &finding) {
-                finding.suggestions = vec![edit.suggestion(file)];
-                match ClauseChange::new(effects, &advice).obstacle() {
-                    Some(obstacle) => finding.withhold_replacement(&obstacle),
-                    None => {
-                        let position = edits.iter().position(|other| other.key == edit.key).unwrap_or(edits.len());
-                        edits.extend((position == edits.len()).then_some(edit));
-                        edits[position].members.push((findings.len(), advice));
-                    }
-                }
-            }
+            let start = DirectiveEdit::new(file, &nest.constructs[advice.construct], &advice).map(|it| it.span.start);
+            let key = (advice.construct, start, finding.rule, finding.severity);
+            groups.entry(key).or_default().push((findings.len(), advice));
         }
         findings.push(finding);
     }
-    for edit in edits {
-        let suggestion = edit.suggestion(file);
-        edit.members.iter().for_each(|&(index, _)| findings[index].suggestions = vec![suggestion.clone()]);
+    for ((construct, ..), members) in groups {
+        let construct = &nest.constructs[construct];
+        let all: Vec<&ClauseAdvice> = members.iter().map(|(_, advice)| advice).collect();
+        let obstacles: Vec<_> = all.iter().map(|advice| ClauseChange::new(effects, advice).obstacle()).collect();
+        let safe: Vec<_> = all.iter().zip(&obstacles).filter_map(|(&it, why)| why.is_none().then_some(it)).collect();
+        let suggestion = DirectiveEdit::new(file, construct, all[0]).map(|edit| edit.suggestion(file, &safe));
+        let help = help(file, construct, &all);
+        for (&(index, _), obstacle) in members.iter().zip(obstacles) {
+            let finding = &mut findings[index];
+            finding.help(&help);
+            finding.suggestions = Vec::from_iter(suggestion.clone());
+            if suggestion.is_none() {
+                finding.withheld = Some(file.location(construct.span));
+            } else if let Some(obstacle) = obstacle {
+                finding.withhold_replacement(&obstacle);
+            }
+        }
     }
     findings
 }
 
-fn help(file: &ParallelFile<'_>, construct: &ParallelConstruct<'_>, advice: &ClauseAdvice) -> String {
-    let (name, new) = (&advice.name, advice.clause.text(file, construct, &advice.name));
+fn help(file: &ParallelFile<'_>, construct: &ParallelConstruct<'_>, advice: &[&ClauseAdvice]) -> String {
     let place = if construct.directive.is_some() { "directive" } else { "DO statement" };
-    if is_moved(construct, advice.symbol) {
-        format!("remove '{name}' from its clause, and add '{new}' to the {place}")
-    } else {
-        format!("add '{new}' to the {place}")
+    let addition = format!("add '{}' to the {place}", new_clauses(file, construct, advice));
+    let moved: Vec<&str> = advice.iter().filter(|one| is_moved(construct, one.symbol)).map(|one| &*one.name).collect();
+    match moved[..] {
+        [] => addition,
+        [name] => format!("remove '{name}' from its clause, and {addition}"),
+        _ => format!("remove '{}' from their clause, and {addition}", moved.join("', '")),
     }
+}
+
+/// Returns the advised clauses, with the variables that need the same clause in one list.
+fn new_clauses(file: &ParallelFile<'_>, construct: &ParallelConstruct<'_>, advice: &[&ClauseAdvice]) -> String {
+    let mut clauses = Vec::new();
+    for (position, first) in advice.iter().enumerate() {
+        if advice[..position].iter().all(|earlier| earlier.clause != first.clause) {
+            let names: Vec<&str> = advice.iter().filter(|it| it.clause == first.clause).map(|it| &*it.name).collect();
+            clauses.push(first.clause.text(file, construct, names.join(", ")));
+        }
+    }
+    clauses.join(" ")
 }
 
 /// Tests whether a variable has to leave a clause that lists it. A data clause of OpenACC stays.
@@ -113,23 +132,16 @@ pub(super) fn is_moved(construct: &ParallelConstruct<'_>, symbol: SymbolId) -> b
 /// A change of one part of a directive, for any number of variables.
 struct DirectiveEdit<'c, 'f> {
     construct: &'c ParallelConstruct<'f>,
-    /// The replaced text, and the rule and severity of the findings.
-    key: (Span, &'static str, Severity),
+    /// The replaced text.
+    span: Span,
     /// The clause that the variables leave, or `None` if the new clauses are appended.
     old: Option<&'f Clause>,
-    /// The advice for each variable, with the index of its finding.
-    members: Vec<(usize, ClauseAdvice)>,
 }
 
 impl<'c, 'f> DirectiveEdit<'c, 'f> {
-    /// Creates an edit without variables. Returns `None` if the text comes from a macro, covers several lines, or names
+    /// Creates the edit for some advice. Returns `None` if the text comes from a macro, covers several lines, or names
     /// the variable only through its common block or a DO CONCURRENT locality.
-    fn new(
-        file: &ParallelFile<'_>,
-        construct: &'c ParallelConstruct<'f>,
-        advice: &ClauseAdvice,
-        finding: &Finding,
-    ) -> Option<Self> {
+    fn new(file: &ParallelFile<'_>, construct: &'c ParallelConstruct<'f>, advice: &ClauseAdvice) -> Option<Self> {
         let old = match construct.listed(advice.symbol).filter(|_| is_moved(construct, advice.symbol)) {
             Some(listed) => Some(listed.list.filter(|list| list.blocks.is_empty())?),
             None => None,
@@ -139,34 +151,18 @@ impl<'c, 'f> DirectiveEdit<'c, 'f> {
             Some(directive) => directive.is_from_macro,
             None => file.tree.is_from_macro(construct.statements.start),
         };
-        let key = (span, finding.rule.code, finding.severity);
-        (!is_from_macro && !file.text(span).contains(['\n', '\r'])).then(|| DirectiveEdit {
-            construct,
-            key,
-            old,
-            members: Vec::new(),
-        })
+        (!is_from_macro && !file.text(span).contains(['\n', '\r'])).then_some(DirectiveEdit { construct, span, old })
     }
 
-    fn suggestion(&self, file: &ParallelFile<'_>) -> Suggestion {
-        let advice = || self.members.iter().map(|(_, advice)| advice);
-        let mut clauses: Vec<String> = match self.old {
-            Some(old) => self.remainder(file, old).into_iter().collect(),
-            None => vec![String::new()],
-        };
-        for (position, first) in advice().enumerate() {
-            if advice().take(position).all(|earlier| earlier.clause != first.clause) {
-                let names: Vec<&str> =
-                    advice().filter(|one| one.clause == first.clause).map(|one| &*one.name).collect();
-                clauses.push(first.clause.text(file, self.construct, names.join(", ")));
-            }
-        }
-        Suggestion { location: file.location(self.key.0), replacement: clauses.join(" ") }
+    fn suggestion(&self, file: &ParallelFile<'_>, advice: &[&ClauseAdvice]) -> Suggestion {
+        let before = self.old.map_or(Some(String::new()), |old| self.remainder(file, old, advice));
+        let clauses: Vec<String> = before.into_iter().chain([new_clauses(file, self.construct, advice)]).collect();
+        Suggestion { location: file.location(self.span), replacement: clauses.join(" ") }
     }
 
     /// Returns the old clause without the variables that leave it, or `None` if none stays.
-    fn remainder(&self, file: &ParallelFile<'_>, old: &Clause) -> Option<String> {
-        let leaving = self.members.iter().filter_map(|(_, advice)| self.construct.listed(advice.symbol));
+    fn remainder(&self, file: &ParallelFile<'_>, old: &Clause, advice: &[&ClauseAdvice]) -> Option<String> {
+        let leaving = advice.iter().filter_map(|advice| self.construct.listed(advice.symbol));
         let leaving: Vec<u32> = leaving.map(|listed| listed.span.start).collect();
         let staying = old.items.iter().filter(|item| !leaving.contains(&item.span.start));
         let staying: Vec<String> = staying.map(|item| file.text(item.span)).collect();

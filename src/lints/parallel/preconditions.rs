@@ -44,7 +44,9 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
     pub(super) fn obstacle(&self) -> Option<String> {
         let name = &self.advice.name;
         let statements = &self.construct.statements;
-        Some(if !self.is_clause_allowed() {
+        Some(if matches!(self.advice.clause, NewClause::Reduction(_)) && self.construct.loops.is_empty() {
+            "the construct is not a loop, so the result may depend on the number of threads".to_owned()
+        } else if !self.is_clause_allowed() {
             "this kind of construct does not allow the clause, or not with all compilers".to_owned()
         } else if self.is_in_other_clause() {
             format!("another clause also names '{name}'")

@@ -17,6 +17,7 @@ use super::effects::NestEffects;
 use super::invariance::Invariance;
 use super::nest::{ConstructNest, SharingClause};
 use super::reasons::{ParallelReason, first_reason};
+use super::reduction::common_operator;
 use super::rules::{PRIVATE_NOT_INITIALISED, PRIVATE_VALUE_LOST};
 
 /// Returns the findings on the private variables of a unit's constructs.
@@ -236,7 +237,11 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
         let is_input = self.accesses.iter().all(|access| !access.kind.may_change());
         let construct = &self.nest.constructs[self.index];
         let can_share = self.nest.api == Some(DirectiveApi::OpenMp) && construct.has(&[Parallel, Teams]);
-        let clause = if is_input && can_share { NewClause::Shared } else { NewClause::FirstPrivate };
+        let clause = match common_operator(self.nest, self.accesses.iter().copied()) {
+            Some(operator) if read.variable.components.is_empty() => NewClause::Reduction(operator),
+            _ if is_input && can_share => NewClause::Shared,
+            _ => NewClause::FirstPrivate,
+        };
         // The region may be meant to set the variable itself.
         finding.has_other_repairs = definition.is_none() && !is_input;
         AdvisedFinding { finding, advice: Some(self.advice(name, clause)) }

@@ -1,16 +1,25 @@
-//! Recognises the assignments of a reduction, such as `s = s + x` and `s = max(s, x)`.
+//! Recognises the assignments of a reduction, such as `s = s + x`, `s = max(s, x)` and `if (x > s) s = x`.
 
 use camfort_semantics::names::PartClass;
 use camfort_semantics::values::accesses::{AccessKind, DataAccess};
-use camfort_syntax::forms::unparenthesised;
+use camfort_syntax::forms::{form, unparenthesised};
 use camfort_syntax::intrinsics::{self, ResultType};
 use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, LiteralKind, StatementId, StatementKind};
 
 use super::file::ParallelFile;
 use super::nest::ConstructNest;
 
+/// Returns the operator if all accesses to a variable are parts of one kind of reduction.
+pub(super) fn common_operator<'a>(
+    nest: &ConstructNest<'_, '_>,
+    mut accesses: impl Iterator<Item = &'a DataAccess>,
+) -> Option<&'static str> {
+    let operator = reduction_operator(nest, accesses.next()?)?;
+    accesses.all(|access| reduction_operator(nest, access) == Some(operator)).then_some(operator)
+}
+
 /// Returns the operator if an access is part of an assignment that has the form of a reduction.
-pub(super) fn reduction_operator(nest: &ConstructNest<'_, '_>, access: &DataAccess) -> Option<&'static str> {
+fn reduction_operator(nest: &ConstructNest<'_, '_>, access: &DataAccess) -> Option<&'static str> {
     let (file, value) = (nest.file, assigned_value(nest.file, access.statement)?);
     let mut own =
         nest.unit.within(access.statement..=access.statement).iter().filter(|one| one.variable == access.variable);
@@ -19,6 +28,16 @@ pub(super) fn reduction_operator(nest: &ConstructNest<'_, '_>, access: &DataAcce
         return None;
     }
     let is_variable = |operand: &Expression| operand.span == read.span;
+    if let StatementKind::If { condition, .. } = &file.tree.statements[access.statement].kind
+        && let ExpressionKind::Binary(test) = &condition.kind
+        && let [(comparison, second)] = &test.rest[..]
+        && test.operands().any(is_variable)
+        && test.operands().any(|operand| form(operand) == form(value))
+    {
+        let is_less = matches!(comparison, BinaryOperator::Less | BinaryOperator::LessEqual);
+        let is_greater = matches!(comparison, BinaryOperator::Greater | BinaryOperator::GreaterEqual);
+        return (is_less || is_greater).then_some(if is_less == is_variable(second) { "min" } else { "max" });
+    }
     if let ExpressionKind::Reference(function) = &value.kind {
         let name = ["max", "min"].into_iter().find(|&name| name == file.tree.names.text(function.parts[0].name.name));
         return name.filter(|_| function.arguments().filter_map(|argument| argument.expression()).any(is_variable));

@@ -132,7 +132,7 @@ subroutine rescale(n, a, b)
 end subroutine
 ",
     ),
-    fix: Some("Move the variable to a FIRSTPRIVATE clause"),
+    fix: Some("Move the variable to a FIRSTPRIVATE, SHARED or REDUCTION clause"),
     ..PARALLEL_RULE
 };
 

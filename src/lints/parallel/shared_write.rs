@@ -11,7 +11,7 @@ use super::effects::{CertainAccess, NestEffects};
 use super::invariance::Invariance;
 use super::private::read_after;
 use super::reasons::{ParallelReason, first_reason};
-use super::reduction::reduction_operator;
+use super::reduction::common_operator;
 use super::rules::SHARED_WRITE;
 use super::uniform::UniformValues;
 
@@ -148,6 +148,15 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         read_after(self.effects, self.construct, self.write.data.variable.symbol).is_some()
     }
 
+    /// Tests whether a construct around the write has DEFAULT(NONE), and no clause names the variable.
+    fn lacks_required_clause(&self) -> bool {
+        let nest = self.effects.nest;
+        let around = || nest.chain(Some(self.construct)).map(|index| &nest.constructs[index]);
+        let mut defaults = around().filter_map(|construct| construct.clause("default")?.references().next());
+        defaults.any(|word| nest.file.directives.names.text(word.parts[0].name.name) == "none")
+            && around().all(|construct| construct.listed(self.write.data.variable.symbol).is_none())
+    }
+
     /// Returns the finding, lowered by `reason` if there is one.
     pub(super) fn finding(&self, reason: Option<ParallelReason>) -> AdvisedFinding {
         let (nest, file) = (self.effects.nest, self.effects.nest.file);
@@ -156,12 +165,12 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         let site = inner.unwrap_or(&self.write.data);
         let name = file.name(site);
         let writers = if construct.loops.is_empty() { "all threads" } else { "several parallel iterations" };
-        let mut finding = file.finding(
-            &SHARED_WRITE,
-            reason,
-            (site.statement, &name),
-            format!("'{name}' is shared, but {writers} write it"),
-        );
+        let message = if inner.is_none() && self.lacks_required_clause() {
+            format!("'{name}' is in no clause, which DEFAULT(NONE) forbids, and {writers} write it")
+        } else {
+            format!("'{name}' is shared, but {writers} write it")
+        };
+        let mut finding = file.finding(&SHARED_WRITE, reason, (site.statement, &name), message);
         let label = match &self.conflict.iterations {
             [first, second] if !first.is_empty() => format!("written for {first} and for {second}"),
             _ => "written without protection".to_owned(),
@@ -197,10 +206,8 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         if !write.variable.components.is_empty() {
             return None;
         }
-        let operators: Option<Vec<_>> =
-            self.accesses.iter().map(|access| reduction_operator(nest, &access.data)).collect();
-        if let Some(operators) = operators.filter(|operators| operators.iter().all(|one| *one == operators[0])) {
-            return Some(NewClause::Reduction(operators[0]));
+        if let Some(operator) = common_operator(nest, self.accesses.iter().map(|access| &access.data)) {
+            return Some(NewClause::Reduction(operator));
         }
         let is_temporary = self.accesses[0].is_write() && self.reads().next().is_some();
         let can_keep_last = nest.api == Some(DirectiveApi::OpenMp)

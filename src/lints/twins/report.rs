@@ -125,10 +125,13 @@ fn evidence(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Vec<Str
     let changes = comparison.substitution.sites.iter().map(|(change, _)| comparison.own_sites(change.sites));
     let describe = |sites: [SiteId; 2]| {
         let [old, new] = sites.map(|site| quoted(context, suspicion, site));
-        format!("'{old}' becomes '{new}'")
+        // A number may be the value of a macro such as `__LINE__`, which is the same in the source.
+        let site = context.site(sites[0]);
+        let may_be_macro = site.kind == SiteKind::Number && context.tree.is_from_macro(site.statement);
+        (!may_be_macro && !old.eq_ignore_ascii_case(&new)).then(|| format!("'{old}' becomes '{new}'"))
     };
     let listed: Vec<String> =
-        changes.filter(|[_, copy]| *copy != suspicion.suspect).take(MAX_LISTED_CHANGES).map(describe).collect();
+        changes.filter(|[_, copy]| *copy != suspicion.suspect).filter_map(describe).take(MAX_LISTED_CHANGES).collect();
     if !listed.is_empty() {
         remarks.push(format!("Between the two marked twins, {}", listed.join(", ")));
     }

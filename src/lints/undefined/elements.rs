@@ -109,8 +109,25 @@ impl<'a> ArrayRead<'_, 'a> {
             let doubts = is_undefined.then(|| self.doubts(&face, &premise, solver))??;
             let mut finding = self.report(&face, choice[0]);
             doubts.into_iter().for_each(|doubt| finding.lower(doubt));
+            if choice.iter().any(|&shortfall| self.may_fill_as_vector(shortfall)) {
+                finding.lower(UndefinedReason::FilledAsVector);
+            }
             Some(finding)
         })
+    }
+
+    /// Returns whether a write such as `a(i,1,1)` may reach the missing columns through its first subscript. Its loop
+    /// must be limited neither by the declared bound nor by the range that is read.
+    fn may_fill_as_vector(&self, shortfall: Shortfall<'_>) -> bool {
+        let (unit, subscripts) = (self.variable.unit, &shortfall.write.subscripts);
+        let AccessSubscript::Index(index) = &subscripts[0] else { return false };
+        let Some(last) = unit.hull(&subscripts[0], None).upper.filter(|last| last != index) else { return false };
+        let may_exceed = |limit: &Term| last.distance_from(limit).is_none_or(|excess| excess > 0);
+        let is_at_start = |at: usize| ends(&subscripts[at]).1 == self.declared[at].lower.as_ref();
+        shortfall.dimension > 0
+            && (1..=shortfall.dimension).all(is_at_start)
+            && self.declared[0].upper.as_ref().is_some_and(may_exceed)
+            && unit.hull(&self.subscripts[0], None).upper.as_ref().is_some_and(may_exceed)
     }
 
     /// Returns whether the assumed sizes allow a write to run. They do not if it belongs to a case such as `n == 3`.

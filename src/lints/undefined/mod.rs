@@ -13,6 +13,7 @@
 //! their values. An error or warning is therefore checked again, treating the constants of other scopes as unknown.
 
 mod allocation;
+mod callers;
 mod conditional;
 mod elements;
 mod module_data;
@@ -69,6 +70,8 @@ impl Family for Undefined {
                     finding.lower(UndefinedReason::DeadDefinition);
                 } else if is_certain(&finding) && !is_confirmed() {
                     finding.lower(UndefinedReason::DependsOnConstant);
+                } else if finding.severity == Severity::Error && callers::may_provide_value(file, unit, variable) {
+                    finding.lower(UndefinedReason::CallersValue);
                 }
                 findings.push(finding);
             }
@@ -90,9 +93,10 @@ fn is_certain(finding: &Finding) -> bool {
 /// Returns the most certain finding about a variable.
 fn check(variable: &TrackedVariable<'_>, solver: &mut ConditionSolver) -> Option<Finding> {
     let not_allocated = allocation::finding(variable, solver);
-    // A string that is allocated with length 0 needs no value.
+    // An empty string or array needs no value.
     let is_deferred = |type_: SymbolType| type_.is_character() && type_.length.is_none();
-    let may_be_empty = variable.symbol.is_allocatable && variable.symbol.type_.is_some_and(is_deferred);
+    let may_be_empty = variable.symbol.is_allocatable
+        && (variable.symbol.type_.is_some_and(is_deferred) || variable.is_allocated_empty());
     if not_allocated.is_some() || !variable.is_undefined_on_entry || may_be_empty {
         return not_allocated;
     }

@@ -131,7 +131,9 @@ fn report(variable: &TrackedVariable<'_>, read: &DataAccess) -> Finding {
         finding.lower(doubt);
     }
     let first_write = variable.writes.first().map(|&write| variable.accesses[write]);
-    if variable.symbol.is_dummy {
+    if let Some(write) = variable.skipped_definition().filter(|write| write.statement < read.statement) {
+        finding.cite(variable.location(write.span), "this definition is never executed");
+    } else if variable.symbol.is_dummy {
         variable.cite_declaration(&mut finding, "INTENT(OUT) makes it undefined on entry");
         finding.help(format!("declare '{name}' with INTENT(INOUT) if the caller provides its value"));
     } else if let Some(write) = first_write.filter(|write| write.statement > read.statement) {

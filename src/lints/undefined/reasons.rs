@@ -7,6 +7,8 @@ camfort_diagnostics::reasons! {
         MaskedValue => Warning: "A mask may make the value irrelevant",
         ReadByCallee => Warning: "The called procedure reads the value, but its results may not depend on it",
         ModuleVariable => Warning: "Most compilers set module variables to zero, and the code may rely on that",
+        CallersValue => Warning: "Most compilers leave the caller's value in an INTENT(OUT) argument, and no call in \
+            this file passes an undefined variable",
         OnlyPassed => Note: "The called procedure is not known to read the value",
         MayBeForeign => Note: "The name is neither declared nor assigned, so it may be a macro or a variable of a \
             host procedure in another file",
@@ -20,6 +22,7 @@ camfort_diagnostics::reasons! {
         MaskedElements => Note: "A mask or a test of the data may exclude the undefined elements",
         WholeDimension => Note: "The statement reads a whole dimension, which may include a halo that nothing uses",
         OnlyCopied => Note: "The undefined elements are only copied to a local variable, whose users may skip them",
+        FilledAsVector => Note: "The definition may run beyond its first column, and fill the array as one long vector",
 
         // Several rules
         DeadDefinition => Note: "Code that never runs sets this variable, so this statement may never run either",

@@ -128,6 +128,28 @@ impl<'a> TrackedVariable<'a> {
         own.any(|access| access.kind.may_change() && access.guard == Condition::False)
     }
 
+    /// Returns the first definition that is never executed.
+    pub(super) fn skipped_definition(&self) -> Option<&'a DataAccess> {
+        let mut own = self.unit.accesses.iter().filter(|access| access.variable.symbol == self.id);
+        own.find(|access| access.kind.may_write() && is_dead(self.unit, access))
+    }
+
+    /// Tests whether ALLOCATE only ever gives the array an extent of 0. Any elements then come from assignments to the
+    /// whole array, which define them.
+    pub(super) fn is_allocated_empty(&self) -> bool {
+        let is_empty = |access: &&DataAccess| {
+            let id = access.statement;
+            let StatementKind::Allocate { objects, .. } = self.tree.statements[id].kind.executed() else {
+                return false;
+            };
+            let own = objects.iter().filter(|object| object.parts[0].name.name == self.symbol.name);
+            let mut extents = own.flat_map(|object| object.arguments()).filter_map(|extent| extent.expression());
+            extents.any(|extent| self.resolved.constant(self.tree, id, extent) == Some(0))
+        };
+        let mut allocations = self.accesses.iter().filter(|access| access.kind == AccessKind::Allocate).peekable();
+        allocations.peek().is_some() && allocations.all(is_empty)
+    }
+
     /// Returns the reason why a copy of the undefined variable, as in `old = x`, may never be used. Returns `None` if
     /// there is no such reason, or if the read is not a plain copy.
     pub(super) fn idle_copy(&self, read: &DataAccess) -> Option<UndefinedReason> {

@@ -1,5 +1,6 @@
 //! The findings of the front end: unparsed statements, missing files and modules, and guessed source forms.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::{Finding, Location, Rule, paths, rules};
@@ -122,9 +123,12 @@ fn summarised(tree: &Tree, found: Vec<UnplacedFinding>) -> Vec<Finding> {
     for rule in rules::ALL {
         let mut of_rule: Vec<&UnplacedFinding> = found.iter().filter(|found| found.rule == *rule).collect();
         if of_rule.len() > MAX_OF_A_RULE {
-            // Notes must not displace warnings.
-            let (warnings, notes): (Vec<_>, Vec<_>) = of_rule.iter().partition(|found| found.doubt.is_none());
-            of_rule = [warnings, notes].concat();
+            // Neither notes nor repeated causes may displace a warning.
+            let mut causes = BTreeSet::new();
+            let (first, rest): (Vec<&UnplacedFinding>, Vec<_>) = of_rule.into_iter().partition(|found| {
+                found.doubt.is_none() && found.cause.clone().is_none_or(|cause| causes.insert(cause))
+            });
+            of_rule = [first, rest].concat();
         }
         for UnplacedFinding { rule, span, message, cause, help, doubt } in of_rule.iter().take(MAX_OF_A_RULE) {
             let mut finding = Finding::new(rule, Location::from_span(&tree.source.texts, *span), message.clone());

@@ -60,7 +60,7 @@ impl<'c> CallSubstitution<'c> {
 
     /// Translates the callee's furthest accesses to a dummy array into the caller's terms. Omits the accesses that the
     /// arguments of this call rule out.
-    fn accesses(&mut self, point: &mut Point<'_, '_>, footprint: &Footprint) -> Vec<LastAccess> {
+    pub fn accesses(&mut self, point: &mut Point<'_, '_>, footprint: &Footprint) -> Vec<LastAccess> {
         let bound = footprint.ends.iter().filter_map(|access| {
             let guard = self.condition(point, &access.guard).filter(|guard| *guard != Condition::False)?;
             Some(LastAccess { position: self.term(point, &access.position)?, guard })
@@ -315,15 +315,17 @@ pub struct ExplicitArgument<'a> {
 
 /// Returns the furthest accesses in the callee's [`Footprint`] for the argument at `position`, in the caller's terms.
 /// The list is empty if the callee is unknown. Returns `None` if the argument is not passed by sequence association;
-/// the callee then sees exactly the actual argument.
+/// the callee then sees exactly the actual argument. `is_string` says whether the argument is a scalar string.
 pub fn passed_footprint(
     point: &mut Point<'_, '_>,
     call: &ProcedureCall<'_>,
     position: usize,
+    is_string: bool,
 ) -> Option<Vec<LastAccess>> {
     let Some(callee) = call.callee() else { return Some(Vec::new()) };
     let at = (*callee.positions(call.site).get(position)?)?;
-    let dummy = callee.dummies.get(at).filter(|dummy| dummy.is_explicit)?;
+    let dummy =
+        callee.dummies.get(at).filter(|dummy| dummy.is_explicit || is_string && dummy.string_length().is_some())?;
     let mut binding = CallSubstitution::new(callee, call.site);
     Some(binding.accesses(point, &dummy.footprint))
 }

@@ -124,10 +124,12 @@ impl<'t> SymbolicUnit<'t> {
             let is_last = at + 1 == rank;
             dimensions.push(match dimension {
                 DimensionSpec::Explicit(lower, upper) => {
-                    let is_one = lower.is_none() && is_last && has_open_end;
+                    let has_default_lower = lower.is_none();
                     let lower = lower.as_ref().map_or(Some(constant(1)), &mut bound)?;
                     let upper = bound(upper)?;
-                    let is_open = is_one && upper.as_constant() == Some(1);
+                    // Old code writes `x(1)` for `x(*)`, and `x(0:1)` for `x(0:*)`. But `u(n,0:1)` has two time levels.
+                    let has_usual_start = has_default_lower || rank == 1 && lower.as_constant() == Some(0);
+                    let is_open = is_last && has_open_end && has_usual_start && upper.as_constant() == Some(1);
                     let made = explicit_dimension(lower, upper)?;
                     if is_open { DimensionBounds { upper: None, ..made } } else { made }
                 }

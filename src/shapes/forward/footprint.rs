@@ -1,7 +1,8 @@
 //! How far a procedure is known to access each of its dummy arrays.
 //!
 //! A dummy array is often declared larger than any statement needs. An actual argument that is smaller than the
-//! declaration then does no harm, so a caller must know which elements the procedure really uses.
+//! declaration then does no harm, so a caller must know which elements the procedure really uses. A scalar string
+//! of constant length counts as an array of characters.
 
 use camfort_math::symbolic::{Condition, Term, difference};
 use camfort_semantics::names::SymbolId;

@@ -74,6 +74,18 @@ pub enum Subject {
 }
 
 impl Subject {
+    /// Returns the values that a message about the subject shows.
+    pub fn terms(&self) -> Vec<&Term> {
+        match self {
+            Subject::Subscript(subscript) => {
+                [&subscript.value, &subscript.lower].into_iter().chain(&subscript.upper).collect()
+            }
+            Subject::Shapes { left, right, .. } => vec![&left.1, &right.1],
+            Subject::Sizes { there, needed } => vec![&there.number, &needed.number],
+            Subject::Callee { .. } => Vec::new(),
+        }
+    }
+
     /// Returns the code that a message about the subject quotes.
     pub fn quoted(&self) -> Vec<&str> {
         match self {
@@ -173,7 +185,7 @@ pub struct StatementObligations {
     pub arrays: Vec<NamedArray>,
     /// Behaviour that does not make the program fail but is probably unintended.
     pub anomalies: Vec<Anomaly>,
-    /// The statement's references to dummy arrays of explicit shape or assumed size.
+    /// The statement's references to dummy arrays of explicit shape or assumed size, and to dummy strings.
     pub accesses: Vec<DummyAccess>,
 }
 

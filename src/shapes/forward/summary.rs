@@ -209,8 +209,15 @@ pub struct DummySummary {
     /// The dummy argument's dimensions, if it is an array whose shape is known.
     pub dimensions: Option<Vec<DimensionBounds>>,
     /// The part of the array that the procedure is known to access, for a dummy array of explicit shape or assumed
-    /// size.
+    /// size, or for a string of constant length.
     pub footprint: Footprint,
+}
+
+impl DummySummary {
+    /// Returns the length of the dummy argument if it is a scalar string of constant length.
+    pub fn string_length(&self) -> Option<i64> {
+        self.type_.filter(|type_| type_.is_character() && !self.is_explicit && self.dimensions.is_none())?.length
+    }
 }
 
 /// A precondition of a procedure: a condition that must hold on entry, or else the procedure fails.
@@ -246,7 +253,7 @@ impl Assumption {
         let left = texts.len().saturating_sub(MAX_TEXTS);
         texts.truncate(MAX_TEXTS);
         let more = if left > 0 { format!(" and {left} more") } else { String::new() };
-        let mut text = texts.join(", ");
+        let mut text = texts.join(" and ");
         if limits::exceeds!(text.len(), MAX_QUOTED_LENGTH) {
             text.replace_range(text.floor_char_boundary(MAX_QUOTED_LENGTH).., "...");
         }

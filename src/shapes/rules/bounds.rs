@@ -88,7 +88,8 @@ pub(crate) static SUBSTRING_OUT_OF_BOUNDS: Rule = Rule {
     explanation: "\
 **What it does.** Reports a substring that starts before the first character or ends after the last character of its
 string. An empty substring may have any bounds. The rule also reports a character argument that is shorter than the
-declared length of its dummy argument. Only constant lengths are checked.
+declared length of its dummy argument. That finding is a note unless the procedure is known to access the missing
+characters. Only constant lengths are checked.
 
 **Why it matters.** The program reads or overwrites the memory next to the string. Declare a dummy argument with
 `len=*` to accept any length.",

@@ -180,6 +180,10 @@ fn arguments<'i>(cx: &ParseContext<'_>, syntax: ClauseSyntax, input: Input<'i>, 
             ClauseItem::Value(value) => clause.items.push(value),
         }
     }
+    let is_closed = length < input.len();
+    if is_closed && word_length(blank(rest)) > 0 {
+        return fail(rest, ",");
+    }
     let has_step = syntax == ClauseSyntax::VariablesFirst && rest.starts_with(b":");
     Ok((if has_step { &input[length..] } else { rest }, ()))
 }

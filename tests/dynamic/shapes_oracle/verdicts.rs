@@ -99,7 +99,7 @@ pub fn verdicts(text: &str, name: &str) -> Verdicts {
     for finding in analyse::<Shapes>(&view, options).findings {
         let line = finding.location.start.line as usize;
         found.told.push(format!("{line} {}: {}", finding.rule.code, finding.message));
-        if let Some(condition) = unequal(&finding.message) {
+        if let Some(condition) = unequal(&finding.message).or_else(|| finding.remarks().find_map(unequal)) {
             found.counting.entry(line).or_default().condition = Some(condition);
         }
         found.examples.extend(example(&finding.message).map(|sizes| (line, sizes)));
@@ -137,7 +137,7 @@ fn of_dump(dump: &str) -> BTreeMap<usize, Verdict> {
 
 /// Returns the negation of the equality in a message.
 fn unequal(message: &str) -> Option<String> {
-    let rest = message.strip_prefix("Correct only if the extent")?;
+    let (_, rest) = message.split_once("correct only if the extent")?;
     let (_, rest) = rest.split_once('\'')?;
     let (array, rest) = rest.split_once('\'')?;
     let numbers: Vec<&str> =
@@ -154,7 +154,7 @@ fn unequal(message: &str) -> Option<String> {
 
 /// Returns the values of an example, if it mentions only arguments.
 fn example(message: &str) -> Option<[i64; 4]> {
-    let values = message.strip_prefix("May fail for ")?.split(": ").next()?;
+    let values = message.strip_prefix("The statement may fail for ")?.split(": ").next()?;
     let mut sizes = [3, 3, 3, 1];
     for value in values.split(", ") {
         let (name, number) = value.split_once(" = ")?;

@@ -254,6 +254,17 @@ fn file_local_rules_run_at_each_edit_and_have_quick_fixes() {
 }
 
 #[test]
+fn missing_modules_are_one_diagnostic() {
+    let folder = Folder::with(&[("a.f90", "end\n")]);
+    let path = folder.path("a.f90");
+    let mut editor = Editor::start(&folder, Value::Null);
+    editor.open(&path, "subroutine s\n  use ocean\n  use ice\nend\nsubroutine t\n  use ocean\nend\n");
+    let messages: Vec<Value> = editor.diagnostics(&path, 1).iter().map(|one| one["message"].clone()).collect();
+    assert_eq!(messages, ["Module 'ocean' was not found\nModule 'ice' was not found"]);
+    editor.stop();
+}
+
+#[test]
 fn inactive_branches_have_diagnostics() {
     let folder = Folder::with(&[("a.F90", "end\n")]);
     let path = folder.path("a.F90");

@@ -8,7 +8,7 @@ use camfort_solve::conditions::{ConditionSolver, Model, Satisfiable};
 use super::verdict::CheckedStatement;
 use crate::forward::entry::EntryValues;
 use crate::forward::exits::UnitExits;
-use crate::forward::store::{Facts, ValueStore, truths};
+use crate::forward::store::{FactOrigin, Facts, ValueStore, truths};
 use crate::forward::unit::SymbolicUnit;
 
 /// Decides the obligations of a unit. It borrows the parts of the unit that this needs.
@@ -41,6 +41,24 @@ impl ObligationChecker<'_> {
     /// Returns the definitions and facts about the variables of the given conditions.
     pub(super) fn known_of(&mut self, conditions: &[Condition], with_facts: bool) -> Vec<Condition> {
         self.store.known_of(conditions, with_facts.then_some(&*self.facts))
+    }
+
+    /// Returns the origins of a minimal set of facts that contradict the given conditions, in source order.
+    pub(super) fn contradicting_facts(&mut self, conditions: &[Condition]) -> Vec<FactOrigin> {
+        let mut question = self.with_known(conditions.iter().cloned(), true);
+        if !self.solver.is_impossible(&question) {
+            return Vec::new();
+        }
+        let mut needed = BTreeSet::new();
+        for at in (conditions.len()..question.len()).rev() {
+            let Some(origin) = self.facts.origin(&question[at]) else { continue };
+            let fact = question.remove(at);
+            if !self.solver.is_impossible(&question) {
+                question.push(fact);
+                needed.insert(origin);
+            }
+        }
+        needed.into_iter().collect()
     }
 
     /// Returns the value of a term, if a condition determines it uniquely.

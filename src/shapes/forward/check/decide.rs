@@ -79,6 +79,7 @@ pub fn check_statement(
         parts: Vec::new(),
         anomalies: Vec::new(),
         verdict: Verdict::Holds,
+        earlier: Vec::new(),
         counterexample: None,
         arrays: Vec::new(),
         proviso: None,
@@ -135,7 +136,7 @@ impl ObligationChecker<'_> {
         if wants_examples && matches!(checked.verdict, Verdict::Assumed) {
             checked.counterexample = self.counterexample(checked);
         }
-        facts.into_iter().for_each(|(reached, what)| self.facts.add(reached, what));
+        facts.into_iter().for_each(|(at, (reached, what))| self.facts.add(reached, what, (checked.statement, at)));
     }
 
     /// Finds the statement's obligations that do not always hold, and stores their indices in `judged.open`.
@@ -171,7 +172,8 @@ impl ObligationChecker<'_> {
         for anomaly in anomalies {
             let reached = Condition::all([reached.clone(), anomaly.guard.clone()]);
             let there = self.with_known([reached.clone()], true);
-            let meant = self.with_known([reached.clone(), anomaly.meant.clone()], true);
+            // A fact may come from a faulty statement, so it can excuse an anomaly but cannot establish one.
+            let meant = self.with_known([reached.clone(), anomaly.meant.clone()], false);
             let is_certain = self.solver.is_impossible(&meant) && !self.solver.is_impossible(&there);
             if is_certain && self.gap(&reached, std::slice::from_ref(&anomaly.meant)).is_none() {
                 certain.push(anomaly);
@@ -212,13 +214,13 @@ impl ObligationChecker<'_> {
         premises
     }
 
-    /// Sets the verdict and returns the facts that hold after the statement.
+    /// Sets the verdict and returns the facts that hold after the statement, each with the index of its obligation.
     fn decide(
         &mut self,
         checked: &mut CheckedStatement,
         operands: &[Term],
         arrays: &CandidateArrays,
-    ) -> Vec<Implication> {
+    ) -> Vec<(usize, Implication)> {
         checked.verdict = Verdict::Assumed;
         let asked = self.instantiate_open(checked, &checked.reached, CalleeStops::Possible);
         let spoken_of: Vec<Condition> = asked
@@ -227,7 +229,7 @@ impl ObligationChecker<'_> {
             .collect();
         let context = self.store.relevant(&checked.reached, &spoken_of);
         let binding = asked.iter().filter(|one| checked.obligations[one.number].tolerance.is_none());
-        let facts = binding.flat_map(|one| one.facts(&checked.reached)).collect();
+        let facts = binding.flat_map(|one| one.facts(&checked.reached).map(|fact| (one.number, fact))).collect();
         let guards: Vec<Condition> = asked.iter().map(|one| one.guard.clone()).collect();
         let (parts, has_all) = together(&asked);
         checked.parts = parts.clone();
@@ -256,6 +258,7 @@ impl ObligationChecker<'_> {
         if !can_hold {
             let together = self.premises(&context, operands, &own);
             if let Some(verdict) = self.contradicting(&together, &parts, &guarded) {
+                checked.earlier = self.contradicting_facts(&[together, parts].concat());
                 checked.verdict = verdict;
                 return Vec::new();
             }
@@ -266,6 +269,10 @@ impl ObligationChecker<'_> {
         let equality = forced.or_else(|| self.equality_at_last(checked, &premises, arrays));
         if let Some(equality) = equality {
             let gap = self.gap_of_equality(&guarded, &parts, &equality.condition());
+            if gap.is_none() {
+                premises.extend([checked.reached.clone(), equality.condition().not()]);
+                checked.earlier = self.contradicting_facts(&[premises, parts].concat());
+            }
             checked.verdict = gap.map_or(Verdict::OnlyIf(equality), Verdict::Undecided);
         }
         facts

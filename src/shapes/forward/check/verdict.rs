@@ -7,7 +7,7 @@ use camfort_syntax::StatementId;
 
 use crate::forward::obligation::{Anomaly, NamedArray, Obligation, Subject};
 use crate::forward::region::LoopRegionId;
-use crate::forward::store::{Instance, Places};
+use crate::forward::store::{FactOrigin, Instance, Places};
 
 /// The result of checking a statement.
 #[derive(Clone, Debug)]
@@ -79,6 +79,8 @@ pub struct CheckedStatement {
     pub anomalies: Vec<Anomaly>,
     /// The verdict.
     pub verdict: Verdict,
+    /// The obligations of earlier statements on which the verdict rests. The fault may lie in any of them.
+    pub earlier: Vec<FactOrigin>,
     /// The index of an unproved obligation, and values for which it fails.
     pub counterexample: Option<(usize, Model)>,
     /// The arrays that the statement names, if the verdict is reported.

@@ -2,6 +2,7 @@
 
 use camfort_math::symbolic::{Condition, SymbolicVariable};
 use camfort_source::limits;
+use camfort_syntax::StatementId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 /// The maximum number of comparisons in a fact that is added to solver queries.
@@ -9,6 +10,9 @@ const MAX_FACT: usize = 16;
 
 /// A premise and its consequence.
 pub(crate) type Implication = (Condition, Condition);
+
+/// The obligation from which a fact was learnt: a statement, and an index among its obligations.
+pub(crate) type FactOrigin = (StatementId, usize);
 
 /// The facts recorded so far.
 #[derive(Default)]
@@ -26,11 +30,12 @@ pub(super) struct Fact {
     pub condition: Condition,
     /// The fact's variables, sorted.
     pub places: Vec<SymbolicVariable>,
+    origin: FactOrigin,
 }
 
 impl Facts {
     /// Records that `premise` implies `what`.
-    pub fn add(&mut self, premise: Condition, what: Condition) {
+    pub fn add(&mut self, premise: Condition, what: Condition, origin: FactOrigin) {
         let is_new = self.known.insert((premise.clone(), what.clone()));
         if !is_new || limits::exceeds!(premise.size() + what.size(), MAX_FACT) {
             return;
@@ -41,7 +46,12 @@ impl Facts {
         places.sort_unstable();
         places.dedup();
         places.iter().for_each(|&place| self.by_place.entry(place).or_default().push(self.noted.len()));
-        self.noted.push(Fact { condition, places });
+        self.noted.push(Fact { condition, places, origin });
+    }
+
+    /// Returns the origin of a condition, if the condition is a fact.
+    pub fn origin(&self, condition: &Condition) -> Option<FactOrigin> {
+        self.noted.iter().find(|fact| fact.condition == *condition).map(|fact| fact.origin)
     }
 
     /// Returns whether this implication has been recorded.

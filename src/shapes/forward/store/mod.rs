@@ -14,7 +14,7 @@ mod tests;
 
 pub(super) use choice::BranchConditions;
 pub use definition::truths;
-pub(super) use facts::{Facts, Implication};
+pub(super) use facts::{FactOrigin, Facts, Implication};
 pub(super) use instance::CalleeStops;
 pub use instance::Instance;
 pub use place::{Aspect, EntryValue, EntryVariable, PlaceInfo, PlaceOrigin, Places, unclamped};

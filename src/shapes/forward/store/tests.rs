@@ -104,7 +104,7 @@ fn a_query_gets_the_facts_that_are_connected_to_its_variables() {
     let [a, b, c, d, e] = ["a", "b", "c", "d", "e"].map(|name| place_term(variable(&mut store, name)));
     let mut facts = Facts::default();
     for (left, right) in [(&b, &c), (&d, &e), (&a, &b)] {
-        facts.add(Condition::True, at_most(left, right));
+        facts.add(Condition::True, at_most(left, right), super::FactOrigin::default());
     }
     let query = [at_most(&a, &constant(0))];
     assert_eq!(store.known_of(&query, Some(&facts)), [at_most(&a, &b), at_most(&b, &c)]);
