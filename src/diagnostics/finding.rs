@@ -245,7 +245,7 @@ impl Finding {
     }
 
     /// Returns a text that tells this fault from other faults of the same rule at the same location. It omits the
-    /// evidence for a fault that concerns particular names, because each unit that includes a file has its own evidence.
+    /// evidence for a fault that concerns particular names, because each unit that includes a file has its own.
     pub fn identity(&self) -> String {
         if self.subjects.is_empty() {
             return self.text();

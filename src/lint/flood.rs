@@ -1,7 +1,7 @@
 //! Flood control for all rule families: keeps one fault from producing many findings.
 //!
-//! [`merge_repeats`] is separate from the other steps because merging must come last. A baseline,
-//! `--since` and fixes must see the individual findings; otherwise a new finding could hide in a known group.
+//! [`merge_repeats`] is separate from the other steps because merging must come last. A baseline, `--since` and fixes
+//! must see the individual findings; otherwise a new finding could hide in a known group.
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};

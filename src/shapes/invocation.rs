@@ -6,7 +6,6 @@ use camfort_syntax::{Expression, ExpressionKind, Reference};
 
 use super::arguments::is_work_space;
 use super::collect::ObligationCollector;
-use super::mitigation::equal_under_option;
 use super::rules;
 use super::storage::has_same_layout;
 use crate::forward::{
@@ -63,11 +62,7 @@ impl ObligationCollector {
                 && !(is_changed && is_work_space(point, actual))
             {
                 let subjects = vec![point.text(actual.span), dummy.to_string()];
-                let reached = Condition::all([point.reached.clone(), self.guard()]);
-                let rule = &rules::PERMUTED_EXTENTS;
-                if let Some(anomaly) = self.anomaly(rule, actual.span, Condition::False, message, subjects) {
-                    anomaly.mitigation = equal_under_option(point.unit, &reached, &extents);
-                }
+                self.anomaly(&rules::PERMUTED_EXTENTS, actual.span, Condition::False, message, subjects);
             }
             let Some((available, has_elements)) = available(point, actual) else { continue };
             let Some(needed) = extents.iter().try_fold(constant(1), |count, extent| product(&count, extent)) else {

@@ -281,19 +281,6 @@ fn may_be_equal_by_design(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatemen
         || matches_shapes && !unit.fact_sources(&[], &[equality.array.as_str()]).is_empty()
 }
 
-/// Recognises code that needs equal extents, and runs only under a logical option of the program. If the extents are
-/// global too, the code that sets the option may ensure that they are equal.
-pub(super) fn equal_under_option(unit: &SymbolicUnit<'_>, reached: &Condition, extents: &[Term]) -> Option<Mitigation> {
-    let is_global = |place: SymbolicVariable| {
-        let origin = &unit.store.places.info(place).origin;
-        matches!(origin, PlaceOrigin::Entry(entry) if !matches!(entry.root, EntryVariable::Dummy(_)))
-    };
-    let is_option = |test: &Condition| matches!(test, Condition::Logical(place, _) if is_global(*place));
-    let are_global = !extents.iter().any(|extent| any_place(extent, &mut |place| !is_global(place)));
-    let are_constant = extents.iter().all(|extent| extent.as_constant().is_some());
-    (are_global && !are_constant && reached.conjuncts().iter().any(is_option)).then_some(Mitigation::DeliberatelyEqual)
-}
-
 /// Returns whether a symbolic variable is the value of a dummy argument on entry.
 fn is_argument_value(unit: &SymbolicUnit<'_>, place: SymbolicVariable) -> bool {
     let PlaceOrigin::Entry(entry) = &unit.store.places.info(place).origin else { return false };

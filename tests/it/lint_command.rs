@@ -71,7 +71,7 @@ fn notes_need_pedantic_except_in_json() {
     let ran = folder.run(&["lint", "--pedantic"]);
     assert!(ran.output.starts_with("note[A004]") && ran.notes.ends_with("1 note\n"), "{}{}", ran.output, ran.notes);
     for format in ["json", "jsonl", "sarif", "github", "gitlab", "junit", "rdjsonl"] {
-        let has_note = |arguments: &[&str]| folder.run(arguments).output.contains("is outside the bounds of");
+        let has_note = |arguments: &[&str]| folder.run(arguments).output.contains("subscript 1 is 4");
         assert_eq!(has_note(&["lint", "--format", format]), format.starts_with("json"), "{format}");
         assert!(has_note(&["lint", "--format", format, "--pedantic"]), "{format}");
     }
