@@ -49,11 +49,11 @@ pub(super) enum Command {
     /// `atLeast` a superset. Z3 verifies each specification. A specification that cannot be verified is an error.
     #[command(after_help = CHECK_EXAMPLES)]
     Check(CheckArguments),
-    /// Find array uses that were not updated after a change of array layout
+    /// Show changed reads and ranges, and find array uses that miss a new layout
     ///
     /// When an array gains or loses a dimension, two dimensions are swapped, or a lower bound moves, every use must be
     /// updated. This command compares each use with an older version of the program, and reports it if it is stale or
-    /// changed unexpectedly. It never modifies code.
+    /// changed unexpectedly. It also lists the offsets and ranges that differ in each changed procedure.
     #[command(after_help = GUARD_EXAMPLES)]
     Guard(GuardArguments),
     /// Classify every array computation and print the tables of an empirical study

@@ -1,27 +1,27 @@
 //! `camfort-rs guard`: compares a program with an older version, or writes a lock file for a later comparison.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::io;
-use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
 use camfort_diagnostics::counts::counted;
-use camfort_diagnostics::edit::{LineChange, NewFile, refuse_escaping_links};
+use camfort_diagnostics::edit::{self, LineChange, NewFile, refuse_escaping_links};
 use camfort_diagnostics::{Contents, Document, Finding, FindingCounts, Output, Report, Severity};
 use camfort_project::workspace::discovery::{self, Exclusions};
-use camfort_project::workspace::program::{Program, Versions};
-use camfort_project::workspace::{Driver, Project, SourceRoots, files};
+use camfort_project::workspace::program::Program;
+use camfort_project::workspace::{Driver, Project, SourceOptions, files};
 use camfort_source::SourceTexts;
 use camfort_stencil::CheckOptions;
 use camfort_stencil::guard::base::{self, Base};
 use camfort_stencil::guard::{
-    self, ArrayFindings, GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, Recorded, Sides, fixes, lock,
+    self, ArrayFindings, GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, Sides, fixes, lock,
 };
 use clap::Args;
 
 use super::Exit;
 use super::arguments::{ExcludeArguments, OutputArguments, PathArguments, SourceArguments};
+use super::fixing::{FileFixes, FixScope};
 use super::run::{self, OutputSettings};
 use super::settings::Settings;
 use super::terminal::{Progress, Terminal};
@@ -30,13 +30,18 @@ use crate::RULES;
 /// The examples at the end of `camfort-rs guard --help`.
 pub(super) const GUARD_EXAMPLES: &str = "\
 Examples:
-  camfort-rs guard --base main src/         find array uses that this branch forgot to update
+  camfort-rs guard --base main src/         show changed reads and ranges, and uses that were not updated
   camfort-rs guard --base ../v1.2 .         compare with another directory
   camfort-rs guard --save arrays.lock src/  record the arrays and their uses in a lock file
   camfort-rs guard --base arrays.lock src/  compare with that lock file later
   camfort-rs guard --base main --fix src/   update the specifications to the new layouts
+  camfort-rs guard --base main --diff --fix-code
+                                            show the new subscripts of the stale uses as a diff
 
 Exit status: 0 no error found, 1 a use is stale or changed unexpectedly, 2 the run itself failed.";
+
+/// The maximum number of times that the code is repaired. A use inside the subscripts of another needs its own round.
+const MAX_REPAIR_ROUNDS: usize = 4;
 
 /// Arguments of `guard`.
 #[derive(Args, Debug)]
@@ -51,12 +56,15 @@ pub(super) struct GuardArguments {
     /// Record every array and its uses in a lock file, for a later comparison
     #[arg(long, value_name = "FILE", conflicts_with_all = ["base", "fix", "diff"])]
     pub save: Option<PathBuf>,
-    /// Update specification comments and region variables to the new layouts; code is never modified
+    /// Update specification comments and region variables to the new layouts
     #[arg(long, group = "mode")]
     pub fix: bool,
     /// Print the changes of --fix as a unified diff, without modifying any file
     #[arg(long, group = "mode")]
     pub diff: bool,
+    /// With --fix or --diff, also move and shift the subscripts of stale uses; review the result
+    #[arg(long, requires = "mode")]
+    pub fix_code: bool,
     #[command(flatten)]
     pub exclude: ExcludeArguments,
 
@@ -122,7 +130,7 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
         }
         (None, Some(name)) => {
             let (base, program) = base::open(name, &paths.paths, found.files, &settings.source, &exclusions)?;
-            compare(&driver, arguments, &settings, base, program, terminal)?
+            compare(&driver, arguments, &settings, &base, program, terminal)?
         }
         (None, None) => bail!("either --base or --save is required"),
     };
@@ -184,131 +192,184 @@ fn compare(
     driver: &Driver,
     arguments: &GuardArguments,
     settings: &Settings,
-    base: Base,
-    program: Program,
+    base: &Base,
+    mut program: Program,
     terminal: &mut Terminal,
 ) -> anyhow::Result<Exit> {
     let quiet = arguments.output_options.quiet;
-    let (mut sides, program) = match base {
-        Base::Lock(snapshot) => {
-            let looks = 2 * program.files.len();
-            let (now, project) =
-                with_recorder(driver, settings, looks, quiet, |mut recorder| recorder.program(&program));
-            let before = Recorded { snapshot, ..Recorded::default() };
-            (Sides { before, now, project, unchanged: 0 }, program)
+    let output_settings =
+        OutputSettings::new(&arguments.output_options, settings, Contents::Findings, arguments.diff, arguments.fix)?;
+    let (mut sides, mut outcome) = examine(driver, settings, base, &program, quiet);
+    // The repairs stay in memory until the comments have been updated for the repaired code.
+    let mut edited = EditedFiles::default();
+    for _ in 0..MAX_REPAIR_ROUNDS {
+        if !arguments.fix_code || !edited.repair(&sides.project, &outcome.groups, &output_settings.output)? {
+            break;
         }
-        Base::Program(before) => {
-            let versions = Versions { before: *before, now: program };
-            let looks = 3 * (versions.before.files.len() + versions.now.files.len());
-            let sides = with_recorder(driver, settings, looks, quiet, |mut recorder| recorder.versions(&versions));
-            (sides, versions.now)
-        }
-    };
+        let texts = edited.texts.clone();
+        program.options.files = program.options.files.with_overlay(move |path| Some(texts.get(path)?.new.clone()));
+        (sides, outcome) = examine(driver, settings, base, &program, quiet);
+    }
     let failures: Vec<&String> = sides.before.failures.iter().chain(&sides.now.failures).collect();
     failures.iter().for_each(|failure| terminal.note(&format!("error: {failure}")));
-    let failures = failures.len();
-    let options = CheckOptions { stencils: settings.stencils.clone(), ..CheckOptions::default() };
-    let GuardOutcome { comparison, groups, comments, unused_allowances } =
-        guard::examine(driver, &mut sides, &program, options);
+    let GuardOutcome { comparison, groups, footprints, comments, unused_allowances } = outcome;
+    let has_pending_repairs = arguments.diff && !edited.texts.is_empty();
     let edits = arguments.fix || arguments.diff;
-    let contents = Contents::Findings;
-    let output_settings =
-        OutputSettings::new(&arguments.output_options, settings, contents, arguments.diff, arguments.fix)?;
-    let fixed = match edits {
-        true => Some(apply(driver, &sides.project, &comments, arguments.diff, terminal)?),
-        false => None,
-    };
+    if edits {
+        edited.update_comments(driver, &sides.project, &comments);
+        edited.write(&output_settings, terminal)?;
+    }
     // A finding whose fix is applied or shown is not reported again.
     let mut reported: Vec<Finding> = comments.into_iter().filter(|finding| !edits || finding.fix.is_none()).collect();
     reported.extend(unused_allowances);
-    let failed = failures > 0 || fixed.as_ref().is_some_and(|applied| applied.failed);
-    let counts = report(groups, reported, &output_settings, &settings.source.roots, terminal)?;
+    let failed = !failures.is_empty() || !edited.errors.is_empty();
+    let counts = report(groups, footprints, reported, &output_settings, &program.options, terminal)?;
     if !quiet {
-        if let Some(applied) = &fixed {
-            terminal.note(&edit_line(applied.files, arguments.diff));
+        if edits {
+            terminal.note(&edit_line(edited.texts.len(), arguments));
         }
         // Guard has no findings that list the gaps, so the sentence must not refer to `-v`.
         terminal.lines(&sides.now.coverage.sentence(true));
-        terminal.lines(&closing(&comparison, sides.unchanged));
+        terminal.lines(&closing(&comparison, base, sides.unchanged));
     }
     if arguments.output_options.statistics {
         terminal.lines(&counts.table());
     }
-    Ok(run::exit(failed, &counts, &settings.exit))
+    // With `--diff`, the stale uses are not listed but are still in the files.
+    Ok(match run::exit(failed, &counts, &settings.exit) {
+        Exit::Clean if has_pending_repairs && !settings.exit.exit_zero => Exit::Findings,
+        exit => exit,
+    })
 }
 
-fn closing(comparison: &ProgramComparison, unchanged: usize) -> String {
-    let text = guard::closing(comparison);
+/// Records both versions and compares them.
+fn examine(driver: &Driver, settings: &Settings, base: &Base, program: &Program, quiet: bool) -> (Sides, GuardOutcome) {
+    let looks = match base {
+        Base::Lock(_) => 2 * program.files.len(),
+        Base::Program(before) => 3 * (before.files.len() + program.files.len()),
+    };
+    let mut sides = with_recorder(driver, settings, looks, quiet, |mut recorder| recorder.sides(base, program));
+    let options = CheckOptions { stencils: settings.stencils.clone(), ..CheckOptions::default() };
+    let outcome = guard::examine(driver, &mut sides, program, options);
+    (sides, outcome)
+}
+
+/// Returns the lines that say what was compared.
+fn closing(comparison: &ProgramComparison, base: &Base, unchanged: usize) -> String {
+    let mut lines = vec![guard::closing(comparison)];
     match unchanged {
-        0 => text,
-        1 => format!("{text}\n1 file is unchanged and unaffected"),
-        _ => format!("{text}\n{unchanged} files are unchanged and unaffected"),
+        0 => {}
+        1 => lines.push("1 file is unchanged and unaffected".to_owned()),
+        _ => lines.push(format!("{unchanged} files are unchanged and unaffected")),
+    }
+    lines.extend_from_slice(&comparison.footprints.renamings);
+    if matches!(base, Base::Lock(_)) {
+        lines.push("reads and ranges not compared: a lock file does not record them".to_owned());
+    } else if !comparison.footprints.changes.is_empty() {
+        let units = counted(comparison.footprints.changes.len(), "changed unit");
+        lines.push(format!("reads and ranges compared in {units}; signs, weights and scalars are not compared"));
+    }
+    lines.join("\n")
+}
+
+/// The text of a file before and after all fixes.
+#[derive(Clone)]
+struct EditedText {
+    old: Vec<u8>,
+    new: Vec<u8>,
+}
+
+/// The files that the fixes change.
+#[derive(Default)]
+struct EditedFiles {
+    texts: BTreeMap<PathBuf, EditedText>,
+    /// The reasons why some files could not be changed. The other files are still written.
+    errors: Vec<anyhow::Error>,
+}
+
+impl EditedFiles {
+    fn add(&mut self, path: &Path, text: EditedText) {
+        self.texts.entry(path.to_owned()).and_modify(|known| known.new.clone_from(&text.new)).or_insert(text);
+    }
+
+    /// Applies the replacements of the findings that the user would see. Returns whether any text changed.
+    fn repair(&mut self, project: &Project, groups: &[ArrayFindings], output: &Output) -> anyhow::Result<bool> {
+        let uses = groups.iter().flat_map(|group| &group.uses);
+        let mut stale: Vec<Finding> = uses.filter(|finding| finding.replacement().is_some()).cloned().collect();
+        output.levels.apply(&mut stale);
+        stale.retain(|finding| finding.severity >= output.lowest_severity.min(Severity::Warning));
+        // A use inside subscripts is repaired before these subscripts move.
+        stale.sort_by_cached_key(|finding| (finding.location.path.clone(), finding.location.end));
+        let mut is_changed = false;
+        for findings in stale.chunk_by(|one, other| one.location.path == other.location.path) {
+            let view = project.read(&findings[0].location.path)?;
+            let check = |text: &[u8]| view.with_text(text.to_vec()).front_end_findings();
+            let fixes = FileFixes::new(FixScope::Code, &view, findings, &check);
+            if !fixes.lines.is_empty() {
+                self.add(view.path(), EditedText { old: view.bytes().to_vec(), new: fixes.applied_to(&view)? });
+                is_changed = true;
+            }
+        }
+        Ok(is_changed)
+    }
+
+    /// Applies the fixes of the findings about specification comments.
+    fn update_comments(&mut self, driver: &Driver, project: &Project, comments: &[Finding]) {
+        let changes = fixes::changes(comments);
+        let rewrite = |(path, changes): &(PathBuf, Vec<LineChange>)| {
+            let view = project.read(path)?;
+            Ok(EditedText { old: view.bytes().to_vec(), new: fixes::rewritten(&view, changes)? })
+        };
+        for ((path, _), text) in changes.iter().zip(driver.map(&changes, rewrite)) {
+            match text {
+                Ok(text) => self.add(path, text),
+                Err(error) => self.errors.push(error),
+            }
+        }
+    }
+
+    /// Writes the files if the settings ask for that, and prints the changes and the errors.
+    fn write(&mut self, settings: &OutputSettings, terminal: &mut Terminal) -> io::Result<()> {
+        if settings.writes_files {
+            self.texts.retain(|path, EditedText { old, new }| {
+                edit::write_atomically(path, old, new).map_err(|error| self.errors.push(error.into())).is_ok()
+            });
+        }
+        self.errors.iter().for_each(|error| terminal.note(&format!("error: {error:#}")));
+        let mut shown = self.texts.iter().filter(|_| settings.output.format.is_for_people());
+        shown.try_for_each(|(path, EditedText { old, new })| terminal.print(&edit::unified_diff(path, old, new)))
     }
 }
 
-/// Applies or shows the fixes of findings. A file that cannot be written is reported, and the others are still written.
-fn apply(
-    driver: &Driver,
-    project: &Project,
-    comments: &[Finding],
-    only_show: bool,
-    terminal: &mut Terminal,
-) -> anyhow::Result<EditedFiles> {
-    let mut applied = EditedFiles::default();
-    let change = |(path, changes): &(PathBuf, Vec<LineChange>)| fixes::rewrite(project, path, changes, only_show);
-    let ended = driver.each(&fixes::changes(comments), change, |shown| {
-        let printed = match shown {
-            Ok(shown) => {
-                applied.files += 1;
-                terminal.print(&shown)
-            }
-            Err(error) => {
-                applied.failed = true;
-                terminal.note(&format!("error: {error:#}"));
-                Ok(())
-            }
-        };
-        printed.map_or_else(ControlFlow::Break, ControlFlow::Continue)
-    });
-    ended.map_or(Ok(applied), |error| Err(error.into()))
-}
-
-/// The result of editing the files.
-#[derive(Default)]
-struct EditedFiles {
-    /// The number of files that were, or would be, changed.
-    files: usize,
-    /// Whether some file could not be changed.
-    failed: bool,
-}
-
 /// Formats the summary of the edits.
-fn edit_line(files: usize, only_show: bool) -> String {
-    match (files, only_show) {
-        (0, _) => "no specification to rewrite".to_owned(),
-        (_, true) => format!("{} would be rewritten", counted(files, "file")),
-        (_, false) => format!("{} rewritten", counted(files, "file")),
+fn edit_line(files: usize, arguments: &GuardArguments) -> String {
+    match files {
+        0 if arguments.fix_code => "nothing to rewrite".to_owned(),
+        0 => "no specification to rewrite".to_owned(),
+        _ if arguments.diff => format!("{} would be rewritten", counted(files, "file")),
+        _ => format!("{} rewritten", counted(files, "file")),
     }
 }
 
 /// Prints the findings, grouped by array.
 fn report(
     groups: Vec<ArrayFindings>,
+    footprints: Vec<Finding>,
     comments: Vec<Finding>,
     output_settings: &OutputSettings,
-    roots: &SourceRoots,
+    source: &SourceOptions,
     terminal: &mut Terminal,
 ) -> anyhow::Result<FindingCounts> {
     let mut printer = FindingPrinter {
         output: &output_settings.output,
-        roots,
+        source,
         texts: HashMap::new(),
         counts: FindingCounts::default(),
     };
     let mut document = Document::new(&output_settings.output, output_settings.contents);
     terminal.print(document.head().as_bytes())?;
-    // Each array's change is the heading of its findings, unless only errors are wanted.
-    let of_heading = Output {
+    // Each array's change and the changed reads and ranges are notes, but are shown unless only errors are wanted.
+    let with_notes = Output {
         lowest_severity: match output_settings.output.lowest_severity {
             Severity::Error => Severity::Error,
             _ => Severity::Note,
@@ -316,7 +377,7 @@ fn report(
         ..output_settings.output.clone()
     };
     for ArrayFindings { heading, uses, is_harmless } in groups {
-        let output = if is_harmless { printer.output } else { &of_heading };
+        let output = if is_harmless { printer.output } else { &with_notes };
         let mut text = printer.report(output, heading.into_iter().collect(), &mut document)?;
         text.push_str(&printer.report(printer.output, uses, &mut document)?);
         output_settings.print(&text, terminal)?;
@@ -324,7 +385,8 @@ fn report(
             break;
         }
     }
-    let text = printer.report(printer.output, comments, &mut document)?;
+    let mut text = printer.report(&with_notes, footprints, &mut document)?;
+    text.push_str(&printer.report(printer.output, comments, &mut document)?);
     output_settings.print(&text, terminal)?;
     document.tail(|text| output_settings.print(text, terminal))?;
     Ok(printer.counts)
@@ -333,8 +395,8 @@ fn report(
 /// A printer of findings, with the source texts that they quote.
 struct FindingPrinter<'m> {
     output: &'m Output,
-    /// The directories from which text may be quoted. A lock file can place a finding in any file.
-    roots: &'m SourceRoots,
+    /// The source of the texts. Only its roots may be quoted, because a lock file can place a finding in any file.
+    source: &'m SourceOptions,
     texts: HashMap<PathBuf, SourceTexts>,
     counts: FindingCounts,
 }
@@ -344,7 +406,14 @@ impl FindingPrinter<'_> {
         let mut text = String::new();
         for finding in findings {
             let path = finding.location.path.clone();
-            let read = || self.roots.enclose(&path).then(|| files::read(&path).ok()).flatten().unwrap_or_default();
+            let read = || {
+                self.source
+                    .roots
+                    .enclose(&path)
+                    .then(|| self.source.files.read(&path).ok())
+                    .flatten()
+                    .unwrap_or_default()
+            };
             let texts = self.texts.entry(path.clone()).or_insert_with(|| SourceTexts::new(path.clone(), read()));
             let emitted = document.add(output.render(Report::of_findings(&path, Some(texts), vec![finding])))?;
             emitted.findings.iter().for_each(|finding| self.counts.add(finding));

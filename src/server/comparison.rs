@@ -3,10 +3,9 @@
 use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::{Finding, Severity};
-use camfort_project::workspace::program::Versions;
 use camfort_project::workspace::{Driver, SourceOptions};
-use camfort_stencil::guard::base::{self, Base};
-use camfort_stencil::guard::{self, GuardOptions, ProgramRecorder, Recorded, Sides};
+use camfort_stencil::guard::base;
+use camfort_stencil::guard::{self, GuardOptions, ProgramRecorder};
 
 use super::settings::GuardSettings;
 use crate::RULES;
@@ -35,13 +34,7 @@ impl ProjectComparison<'_> {
         let (base, program) = base::open(self.base, self.roots, self.paths.to_vec(), options, exclusions)?;
         let guard_options = GuardOptions { paper: *paper, rules: RULES };
         let mut recorder = ProgramRecorder { driver: self.driver, options: guard_options, progress: &mut |_| () };
-        let mut sides = match base {
-            Base::Lock(snapshot) => {
-                let (now, project) = recorder.program(&program);
-                Sides { before: Recorded { snapshot, ..Recorded::default() }, now, project, unchanged: 0 }
-            }
-            Base::Program(before) => recorder.versions(&Versions { before: *before, now: program }),
-        };
+        let mut sides = recorder.sides(&base, &program);
         let comparison = guard::compare(&mut sides.before.snapshot, &mut sides.now.snapshot);
         let mut findings = Vec::new();
         for group in guard::groups(&comparison, sides.speller()) {

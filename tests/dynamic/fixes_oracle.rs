@@ -43,6 +43,26 @@ pub fn fixed_code_compiles_and_computes_the_serial_result() {
     assert!(compiled >= 50 && compared >= 2, "{compiled} fixtures were compiled, and {compared} were run");
 }
 
+/// Changes only a declaration, and lets `guard` update the uses and the specifications.
+pub fn a_repaired_layout_computes_the_same_result() {
+    for (name, was, now) in [
+        ("heat_2d.f90", "dimension(nx, ny)", "dimension(ny, nx)"),
+        ("heat_2d.f90", "dimension(nx, ny)", "dimension(0:ny-1, 2:nx+1)"),
+        ("ocean_tracer.f90", "dimension(0:km)", "dimension(km+1)"),
+        ("ocean_tracer.f90", "dimension(0:im+1, 0:jm+1)", "dimension(0:jm+1, 0:im+1)"),
+    ] {
+        let original = std::fs::read_to_string(root().join("corpus").join(name)).unwrap();
+        let stale = original.replace(was, now);
+        let folder = Folder::with(&[("old/a.f90", &original), ("new/a.f90", &stale)]);
+        let ran = folder.run(&["guard", "--base", "old", "--fix", "--fix-code", "new"]);
+        let fixed = folder.text("new/a.f90");
+        assert!(ran.status == 0 && fixed != stale, "{now}: {}{}", ran.output, ran.notes);
+        assert_eq!(folder.run(&["check", "new"]).status, 0, "{fixed}");
+        let [before, after] = [original, fixed].map(|text| output(&vec![(name.to_owned(), text)], &["-fcheck=all"]));
+        assert_eq!(before, after, "{now}");
+    }
+}
+
 fn project(files: &Files) -> Folder {
     let folder = Folder::with(&files.iter().map(|(name, text)| (name.as_str(), text.as_str())).collect::<Vec<_>>());
     std::fs::create_dir(folder.path(".git")).unwrap();

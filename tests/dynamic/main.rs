@@ -95,6 +95,7 @@ fn main() -> ExitCode {
         trial!(corpus::corpus_programs_compile, Needs::Gfortran),
         trial!(corpus::unparsed_corpus_programs_compile, Needs::Gfortran),
         trial!(fixes_oracle::fixed_code_compiles_and_computes_the_serial_result, Needs::Gfortran),
+        trial!(fixes_oracle::a_repaired_layout_computes_the_same_result, Needs::Gfortran),
         trial!(inputs_namelists::namelists_are_read_as_by_gfortran, Needs::Gfortran),
         trial!(inputs_oracle::errors_in_data_make_random_programs_fail, Needs::Gfortran),
         trial!(inputs_reader::list_directed_records_are_read_as_by_gfortran, Needs::Gfortran),

@@ -99,7 +99,11 @@ fn every_name_keeps_its_letter_case() {
                 finding.pointer_mut(key).map(serde_json::Value::take);
             }
         }
-        assert_eq!(codes.len(), 7, "every rule is to be seen: {codes:?}");
+        assert_eq!(
+            codes.len(),
+            if base == "arrays.lock" { 7 } else { 8 },
+            "every rule that applies is to be seen: {codes:?}"
+        );
         assert_eq!(misspelt(&document.to_string()), unknown, "{output}");
     }
 }

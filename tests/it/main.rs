@@ -26,6 +26,7 @@ mod experiments;
 mod formats;
 mod grammar;
 mod growth;
+mod guard_changes;
 mod guard_command;
 mod guard_fix;
 mod guard_refactorings;

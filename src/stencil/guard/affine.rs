@@ -21,27 +21,35 @@ pub(super) type TextualSum = Affine<String>;
 
 /// Converts an expression to an affine sum. If a number overflows, the whole expression becomes a single opaque term.
 pub(super) fn sum_of(expression: &Expression, names: &NameTable) -> TextualSum {
-    add(TextualSum::default(), expression, 1, names).unwrap_or_else(|| TextualSum::atom(text_of(expression, names)))
+    sum_with(expression, names, &|operand| TextualSum::atom(text_of(operand, names)))
+}
+
+/// A function that converts an expression to a sum.
+type Evaluate<'e> = &'e dyn Fn(&Expression) -> TextualSum;
+
+/// Like [`sum_of`], but `value` converts the operands that are neither sums nor numbers.
+pub(super) fn sum_with(expression: &Expression, names: &NameTable, value: Evaluate<'_>) -> TextualSum {
+    add(TextualSum::default(), expression, 1, value).unwrap_or_else(|| TextualSum::atom(text_of(expression, names)))
 }
 
 /// Returns `sum + factor * expression`, or `None` on overflow.
-fn add(sum: TextualSum, expression: &Expression, factor: i64, names: &NameTable) -> Option<TextualSum> {
-    let atom = |sum: TextualSum| sum.checked_add_multiple(&TextualSum::atom(text_of(expression, names)), factor);
+fn add(sum: TextualSum, expression: &Expression, factor: i64, value: Evaluate<'_>) -> Option<TextualSum> {
+    let atom = |sum: TextualSum| sum.checked_add_multiple(&value(expression), factor);
     match &expression.kind {
-        ExpressionKind::Parenthesised(inner) => add(sum, inner, factor, names),
-        ExpressionKind::Unary(UnaryOperator::Plus, inner) => add(sum, inner, factor, names),
-        ExpressionKind::Unary(UnaryOperator::Minus, inner) => add(sum, inner, factor.checked_neg()?, names),
+        ExpressionKind::Parenthesised(inner) => add(sum, inner, factor, value),
+        ExpressionKind::Unary(UnaryOperator::Plus, inner) => add(sum, inner, factor, value),
+        ExpressionKind::Unary(UnaryOperator::Minus, inner) => add(sum, inner, factor.checked_neg()?, value),
         ExpressionKind::Binary(operations) => match operations.rest.as_slice() {
             [(BinaryOperator::Multiply, second)] => match (integer(&operations.first), integer(second)) {
-                (Some(number), _) => add(sum, second, factor.checked_mul(number)?, names),
-                (_, Some(number)) => add(sum, &operations.first, factor.checked_mul(number)?, names),
+                (Some(number), _) => add(sum, second, factor.checked_mul(number)?, value),
+                (_, Some(number)) => add(sum, &operations.first, factor.checked_mul(number)?, value),
                 _ => atom(sum),
             },
             rest if rest.iter().all(|(op, _)| matches!(op, BinaryOperator::Add | BinaryOperator::Subtract)) => {
-                let mut sum = add(sum, &operations.first, factor, names)?;
+                let mut sum = add(sum, &operations.first, factor, value)?;
                 for (operator, operand) in rest {
                     let is_less = *operator == BinaryOperator::Subtract;
-                    sum = add(sum, operand, if is_less { factor.checked_neg()? } else { factor }, names)?;
+                    sum = add(sum, operand, if is_less { factor.checked_neg()? } else { factor }, value)?;
                 }
                 Some(sum)
             }
@@ -65,7 +73,8 @@ fn add(sum: TextualSum, expression: &Expression, factor: i64, names: &NameTable)
     }
 }
 
-fn text_of(expression: &Expression, names: &NameTable) -> String {
+/// Returns the text of an expression without blanks.
+pub(super) fn text_of(expression: &Expression, names: &NameTable) -> String {
     expression_text(expression, names, Style::Fortran).chars().filter(|c| !c.is_whitespace()).collect()
 }
 
@@ -97,9 +106,16 @@ pub(super) fn renamed_sum(sum: &TextualSum, names: &BTreeMap<String, String>) ->
 
 /// Replaces whole names in an expression's text simultaneously, so that two names can be swapped.
 pub(super) fn renamed(text: &str, names: &BTreeMap<String, String>) -> String {
-    if names.is_empty() {
-        return text.to_owned();
-    }
+    if names.is_empty() { text.to_owned() } else { replace_names(text, &|name| names.get(name).cloned()) }
+}
+
+/// Returns the names and numbers in an expression's text. A name includes its components: `grid%nx`.
+pub(super) fn names_in(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|c: char| !(c.is_ascii_alphanumeric() || matches!(c, '_' | '$' | '%')))
+}
+
+/// Replaces each name in an expression's text for which there is a `replacement`.
+pub(super) fn replace_names(text: &str, replacement: &dyn Fn(&str) -> Option<String>) -> String {
     let is_part = |c: char| c.is_ascii_alphanumeric() || c == '_' || c == '$';
     let mut result = String::with_capacity(text.len());
     let mut rest = text;
@@ -109,7 +125,7 @@ pub(super) fn renamed(text: &str, names: &BTreeMap<String, String>) -> String {
         let (head, tail) = rest.split_at(length);
         // A component name is unrelated to a variable with the same name.
         let is_component = result.ends_with('%');
-        result.push_str(names.get(head).filter(|_| !is_component).map_or(head, String::as_str));
+        result.push_str(replacement(head).as_deref().filter(|_| !is_component).unwrap_or(head));
         rest = tail;
     }
     result
@@ -271,10 +287,10 @@ pub enum SymbolicSubscript {
 
 impl SymbolicSubscript {
     /// Converts a subscript of a reference to its symbolic form.
-    pub fn from_argument(argument: &Argument, names: &NameTable) -> Self {
-        let bound = |bound: &Option<Box<Expression>>| bound.as_deref().map(|bound| sum_of(bound, names));
+    pub fn from_argument(argument: &Argument, affine: Evaluate<'_>) -> Self {
+        let bound = |bound: &Option<Box<Expression>>| bound.as_deref().map(affine);
         match &argument.value {
-            ArgumentValue::Expression(index) => SymbolicSubscript::Index(sum_of(index, names)),
+            ArgumentValue::Expression(index) => SymbolicSubscript::Index(affine(index)),
             ArgumentValue::Section(Section { lower, upper, stride }) => {
                 SymbolicSubscript::Section(bound(lower), bound(upper), bound(stride))
             }
@@ -285,8 +301,7 @@ impl SymbolicSubscript {
     }
 
     /// Converts a dimension of a declaration to its symbolic form.
-    pub fn of_dimension(dimension: &DimensionSpec, names: &NameTable) -> Self {
-        let affine = |bound: &Expression| sum_of(bound, names);
+    pub fn of_dimension(dimension: &DimensionSpec, affine: Evaluate<'_>) -> Self {
         match dimension {
             DimensionSpec::Explicit(None, upper) => SymbolicSubscript::Index(affine(upper)),
             DimensionSpec::Explicit(Some(lower), upper) => {

@@ -24,6 +24,17 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         ProceduresByName { changes, old: by_name(aligned.old), new: by_name(aligned.new) }
     }
 
+    /// Returns the old and new version of a procedure that both versions of a unit call.
+    pub(super) fn callees(&self, [old, new]: [&UnitSnapshot; 2], procedure: &str) -> Option<[&'s UnitSnapshot; 2]> {
+        Some([callee(&self.old, old, procedure)?, callee(&self.new, new, procedure)?])
+    }
+
+    /// Returns whether an element is passed to a dummy argument that is not known to be a scalar.
+    pub(super) fn may_start_sequence(&self, unit: &UnitSnapshot, used: &ArrayUse) -> bool {
+        let UseKind::Argument(procedure, _) = &used.role else { return false };
+        effective_rank(used, 1) == Some(0) && (callee(&self.new, unit, procedure).is_none() || self.is_row(unit, used))
+    }
+
     /// Returns whether a procedure is an intrinsic that depends on neither the number nor the order of an array's
     /// dimensions.
     pub(super) fn is_indifferent(&self, procedure: &str) -> bool {
@@ -144,14 +155,32 @@ fn by_name(snapshot: &Snapshot) -> HashMap<&str, Vec<&UnitSnapshot>> {
     by_name
 }
 
-/// Returns the declaration of a procedure's dummy array at the given argument position. The procedure is looked up in
-/// the innermost host scope, or else in the file whose path is closest.
+/// Returns the declaration of a procedure's dummy array at the given argument position.
 fn dummy<'s>(
     procedures: &HashMap<&'s str, Vec<&'s UnitSnapshot>>,
     from: &UnitSnapshot,
     procedure: &str,
     position: &str,
 ) -> Option<&'s ArrayDeclaration> {
+    let unit = callee(procedures, from, procedure)?;
+    let wanted = format!("{}::{}", unit.name, dummy_name(unit, position)?);
+    unit.arrays.iter().find(|declared| declared.array == wanted)
+}
+
+/// Returns the dummy argument for a keyword, or for a position counted from 1.
+pub(super) fn dummy_name<'s>(unit: &'s UnitSnapshot, position: &str) -> Option<&'s String> {
+    match position.parse::<usize>() {
+        Ok(position) => unit.dummies.get(position.checked_sub(1)?),
+        Err(_) => unit.dummies.iter().find(|dummy| *dummy == position),
+    }
+}
+
+/// Looks up a procedure in the innermost host scope, or else in the file whose path is closest.
+fn callee<'s>(
+    procedures: &HashMap<&'s str, Vec<&'s UnitSnapshot>>,
+    from: &UnitSnapshot,
+    procedure: &str,
+) -> Option<&'s UnitSnapshot> {
     let units = procedures.get(procedure)?;
     let host = |name: &str| name.rsplit_once("::").map(|(host, _)| host.to_owned());
     let mut at = Some(from.name.clone());
@@ -171,12 +200,7 @@ fn dummy<'s>(
             several.iter().find(|unit| unit.file == *file)?
         }
     };
-    let name = match position.parse::<usize>() {
-        Ok(position) => unit.dummies.get(position.checked_sub(1)?)?,
-        Err(_) => unit.dummies.iter().find(|dummy| *dummy == position)?,
-    };
-    let wanted = format!("{}::{name}", unit.name);
-    unit.arrays.iter().find(|declared| declared.array == wanted)
+    Some(unit)
 }
 
 /// Returns the rank of a reference, such as 1 for `a(:,j)`, or `None` if it is unknown. `rank` is the rank of the whole

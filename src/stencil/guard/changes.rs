@@ -1,12 +1,12 @@
 //! The arrays that changed: their old and new declarations and allocations, and the changes to their dimensions.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use super::affine::SymbolicSubscript;
 use super::aligned::{Aligned, Renamings, UseSite};
 use super::layout::{self, Layout};
-use super::report::{ArrayReport, ComparedUse, UseClass};
-use super::snapshot::{ArrayDeclaration, Snapshot, UnitSnapshot, UseKind, list, own_name};
+use super::report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
+use super::snapshot::{ArrayDeclaration, Provenance, Snapshot, UnitSnapshot, UseKind, list, own_name};
 use super::verdict::{LoopChange, Pair};
 
 /// The declarations of an array in one program version, and the bounds of its allocations. A COMMON array has one
@@ -14,7 +14,7 @@ use super::verdict::{LoopChange, Pair};
 #[derive(Default)]
 struct ProgramDeclarations<'s> {
     all: Vec<&'s ArrayDeclaration>,
-    allocated: BTreeSet<&'s [SymbolicSubscript]>,
+    allocated: BTreeMap<&'s [SymbolicSubscript], &'s Provenance>,
 }
 
 /// The old and new declarations of an array.
@@ -75,6 +75,16 @@ impl<'s> ChangedArrays<'s> {
         self.layouts.get(array).cloned().unwrap_or_else(|| Layout::same(rank))
     }
 
+    /// Returns whether the bounds of an array imply its layout, without the evidence of its uses.
+    pub(super) fn is_implied_by_bounds(&self, array: &str) -> bool {
+        self.bounds.get(array).is_some_and(|(before, now)| {
+            let layout = layout::deduce(before, now, &|_| 0);
+            let keeps_extent =
+                |&(old, new): &(usize, usize)| old == new || layout::has_same_extent(&before[old], &now[new]);
+            self.layouts.get(array) == Some(&layout) && layout.kept().iter().all(keeps_extent)
+        })
+    }
+
     /// Returns the old and new declared rank of an array.
     pub(super) fn ranks(&self, array: &str) -> Option<(usize, usize)> {
         let declared = self.declared.get(array)?;
@@ -92,6 +102,7 @@ impl<'s> ChangedArrays<'s> {
                 array: name.clone(),
                 before: Some((*before).clone()),
                 now: Some(now.clone()),
+                allocation: declared.changed_allocation().filter(|_| !layout.is_same() && before.bounds == now.bounds),
                 uses: Vec::new(),
                 gone: 0,
                 layout,
@@ -121,8 +132,14 @@ impl<'s> DeclarationPair<'s> {
     /// Returns bounds of the array that occur in the current version but not in the old version, if there are any.
     fn bounds_now(&self) -> Option<&'s [SymbolicSubscript]> {
         let declared = self.changed_now()?.bounds.as_ref();
-        let new = self.now.allocations_of(declared).find(|bounds| !self.before.allocated.contains(bounds));
+        let new = self.now.allocations_of(declared).find(|bounds| !self.before.allocated.contains_key(bounds));
         Some(new.or_else(|| self.now.allocations_of(declared).next()).unwrap_or(declared))
+    }
+
+    fn changed_allocation(&self) -> Option<ChangedAllocation> {
+        let (before, now) = (self.bounds_before()?, self.bounds_now()?);
+        let place = Provenance::clone(self.now.allocated.get(now)?);
+        (before != now).then(|| ChangedAllocation { before: list(Some(before)), now: list(Some(now)), place })
     }
 
     /// Reports the declarations of a COMMON array that still have the old bounds, although the declaration `changed`
@@ -155,8 +172,8 @@ fn add_declarations<'s>(
         for one in &unit.arrays {
             side(declared.entry(name(&one.array)).or_default()).all.push(one);
         }
-        for (array, bounds) in allocations(unit) {
-            side(declared.entry(name(array)).or_default()).allocated.insert(bounds);
+        for (array, bounds, place) in allocations(unit) {
+            side(declared.entry(name(array)).or_default()).allocated.entry(bounds).or_insert(place);
         }
     }
 }
@@ -166,7 +183,7 @@ impl<'s> ProgramDeclarations<'s> {
     /// unless the declared shape is deferred.
     fn allocations_of(&self, declared: &[SymbolicSubscript]) -> impl Iterator<Item = &'s [SymbolicSubscript]> {
         let (rank, is_deferred) = (declared.len(), is_deferred(declared));
-        self.allocated.iter().copied().filter(move |bounds| is_deferred && bounds.len() == rank)
+        self.allocated.keys().copied().filter(move |bounds| is_deferred && bounds.len() == rank)
     }
 }
 
@@ -175,10 +192,10 @@ fn is_deferred(bounds: &[SymbolicSubscript]) -> bool {
     bounds.iter().all(|bound| matches!(bound, SymbolicSubscript::Section(None, None, None)))
 }
 
-fn allocations(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &[SymbolicSubscript])> {
+fn allocations(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &[SymbolicSubscript], &Provenance)> {
     let uses = unit.statements.iter().flat_map(|statement| &statement.uses);
     uses.filter(|used| used.role == UseKind::Allocate)
-        .filter_map(|used| Some((&*used.array, used.subscripts.as_deref()?)))
+        .filter_map(|used| Some((&*used.array, used.subscripts.as_deref()?, &used.place)))
 }
 
 /// Counts the array uses whose subscripts changed in the way that the candidate mapping `layout` predicts.

@@ -317,8 +317,11 @@ impl<'r, 't> UseCollector<'r, 't> {
             array: self.recorder.texts.get(array),
             name: self.recorder.texts.get(path),
             subscripts: first.map(|list| {
-                let all: Vec<SymbolicSubscript> =
-                    list.items.iter().map(|item| SymbolicSubscript::from_argument(item, names)).collect();
+                let all: Vec<SymbolicSubscript> = list
+                    .items
+                    .iter()
+                    .map(|item| SymbolicSubscript::from_argument(item, &|index| sum_of(index, names)))
+                    .collect();
                 self.recorder.subscripts.get(all)
             }),
             place: self.recorder.place(span),
@@ -460,6 +463,13 @@ fn component_key(resolved: &Resolved, owner: Option<SymbolType>, name: &str) -> 
     format!("%{name}")
 }
 
-fn end_of(part: &Part) -> u32 {
+/// Returns the span of a reference with its subscripts.
+pub(super) fn span_of(reference: &Reference) -> Span {
+    let start = reference.parts.first().map_or(0, |part| part.name.span.start);
+    Span::new(start, reference.parts.last().map_or(start, end_of))
+}
+
+/// Returns the offset after one part of a reference.
+pub(super) fn end_of(part: &Part) -> u32 {
     part.lists.last().map_or(part.name.span.end, |list| list.span.end)
 }

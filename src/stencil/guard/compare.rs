@@ -7,6 +7,7 @@ use super::aligned::{Aligned, StatementPairs};
 use super::calls::ProceduresByName;
 use super::changes::ChangedArrays;
 use super::disambiguate;
+use super::footprint::{self, FootprintComparison};
 use super::matching;
 use super::report::{ArrayReport, ComparedUse};
 use super::snapshot::{ArrayUse, Snapshot, UnitSnapshot};
@@ -25,6 +26,8 @@ pub struct ProgramComparison {
     pub added: Vec<String>,
     /// The number of unparsed statements in the new program.
     pub not_understood: usize,
+    /// The reads and ranges that differ.
+    pub footprints: FootprintComparison,
 }
 
 /// Compares two versions of a program. If several files define the same name, the entities are first given unique names
@@ -79,6 +82,7 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
         gone: names(&old.units, &paired_old),
         added: names(&new.units, &paired_new),
         not_understood: new.units.iter().map(|unit| unit.not_understood).sum(),
+        footprints: footprint::compare(&aligned, &changes, &calls),
     }
 }
 

@@ -1,16 +1,18 @@
 //! Turns the result of a comparison into findings, grouped by array.
 
+use std::collections::BTreeMap;
+
 #[cfg(test)]
 use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::compare::ProgramComparison;
-use super::report::{ArrayReport, ComparedUse, UseClass};
+use super::report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
 use super::rules;
 use super::snapshot::{ArrayDeclaration, list};
 use super::spelling::Speller;
 use camfort_diagnostics::counts::counted;
-use camfort_diagnostics::{Allowances, Finding, Location, Mark, Note, Rule};
+use camfort_diagnostics::{Allowances, Finding, Location, Mark, Note, Rule, sort_findings};
 
 /// The description of a compared array. It accompanies the finding that precedes the array's uses.
 #[derive(Serialize, Debug)]
@@ -118,7 +120,8 @@ pub fn groups(comparison: &ProgramComparison, speller: Speller<'_>) -> Vec<Array
 }
 
 fn group(array: &ArrayReport, speller: Speller<'_>) -> Option<ArrayFindings> {
-    let place = array.now.as_ref().and_then(|now| now.place.location());
+    let allocated = array.allocation.as_ref().and_then(|allocation| allocation.place.location());
+    let place = allocated.or_else(|| array.now.as_ref()?.place.location());
     let location = place.or_else(|| array.uses.iter().find_map(|used| used.place.location()))?;
     let message = speller.sentence(&headline(array), &location);
     let record = ArrayRecord::new(array, speller, &location);
@@ -142,6 +145,9 @@ fn headline(array: &ArrayReport) -> String {
     }
     if before.bounds != now.bounds {
         what.push(format!("'{name}' changed from {} to {}", shape(before), shape(now)));
+    }
+    if let Some(ChangedAllocation { before, now, .. }) = &array.allocation {
+        what.push(format!("'{name}' changed from {before} to {now}"));
     }
     if before.kind != now.kind {
         what.push(format!("'{name}' changed from {} to {}", before.kind, now.kind));
@@ -211,6 +217,32 @@ fn finding(array: &ArrayReport, used: &ComparedUse, speller: Speller<'_>) -> Opt
     let unit = speller.identity(&used.unit, &location);
     finding.record(UseRecord::NAME, &UseRecord { array: &array.array, unit, class });
     Some(finding)
+}
+
+/// Returns the G008 and G009 findings that no comment suppresses, in source order. A difference that recurs in a file
+/// is reported once.
+pub(super) fn changed_footprints(
+    comparison: &ProgramComparison,
+    speller: Speller<'_>,
+    allowances: &mut Allowances,
+) -> Vec<Finding> {
+    let mut groups: BTreeMap<_, BTreeMap<&Location, &Finding>> = BTreeMap::new();
+    for change in comparison.footprints.changes.iter().flatten().filter(|one| !allowances.silence(&one.finding, None)) {
+        let location = &change.finding.location;
+        groups.entry((&location.path, &change.difference)).or_default().entry(location).or_insert(&change.finding);
+    }
+    let mut findings = Vec::new();
+    for mut group in groups.into_values() {
+        let Some((location, first)) = group.pop_first() else { continue };
+        let notes = first.remarks().map(|remark| Note::Remark(speller.sentence(remark, location))).collect();
+        let mut finding = Finding { message: speller.sentence(&first.message, location), notes, ..first.clone() };
+        if !group.is_empty() {
+            finding.add_repeats(group.into_keys().cloned().collect());
+        }
+        findings.push(finding);
+    }
+    sort_findings(&mut findings);
+    findings
 }
 
 /// Returns the summary sentence that ends the output of `guard`.

@@ -12,7 +12,7 @@ use camfort_diagnostics::edit::{self, LineChange};
 use camfort_diagnostics::{Finding, Fix, Location, Note};
 use camfort_project::analysis::Session;
 use camfort_project::workspace::program::Program;
-use camfort_project::workspace::{Driver, OtherFiles, Project, SourceOptions};
+use camfort_project::workspace::{Driver, FileView, OtherFiles, Project, SourceOptions};
 use camfort_source::LineColumn;
 
 use super::affected::Words;
@@ -281,22 +281,18 @@ fn out_of_date(finding: &Finding) -> Finding {
     stale
 }
 
-/// Applies the changes to one file, unless `only_show` is set, and returns them as a diff.
+/// Returns the text of a file after changes to its comments.
 ///
 /// # Errors
 ///
-/// If the file cannot be read or written, or the changes would affect more than comments.
-pub fn rewrite(project: &Project, path: &Path, changes: &[LineChange], only_show: bool) -> anyhow::Result<Vec<u8>> {
-    let view = project.read(path)?;
-    let original = view.bytes();
+/// If the changes would affect more than comments.
+pub fn rewritten(view: &FileView<'_>, changes: &[LineChange]) -> anyhow::Result<Vec<u8>> {
+    let (path, original) = (view.path(), view.bytes());
     let fixed = edit::change(original, changes);
     if !edit::is_change_of(&fixed, original, changes) || !view.is_same_program(&fixed) {
         anyhow::bail!("'{}' was not modified: the fix would change the program (please report this)", path.display());
     }
-    if !only_show {
-        edit::write_atomically(path, original, &fixed)?;
-    }
-    Ok(edit::unified_diff(path, original, &fixed))
+    Ok(fixed)
 }
 
 /// Collects the fixes of the findings, by file.

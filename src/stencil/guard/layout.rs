@@ -251,7 +251,7 @@ fn grown(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
 }
 
 /// Returns whether two dimensions have the same extent, judging by the text of their bounds.
-fn has_same_extent(old: &SymbolicSubscript, new: &SymbolicSubscript) -> bool {
+pub(super) fn has_same_extent(old: &SymbolicSubscript, new: &SymbolicSubscript) -> bool {
     match (old.upper(), new.upper()) {
         (Some(before), Some(now)) => {
             let before = extent(&old.lower(), before);

@@ -1,7 +1,8 @@
 //! `guard`: finds the array uses that were not updated after a change of an array's dimensions.
 //!
 //! When an array gains a dimension, two dimensions are swapped or a lower bound moves, every use must be updated. Guard
-//! compares each use before and after the change.
+//! compares each use before and after the change. For all other arrays, the `footprint` module shows which reads and
+//! ranges differ.
 //!
 //! - *snapshot*: a program reduced to its arrays and their uses, built from sources ([`ProgramRecorder`]) or from a
 //!   lock file ([`lock`]);
@@ -26,6 +27,7 @@ mod compare;
 mod disambiguate;
 mod findings;
 pub mod fixes;
+mod footprint;
 mod layout;
 pub mod lock;
 mod matching;
@@ -34,6 +36,7 @@ mod outcome;
 mod record;
 mod recording;
 mod region;
+mod repair;
 mod report;
 pub mod rules;
 pub mod snapshot;
@@ -47,11 +50,13 @@ mod verdict;
 pub use comments::{CommentPlace, FileComments, RegionVariableId};
 pub use compare::{ProgramComparison, compare};
 pub use findings::{ArrayFindings, closing, groups};
+pub use footprint::{FootprintChange, FootprintComparison, UnitFootprints};
 pub use layout::Layout;
 pub use out_of_date::UseOutcomes;
 pub use outcome::{GuardOutcome, examine};
 pub use recording::{Guard, GuardOptions, ProgramRecorder, Recorded, RecordedFile, Sides};
-pub use report::{ArrayReport, ComparedUse, UseClass};
+pub use repair::{NewSubscript, UseRepair};
+pub use report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
 pub use snapshot::Snapshot;
 pub use spelling::{NameSpelling, ProgramSpellings, Speller};
 pub use variables::{NewText, Renewal, renewals};

@@ -13,7 +13,7 @@ use camfort_syntax::*;
 use oxc_index::IndexVec;
 use thin_vec::ThinVec;
 
-use super::affine::SymbolicSubscript;
+use super::affine::{SymbolicSubscript, sum_of};
 use super::collect::UseCollector;
 use super::disambiguate::plain_name;
 use super::snapshot::{ArrayDeclaration, Pool, Provenance, StatementSnapshot, UnitSnapshot, exact};
@@ -22,9 +22,7 @@ use crate::infer::Inference;
 /// Records the program units of a file. `file` is the name by which the comparison knows the file, and `inference`
 /// contains the file's inferred specifications.
 pub(super) fn units(tree: &Tree, resolved: &Resolved, inference: &Inference, file: &str) -> Vec<UnitSnapshot> {
-    let (texts, subscripts, bounds) = (Pool::default(), Pool::default(), Pool::default());
-    let recorder =
-        FileRecorder { tree, resolved, blocks: common_blocks(tree), paths: paths(tree), texts, subscripts, bounds };
+    let recorder = FileRecorder::new(tree, resolved);
     let of_unit = |(id, unit): (UnitId, &camfort_syntax::Unit)| UnitSnapshot {
         name: tree.unit_path(id),
         kind: kind_name(unit.kind).to_owned(),
@@ -33,6 +31,8 @@ pub(super) fn units(tree: &Tree, resolved: &Resolved, inference: &Inference, fil
         arrays: Vec::new(),
         statements: Arc::default(),
         not_understood: 0,
+        footprints: None,
+        bound_dummies: Vec::new(),
     };
     let mut units: IndexVec<UnitId, UnitSnapshot> = tree.units.iter_enumerated().map(of_unit).collect();
     let mut inferred = inference.computations.iter().peekable();
@@ -119,7 +119,17 @@ pub(super) struct FileRecorder<'t> {
     pub bounds: Pool<SymbolicSubscript>,
 }
 
-impl FileRecorder<'_> {
+impl<'t> FileRecorder<'t> {
+    pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
+        let (texts, subscripts, bounds) = (Pool::default(), Pool::default(), Pool::default());
+        FileRecorder { tree, resolved, blocks: common_blocks(tree), paths: paths(tree), texts, subscripts, bounds }
+    }
+
+    /// Returns whether a statement is part of the definition of a derived type.
+    pub(super) fn is_in_type(&self, id: StatementId) -> bool {
+        matches!(self.resolved.scope_kind(self.resolved.scope_of(id)), ScopeKind::Type(_))
+    }
+
     /// Returns the source location of a span.
     pub(super) fn place(&self, span: Span) -> Provenance {
         let (_, start, end) = self.tree.source.texts.locate(span);
@@ -213,8 +223,11 @@ impl FileRecorder<'_> {
     fn declaration(&self, id: StatementId, entity: &Entity, shape: &ArraySpec) -> Option<ArrayDeclaration> {
         let names = &self.tree.names;
         let name = entity.name.name;
-        let bounds: Vec<SymbolicSubscript> =
-            shape.dimensions.iter().map(|dimension| SymbolicSubscript::of_dimension(dimension, names)).collect();
+        let bounds: Vec<SymbolicSubscript> = shape
+            .dimensions
+            .iter()
+            .map(|dimension| SymbolicSubscript::of_dimension(dimension, &|bound| sum_of(bound, names)))
+            .collect();
         let bounds = self.subscripts.get(bounds);
         let place = self.place(entity.span);
         let scope = self.resolved.scope_of(id);
@@ -282,7 +295,7 @@ impl FileRecorder<'_> {
     }
 
     /// Returns the normalised text of a statement without the spans in `masked`.
-    fn unmasked(&self, id: StatementId, mut masked: Vec<Span>) -> Vec<u8> {
+    pub(super) fn unmasked(&self, id: StatementId, mut masked: Vec<Span>) -> Vec<u8> {
         let source = &self.tree.source;
         let Some(logical) = source.statements.get(id.index()) else { return Vec::new() };
         masked.sort_unstable();

@@ -8,11 +8,13 @@ use std::sync::Arc;
 use camfort_diagnostics::counts::Additive;
 use camfort_diagnostics::{Allowances, Registry, Rule, paths};
 use camfort_project::analysis::{Analysis, Context, Session};
-use camfort_project::workspace::program::{Program, SourceFile, Versions};
+use camfort_project::workspace::program::{Program, SourceFile};
 use camfort_project::workspace::{Coverage, Driver, FileView, OtherFiles, Project, SummaryLookup};
 
 use super::affected::{Concern, Words, concerns, keep_concerned};
+use super::base::Base;
 use super::branches::add_configuration;
+use super::footprint;
 use super::record::units;
 use super::rules;
 use super::snapshot::{Snapshot, UnitSnapshot};
@@ -135,17 +137,17 @@ pub struct ProgramRecorder<'r> {
 impl ProgramRecorder<'_> {
     /// Records all files of a program, visiting each file twice.
     pub fn program(&mut self, program: &Program) -> (Recorded, Project) {
-        self.files(program, &program.paths(), &program.files, &|_, _| {})
+        self.files(program, &program.paths(), &program.files, &|_, _, _| {})
     }
 
     /// Records the given files of a program. Modules that other files define are available during the analysis.
-    /// `reduce` removes the irrelevant statements and uses from the units of a file.
+    /// `adapt` edits the units of each file before they are stored.
     fn files(
         &mut self,
         program: &Program,
         indexed: &[PathBuf],
         files: &[SourceFile],
-        reduce: &(dyn Fn(&SourceFile, &mut [UnitSnapshot]) + Sync),
+        adapt: &(impl Fn(&SourceFile, &FileView<'_>, &mut [UnitSnapshot]) + Sync),
     ) -> (Recorded, Project) {
         let project =
             self.driver.project(&program.paths(), indexed, program.options.clone(), OtherFiles::Never, None, || {
@@ -157,7 +159,7 @@ impl ProgramRecorder<'_> {
         let record = |file: &SourceFile, view: &FileView<'_>| {
             let mut recorded = session.analyse(view);
             recorded.units.iter_mut().for_each(|unit| unit.file.clone_from(&file.name));
-            reduce(file, &mut recorded.units);
+            adapt(file, view, &mut recorded.units);
             (recorded, Coverage::new(view))
         };
         self.driver.each_file(
@@ -184,13 +186,32 @@ impl ProgramRecorder<'_> {
         (recorded, project)
     }
 
+    /// Records a program and the version that it is compared with.
+    pub fn sides(&mut self, base: &Base, program: &Program) -> Sides {
+        match base {
+            Base::Lock(snapshot) => {
+                let (now, project) = self.program(program);
+                Sides {
+                    before: Recorded { snapshot: snapshot.clone(), ..Recorded::default() },
+                    now,
+                    project,
+                    unchanged: 0,
+                }
+            }
+            Base::Program(before) => self.versions(before, program),
+        }
+    }
+
     /// Records both versions of the files that the change affects. Each file is visited at most three times.
-    pub fn versions(&mut self, Versions { before, now }: &Versions) -> Sides {
+    fn versions(&mut self, before: &Program, now: &Program) -> Sides {
         let (concern_of, of_changed) = self.concerns(before, now);
         let concern = |file: &SourceFile| concern_of.get(&file.name).copied().unwrap_or(Concern::Compared);
-        let reduce = |file: &SourceFile, units: &mut [UnitSnapshot]| {
+        let adapt = |file: &SourceFile, view: &FileView<'_>, units: &mut [UnitSnapshot]| {
+            units.iter_mut().for_each(|unit| unit.bound_dummies = footprint::bound_dummies(unit));
             if concern(file) == Concern::Mentions {
                 keep_concerned(units, &of_changed);
+            } else {
+                footprint::record(view, units);
             }
         };
         let compared = |program: &Program| -> Vec<SourceFile> {
@@ -199,13 +220,13 @@ impl ProgramRecorder<'_> {
         let indexed = |program: &Program| -> Vec<PathBuf> {
             program.files.iter().filter(|file| concern(file) > Concern::None).map(|file| file.path.clone()).collect()
         };
-        let (recorded_now, project) = self.files(now, &indexed(now), &compared(now), &reduce);
+        let (recorded_now, project) = self.files(now, &indexed(now), &compared(now), &adapt);
         let units_now = by_key(&recorded_now.snapshot);
-        let reduce_and_share = |file: &SourceFile, units: &mut [UnitSnapshot]| {
-            reduce(file, units);
+        let adapt_and_share = |file: &SourceFile, view: &FileView<'_>, units: &mut [UnitSnapshot]| {
+            adapt(file, view, units);
             units.iter_mut().for_each(|unit| share_statements(unit, &units_now));
         };
-        let (mut recorded_before, _) = self.files(before, &indexed(before), &compared(before), &reduce_and_share);
+        let (mut recorded_before, _) = self.files(before, &indexed(before), &compared(before), &adapt_and_share);
         drop(units_now);
         let incomplete = before.revision.as_ref().and_then(|revision| revision.check_complete().err());
         recorded_before.failures.extend(incomplete.map(|error| error.to_string()));

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::layout::Layout;
+use super::repair::UseRepair;
 use super::snapshot::{ArrayDeclaration, ArrayUse, Provenance, list};
 
 /// The possible verdicts on an array use, the most suspicious first.
@@ -50,6 +51,8 @@ pub struct ComparedUse {
     pub subscripts: Vec<(Provenance, String)>,
     /// The location of the statement.
     pub statement: Provenance,
+    /// The repair of a stale use, if all its new subscripts are known.
+    pub repair: Option<UseRepair>,
 }
 
 impl ComparedUse {
@@ -62,9 +65,21 @@ impl ComparedUse {
             notes: Vec::new(),
             place: declared.place.clone(),
             subscripts: Vec::new(),
+            repair: None,
             statement: declared.place.clone(),
         }
     }
+}
+
+/// An allocation with new bounds.
+#[derive(Clone, Debug)]
+pub struct ChangedAllocation {
+    /// The old bounds: `(m,n)`.
+    pub before: String,
+    /// The new bounds.
+    pub now: String,
+    /// The location of the array in the ALLOCATE statement.
+    pub place: Provenance,
 }
 
 /// The result of the comparison for one array.
@@ -76,6 +91,8 @@ pub struct ArrayReport {
     pub before: Option<ArrayDeclaration>,
     /// The new declaration.
     pub now: Option<ArrayDeclaration>,
+    /// The ALLOCATE statement that changed the layout, if the declaration has no bounds.
+    pub allocation: Option<ChangedAllocation>,
     /// The change of the array's dimensions.
     pub layout: Layout,
     /// The array's uses in the new program, sorted by verdict and then by location.
@@ -112,6 +129,7 @@ impl ArrayReport {
             array: array.to_owned(),
             before: None,
             now: None,
+            allocation: None,
             layout: Layout::same(0),
             uses: Vec::new(),
             gone: 0,

@@ -11,6 +11,8 @@ pub const ALL: &[&Rule] = &[
     &USE_FOLLOWS,
     &ARGUMENT_SHAPE_DIFFERS,
     &SPECIFICATION_OUT_OF_DATE,
+    &READS_CHANGED,
+    &RANGE_CHANGED,
 ];
 
 /// Builds the source of an example loop, given the array's declaration, the expression that reads the array, and
@@ -99,7 +101,10 @@ pub static STALE_ARRAY_USE: Rule = Rule {
 missing or is still in its old position, or an intrinsic such as SIZE still has the old dimension number.
 
 **Why it matters.** The use accesses the wrong element. Compilers catch a wrong rank if the declaration is visible,
-but they do not catch swapped dimensions or shifted bounds.",
+but they do not catch swapped dimensions or shifted bounds.
+
+**Options.** `--fix --fix-code` moves and shifts the subscripts. It does not add a subscript, and it leaves a use
+unchanged if the order of its elements may matter.",
     bad_example: Example::Versions { before: BEFORE, now: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j)") },
     good_example: FOLLOWED,
     commands: &["guard"],
@@ -230,4 +235,52 @@ edited.",
     fix: Some("Renumber the dimensions"),
     commands: &["guard"],
     ..Rule::DEFAULT
+};
+
+/// Builds the source of the example loop as an array assignment, given its range in the second dimension.
+macro_rules! sections {
+    ($rows:literal) => {
+        concat!(
+            "subroutine step(temp, b, nx, ny, nz)\n  integer :: nx, ny, nz\n  real :: temp(nx,ny), b(nx,ny)\n",
+            concat!("  b(2:nx,", $rows, ") = temp(2:nx,", $rows, ") - temp(1:nx-1,", $rows, ")\n"),
+            "end subroutine\n"
+        )
+    };
+}
+
+/// The rule G008, `reads-changed`.
+pub static READS_CHANGED: Rule = Rule {
+    code: "G008",
+    name: "reads-changed",
+    level: Level::Note,
+    explanation: "\
+**What it does.** Reports an assignment that reads an array at other offsets than in the base version, or reads another
+array in its place. Reads through scalars count. Signs, weights and the values of scalars are not compared.
+
+**Why it matters.** The change may be intended. In a refactoring it is usually a slip, and hard to see in the diff.
+
+**Options.** This note is shown by default. On a refactoring branch, make it an error in the configuration. The base
+must be a revision or a directory.",
+    bad_example: Example::Versions { before: BEFORE, now: step!("temp(nx,ny)", "temp(i,j) - temp(i,j-1)") },
+    good_example: Example::Versions { before: BEFORE, now: sections!(":") },
+    commands: &["guard"],
+    ..Rule::DEFAULT
+};
+
+/// The rule G009, `range-changed`.
+pub static RANGE_CHANGED: Rule = Rule {
+    code: "G009",
+    name: "range-changed",
+    explanation: "\
+**What it does.** Reports an assignment that writes another range of elements than in the base version. It also reports
+new bounds of an array, a new value of an argument that gives a callee its bounds, and a new local array that is
+written for a smaller range than is read.
+
+**Why it matters.** When loops are fused, split or ported, a statement easily gets the range of its neighbour. It then
+misses a row, or overwrites a boundary.
+
+**Options.** This note is shown by default. On a refactoring branch, make it an error in the configuration. The base
+must be a revision or a directory.",
+    bad_example: Example::Versions { before: BEFORE, now: sections!("1:nx") },
+    ..READS_CHANGED
 };

@@ -18,6 +18,7 @@ use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
 use super::affine::{SymbolicSubscript, split};
+use super::footprint::UnitFootprints;
 
 /// The recorded form of a program.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
@@ -46,6 +47,12 @@ pub struct UnitSnapshot {
     /// The number of unparsed statements. A lock file does not record it.
     #[serde(skip)]
     pub not_understood: usize,
+    /// The reads and ranges of the statements. They are recorded only if the file differs from a base with sources.
+    #[serde(skip)]
+    pub footprints: Option<Box<UnitFootprints>>,
+    /// The dummy arguments that give the unit its bounds. They are recorded only for a base with sources.
+    #[serde(skip)]
+    pub bound_dummies: Vec<String>,
 }
 
 /// A source location, which is absent for data from a lock file.

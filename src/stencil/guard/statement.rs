@@ -1,7 +1,7 @@
 //! Classifies the array uses in a statement after the dimensions of its arrays changed. The subscripts are compared
 //! first, then the way in which the uses are combined, and finally the stencil specifications of the whole statement.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use camfort_syntax::intrinsics::{self, ResultShape};
 use thin_vec::ThinVec;
@@ -20,6 +20,8 @@ pub(super) struct UnitLoops<'s> {
     unit: &'s UnitSnapshot,
     /// For each statement, the index of the statement that opens its innermost enclosing loop.
     around: Vec<Option<usize>>,
+    /// The arrays to which the unit applies LBOUND or UBOUND.
+    inquired: BTreeSet<&'s str>,
 }
 
 impl<'s> UnitLoops<'s> {
@@ -34,7 +36,12 @@ impl<'s> UnitLoops<'s> {
             around
         });
         let around = around.collect();
-        UnitLoops { unit, around }
+        let asks_bound = |used: &&ArrayUse| match &used.role {
+            UseKind::Inquiry(name, _) | UseKind::Argument(name, _) => matches!(&**name, "lbound" | "ubound"),
+            _ => false,
+        };
+        let uses = unit.statements.iter().flat_map(|statement| &statement.uses);
+        UnitLoops { unit, around, inquired: uses.filter(asks_bound).map(|used| &*used.array).collect() }
     }
 
     /// Returns the loops that enclose a statement and the loops that the statement opens, outermost first.
@@ -81,18 +88,39 @@ impl<'s> ComparedStatement<'_, 's> {
         let mut verdicts = self.verdicts();
         let suspicions = self.by_regions(&mut verdicts);
         for (used, outcome) in self.statement().uses.iter().zip(verdicts) {
-            let UseVerdict { class, why, subscripts, .. } = outcome;
+            let UseVerdict { class, why, subscripts, repair, .. } = outcome;
             let is_changed = self.changes.is_changed(&used.array);
             if !is_changed && class >= UseClass::NotCompared {
                 continue;
             }
             let blamed = subscripts.into_iter().filter_map(|(at, label)| Some((used.places.get(at)?.clone(), label)));
             let blamed = blamed.collect();
-            ArrayReport::of_use(arrays, used)
-                .uses
-                .push(ComparedUse { subscripts: blamed, ..self.compared(used, class, why) });
+            let repair = repair.map(|subscripts| self.obstacle(used).map_or(Ok(subscripts), Err));
+            ArrayReport::of_use(arrays, used).uses.push(ComparedUse {
+                subscripts: blamed,
+                repair,
+                ..self.compared(used, class, why)
+            });
         }
         suspicions
+    }
+
+    /// Returns the reason why new subscripts may not restore the meaning of a stale use.
+    fn obstacle(&self, used: &ArrayUse) -> Option<&'static str> {
+        let layout = self.changes.layout(&used.array, 0);
+        let is_by_storage = matches!(used.role, UseKind::Equivalence | UseKind::Reshape)
+            || self.calls.may_start_sequence(self.unit, used);
+        if !self.changes.is_implied_by_bounds(&used.array) {
+            Some("the bounds alone do not determine the new layout")
+        } else if layout.moves_dimensions() && is_by_storage {
+            Some("the use may depend on the order of the elements in memory")
+        } else if layout.shift.iter().any(|&shift| shift != 0)
+            && self.loops.1.inquired.iter().any(|array| self.changes.is_changed(array))
+        {
+            Some("the index may come from LBOUND or UBOUND, which have shifted too")
+        } else {
+            None
+        }
     }
 
     fn compared(&self, used: &ArrayUse, class: UseClass, why: String) -> ComparedUse {
@@ -103,6 +131,7 @@ impl<'s> ComparedStatement<'_, 's> {
             notes: Vec::new(),
             place: used.place.clone(),
             subscripts: Vec::new(),
+            repair: None,
             statement: self.statement().place.clone(),
         }
     }
@@ -154,6 +183,11 @@ impl<'s> ComparedStatement<'_, 's> {
             };
             outcome.may_be_rewritten =
                 !outcome.subscripts.is_empty() && outcome.subscripts.iter().all(|(at, _)| may_be(at));
+        }
+        // A section such as `a(:,:,k)` may have the right subscripts, and yet its elements in another order.
+        let is_transposed = || self.run(old, new).is_some_and(|shape| !shape.now.iter().flatten().is_sorted());
+        if outcome.class == UseClass::Follows && is_transposed() && !self.calls.is_for_changed(self.unit, new) {
+            return self.whole(new);
         }
         let is_passed_on = matches!(new.role, UseKind::Argument(..)) && outcome.class == UseClass::Follows;
         // An element or section that is passed by sequence association also passes the following elements.

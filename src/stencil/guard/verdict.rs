@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 
 use camfort_diagnostics::counts::counted;
 
-use super::affine::{SymbolicSubscript, TextualSum, is_over, renamed_sum, shifted};
+use super::affine::{SymbolicSubscript, TextualSum, is_over, names_in, renamed_sum, shifted};
 use super::layout::Layout;
+use super::repair::NewSubscript;
 use super::report::UseClass;
 use super::snapshot::{ArrayUse, LoopBounds, UseKind};
 
@@ -19,12 +20,14 @@ pub(super) struct UseVerdict {
     pub subscripts: Vec<(usize, String)>,
     /// Whether the only difference may be the spelling of an index, as when `a(im1)` becomes `a(i-1)`.
     pub may_be_rewritten: bool,
+    /// The subscripts that a stale use needs, if all of them are known.
+    pub repair: Option<Vec<NewSubscript>>,
 }
 
 impl UseVerdict {
     /// Creates a verdict that blames no subscript.
     pub(super) fn new(class: UseClass, why: String) -> Self {
-        UseVerdict { class, why, subscripts: Vec::new(), may_be_rewritten: false }
+        UseVerdict { class, why, subscripts: Vec::new(), may_be_rewritten: false, repair: None }
     }
 
     /// Creates the verdict that the use was updated correctly.
@@ -44,12 +47,16 @@ pub(super) struct LoopChange {
 
 impl LoopChange {
     /// Computes the change from the old loops to the new loops. Loops are matched by variable and bounds, then by
-    /// bounds, and then by variable.
+    /// bounds, and then by variable. The variable comes first if the bounds name a dimension, which may have moved.
     pub(super) fn between(old: &[&LoopBounds], new: &[&LoopBounds]) -> Self {
         let mut change = LoopChange::default();
         let (mut old_left, mut new_left) = (old.to_vec(), new.to_vec());
-        let ways: [fn(&LoopBounds, &LoopBounds) -> bool; 3] =
-            [|was, now| was == now, |was, now| was.bounds == now.bounds, |was, now| was.variable == now.variable];
+        let ways: [fn(&LoopBounds, &LoopBounds) -> bool; 4] = [
+            |was, now| was == now,
+            |was, now| was.variable == now.variable && names_dimension(was),
+            |was, now| was.bounds == now.bounds,
+            |was, now| was.variable == now.variable,
+        ];
         for is_same in ways {
             old_left.retain(|was| {
                 let Some(at) = new_left.iter().position(|now| is_same(was, now)) else { return true };
@@ -83,6 +90,11 @@ impl LoopChange {
         let of_loop = self.shift.iter().find(|(variable, _)| is_over(&now, variable)).map_or(0, |(_, shift)| *shift);
         shifted(&now, shift.saturating_sub(of_loop))
     }
+}
+
+/// Returns whether the bounds of a loop refer to a dimension of an array, as `size(a, 2)` does.
+fn names_dimension(one: &LoopBounds) -> bool {
+    names_in(&one.bounds.to_string()).any(|name| matches!(name, "size" | "lbound" | "ubound"))
 }
 
 /// The old and new version of an array use, with the change to the array's dimensions.
@@ -195,7 +207,29 @@ impl Pair<'_> {
                 (UseClass::DiffersOtherwise, why)
             }
         };
-        UseVerdict { subscripts, ..UseVerdict::new(class, why) }
+        let repair = is_old.then(|| self.repair(now, expected, (0..common).all(stayed))).flatten();
+        UseVerdict { subscripts, repair, ..UseVerdict::new(class, why) }
+    }
+
+    /// Derives each expected subscript from a present one, by moving or shifting it.
+    fn repair(
+        self,
+        now: &[SymbolicSubscript],
+        expected: &[Option<SymbolicSubscript>],
+        is_in_old_order: bool,
+    ) -> Option<Vec<NewSubscript>> {
+        let subscript = |(at, expected): (usize, &Option<SymbolicSubscript>)| {
+            let from = if is_in_old_order { self.layout.from[at]? } else { at };
+            let (present, expected) = (now.get(from)?, expected.as_ref()?);
+            if self.is_same(present, expected) {
+                return Some(NewSubscript { from, shifted: None });
+            }
+            // The expected text comes from the old version, and has lost the blanks of any character constant.
+            let text = expected.to_string();
+            let is_valid = self.loops.names.is_empty() && self.in_subscripts.is_empty() && !text.contains(['\'', '"']);
+            is_valid.then_some(NewSubscript { from, shifted: Some(text) })
+        };
+        expected.iter().enumerate().map(subscript).collect()
     }
 
     /// Classifies a use such as `size(a, 2)` by the dimension that it names.

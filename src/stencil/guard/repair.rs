@@ -1,0 +1,140 @@
+//! Computes the replacements for stale uses, which `--fix-code` applies.
+//!
+//! A replacement moves or shifts the subscripts of one reference. It therefore names the same variables as before, and
+//! selects the same values. It is withheld where the order of these values, or their place in memory, may matter.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
+
+use camfort_diagnostics::{Finding, Location, Suggestion, edit};
+use camfort_project::workspace::{Driver, FileView, Project};
+use camfort_semantics::flow::assignment_of;
+use camfort_source::Span;
+use camfort_syntax::visit::walk_references;
+use camfort_syntax::{Argument, StatementId, StatementKind};
+
+use super::collect::end_of;
+use super::compare::ProgramComparison;
+use super::rules::STALE_ARRAY_USE;
+use super::spelling::Speller;
+
+/// One subscript of a repaired use.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct NewSubscript {
+    /// The position of the subscript in the stale use, from 0.
+    pub from: usize,
+    /// The text in lower case, if the index shifts.
+    pub shifted: Option<String>,
+}
+
+/// The subscripts that a stale use needs, or the obstacle to replacing them.
+pub type UseRepair = Result<Vec<NewSubscript>, &'static str>;
+
+/// The replacement for each stale use, or the obstacle to it.
+type Replacements = BTreeMap<Location, Result<Suggestion, &'static str>>;
+
+/// Adds a replacement, or a remark that names the obstacle, to each finding whose use has known new subscripts.
+pub(super) fn suggest<'f>(
+    driver: &Driver,
+    project: &Project,
+    comparison: &ProgramComparison,
+    speller: Speller<'_>,
+    findings: impl Iterator<Item = &'f mut Finding>,
+) {
+    let uses = comparison.arrays.iter().flat_map(|array| &array.uses);
+    let repairs: BTreeMap<_, _> = uses
+        .filter_map(|used| used.repair.as_ref().zip(used.place.location()))
+        .map(|(repair, at)| (at, repair))
+        .collect();
+    let stale: BTreeSet<&PathBuf> = repairs.keys().map(|location| &location.path).collect();
+    let paths: Vec<&PathBuf> = project.paths().iter().filter(|path| stale.contains(path)).collect();
+    let of_file =
+        |path: &&PathBuf| project.read(path).map(|view| replacements(&view, &repairs, speller)).unwrap_or_default();
+    let found: Replacements = driver.map(&paths, of_file).into_iter().flatten().collect();
+    for finding in
+        findings.filter(|finding| *finding.rule == STALE_ARRAY_USE && repairs.contains_key(&finding.location))
+    {
+        match found.get(&finding.location).cloned().unwrap_or(Err("the use is in an included file")) {
+            Ok(suggestion) => finding.suggestions.push(suggestion),
+            Err(obstacle) => finding.remark(format!("No automatic fix: {obstacle}")),
+        }
+    }
+}
+
+fn replacements(file: &FileView<'_>, repairs: &BTreeMap<Location, &UseRepair>, speller: Speller<'_>) -> Replacements {
+    let mut found = Replacements::new();
+    for view in file.configurations() {
+        let tree = view.tree();
+        for (id, statement) in tree.statements.iter_enumerated().filter(|(_, one)| view.texts().in_root(one.span)) {
+            walk_references(&tree.names, &statement.kind, &mut |reference, _| {
+                for (part, list) in reference.parts.iter().filter_map(|part| Some((part, part.lists.first()?))) {
+                    let location =
+                        Location::from_span(view.texts(), Span::new(reference.parts[0].name.span.start, end_of(part)));
+                    // An obstacle in any configuration prevails.
+                    if let Some(&repair) = repairs.get(&location)
+                        && found.get(&location).is_none_or(Result::is_ok)
+                    {
+                        found.insert(
+                            location,
+                            repair.clone().and_then(|new| replacement(&view, id, &list.items, &new, speller)),
+                        );
+                    }
+                }
+            });
+        }
+    }
+    found
+}
+
+/// Returns the replacement for the subscripts `old`. The text between them is preserved.
+fn replacement(
+    view: &FileView<'_>,
+    id: StatementId,
+    old: &[Argument],
+    new: &[NewSubscript],
+    speller: Speller<'_>,
+) -> Result<Suggestion, &'static str> {
+    let is_written = !view.tree().is_from_macro(id) && old.len() == new.len();
+    let (first, last) = old.first().zip(old.last()).filter(|_| is_written).ok_or("the statement contains a macro")?;
+    check_section(view, id, old, new)?;
+    let location = Location::from_span(view.texts(), Span::new(first.span.start, last.span.end));
+    let text = |span| std::str::from_utf8(view.texts().bytes(span)).map_err(|_| "the subscripts are not valid UTF-8");
+    let (mut replacement, mut end) = (String::new(), first.span.start);
+    for (slot, NewSubscript { from, shifted }) in old.iter().zip(new) {
+        replacement += text(Span::new(end, slot.span.start))?;
+        match shifted {
+            Some(index) => replacement += &speller.identity(index, &location),
+            None => replacement += text(old[*from].span)?,
+        }
+        end = slot.span.end;
+    }
+    let suggestion = Suggestion { location, replacement };
+    let line = edit::repaired_line(&view.tree().source, suggestion.location.start.line, &[&suggestion]);
+    line.map(|_| suggestion).ok_or("the subscripts do not fit on one line")
+}
+
+/// Checks that a statement means the same after the dimensions of a section have moved.
+fn check_section(
+    view: &FileView<'_>,
+    id: StatementId,
+    old: &[Argument],
+    new: &[NewSubscript],
+) -> Result<(), &'static str> {
+    let (tree, kind) = (view.tree(), view.tree().statements[id].kind.executed());
+    let rank = |expression| view.names().rank(tree, id, expression);
+    let order = new.iter().map(|subscript| subscript.from);
+    let spanned = order.clone().filter(|&from| old[from].expression().is_none_or(|index| rank(index) > Some(0)));
+    let is_own = |item: &Argument| old.first().is_some_and(|own| own.span == item.span);
+    let is_fill = assignment_of(&tree.statements[id].kind)
+        .is_some_and(|(target, value, _)| rank(value) == Some(0) && target.arguments().any(is_own));
+    let is_masked = tree.is_masked(id)
+        || std::iter::successors(Some(&tree.statements[id]), |one| one.kind.action())
+            .any(|one| matches!(one.kind, StatementKind::Where { .. }));
+    if matches!(kind, StatementKind::PointerAssignment { .. }) && !order.is_sorted() {
+        Err("the pointer may need contiguous elements")
+    } else if spanned.is_sorted() || is_fill && !is_masked || matches!(kind, StatementKind::Allocate { .. }) {
+        Ok(())
+    } else {
+        Err("the section would be transposed")
+    }
+}
