@@ -14,13 +14,13 @@ program biharmonic
   w = 0d0
   do sweep = 1, sweeps
     do i = 1, n - 1
-      != stencil readOnce, pointed(dim=1) :: w
+      != stencil readOnce, pointed(dim=1)*shifted(by=2, dim=2) :: w
       w(i, -1) = w(i, 1)
-      != stencil readOnce, pointed(dim=1) :: w
+      != stencil readOnce, pointed(dim=1)*shifted(by=-2, dim=2) :: w
       w(i, n+1) = w(i, n-1)
-      != stencil readOnce, pointed(dim=2) :: w
+      != stencil readOnce, shifted(by=2, dim=1)*pointed(dim=2) :: w
       w(-1, i) = w(1, i)
-      != stencil readOnce, pointed(dim=2) :: w
+      != stencil readOnce, shifted(by=-2, dim=1)*pointed(dim=2) :: w
       w(n+1, i) = w(n-1, i)
     end do
     do j = 1, n - 1

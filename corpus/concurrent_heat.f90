@@ -32,9 +32,9 @@ program concurrent_heat
     end do
     ! Left and right: insulated. Below and above: cold.
     do concurrent (j = 1:n)
-      != stencil readOnce, pointed(dim=2) :: t_new
+      != stencil readOnce, forward(depth=1, dim=1, nonpointed)*pointed(dim=2) :: t_new
       t_new(0, j) = t_new(1, j)
-      != stencil readOnce, pointed(dim=2) :: t_new
+      != stencil readOnce, backward(depth=1, dim=1, nonpointed)*pointed(dim=2) :: t_new
       t_new(n+1, j) = t_new(n, j)
     end do
     ! A DO CONCURRENT around an ordinary loop: indices of both kinds.

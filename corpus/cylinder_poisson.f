@@ -25,8 +25,8 @@ c               half places rm and rp; on the axis the limit 4 (V2-V1).
          diff = 0.0
 c        The axis: no left neighbour.
          do 30 k = 2, nz - 1
-c= stencil readOnce, pointed(dim=2) :: rho
-c= stencil readOnce, centered(depth=1, dim=2) :: v
+c= stencil readOnce, pointed(dim=1)*pointed(dim=2) :: rho
+c= stencil readOnce, pointed(dim=1)*centered(depth=1, dim=2, nonpointed) + forward(depth=1, dim=1, nonpointed)*pointed(dim=2) :: v
             v(1,k) = (4.0*v(2,k) + v(1,k-1) + v(1,k+1)
      &             + h*h*rho(1,k))/6.0
    30    continue

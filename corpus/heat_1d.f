@@ -42,7 +42,9 @@ c= stencil centered(depth=1, dim=1) :: t
          tnew(i) = t(i) + r*(t(i+1) - 2.0d0*t(i) + t(i-1))
    10 continue
 c     The left end is insulated, the right end gives heat to the air.
+c= stencil forward(depth=1, dim=1) :: t
       tnew(1) = t(1) + 2.0d0*r*(t(2) - t(1))
+c= stencil backward(depth=1, dim=1) :: t
       tnew(n) = t(n) + 2.0d0*r*(t(n-1) - t(n) - biot*(t(n) - tair))
       return
       end

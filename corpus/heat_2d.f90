@@ -30,15 +30,15 @@ program heat_2d
 
     ! No flow through the sides.
     do i = 1, nx
-      != stencil readOnce, pointed(dim=1) :: temp_new
+      != stencil readOnce, pointed(dim=1)*forward(depth=1, dim=2, nonpointed) :: temp_new
       temp_new(i, 1) = temp_new(i, 2)
-      != stencil readOnce, pointed(dim=1) :: temp_new
+      != stencil readOnce, pointed(dim=1)*backward(depth=1, dim=2, nonpointed) :: temp_new
       temp_new(i, ny) = temp_new(i, ny-1)
     end do
     do j = 1, ny
-      != stencil readOnce, pointed(dim=2) :: temp_new
+      != stencil readOnce, forward(depth=1, dim=1, nonpointed)*pointed(dim=2) :: temp_new
       temp_new(1, j) = temp_new(2, j)
-      != stencil readOnce, pointed(dim=2) :: temp_new
+      != stencil readOnce, backward(depth=1, dim=1, nonpointed)*pointed(dim=2) :: temp_new
       temp_new(nx, j) = temp_new(nx-1, j)
     end do
 

@@ -20,15 +20,15 @@ program navier_stokes_mac
   do step = 1, steps
     ! Walls: no slip by reflection; the lid moves with speed one.
     do i = 0, n + 1
-      != stencil readOnce, pointed(dim=1) :: u
+      != stencil readOnce, pointed(dim=1)*forward(depth=1, dim=2, nonpointed) :: u
       u(i, 0) = -u(i, 1)
-      != stencil readOnce, pointed(dim=1) :: u
+      != stencil readOnce, pointed(dim=1)*backward(depth=1, dim=2, nonpointed) :: u
       u(i, n+1) = 2d0 - u(i, n)
     end do
     do j = 0, n + 1
-      != stencil readOnce, pointed(dim=2) :: v
+      != stencil readOnce, forward(depth=1, dim=1, nonpointed)*pointed(dim=2) :: v
       v(0, j) = -v(1, j)
-      != stencil readOnce, pointed(dim=2) :: v
+      != stencil readOnce, backward(depth=1, dim=1, nonpointed)*pointed(dim=2) :: v
       v(n+1, j) = -v(n, j)
     end do
 
@@ -64,13 +64,13 @@ program navier_stokes_mac
     end do
     do it = 1, sweeps
       do i = 1, n
-        != stencil readOnce, pointed(dim=1) :: p
+        != stencil readOnce, pointed(dim=1)*forward(depth=1, dim=2, nonpointed) :: p
         p(i, 0) = p(i, 1)
-        != stencil readOnce, pointed(dim=1) :: p
+        != stencil readOnce, pointed(dim=1)*backward(depth=1, dim=2, nonpointed) :: p
         p(i, n+1) = p(i, n)
-        != stencil readOnce, pointed(dim=2) :: p
+        != stencil readOnce, forward(depth=1, dim=1, nonpointed)*pointed(dim=2) :: p
         p(0, i) = p(1, i)
-        != stencil readOnce, pointed(dim=2) :: p
+        != stencil readOnce, backward(depth=1, dim=1, nonpointed)*pointed(dim=2) :: p
         p(n+1, i) = p(n, i)
       end do
       do j = 1, n

@@ -161,6 +161,11 @@ end subroutine
             self.expect(self.inject(kind, "--command", "lint --select L007", "--show", "missed"), 0, f"missed {kind} ")
         self.assertEqual(self.source.read_text(), self.CORRECT)
 
+    def test_a_stencil_slip_is_found_only_after_infer(self):
+        command = self.inject("stencils", "--command", "check", "--show", "found", "--show", "missed")
+        self.expect(command, 0, "missed stencil-index ")
+        self.expect([*command, "--infer"], 0, "found stencil-index ")
+
     def test_a_twin_slip_takes_one_token_from_the_sibling(self):
         command = self.inject("twin-name", "--rounds", "8", "--command", "lint --select L007", "--show", "missed")
         self.expect(command, 0, "sibling  sx(i) =", "edited   sy(j) = (h(1,j+1) - h(1,j))/dx")

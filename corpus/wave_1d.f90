@@ -24,7 +24,7 @@ program wave_1d
 
   ! The level before the first is eliminated by symmetry.
   do i = 1, nx - 1
-    != stencil centered(depth=1, dim=1) :: u
+    != stencil centered(depth=1, dim=1)*backward(depth=1, dim=2, nonpointed) :: u
     u(i, 1) = u(i, 0) + 0.5*courant2*(u(i+1, 0) - 2.0*u(i, 0) + u(i-1, 0))
   end do
 

@@ -39,17 +39,17 @@ program wave_3d
     walls: do k = 1, n
       do j = 1, n
         ! Three pairs of walls; the loop variables stand for different axes in turn.
-        != stencil readOnce, pointed(dim=2)*pointed(dim=3) :: p_new
+        != stencil readOnce, forward(depth=1, dim=1, nonpointed)*pointed(dim=2)*pointed(dim=3) :: p_new
         p_new(0, j, k) = p_new(1, j, k)
-        != stencil readOnce, pointed(dim=2)*pointed(dim=3) :: p_new
+        != stencil readOnce, backward(depth=1, dim=1, nonpointed)*pointed(dim=2)*pointed(dim=3) :: p_new
         p_new(n+1, j, k) = p_new(n, j, k)
-        != stencil readOnce, pointed(dim=1)*pointed(dim=3) :: p_new
+        != stencil readOnce, pointed(dim=1)*forward(depth=1, dim=2, nonpointed)*pointed(dim=3) :: p_new
         p_new(j, 0, k) = p_new(j, 1, k)
-        != stencil readOnce, pointed(dim=1)*pointed(dim=3) :: p_new
+        != stencil readOnce, pointed(dim=1)*backward(depth=1, dim=2, nonpointed)*pointed(dim=3) :: p_new
         p_new(j, n+1, k) = p_new(j, n, k)
-        != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: p_new
+        != stencil readOnce, pointed(dim=1)*pointed(dim=2)*forward(depth=1, dim=3, nonpointed) :: p_new
         p_new(j, k, 0) = p_new(j, k, 1)
-        != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: p_new
+        != stencil readOnce, pointed(dim=1)*pointed(dim=2)*backward(depth=1, dim=3, nonpointed) :: p_new
         p_new(j, k, n+1) = p_new(j, k, n)
       end do
     end do walls

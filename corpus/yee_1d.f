@@ -28,7 +28,9 @@ c= stencil readOnce, pointed(dim=1) :: ca, cb, e
 c= stencil readOnce, backward(depth=1, dim=1) :: h
             e(i) = ca(i)*e(i) - cb(i)*(h(i) - h(i-1))
    20    continue
+c= stencil forward(depth=1, dim=1) :: e
          e(0) = eleft - (e(1) - e(0))/3.0
+c= stencil backward(depth=1, dim=1) :: e
          e(n) = eright - 0.6*(e(n-1) - e(n))
          e(40) = e(40) + exp(-((k - 40.0)/12.0)**2)
          do 30 i = 0, n - 1

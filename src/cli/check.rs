@@ -107,6 +107,11 @@ pub(super) trait FindingCommand: Sync {
     fn sentence(&self, summary: &Summary<Self::Counts>, output: &OutputSettings) -> String;
 }
 
+/// The advice for a user who expects `check` to look for bugs in code without specifications.
+const NO_SPECIFICATIONS: &str = "\
+help: `check` only verifies stencil specifications, and found none
+      `camfort-rs lint` finds bugs without them, and `camfort-rs infer --diff` proposes some";
+
 impl FindingCommand for CheckOptions {
     type Analysis = Check;
     type Counts = CheckCounts;
@@ -121,7 +126,11 @@ impl FindingCommand for CheckOptions {
     }
 
     fn sentence(&self, summary: &Summary<CheckCounts>, _: &OutputSettings) -> String {
-        summary.sentence(&summary.counts.sentence())
+        let sentence = summary.sentence(&summary.counts.sentence());
+        if summary.counts.checked > 0 {
+            return sentence;
+        }
+        format!("{sentence}\n{NO_SPECIFICATIONS}")
     }
 }
 

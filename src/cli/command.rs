@@ -39,6 +39,8 @@ pub(super) enum Command {
     Lint(LintArguments),
     /// Infer stencil specifications and insert them as comments above their statements
     ///
+    /// A statement is annotated if it reads a neighbour, such as `a(i+1)`. All its arrays then get a specification.
+    ///
     /// Files are modified in place unless you pass --diff, --report or --output. Only comment lines are added. A file
     /// whose existing specifications contradict its code is not modified.
     #[command(after_help = INFER_EXAMPLES)]

@@ -66,7 +66,10 @@ pub(super) struct InferArguments {
     /// Infer only for this array
     #[arg(long, value_name = "NAME")]
     pub array: Option<String>,
-    /// Omit specifications that use only `pointed`, such as the one for `b(i) = a(i)`
+    /// Annotate every array computation, and not only the statements that read a neighbour; --paper implies this
+    #[arg(long)]
+    pub all: bool,
+    /// Omit specifications that use only `pointed`, such as the one for `c` in `b(i) = c(i)*a(i+1)`
     #[arg(long)]
     pub nontrivial: bool,
     /// Also write `fixed` for a dimension in which all reads have a fixed subscript, such as the second dimension of
@@ -162,9 +165,11 @@ impl InferTask {
         let mut output_settings = OutputSettings::new(options, settings, contents, prints_data, writes_files)
             .map_err(|error| anyhow!("{error}; add --report"))?;
         output_settings.syntax.take_if(|_| mode == InferMode::Filter);
+        let mut infer_options = InferOptions { narrowing: narrowing(arguments)?, ..settings.infer_options() };
+        infer_options.neighbours_only &= !arguments.all;
         Ok(InferTask {
             mode,
-            options: InferOptions { narrowing: narrowing(arguments)?, ..settings.infer_options() },
+            options: infer_options,
             output_settings,
             selection,
             is_digest,
@@ -309,7 +314,8 @@ impl Task for InferTask {
     }
 
     fn closing(&self, summary: &Summary<InferenceCounts>, failed: bool) -> String {
-        format!("{}\n{}", summary.sentence(&summary.counts.sentence()), self.edit_line(summary, failed))
+        let sentence = summary.sentence(&summary.counts.sentence());
+        format!("{sentence}\n{}{}", summary.counts.left_alone(), self.edit_line(summary, failed))
     }
 }
 

@@ -189,7 +189,13 @@ impl Settings {
     /// Returns the options of `infer`.
     pub(super) fn infer_options(&self) -> InferOptions {
         let narrowing = InferenceFilter::default();
-        InferOptions { stencils: self.stencils.clone(), marker: self.marker, line_length: self.line_length, narrowing }
+        InferOptions {
+            stencils: self.stencils.clone(),
+            marker: self.marker,
+            line_length: self.line_length,
+            narrowing,
+            neighbours_only: !self.stencils.paper,
+        }
     }
 
     /// Returns the options of `check`.

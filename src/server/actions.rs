@@ -38,7 +38,7 @@ pub(super) fn actions(subject: &ActionContext<'_>, range: Range) -> Vec<CodeActi
     let computations = || subject.outcome.computations.iter();
     for computation in computations().filter(|computation| touches(&computation.location)) {
         actions.extend(insert(subject, "Insert the inferred specification", std::iter::once(computation)));
-        let of_unit = computations().filter(|other| other.unit == computation.unit);
+        let of_unit = computations().filter(|other| other.unit == computation.unit && other.is_annotated_by_default);
         let title = format!("Insert the inferred specifications of '{}'", computation.unit);
         actions.extend(insert(subject, &title, of_unit));
     }

@@ -34,7 +34,7 @@ pub(super) fn hints(
     let (first, last) = (places.line_column(first).line, places.line_column(last).line);
     let is_shown = |computation: &&AssistedComputation| {
         let line = computation.location.end.line;
-        (first..=last).contains(&line) && !computation.insertions.is_empty()
+        (first..=last).contains(&line) && computation.is_annotated_by_default && !computation.insertions.is_empty()
     };
     let hint = |computation: &AssistedComputation| {
         let mut texts: Vec<&str> = Vec::new();

@@ -89,6 +89,8 @@ pub struct AssistedComputation {
     pub arrays: Vec<AssistedArray>,
     /// The specification comments that can be inserted for the arrays that do not have a specification yet.
     pub insertions: Vec<LineInsertion>,
+    /// Whether `infer` annotates the computation without `--all`.
+    pub is_annotated_by_default: bool,
 }
 
 /// An array that a computation reads.
@@ -243,6 +245,7 @@ fn computations(input: CheckInput<'_>, lines: impl Fn(&Inference) -> Vec<LineIns
             unit: tree.unit_path(computation.unit),
             arrays: arrays(&tree.source.texts, computation, inferred),
             insertions: lines(&alone),
+            is_annotated_by_default: input.paper || inferred.is_some_and(|inferred| inferred.reads_neighbour),
         }
     };
     let mut found: Vec<AssistedComputation> = input.computations.iter().filter(is_here).map(assisted).collect();
@@ -278,7 +281,7 @@ fn arrays(
             let reads = access.reads.iter().map(|read| AssistedRead {
                 location: Location::from_span(texts, read.span),
                 offsets: read.offsets.iter().map(|index| index.and_then(offset)).collect(),
-                text: offsets(&read.offsets),
+                text: offsets(&access.constant_names, &read.offsets),
             });
             AssistedArray {
                 name: access.spelling.clone(),

@@ -53,6 +53,8 @@ pub struct InferenceCounts {
     fully_specified: usize,
     /// The number of computations in which no index is non-linear, read from an array or computed by a function.
     linear_computations: usize,
+    /// The number of computations that are not annotated because they read no neighbour.
+    left_alone: usize,
     /// The number of inferred specification lines.
     specifications: usize,
     /// The number of arrays without a specification, for each reason.
@@ -68,6 +70,7 @@ impl Additive for InferenceCounts {
         self.fully_specified += other.fully_specified;
         self.linear_computations += other.linear_computations;
         self.specifications += other.specifications;
+        self.left_alone += other.left_alone;
         self.insertions += other.insertions;
         for (&reason, count) in &other.unspecified {
             *self.unspecified.entry(reason).or_default() += count;
@@ -90,6 +93,7 @@ impl InferenceCounts {
             linear_computations: computations.iter().filter(|one| !one.unspecified.iter().any(is_not_linear)).count(),
             specifications: computations.iter().map(|one| one.specifications.len()).sum(),
             unspecified,
+            left_alone: computations.iter().filter(|one| one.is_left_alone).count(),
             insertions: 0,
         }
     }
@@ -105,6 +109,14 @@ impl InferenceCounts {
         match self.unspecified.values().sum() {
             0 => text,
             unspecified => format!("{text}, {} without one", counted(unspecified, "array")),
+        }
+    }
+
+    /// Returns a line about the statements that only `--all` annotates, or an empty string if there are none.
+    pub fn left_alone(&self) -> String {
+        match self.left_alone {
+            0 => String::new(),
+            count => format!("{} left alone (--all annotates these too)\n", counted(count, "pointwise statement")),
         }
     }
 

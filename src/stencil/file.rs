@@ -9,7 +9,7 @@ use camfort_project::workspace::{FileView, SummaryLookup};
 use camfort_solve::{DecisionProcedure, Memo, Solver};
 
 use super::attach::{self, ModuleRegions, RegionScopes, RegionsByFile, Specifications};
-use super::check::CheckInput;
+use super::check::{CheckInput, as_specified};
 use super::computations::{self, Computation, FileFunctions, Library};
 use super::infer::{self, DraftCache, Inference, InferenceOptions, Language};
 use super::rules;
@@ -128,7 +128,13 @@ impl Stencils {
                 (computations, inference)
             }
         };
-        StencilFile { view, modules, specifications, computations, inference, paper: self.options.paper }
+        let mut file = StencilFile { view, modules, specifications, computations, inference, paper };
+        let descriptions = as_specified(file.check_input(&file.scopes()));
+        for ((statement, array), described) in descriptions {
+            let at = file.computations.partition_point(|computation| computation.statement < statement);
+            file.computations[at].arrays[array] = described;
+        }
+        file
     }
 
     /// Finds the specification comments of a file, without analysing its computations.

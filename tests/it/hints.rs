@@ -11,7 +11,7 @@ fn checked(body: &str, right: &str, wrong: &str) -> String {
          do k = 2, n\ndo j = 2, n\ndo i = 2, n\n{body}\nend do\nend do\nend do\nend\n"
     );
     let folder = Folder::with(&[("a.f90", &text)]);
-    assert_eq!(folder.run(&["infer", "a.f90"]).status, 0);
+    assert_eq!(folder.run(&["infer", "--all", "a.f90"]).status, 0);
     let specified = folder.text("a.f90");
     assert_eq!(specified.matches(right).count(), 1, "{specified}");
     Folder::with(&[("a.f90", &specified.replace(right, wrong))]).run(&["check", "a.f90"]).output

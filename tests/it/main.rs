@@ -44,6 +44,7 @@ mod log;
 mod matches;
 mod mutants;
 mod oracle;
+mod origins;
 mod parallel;
 mod parallel_oracle;
 mod parse_cases;

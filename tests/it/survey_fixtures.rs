@@ -9,13 +9,14 @@ use std::path::{Path, PathBuf};
 
 use camfort_project::analysis::analyse;
 use camfort_project::workspace::{Project, SourceOptions};
+use camfort_stencil::computations::{NoLibrary, loop_computations};
 use camfort_stencil::infer::Reason;
+use camfort_stencil::infer::{DraftCache, InferenceOptions, infer};
 use camfort_stencil::survey::render::tables::{StudyTables, TableTotal};
 use camfort_stencil::survey::{
     Action, ArrayRow, Assignment, Contiguity, Counts, LeftClass, Position, Relation, Reuse, RightClass,
     SpecificationOutcome, Survey, SurveyOptions,
 };
-use camfort_stencil::{Infer, InferOptions};
 
 use crate::common::{fortran_files, root};
 
@@ -151,7 +152,9 @@ fn the_survey_agrees_with_inference() {
         let primary_only = SourceOptions { max_configurations: 0, ..SourceOptions::default() };
         let project = Project::load(std::slice::from_ref(&path), primary_only);
         let view = project.view(&path, bytes);
-        let inferred = analyse::<Infer>(&view, InferOptions::default()).inference.computations;
+        // The survey has only DO variables and sections as origins.
+        let found = loop_computations(view.tree(), view.names(), false, &NoLibrary);
+        let inferred = infer(view.tree(), &found, InferenceOptions::default(), &DraftCache::default()).computations;
         let survey = analyse::<Survey>(&view, SurveyOptions::default());
         let roots: Vec<&Assignment> = survey.assignments.iter().filter(|assignment| assignment.is_root).collect();
         assert_eq!(roots.len(), inferred.len(), "{}", path.display());

@@ -97,7 +97,8 @@ pub(super) fn missing(
         Require::Nontrivial => !specification.is_trivial(),
         Require::All => true,
     };
-    for computation in &input.inference.computations {
+    let computations = input.inference.computations.iter();
+    for computation in computations.filter(|one| one.reads_neighbour || require == Require::All) {
         let covered = covered.get(&computation.statement);
         let required: Vec<_> = computation.specifications.iter().filter(is_required).collect();
         let texts: Vec<String> = required.iter().filter_map(|one| remaining(one, covered)).collect();

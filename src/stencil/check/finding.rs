@@ -11,7 +11,9 @@ use super::input::CheckInput;
 use super::sets::{self, ComparedSets};
 use super::{doubt, notation};
 use crate::attach::{Attached, finding, span_of, whole_span};
-use crate::computations::{ArrayAccess, Axis, Computation, LeftSide, Offsets, RelativeRead, Undescribed};
+use crate::computations::{
+    ArrayAccess, Axis, Computation, ConstantNames, LeftSide, Offsets, RelativeRead, Undescribed,
+};
 use crate::index_record::{IndexRecord, index_record};
 use crate::infer::Approximation;
 use crate::rules;
@@ -143,7 +145,9 @@ fn explain_region(
 ) {
     let left = &claim.claim.computation.left;
     let sets = ComparedSets::new(&access.reads, &claim.meaning.union);
-    let set = notation::set(&sets.specified);
+    let specified = claim.meaning.names.iter().map(|(&(at, code), name)| ((at - 1, code), name.as_str().into()));
+    let names: ConstantNames = specified.chain(access.constant_names.clone()).collect();
+    let set = notation::set(&sets.specified, &names);
     let verb = match claim.claim.attached.specification.approximation {
         Approximation::AtLeast => "requires",
         Approximation::Exact if not_allowed.is_none() => "requires",
@@ -151,9 +155,9 @@ fn explain_region(
     };
     let indices = |at: &[i64]| {
         let places = at.iter().enumerate();
-        places.map(|(dimension, &code)| index_record(dimension, code, &access.constant_names)).collect()
+        places.map(|(dimension, &code)| index_record(dimension, code, &names)).collect()
     };
-    let reference = |at: &[i64]| notation::reference_at(input, left, access, at).unwrap_or_default();
+    let reference = |at: &[i64]| notation::reference_at(input, left, access, &names, at).unwrap_or_default();
     if let Some(at) = not_allowed {
         mark_not_allowed(input, finding, claim, access);
         let record = WitnessRecord { offset: indices(at), is_read: true, reference: reference(at) };
@@ -164,7 +168,7 @@ fn explain_region(
     if let Some(at) = not_read {
         let reference = reference(at);
         let in_source = if reference.is_empty() { String::new() } else { format!(", that is '{reference}'") };
-        let unread = notation::with_noun("offset", &notation::vector(at));
+        let unread = notation::read(&names, &at.iter().copied().map(Some).collect::<Offsets>());
         finding.remark(format!("Specified but never read: {unread}{in_source}"));
         finding.record(DataRecord::WITNESS, &WitnessRecord { offset: indices(at), is_read: false, reference });
     }
@@ -226,6 +230,10 @@ fn direction_text(
         Direction::Along(of) => Some(of),
         Direction::Usual => access.usual.get(dimension).copied().flatten(),
     };
+    let origin = notation::origin(left, access, dimension, direction).and_then(|origin| origin.text());
+    if let (Some(of), Some(origin)) = (along, origin) {
+        return format!("'{origin}', as dimension {of} of the left side does");
+    }
     match along.and_then(|of| Some((of, of_left(of)?))) {
         Some((of, axis @ Axis::Variable(_))) => {
             let variable = notation::over_axis(input, axis, left.written.as_ref().map(|written| written.span), 0);
@@ -250,7 +258,10 @@ fn mark_not_allowed(input: CheckInput<'_>, finding: &mut Finding, claim: &Denote
     let guilty: Vec<(&RelativeRead, &Offsets)> =
         sets.outside().into_iter().map(|at| (&access.reads[at], &sets.spoken[at])).collect();
     for (read, offsets) in guilty.iter().take(MAX_MARKED) {
-        let label = format!("reads {}, which the specification does not allow", notation::read(access, offsets));
+        let label = format!(
+            "reads {}, which the specification does not allow",
+            notation::read(&access.constant_names, offsets)
+        );
         mark(input, finding, read.span, &label, true);
     }
     if guilty.len() > MAX_MARKED {

@@ -17,7 +17,7 @@ pub enum Require {
     /// No computation.
     #[default]
     Nothing,
-    /// The computations whose specification would have a region constant other than `pointed`.
+    /// In the computations that read a neighbour, the arrays whose specification would say more than `pointed`.
     Nontrivial,
     /// All computations that can have a specification.
     All,

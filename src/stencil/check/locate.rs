@@ -68,7 +68,7 @@ fn above_construct<'s>(
     let name = &variable.text;
     let computations = input.computations;
     let first = computations.partition_point(|computation| computation.statement < attached.statement);
-    let reading: Vec<_> = computations[first..]
+    let mut reading: Vec<_> = computations[first..]
         .iter()
         .take_while(|computation| computation.statement <= last)
         .filter(|computation| computation.is_root)
@@ -76,6 +76,10 @@ fn above_construct<'s>(
             find(input, computation, attached.statement, variable).into_iter().map(move |array| (computation, array))
         })
         .collect();
+    // A specification above a loop describes the computation that varies with the loop, if there is one.
+    if reading.iter().any(|(computation, _)| !computation.is_origin_root) {
+        reading.retain(|(computation, _)| !computation.is_origin_root);
+    }
     let tree = input.scopes.tree;
     let message = match reading.as_slice() {
         [found] => return Ok(*found),

@@ -19,6 +19,7 @@ mod doubt;
 mod finding;
 mod fix;
 mod input;
+mod interpret;
 mod locate;
 mod notation;
 mod repair;
@@ -46,6 +47,7 @@ pub use analysis::{Check, CheckOptions, CheckOutcome, SpecificationVerdicts};
 pub use checked_claim::{CheckedClaim, claims};
 pub use finding::WitnessRecord;
 pub use input::{CheckInput, CheckRequest, Checked, ClaimFilter, Require};
+pub(crate) use interpret::as_specified;
 pub use notation::offsets;
 
 use attributed::{AttributedFinding, CommentEdit, CommentEdits};

@@ -5,7 +5,10 @@ use camfort_source::Span;
 use camfort_syntax::Tree;
 
 use super::input::CheckInput;
-use crate::computations::{ArrayAccess, Axis, ClassifiedRead, Coordinate, LeftSide, WrittenSubscript};
+use crate::computations::{
+    ArrayAccess, Axis, BaseKind, BasedIndex, ClassifiedRead, ConstantNames, Coordinate, LeftSide, WrittenSubscript,
+};
+use crate::spec::shifted_name;
 
 /// The maximum number of products, such as `(-1..1, 0)`, that are printed for one set.
 const MAX_BOXES: usize = 4;
@@ -29,21 +32,21 @@ pub(super) fn with_noun(noun: &str, text: &str) -> String {
 }
 
 /// Describes the indices of a read, with the names of its constants: `offset (0, 1)`, `the fixed index 'np' (32)`.
-pub(super) fn read(access: &ArrayAccess, offsets: &[Option<i64>]) -> String {
-    let component = |(dimension, offset): (usize, &Option<i64>)| {
-        let Some(code) = *offset else { return "any".to_owned() };
-        match (access.constant_names.get(&(dimension, code)), DecodedIndex::decode(code)) {
-            (Some(name), DecodedIndex::Fixed(value)) => format!("{FIXED_INDEX} '{name}' ({value})"),
-            (Some(name), DecodedIndex::Named(_)) => format!("{FIXED_INDEX} '{name}'"),
-            _ => index(code),
-        }
-    };
-    with_noun("offset", &tuple(offsets.iter().enumerate().map(component)))
+pub(super) fn read(names: &ConstantNames, indices: &[Option<i64>]) -> String {
+    with_noun("offset", &offsets(names, indices))
+}
+
+fn named_index(names: &ConstantNames, dimension: usize, code: i64) -> String {
+    match (names.get(&(dimension, code)), DecodedIndex::decode(code)) {
+        (Some(name), DecodedIndex::Fixed(value)) => format!("{FIXED_INDEX} '{name}' ({value})"),
+        (Some(name), DecodedIndex::Named(_)) => format!("{FIXED_INDEX} '{name}'"),
+        _ => index(code),
+    }
 }
 
 /// Formats a set of indices as `(-1..1, 0) and (0, -1..1)`, with `any` for an unconstrained dimension.
-pub(super) fn set(union: &Unf<IntegerSet>) -> String {
-    let boxes: Vec<String> = union.schemes().iter().take(MAX_BOXES).map(box_text).collect();
+pub(super) fn set(union: &Unf<IntegerSet>, names: &ConstantNames) -> String {
+    let boxes: Vec<String> = union.schemes().iter().take(MAX_BOXES).map(|one| box_text(one, names)).collect();
     let more = union.schemes().len() - boxes.len();
     match (boxes.len(), more) {
         (0, _) => "none".to_owned(),
@@ -52,10 +55,13 @@ pub(super) fn set(union: &Unf<IntegerSet>) -> String {
     }
 }
 
-fn box_text(scheme: &IndexScheme) -> String {
-    tuple(scheme.components.iter().map(|component| match component {
+fn box_text(scheme: &IndexScheme, names: &ConstantNames) -> String {
+    tuple(scheme.components.iter().enumerate().map(|(dimension, component)| match component {
         Component::Every => "any".to_owned(),
-        Component::Within(set) => set_text(set),
+        Component::Within(set) => match set.ranges() {
+            &[(first, last)] if first == last => named_index(names, dimension, first),
+            _ => set_text(set),
+        },
     }))
 }
 
@@ -107,14 +113,12 @@ fn along(direction: Direction) -> String {
     }
 }
 
-/// Formats the indices of a read.
-pub fn offsets(offsets: &[Option<i64>]) -> String {
-    tuple(offsets.iter().map(|offset| offset.map_or_else(|| "any".to_owned(), index)))
-}
-
-/// Formats a vector of encoded indices as a tuple, such as `(-1, 0)`.
-pub(super) fn vector(offsets: &[i64]) -> String {
-    tuple(offsets.iter().copied().map(index))
+/// Formats the indices of a read, with the names of its fixed indices.
+pub fn offsets(names: &ConstantNames, offsets: &[Option<i64>]) -> String {
+    let component = |(dimension, offset): (usize, &Option<i64>)| {
+        offset.map_or_else(|| "any".to_owned(), |code| named_index(names, dimension, code))
+    };
+    tuple(offsets.iter().enumerate().map(component))
 }
 
 fn tuple(components: impl Iterator<Item = String>) -> String {
@@ -139,7 +143,13 @@ pub(super) fn compact(tree: &Tree, span: Span) -> Option<String> {
 /// Builds the text of a reference, such as `a(i+1,j)`, that reads an array at the given indices. The text is adapted
 /// from an existing read, whose subscript is retained in each dimension where all reads have a fixed index. Returns
 /// `None` for sections and for reads inside functions.
-pub(super) fn reference_at(input: CheckInput<'_>, left: &LeftSide, access: &ArrayAccess, at: &[i64]) -> Option<String> {
+pub(super) fn reference_at(
+    input: CheckInput<'_>,
+    left: &LeftSide,
+    access: &ArrayAccess,
+    names: &ConstantNames,
+    at: &[i64],
+) -> Option<String> {
     let reads = &access.classified;
     let has_section = |read: &ClassifiedRead| {
         read.coordinates.iter().any(|one| matches!(one, Coordinate::Relative(Axis::Section(_), _)))
@@ -172,8 +182,11 @@ pub(super) fn reference_at(input: CheckInput<'_>, left: &LeftSide, access: &Arra
                 let spelt_in = (0..at.len()).flat_map(axes_in).find(|(other, _)| *other == axis).map(|(_, span)| span);
                 over_axis(input, axis, spelt_in, constant)
             }
-            (DecodedIndex::Offset(..), None) => compact(input.scopes.tree, pattern.subscripts.get(dimension)?.span)?,
-            (place, _) => match (access.constant_names.get(&(dimension, code)), place) {
+            (DecodedIndex::Offset(direction, offset), None) => match origin(left, access, dimension, direction) {
+                Some(origin) => origin.with_offset(origin.offset.checked_add(offset)?)?.text()?,
+                None => compact(input.scopes.tree, pattern.subscripts.get(dimension)?.span)?,
+            },
+            (place, _) => match (names.get(&(dimension, code)), place) {
                 (Some(name), _) => name.to_string(),
                 (None, DecodedIndex::Fixed(value)) => value.to_string(),
                 (None, _) => return None,
@@ -181,6 +194,25 @@ pub(super) fn reference_at(input: CheckInput<'_>, left: &LeftSide, access: &Arra
         });
     }
     reference_with(input.scopes.tree, pattern.span, &pattern.subscripts, &subscripts)
+}
+
+/// Returns the origin of the offsets in one dimension of an array, if it is not a DO variable.
+pub(super) fn origin(
+    left: &LeftSide,
+    access: &ArrayAccess,
+    dimension: usize,
+    direction: Direction,
+) -> Option<BasedIndex> {
+    access.reads.iter().find_map(|read| DecodedIndex::decode(read.offsets[dimension]?).direction())?;
+    match (direction, access.usual[dimension]) {
+        (Direction::Along(of), _) | (Direction::Usual, Some(of)) => {
+            left.bases().find(|&(at, _)| at + 1 == of).map(|(_, origin)| origin.clone())
+        }
+        (Direction::Usual | Direction::Free, _) => {
+            let mut bases = access.classified.iter().filter_map(|read| read.based(dimension));
+            bases.find(|index| index.kind != BaseKind::Row)?.with_offset(0)
+        }
+    }
 }
 
 /// Formats a loop variable plus a constant, such as `i+1`. The variable is spelt as in the source at `spelt_in`.
@@ -195,10 +227,7 @@ pub(super) fn over_axis(input: CheckInput<'_>, axis: Axis, spelt_in: Option<Span
             spelt.unwrap_or(name).to_owned()
         }
     };
-    match constant {
-        0 => variable,
-        _ => format!("{variable}{constant:+}"),
-    }
+    shifted_name(&variable, constant)
 }
 
 /// Returns the text of an array reference with its subscripts replaced and its blanks removed. Returns `None` if the

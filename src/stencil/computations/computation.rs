@@ -3,13 +3,14 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
+use camfort_math::region::DecodedIndex;
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
 use camfort_syntax::{StatementId, UnitId};
 
-use super::Reason;
 use super::coordinate::{ClassifiedRead, LeftSide};
+use super::{Interpretations, Reason, RelativeReads};
 use crate::spec::ComputationKind;
 
 /// The indices of one read, which the paper calls a subscript scheme. Each dimension has an encoded index (see
@@ -55,6 +56,39 @@ pub struct ArrayAccess {
     /// The reads before they are made relative to the left side. The list is filled only if the caller requested
     /// specific statements, as `check` does.
     pub classified: Vec<ClassifiedRead>,
+    /// The description that `infer` uses, if the array's specification has chosen other origins.
+    pub inferred: Option<Box<ArrayAccess>>,
+}
+
+impl ArrayAccess {
+    pub(super) fn new(
+        array: ArrayKey,
+        spelling: String,
+        relation: RelativeReads,
+        classified: Vec<ClassifiedRead>,
+    ) -> Self {
+        let RelativeReads { kind, reads, read_once, usual, constant_names } = relation;
+        let border = classified.iter().find_map(|read| read.border);
+        ArrayAccess {
+            array,
+            spelling,
+            kind,
+            reads,
+            read_once,
+            usual,
+            is_partial: false,
+            constant_names,
+            border,
+            classified,
+            inferred: None,
+        }
+    }
+
+    /// Returns whether some read has an offset other than 0.
+    pub fn reads_neighbour(&self) -> bool {
+        let mut indices = self.reads.iter().flat_map(|read| &read.offsets).flatten();
+        indices.any(|&code| matches!(DecodedIndex::decode(code), DecodedIndex::Offset(_, offset) if offset != 0))
+    }
 }
 
 /// An array whose reads no stencil specification can describe, with the reason and the location of the cause.
@@ -81,6 +115,11 @@ pub struct Undescribed {
 }
 
 impl Undescribed {
+    pub(super) fn new(array: ArrayKey, spelling: String, reason: Reason, span: Span) -> Self {
+        let (classified, partly_classified) = (Vec::new(), Box::default());
+        Undescribed { array, spelling, reason, span, classified, partly_classified, partial: None }
+    }
+
     /// Returns the partial description of the reads, which is valid only as an upper bound (`atMost`).
     pub fn at_most(&self) -> Option<&ArrayAccess> {
         self.partial.as_deref()
@@ -103,11 +142,18 @@ pub struct Computation {
     /// The left side of the assignment, which determines whether the computation is a `stencil` or an `access`.
     pub left: LeftSide,
     /// Whether the assignment is a computation root, that is, it depends on an array read that varies with a loop or
-    /// section. Any other assignment is described only at the caller's request.
+    /// section, or on a neighbour of another origin. Any other assignment is described only at the caller's request.
     pub is_root: bool,
+    /// Whether the assignment is a root only because of an origin that is not a DO variable.
+    pub is_origin_root: bool,
     /// The enclosing induction variables, innermost first, each with the statements of its loop. The list is empty
     /// unless the caller asked for specific statements, as `check` does.
     pub loops: Vec<(SymbolId, RangeInclusive<StatementId>)>,
     /// The arrays, in the order of their first reads.
     pub arrays: Vec<Result<ArrayAccess, Undescribed>>,
+    /// The positions in `arrays` of the arrays that only supply origins, as `list` does in `i = list(p)`.
+    pub index_lists: Vec<usize>,
+    /// The possible interpretations of the arrays that have a subscript without a DO variable, by their positions in
+    /// `arrays`. The map is empty unless the caller asked for specific statements.
+    pub interpretations: BTreeMap<usize, Interpretations>,
 }

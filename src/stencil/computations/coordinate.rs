@@ -19,10 +19,10 @@ use camfort_source::{Span, limits};
 use camfort_syntax::{Reference, StatementId, Tree};
 use smallvec::{SmallVec, smallvec};
 
-use super::Reason;
 use super::contribution::{Contribution, Root};
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use super::unit::UnitContext;
+use super::{BasedIndex, Reason};
 use crate::spec::ComputationKind;
 
 /// The loop variable or array section along which a subscript varies.
@@ -92,6 +92,12 @@ pub struct LeftSide {
 }
 
 impl LeftSide {
+    /// Returns the subscripts that have no DO variable and can be origins, each with its dimension (from 0).
+    pub fn bases(&self) -> impl Iterator<Item = (usize, &BasedIndex)> {
+        let subscripts = self.written.iter().flat_map(|written| &written.subscripts);
+        subscripts.enumerate().filter_map(|(dimension, one)| Some((dimension, one.based.as_ref()?)))
+    }
+
     /// Returns the offset of `axis` on the left side, such as 1 for `i` in `b(i+1)`. Returns 0 if the left side does
     /// not use `axis`.
     pub fn origin(&self, axis: Axis) -> i64 {
@@ -121,6 +127,13 @@ pub struct ClassifiedRead {
     pub border: Option<Span>,
 }
 
+impl ClassifiedRead {
+    /// Returns the subscript in a dimension (from 0) as a base plus a constant, if it has no DO variable.
+    pub fn based(&self, dimension: usize) -> Option<&BasedIndex> {
+        self.subscripts.get(dimension)?.based.as_ref()
+    }
+}
+
 /// The source location and subscripts of an array reference.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct WrittenReference {
@@ -141,6 +154,8 @@ pub struct WrittenSubscript {
     pub constant_name: Option<Box<str>>,
     /// Whether the subscript is written directly, is computed, or selects several indices.
     pub form: WrittenForm,
+    /// The subscript as a base plus a constant, if it has no DO variable and other origins are considered.
+    pub based: Option<BasedIndex>,
 }
 
 /// The written form of a subscript.
@@ -167,6 +182,7 @@ impl WrittenSubscript {
             constant: values.first().map_or(0, |value| value.form.constant_term()),
             constant_name: subscript.constant_name.clone(),
             form,
+            based: None,
         }
     }
 }
@@ -205,7 +221,11 @@ pub(super) fn classify_partly(
     let mut found = Vec::with_capacity(contributions.len());
     let mut open = BTreeSet::new();
     for contribution in contributions {
-        classify_leaving_open(values, root, contribution, &mut found, Some(&mut open)).ok()?;
+        let mut leave_open = |dimension: usize| {
+            open.insert(dimension);
+            Some(any_index(&contribution.read.subscripts[dimension]))
+        };
+        classify_with(values, root, contribution, &mut found, &mut leave_open).ok()?;
     }
     (open.len() == 1).then_some(found)
 }
@@ -217,17 +237,16 @@ pub(super) fn classify_one(
     contribution: &Contribution,
     found: &mut Vec<ClassifiedRead>,
 ) -> Result<(), (Reason, Span)> {
-    classify_leaving_open(values, root, contribution, found, None)
+    classify_with(values, root, contribution, found, &mut |_| None)
 }
 
-/// Like [`classify_one`], but may leave a subscript that cannot be classified unconstrained, and records the dimension
-/// of that subscript.
-fn classify_leaving_open(
+/// Like [`classify_one`], but `fallback` may supply the index of a dimension whose subscript cannot be classified.
+pub(super) fn classify_with(
     values: &ValueContext<'_>,
     root: FlowPosition,
     contribution: &Contribution,
     found: &mut Vec<ClassifiedRead>,
-    mut open: Option<&mut BTreeSet<usize>>,
+    fallback: &mut dyn FnMut(usize) -> Option<AbsoluteIndex>,
 ) -> Result<(), (Reason, Span)> {
     let read = &contribution.read;
     let mut is_plain = read.ordinal == 0;
@@ -237,12 +256,11 @@ fn classify_leaving_open(
     for (dimension, subscript) in read.subscripts.iter().enumerate() {
         let blame = |reason| (reason, subscript.span);
         let possible = coordinates(values, root, contribution.position, &contribution.distance, subscript);
-        let possible = match (possible, open.as_deref_mut()) {
-            (Err(reason), Some(open)) if reason != Reason::ProcedureInFlow => {
-                open.insert(dimension);
-                Subscripted::one(Coordinate::Absolute(any_index(subscript)))
+        let possible = match possible {
+            Err(reason) if reason != Reason::ProcedureInFlow => {
+                Subscripted::one(Coordinate::Absolute(fallback(dimension).ok_or(blame(reason))?))
             }
-            (possible, _) => possible.map_err(blame)?,
+            possible => possible.map_err(blame)?,
         };
         is_plain &= possible.is_plain;
         border = border.or(possible.leaves_out.then_some(subscript.span));
@@ -560,7 +578,7 @@ fn absolute(
 
 /// Encodes a fixed index as an integer. The encoding uses the index's value if that is known, or else the name of the
 /// constant. Any other index is encoded as the unknown fixed index.
-fn fixed_place(form: &IndexSum, constant_name: Option<&str>) -> i64 {
+pub(super) fn fixed_place(form: &IndexSum, constant_name: Option<&str>) -> i64 {
     let known = match (form.as_constant(), constant_name) {
         (Some(value), _) => DecodedIndex::Fixed(value),
         (None, Some(name)) => DecodedIndex::named(name),

@@ -24,6 +24,7 @@ mod dimension;
 mod dump;
 mod forms;
 mod function;
+mod origins;
 mod passed;
 mod reader;
 mod reads;
@@ -46,6 +47,7 @@ pub use function::{
     FileFunctions, FunctionArray, FunctionDummy, FunctionIndex, FunctionRead, FunctionReads, FunctionSubscript,
     Library, NoLibrary,
 };
+pub use origins::{BaseKind, BasedIndex, Interpretation, Interpretations, relate_to_origins};
 pub use reason::Reason;
 pub use relative::{RelativeReads, on_paper, relate, spoken};
 pub use subscript::{ArrayReference, Subscript, SubscriptKind};
@@ -61,6 +63,7 @@ use camfort_syntax::{StatementId, StatementKind, Tree};
 
 use contribution::Root;
 use function::Functions;
+use origins::{Grids, Origins, may_have_offset};
 use reads::is_array_valued;
 use roots::Further;
 use unit::UnitContext;
@@ -74,10 +77,20 @@ pub fn computations(
     wanted: &BTreeSet<StatementId>,
     library: &dyn Library,
 ) -> Vec<Computation> {
-    let is_needed = |statements: &[StatementId]| {
-        statements.iter().any(|&id| wanted.contains(&id) || may_be_in_root(tree, resolved, paper, id))
-    };
+    let may_be_root = |id| may_be_in_root(tree, resolved, paper, id) || !paper && may_have_offset(tree, id);
+    let is_needed = |statements: &[StatementId]| statements.iter().any(|&id| wanted.contains(&id) || may_be_root(id));
     computations_of_units(tree, resolved, paper, wanted, library, is_needed)
+}
+
+/// Returns the roots of a file in source order, with only DO variables and sections as origins.
+pub fn loop_computations(tree: &Tree, resolved: &Resolved, paper: bool, library: &dyn Library) -> Vec<Computation> {
+    let mut found = Vec::new();
+    let is_needed = |statements: &[StatementId]| statements.iter().any(|&id| may_be_in_root(tree, resolved, paper, id));
+    each_unit(tree, resolved, paper, library, is_needed, |unit| {
+        found.extend(unit.roots(Further::Wanted(&BTreeSet::new()), |root| described(unit, None, root, false)).0);
+    });
+    found.sort_by_key(|computation: &Computation| computation.statement);
+    found
 }
 
 /// Returns the [`computations`] of the program units that hold a `wanted` statement. No other unit is analysed.
@@ -104,13 +117,22 @@ fn computations_of_units(
     is_needed: impl Fn(&[StatementId]) -> bool,
 ) -> Vec<Computation> {
     let mut found = Vec::new();
+    let grids = Grids::new(tree, resolved);
     each_unit(tree, resolved, paper, library, is_needed, |unit| {
         let flow = unit.values.flow;
         let (Some(&first), Some(&last)) = (flow.statements.first(), flow.statements.last()) else { return };
         let positions = wanted.range(first..=last).filter_map(|&statement| flow.position(statement)).collect();
-        found.extend(unit.roots(Further::Wanted(&positions), |root| described(unit, root, !wanted.is_empty())));
+        let origins = (!paper).then(|| Origins::new(unit, &grids));
+        let describe = |root: &Root| described(unit, origins.as_ref(), root, !wanted.is_empty());
+        let (roots, taken) = unit.roots(Further::Wanted(&positions), describe);
+        found.extend(roots);
+        if !paper {
+            found.extend(unit.origin_roots(taken, describe));
+        }
     });
-    found.sort_by_key(|computation: &Computation| computation.statement);
+    // A wanted assignment may also be the root of an origin.
+    found.sort_by_key(|computation: &Computation| (computation.statement, !computation.is_root));
+    found.dedup_by_key(|computation| computation.statement);
     found
 }
 
@@ -125,7 +147,7 @@ pub fn formed_computations(
     let mut found = Vec::new();
     let is_needed = |statements: &[StatementId]| statements.iter().any(|&id| may_be_in_root(tree, resolved, paper, id));
     each_unit(tree, resolved, paper, library, is_needed, |unit| {
-        found.extend(unit.roots(Further::FixedReads, |root| forms::describe(unit, root)));
+        found.extend(unit.roots(Further::FixedReads, |root| forms::describe(unit, root)).0);
     });
     found.sort_by_key(|one: &FormedComputation| one.computation.statement);
     found
@@ -165,7 +187,7 @@ fn each_unit(
 }
 
 /// Returns whether a statement opens a loop, or assigns a whole array or a section. A unit without such a statement has
-/// no computation roots.
+/// no roots that vary with a loop or section.
 fn may_be_in_root(tree: &Tree, resolved: &Resolved, paper: bool, id: StatementId) -> bool {
     let kind = &tree.statements[id].kind;
     let context = ExpressionContext { tree, resolved, statement: id, paper };
@@ -175,14 +197,24 @@ fn may_be_in_root(tree: &Tree, resolved: &Resolved, paper: bool, id: StatementId
 
 /// Builds the `Computation` for a root assignment. `keep_classified` also retains the reads as written, which are
 /// needed to check a specification.
-fn described(unit: &UnitContext<'_>, root: &Root, keep_classified: bool) -> Computation {
-    let mut computation = relative::relativise(unit, root, &relative::by_array(root));
+fn described(
+    unit: &UnitContext<'_>,
+    origins: Option<&Origins<'_, '_>>,
+    root: &Root,
+    keep_classified: bool,
+) -> Computation {
+    let by_array = relative::by_array(root);
+    let mut computation = relative::relativise(unit, root, &by_array);
+    if let Some(origins) = origins {
+        origins.apply(root, &by_array, &mut computation);
+    }
     if keep_classified {
         let loops = &unit.values.flow.loops;
         let around = unit.values.flow.induction_variables(loops.innermost(root.position));
         computation.loops =
             around.map(|(id, one)| (one.symbol, loops.loops[id].header..=loops.loops[id].last)).collect();
     } else {
+        computation.interpretations.clear();
         for array in &mut computation.arrays {
             match array {
                 Ok(access) => access.classified = Vec::new(),

@@ -12,6 +12,7 @@ use camfort_semantics::flow::{FlowPosition, associated_element, canonical, selec
 use camfort_semantics::names::{PartClass, SymbolId, SymbolKind};
 use camfort_semantics::values::{ArrayKey, Evaluator, ExpressionContext, Index, OpaqueDependencies};
 use camfort_source::Span;
+use camfort_syntax::forms::Shifted;
 use camfort_syntax::{
     Argument, ArgumentList, ArgumentValue, BinaryOperator, Expression, ExpressionKind, ImpliedDo, Part, Reference,
     Section, StatementId, UnaryOperator,
@@ -357,7 +358,7 @@ impl Reader<'_, '_> {
         };
         let mut found = Vec::with_capacity(dimensions.len());
         for ReferenceDimension { kind, span } in dimensions {
-            let mut constant_name = None;
+            let (mut constant_name, mut scalar) = (None, None);
             let kind = match kind {
                 DimensionKind::Section(start, written) => {
                     written.into_iter().for_each(|section| self.bounds(section));
@@ -374,6 +375,8 @@ impl Reader<'_, '_> {
                         self.pass_to_unknown(before, index);
                     }
                     constant_name = self.constant_name(index);
+                    let Shifted { name, offset, .. } = Shifted::new(index);
+                    scalar = name.map(|name| (name, offset));
                     SubscriptKind::Index(self.evaluator.evaluate(index))
                 }
                 DimensionKind::Unknown(value) => {
@@ -381,7 +384,7 @@ impl Reader<'_, '_> {
                     SubscriptKind::Other(Reason::NonNeighbourIndex)
                 }
             };
-            found.push(Subscript { kind, span, constant_name });
+            found.push(Subscript { kind, span, constant_name, scalar });
         }
         for (part, class) in reference.parts.iter().zip(classes) {
             let has_subscripts = matches!(class, PartClass::Array { .. } | PartClass::Unknown);

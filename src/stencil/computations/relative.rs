@@ -48,7 +48,17 @@ pub(super) fn relativise(
     });
     let arrays = arrays.collect();
     let statement = unit.values.flow.statements[root.position];
-    Computation { statement, unit: unit.values.flow.unit, left, is_root: root.is_root, loops: Vec::new(), arrays }
+    Computation {
+        statement,
+        unit: unit.values.flow.unit,
+        left,
+        is_root: root.is_root,
+        is_origin_root: false,
+        loops: Vec::new(),
+        arrays,
+        index_lists: Vec::new(),
+        interpretations: BTreeMap::new(),
+    }
 }
 
 /// Maps the position of each unparsed statement to the symbols of the names in its text.
@@ -81,16 +91,7 @@ fn mention(unit: &UnitContext<'_>, root: &Root, symbol: SymbolId) -> Option<Span
 
 fn undescribed(contributions: &[&Contribution], reason: Reason, span: Span) -> Undescribed {
     let first = &contributions[0].read;
-    let (array, spelling) = (first.array.clone(), first.spelling.clone());
-    Undescribed {
-        array,
-        spelling,
-        reason,
-        span,
-        classified: Vec::new(),
-        partly_classified: Box::default(),
-        partial: None,
-    }
+    Undescribed::new(first.array.clone(), first.spelling.clone(), reason, span)
 }
 
 /// Describes the reads of one array.
@@ -132,18 +133,7 @@ fn related(
 ) -> Result<ArrayAccess, Undescribed> {
     let first = &contributions[0].read;
     match relate(left, &classified, paper) {
-        Ok(RelativeReads { kind, reads, read_once, usual }) => Ok(ArrayAccess {
-            array: first.array.clone(),
-            spelling: first.spelling.clone(),
-            kind,
-            reads,
-            read_once,
-            usual,
-            is_partial: false,
-            constant_names: constant_names(&classified),
-            border: classified.iter().find_map(|read| read.border),
-            classified,
-        }),
+        Ok(relation) => Ok(ArrayAccess::new(first.array.clone(), first.spelling.clone(), relation, classified)),
         Err((reason, span)) => Err(Undescribed { classified, ..undescribed(contributions, reason, span) }),
     }
 }
@@ -161,6 +151,8 @@ pub struct RelativeReads {
     /// For each array dimension, the dimension of the assignment's left side (from 1) whose loop variable it uses by
     /// default.
     pub usual: Vec<Option<usize>>,
+    /// The names of the fixed indices.
+    pub constant_names: ConstantNames,
 }
 
 /// Expresses the classified reads of one array relative to the left side of their root assignment. There must be at
@@ -171,8 +163,12 @@ pub struct RelativeReads {
 /// The reason why the reads cannot be described, and its location.
 pub fn relate(left: &LeftSide, classified: &[ClassifiedRead], paper: bool) -> Result<RelativeReads, (Reason, Span)> {
     let first = classified.first().map_or(Span::new(0, 0), |read| read.span);
-    let is_absolute = |read: &ClassifiedRead| read.coordinates.iter().all(|one| matches!(one, Coordinate::Absolute(_)));
-    if classified.iter().all(is_absolute) {
+    let is_offset = |coordinate: &Coordinate| match coordinate {
+        Coordinate::Relative(..) => true,
+        // The index may have been measured from an origin that is not a DO variable.
+        Coordinate::Absolute(index) => index.place.is_some_and(|code| DecodedIndex::decode(code).direction().is_some()),
+    };
+    if !classified.iter().flat_map(|read| &read.coordinates).any(is_offset) {
         return Err((Reason::AbsoluteOnly, first));
     }
     if let Some(problem) = left.problem {
@@ -194,7 +190,13 @@ pub fn relate(left: &LeftSide, classified: &[ClassifiedRead], paper: bool) -> Re
             reads.push(read);
         }
     }
-    Ok(RelativeReads { kind: left.kind, reads, read_once: !is_repeated(classified), usual: frame.usual })
+    Ok(RelativeReads {
+        kind: left.kind,
+        reads,
+        read_once: !is_repeated(classified),
+        usual: frame.usual,
+        constant_names: constant_names(classified),
+    })
 }
 
 /// The frame of reference for one array's reads: the left side, and the mapping from the array's dimensions to those of

@@ -9,10 +9,12 @@ use camfort_syntax::{Expression, ExpressionKind, Reference};
 use fixedbitset::FixedBitSet;
 
 use super::contribution::{Contribution, Root};
+use super::origins::may_have_offset;
 use super::reads::is_array_valued;
 use super::search::FlowSearch;
 use super::subscript::{ArrayReference, SubscriptKind};
 use super::unit::UnitContext;
+use super::{ArrayAccess, Computation};
 
 /// The assignments to describe in addition to the computation roots.
 #[derive(Clone, Copy, Debug)]
@@ -25,19 +27,17 @@ pub(super) enum Further<'a> {
 
 impl UnitContext<'_> {
     /// Calls `describe` on each computation root and on each assignment that `further` selects, in source order, and
-    /// returns the results. The `Root` values are not retained, because they can be large.
-    pub(super) fn roots<T>(&self, further: Further<'_>, mut describe: impl FnMut(&Root) -> T) -> Vec<T> {
+    /// returns the results with the positions of the roots and of their parts. The `Root` values are not retained,
+    /// because they can be large.
+    pub(super) fn roots<T>(&self, further: Further<'_>, mut describe: impl FnMut(&Root) -> T) -> (Vec<T>, FixedBitSet) {
         let flow = self.values.flow;
         let may_be_root = |&position: &FlowPosition| {
             let Some((target, value)) = self.values.assignment(position) else { return false };
             (flow.loops.innermost(position).is_some() || self.is_array_valued(position))
                 && !self.reads_nothing(position, target, value)
         };
-        let defines_scalar = |&position: &FlowPosition| {
-            flow.effects.definitions_at(position).iter().any(|one| one.kind == DefinitionKind::Assigned)
-        };
         let (mut scalars, elements): (Vec<_>, Vec<_>) =
-            flow.statements.indices().filter(may_be_root).partition(defines_scalar);
+            flow.statements.indices().filter(may_be_root).partition(|&at| self.defines_scalar(at));
         let mut search = FlowSearch::new(self);
         let mut part_of_a_root = FixedBitSet::with_capacity(self.values.flow.statements.len());
         let mut part_of_another = part_of_a_root.clone();
@@ -78,8 +78,51 @@ impl UnitContext<'_> {
                 others.insert(position, describe(&Root { is_root: false, ..other }));
             }
         }
+        part_of_a_root.extend(found.keys().map(|position| position.index()));
         found.append(&mut others);
-        found.into_values().collect()
+        (found.into_values().collect(), part_of_a_root)
+    }
+
+    /// Returns the assignments that read a neighbour of an origin other than a DO variable, and are not yet `taken` as
+    /// a root or a part of one.
+    pub(super) fn origin_roots(
+        &self,
+        mut taken: FixedBitSet,
+        describe: impl Fn(&Root) -> Computation,
+    ) -> Vec<Computation> {
+        let ValueContext { tree, flow, .. } = self.values;
+        let is_candidate = |&position: &FlowPosition| {
+            let sides = self.values.assignment(position).filter(|_| !taken.contains(position.index()));
+            sides.is_some_and(|(target, value)| !self.reads_nothing(position, target, value))
+        };
+        let (scalars, mut candidates): (Vec<_>, Vec<_>) =
+            flow.statements.indices().filter(is_candidate).partition(|&at| self.defines_scalar(at));
+        let mut found = Vec::new();
+        if !scalars.iter().chain(&candidates).any(|&position| may_have_offset(tree, flow.statements[position])) {
+            return found;
+        }
+        let mut search = FlowSearch::new(self);
+        candidates.extend(search.consumers_first(&scalars));
+        for position in candidates {
+            if taken.contains(position.index()) {
+                continue;
+            }
+            let (root, through) = search.contributions(position);
+            if root.is_incomplete || root.contributions.is_empty() {
+                taken.extend(through.into_iter().map(FlowPosition::index));
+                continue;
+            }
+            let computation = describe(&root);
+            if computation.arrays.iter().flatten().any(ArrayAccess::reads_neighbour) {
+                taken.extend(through.into_iter().map(FlowPosition::index));
+                found.push(Computation { is_origin_root: true, ..computation });
+            }
+        }
+        found
+    }
+
+    fn defines_scalar(&self, position: FlowPosition) -> bool {
+        self.values.flow.effects.definitions_at(position).iter().any(|one| one.kind == DefinitionKind::Assigned)
     }
 
     /// Returns whether an assignment stores a literal and nothing flows into its subscripts, as in `a(1:n, j) = 0`.

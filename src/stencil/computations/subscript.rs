@@ -17,12 +17,14 @@ pub struct Subscript {
     pub span: Span,
     /// The spelling of the subscript, if it is a named constant.
     pub constant_name: Option<Box<str>>,
+    /// The name and the number, if the subscript is written as their sum: `m` and -1 for `m-1`.
+    pub scalar: Option<(Name, i64)>,
 }
 
 impl Subscript {
     /// Creates a subscript that is not a named constant.
     pub fn new(kind: SubscriptKind, span: Span) -> Self {
-        Subscript { kind, span, constant_name: None }
+        Subscript { kind, span, constant_name: None, scalar: None }
     }
 }
 

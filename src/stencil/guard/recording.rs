@@ -1,6 +1,6 @@
 //! The per-file analysis of `guard`. Also records the files that a change affects, in both program versions.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -67,8 +67,7 @@ impl Analysis for Guard {
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileFunctions>) -> RecordedFile {
         let (tree, names) = (view.tree(), view.names());
-        let computations =
-            computations::computations(tree, names, self.options.paper, &BTreeSet::new(), &context.summaries);
+        let computations = computations::loop_computations(tree, names, self.options.paper, &context.summaries);
         let language = Language { paper: true, fixed: false };
         let options = InferenceOptions { language, ..InferenceOptions::default() };
         let inference = infer::infer(tree, &computations, options, &self.drafts);

@@ -27,12 +27,14 @@ pub struct InferOptions {
     pub line_length: Option<usize>,
     /// The filter that restricts inference to a procedure, a range of lines or an array.
     pub narrowing: InferenceFilter,
+    /// Whether to annotate only the statements that read a neighbour, as the command does without `--all`.
+    pub neighbours_only: bool,
 }
 
 impl Default for InferOptions {
     fn default() -> Self {
         let (stencils, narrowing) = (StencilOptions::default(), InferenceFilter::default());
-        InferOptions { stencils, marker: '=', line_length: None, narrowing }
+        InferOptions { stencils, marker: '=', line_length: None, narrowing, neighbours_only: false }
     }
 }
 
@@ -43,6 +45,7 @@ pub struct Infer {
     marker: char,
     line_length: Option<usize>,
     narrowing: InferenceFilter,
+    neighbours_only: bool,
     inclusions: PerFile<Vec<Inclusion>>,
 }
 
@@ -55,9 +58,9 @@ impl Analysis for Infer {
     type Outcome = InferOutcome;
 
     fn new(options: InferOptions) -> Self {
-        let InferOptions { stencils, marker, line_length, narrowing } = options;
+        let InferOptions { stencils, marker, line_length, narrowing, neighbours_only } = options;
         let inclusions = PerFile::default();
-        Infer { stencils: Stencils::new(stencils), marker, line_length, narrowing, inclusions }
+        Infer { stencils: Stencils::new(stencils), marker, line_length, narrowing, neighbours_only, inclusions }
     }
 
     fn summarise(&self, view: &FileView<'_>, others: &SummaryLookup<'_, FileFunctions>) -> FileFunctions {
@@ -106,7 +109,11 @@ impl Infer {
         let front_end = view.front_end_findings();
         let mut checked = check::check(file.check_input(&scopes), &mut self.stencils.solver(), request, front_end);
         leave_checking_out(&mut checked);
-        (file.inference, checked)
+        let mut inference = file.inference;
+        if self.neighbours_only {
+            inference.keep_neighbours();
+        }
+        (inference, checked)
     }
 
     /// Returns the inferred comment lines for a file and for the files that it includes, in all preprocessor

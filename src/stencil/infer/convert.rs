@@ -140,13 +140,15 @@ fn infer_one(
         span: tree.statements[computation.statement].span,
         unit: tree.unit_path(computation.unit),
         kind: computation.left.kind,
+        reads_neighbour: false,
+        is_left_alone: false,
         specifications: Vec::new(),
         unspecified: Vec::new(),
         borders: Vec::new(),
         reads: if options.lists_reads { reads_of(computation) } else { Vec::new() },
     };
-    let mut lines: BTreeMap<String, (SpecificationDraft, Vec<String>)> = BTreeMap::new();
-    for array in &computation.arrays {
+    let mut lines = BTreeMap::new();
+    for (_, array) in computation.arrays.iter().enumerate().filter(|(at, _)| !computation.index_lists.contains(at)) {
         let access = match array {
             Ok(access) => access,
             Err(Undescribed { partial: Some(partial), .. })
@@ -155,6 +157,7 @@ fn infer_one(
                 &**partial
             }
             Err(undescribed) => {
+                inferred.reads_neighbour |= undescribed.at_most().is_some_and(ArrayAccess::reads_neighbour);
                 inferred.unspecified.push(Unspecified {
                     variable: undescribed.spelling.clone(),
                     reason: undescribed.reason,
@@ -163,6 +166,10 @@ fn infer_one(
                 continue;
             }
         };
+        inferred.reads_neighbour |= access.reads_neighbour();
+        if access.kind == ComputationKind::Stencil {
+            inferred.kind = access.kind;
+        }
         let of_array = known.drafts(access, options.language);
         let obstacle = places.obstacle(computation, &access.spelling);
         let reason = obstacle.or(of_array.is_empty().then_some(Reason::AbsoluteOnly));
@@ -174,15 +181,7 @@ fn infer_one(
             None => {
                 let border = access.border.map(|span| Border { variable: access.spelling.clone(), span });
                 inferred.borders.extend(border);
-                for line in of_array.iter().flatten() {
-                    let (shared, variables) =
-                        lines.entry(line.head.clone()).or_insert_with(|| (line.clone(), Vec::new()));
-                    variables.push(access.spelling.clone());
-                    // For arrays of different rank, the region of the highest rank holds for all.
-                    if line.region.rank() > shared.region.rank() {
-                        *shared = line.clone();
-                    }
-                }
+                of_array.iter().flatten().for_each(|line| add_line(&mut lines, line, &access.spelling));
             }
         }
     }
@@ -191,6 +190,16 @@ fn infer_one(
         specifications.filter(|specification| !(options.nontrivial && specification.is_trivial())).collect();
     inferred.specifications.sort_by_cached_key(InferredSpecification::order);
     inferred
+}
+
+/// Adds an array to the line that has its specification.
+fn add_line(lines: &mut BTreeMap<String, (SpecificationDraft, Vec<String>)>, line: &SpecificationDraft, array: &str) {
+    let (shared, variables) = lines.entry(line.head.clone()).or_insert_with(|| (line.clone(), Vec::new()));
+    variables.push(array.to_owned());
+    // For arrays of different rank, the region of the highest rank holds for all.
+    if line.region.rank() > shared.region.rank() {
+        *shared = line.clone();
+    }
 }
 
 /// Converts the offsets of a read to a `SubscriptScheme`, the form that region inference takes.
@@ -222,7 +231,7 @@ fn said(inferred: Inferred, is_partial: bool) -> Vec<(Approximation, Unf<Interva
 
 /// Returns the inferred specifications of one array, one per line.
 pub fn specifications_of(access: &ArrayAccess, language: Language) -> Vec<String> {
-    let drafts = ReadPattern::new(access, language).drafts();
+    let drafts = ReadPattern::new(access.inferred.as_deref().unwrap_or(access), language).drafts();
     drafts.into_iter().flatten().map(|line| line.head + &access.spelling).collect()
 }
 

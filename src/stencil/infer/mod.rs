@@ -40,6 +40,17 @@ pub struct Inference {
     pub computations: Vec<InferredComputation>,
 }
 
+impl Inference {
+    /// Removes the specifications of the computations that read no neighbour.
+    fn keep_neighbours(&mut self) {
+        for computation in self.computations.iter_mut().filter(|computation| !computation.reads_neighbour) {
+            computation.is_left_alone = !computation.specifications.is_empty();
+            computation.specifications.clear();
+            computation.borders.clear();
+        }
+    }
+}
+
 /// A computation root with the specifications of the arrays that it reads.
 #[derive(Clone, Debug)]
 pub struct InferredComputation {
@@ -53,8 +64,12 @@ pub struct InferredComputation {
     /// The enclosing unit, as `module::procedure`.
     pub unit: String,
     /// Whether the computation is a `stencil` or an `access`, according to its left side. An individual specification
-    /// may differ: it is an `access` if the array's induction variables are inconsistent with the left side.
+    /// may differ: it is an `access` if the left side has no DO variable and the array uses no other origin.
     pub kind: ComputationKind,
+    /// Whether some array is known to be read at an offset other than 0.
+    pub reads_neighbour: bool,
+    /// Whether the specifications were omitted because the computation reads no neighbour.
+    pub is_left_alone: bool,
     /// The specifications, one per line to be inserted, in the order of insertion.
     pub specifications: Vec<InferredSpecification>,
     /// The arrays without a specification, each with its reason.

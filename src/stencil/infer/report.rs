@@ -39,6 +39,12 @@ impl ListedComputation<'_> {
         wanted.filter_map(|specification| remaining(specification, self.covered)).collect()
     }
 
+    /// Explains why a statement without comments gets none, if `--all` would annotate it.
+    fn omission(&self) -> Option<&'static str> {
+        let text = "left alone: no read is known to have an offset (--all annotates the statement)";
+        (self.computation.is_left_alone && self.covered.is_none()).then_some(text)
+    }
+
     fn is_covered(&self, variable: &str) -> bool {
         self.covered.is_some_and(|covered| covered.contains(&variable.to_ascii_lowercase()))
     }
@@ -64,6 +70,7 @@ impl Entry for ListedComputation<'_> {
         let borders = borders.filter(|border| !self.is_covered(&border.variable));
         lines.extend(borders.map(|border| format!("{faint}= {}{faint:#}", border_text(texts, border))));
         if self.selection.reasons {
+            lines.extend(self.omission().map(|text| format!("{faint}={faint:#} {text}")));
             let causes = by_cause(&self.computation.unspecified);
             lines.extend(
                 causes.iter().map(|arrays| format!("{faint}={faint:#} {}", reason_text(texts, arrays, palette))),
@@ -76,6 +83,7 @@ impl Entry for ListedComputation<'_> {
         let mut sentences: Vec<(Span, String)> =
             self.texts().into_iter().map(|text| (self.computation.span, text)).collect();
         if self.selection.reasons {
+            sentences.extend(self.omission().map(|text| (self.computation.span, text.to_owned())));
             sentences.extend(self.computation.unspecified.iter().map(|array| {
                 let (name, explanation) = (array.reason.name(), array.reason.explanation());
                 (array.span, format!("no specification for '{}': {name}: {explanation}", array.variable))

@@ -132,7 +132,10 @@ fn denote_constant(constant: &RegionConstant, rank: usize, meanings: &Meanings<'
     let mut names = BTreeMap::new();
     let interval = match constant.index_name() {
         Some(name) => {
-            let value = (meanings.constants)(&name.key()).map(DecodedIndex::Fixed);
+            let key = name.key();
+            let (base, offset) = key.split_at(key.find(['+', '-']).unwrap_or(key.len()));
+            let value = (meanings.constants)(base).and_then(|value| value.checked_add(offset.parse().unwrap_or(0)));
+            let value = value.map(DecodedIndex::Fixed);
             let known = value.and_then(|place| Some((place, place.code()?)));
             let place = known.map_or_else(|| DecodedIndex::named(&name.text), |(place, _)| place);
             names.extend(place.code().map(|code| ((dimension, code), name.text.clone())));

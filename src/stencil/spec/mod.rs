@@ -24,5 +24,5 @@ pub use parse::{MAX_NESTING, OldSpelling, ParsedSpecification, SyntaxError, pars
 pub use print::specification_text;
 pub use tree::{
     Approximation, ComputationKind, IndexNames, Region, RegionConstant, RegionDeclaration, Specification,
-    SpecificationLine, SpelledName, convert, flatten,
+    SpecificationLine, SpelledName, convert, flatten, shifted_name,
 };

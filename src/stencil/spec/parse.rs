@@ -19,6 +19,7 @@ use super::attribute::{Attributes, CONSTANTS, ConstantForm};
 use super::comment::is_word_byte;
 use super::tree::{
     Approximation, ComputationKind, Region, RegionDeclaration, Specification, SpecificationLine, SpelledName, flatten,
+    shifted_name,
 };
 
 /// The maximum nesting of parentheses. It is more than anyone writes, and safe for any thread's stack.
@@ -337,7 +338,9 @@ impl SpecificationParser {
             At => {
                 let (at, ()) = value(rest)?;
                 if let (rest, Some(name)) = opt(word).parse(at)? {
-                    attributes.index_name = Some(self.name(at, name));
+                    let (rest, offset) = added_number(rest)?;
+                    let name = self.name(at, name);
+                    attributes.index_name = Some(SpelledName { text: shifted_name(&name.text, offset), ..name });
                     return Ok((rest, ()));
                 }
                 let (rest, index) = integer(at, "an integer or a name")?;
@@ -450,6 +453,13 @@ fn integer<'a>(start: Remaining<'a>, expected: &str) -> Parse<'a, i64> {
         None if digits.is_empty() => stop(start, expected),
         None => stop(start, &format!("an integer of less than {} digits", REACH.ilog10() + 1)),
     }
+}
+
+/// Parses the `+ N` or `- N` after a name. The result is 0 if there is no sign.
+fn added_number(input: Remaining<'_>) -> Parse<'_, i64> {
+    let (rest, factor) = opt(alt((sign("+").map(|()| 1), sign("-").map(|()| -1)))).parse(input)?;
+    let Some(factor) = factor else { return Ok((input, 0)) };
+    number(blanks(rest)?.0, i64::MAX).map(|(rest, value)| (rest, factor * value))
 }
 
 fn value_of(digits: &[u8]) -> Option<i64> {

@@ -46,6 +46,11 @@ impl SpelledName {
     }
 }
 
+/// Formats a name plus a constant, such as `m-1`. This text identifies a fixed index whose value is unknown.
+pub fn shifted_name(name: &str, offset: i64) -> String {
+    if offset == 0 { name.to_owned() } else { format!("{name}{offset:+}") }
+}
+
 /// A region constant, such as `forward(depth=1, dim=2)`. It denotes an interval in one dimension, and leaves the other
 /// dimensions unconstrained.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -70,7 +75,7 @@ impl RegionConstant {
         })
     }
 
-    /// Creates a `fixed` constant whose index is a named Fortran constant. Returns `None` if the dimension is invalid.
+    /// Creates a `fixed` constant whose index is a [`shifted_name`]. Returns `None` if the dimension is invalid.
     pub fn named(name: SpelledName, dimension: usize, dimension_offset: usize) -> Option<Self> {
         let interval = Interval::from_index(DecodedIndex::named(&name.text));
         (dimension > 0).then_some(RegionConstant { interval, dimension, index_name: Some(name), dimension_offset })

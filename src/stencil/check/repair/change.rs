@@ -7,11 +7,14 @@ use camfort_source::Span;
 use camfort_syntax::ExpressionKind;
 use camfort_syntax::visit::walk_subexpressions;
 
+use super::based;
 use super::bounds::SectionText;
 use super::world::{ArrayId, ChangedComputation, CheckedStatement};
 use crate::check::input::CheckInput;
 use crate::check::notation;
-use crate::computations::{AbsoluteIndex, Axis, ClassifiedRead, Coordinate, LeftSide, WrittenForm, WrittenSubscript};
+use crate::computations::{
+    AbsoluteIndex, Axis, BasedIndex, ClassifiedRead, Coordinate, LeftSide, WrittenForm, WrittenSubscript,
+};
 
 /// The largest amount by which a repair changes the constant in a subscript.
 const FARTHEST: i64 = 4;
@@ -74,30 +77,42 @@ impl Change {
 }
 
 /// A replacement subscript: its source text, and its classification as an offset or a fixed index.
-struct NewSubscript {
-    slip: Slip,
-    edit: CoordinateEdit,
+pub(super) struct NewSubscript {
+    pub slip: Slip,
+    pub edit: CoordinateEdit,
     /// The text of all subscripts after the change.
-    texts: Vec<String>,
+    pub texts: Vec<String>,
 }
 
 /// The effect of a repair on the classified subscripts (coordinates) of each read that a reference makes.
-enum CoordinateEdit {
+pub(super) enum CoordinateEdit {
     /// Assigns a new coordinate to each listed dimension.
     Set(Vec<(usize, Coordinate)>),
     /// Permutes the coordinates: dimension `d` takes the old coordinate of the dimension at position `d` of the list.
     Permute(Vec<usize>),
+    /// Assigns a new subscript without a DO variable to each listed dimension.
+    Rebase(Vec<(usize, BasedIndex)>),
 }
 
 impl CoordinateEdit {
-    fn apply(&self, coordinates: &mut Vec<Coordinate>) {
+    fn apply(&self, coordinates: &mut Vec<Coordinate>, written: &mut Vec<WrittenSubscript>) {
         match self {
             CoordinateEdit::Set(new) => {
                 for (dimension, coordinate) in new {
                     coordinates[*dimension] = coordinate.clone();
+                    written[*dimension].based = None;
                 }
             }
-            CoordinateEdit::Permute(from) => *coordinates = from.iter().map(|&at| coordinates[at].clone()).collect(),
+            CoordinateEdit::Permute(from) => {
+                *coordinates = from.iter().map(|&at| coordinates[at].clone()).collect();
+                *written = from.iter().map(|&at| written[at].clone()).collect();
+            }
+            CoordinateEdit::Rebase(new) => {
+                for (dimension, index) in new {
+                    coordinates[*dimension] = Coordinate::Absolute(index.absolute());
+                    written[*dimension].based = Some(index.clone());
+                }
+            }
         }
     }
 }
@@ -115,15 +130,15 @@ pub(super) fn of_reference(
     let Some(texts) = texts_of(input, &pattern.subscripts) else { return Vec::new() };
     let mut found = Vec::new();
     let variables = checked.variables_at(pattern.statement);
-    for new in subscripts(input, &pattern.subscripts, &pattern.coordinates, &texts, &variables, &|axis| {
-        sections(input, checked, axis, span)
-    }) {
+    let conforming = |axis| sections(input, checked, axis, span);
+    let candidates = subscripts(input, &pattern.subscripts, &pattern.coordinates, &texts, &variables, &conforming);
+    for new in candidates.into_iter().chain(based::subscripts(checked, &pattern.subscripts, &texts)) {
         if moves_lower_bound(input, checked.key(array), &texts, &new.texts) {
             continue;
         }
         let mut reads = all.to_vec();
         for read in reads.iter_mut().filter(|read| read.span == span && read.coordinates.len() == texts.len()) {
-            new.edit.apply(&mut read.coordinates);
+            new.edit.apply(&mut read.coordinates, &mut read.subscripts);
         }
         let Some(replacement) =
             notation::reference_with(input.scopes.tree, pattern.span, &pattern.subscripts, &new.texts)
@@ -170,15 +185,15 @@ pub(super) fn of_left_side(input: CheckInput<'_>, checked: &CheckedStatement<'_>
         one.form = if axis.is_some() { WrittenForm::Direct } else { WrittenForm::Computed };
     }
     let variables = checked.variables_at(checked.computation.statement);
-    for new in subscripts(input, &written, &coordinates, &texts, &variables, &|axis| {
-        sections(input, checked, axis, pattern.span)
-    }) {
+    let conforming = |axis| sections(input, checked, axis, pattern.span);
+    let candidates = subscripts(input, &written, &coordinates, &texts, &variables, &conforming);
+    for new in candidates.into_iter().chain(based::subscripts(checked, &written, &texts)) {
         if moves_lower_bound(input, left.array.as_ref(), &texts, &new.texts) {
             continue;
         }
         let mut changed = left.clone();
         let mut after = coordinates.clone();
-        new.edit.apply(&mut after);
+        new.edit.apply(&mut after, &mut changed.written.insert(pattern.clone()).subscripts);
         changed.axes.clear();
         let mut is_possible = true;
         for (subscript, coordinate) in changed.subscripts.iter_mut().zip(&after) {
@@ -287,7 +302,9 @@ fn subscripts(
                 }
             }
             Coordinate::Absolute(AbsoluteIndex { place, form }) if place.is_some() || is_direct => {
-                if let Some(DecodedIndex::Fixed(value)) = place.map(DecodedIndex::decode) {
+                if let Some(DecodedIndex::Fixed(value)) = place.map(DecodedIndex::decode)
+                    && written[dimension].based.is_none()
+                {
                     for value in distances().filter_map(|by| value.checked_add(by)) {
                         add(Slip::FixedIndex, Coordinate::Absolute(AbsoluteIndex::constant(value)), value.to_string());
                     }

@@ -9,6 +9,7 @@
 //! and then by the likelihood of the mistake. If more than a few are tied, none is reported: no hint is better than a
 //! wrong one.
 
+mod based;
 mod bounds;
 mod change;
 mod confirmed;

@@ -11,8 +11,11 @@ use crate::attach::Attached;
 use crate::check::claim;
 use crate::check::conformance::{ArrayReads, violation};
 use crate::check::input::CheckInput;
+use crate::check::interpret::interpretations;
 use crate::check::sets::{self, ComparedSets};
-use crate::computations::{AbsoluteIndex, Axis, ClassifiedRead, Computation, Coordinate, LeftSide, relate};
+use crate::computations::{
+    AbsoluteIndex, Axis, ClassifiedRead, Computation, Coordinate, LeftSide, RelativeReads, relate, relate_to_origins,
+};
 use crate::spec::Approximation;
 
 /// The maximum number of reads for which a repair is tried at every read, when the reads disagree on their loop
@@ -156,7 +159,9 @@ pub(super) fn suspects(input: CheckInput<'_>, checked: &CheckedStatement<'_>, ar
         return reads.iter().filter(|read| has_any_index(read)).map(|read| read.span).collect();
     }
     let mut suspects: BTreeSet<Span> = reads.iter().map(|read| read.span).collect();
-    let Ok(relation) = relate(&checked.computation.left, reads, input.paper) else { return suspects };
+    let groups = (0..checked.groups.len()).filter(|&group| checked.array_of(group) == array);
+    let claims: Vec<&Attached> = groups.flat_map(|group| &checked.groups[group].claims).copied().collect();
+    let Some(relation) = relation(input, &checked.computation.left, &claims, reads) else { return suspects };
     // The default loop variable of a dimension depends on all reads, so one mistake can make the others look wrong.
     let axes = |read: &ClassifiedRead| read.coordinates.iter().map(Coordinate::axis).collect::<Vec<_>>();
     let have_same_axes = reads.windows(2).all(|pair| axes(&pair[0]) == axes(&pair[1]));
@@ -164,8 +169,7 @@ pub(super) fn suspects(input: CheckInput<'_>, checked: &CheckedStatement<'_>, ar
         return suspects;
     }
     let mut must_be_among = |spans: &BTreeSet<Span>| suspects.retain(|span| spans.contains(span));
-    let groups = (0..checked.groups.len()).filter(|&group| checked.array_of(group) == array);
-    for attached in groups.flat_map(|group| &checked.groups[group].claims) {
+    for attached in claims {
         let said = &attached.specification;
         if said.approximation != Approximation::AtLeast
             && let Ok(meaning) = claim::meaning(input, attached, relation.usual.len(), &relation.usual)
@@ -190,12 +194,23 @@ pub(super) fn suspects(input: CheckInput<'_>, checked: &CheckedStatement<'_>, ar
     suspects
 }
 
+/// Measures the reads of an array from the origins that its specifications use.
+fn relation(
+    input: CheckInput<'_>,
+    left: &LeftSide,
+    claims: &[&Attached],
+    reads: &[ClassifiedRead],
+) -> Option<RelativeReads> {
+    let rank = reads.first()?.coordinates.len();
+    if reads.iter().flat_map(|read| &read.subscripts).any(|subscript| subscript.based.is_some()) {
+        return relate_to_origins(left, reads, &interpretations(input, claims, rank)).ok();
+    }
+    relate(left, reads, input.paper).ok()
+}
+
 /// Whether specifications hold for the given reads of an array.
 fn holds(input: CheckInput<'_>, left: &LeftSide, claims: &[&Attached], reads: &[ClassifiedRead]) -> bool {
-    if reads.is_empty() {
-        return false;
-    }
-    let Ok(relation) = relate(left, reads, input.paper) else { return false };
+    let Some(relation) = relation(input, left, claims, reads) else { return false };
     let rank = relation.usual.len();
     claims.iter().all(|attached| {
         let meaning = claim::meaning(input, attached, rank, &relation.usual);

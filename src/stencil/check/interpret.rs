@@ -1,0 +1,53 @@
+//! Interprets the subscripts that have no DO variable in the way that their specifications do.
+
+use std::collections::BTreeMap;
+
+use camfort_math::region::{Component, DecodedIndex};
+use camfort_syntax::StatementId;
+
+use super::claim::{arrays, meaning};
+use super::input::CheckInput;
+use super::locate::locate;
+use crate::attach::Attached;
+use crate::computations::{ArrayAccess, Computation, Interpretation, Undescribed};
+
+/// New descriptions of arrays, keyed by the statement and the array's position in its computation.
+pub(crate) type Descriptions = BTreeMap<(StatementId, usize), Result<ArrayAccess, Undescribed>>;
+
+/// Describes each specified array that has several interpretations by the one that its specifications use.
+pub(crate) fn as_specified(input: CheckInput<'_>) -> Descriptions {
+    let mut groups: BTreeMap<(StatementId, usize), (&Computation, Vec<&Attached>)> = BTreeMap::new();
+    for (number, attached) in input.specifications.attached.iter().enumerate() {
+        for claim in attached.specification.variables.iter().flat_map(|name| locate(input, number, attached, name)) {
+            let at = arrays(claim.computation).position(|array| array.key() == claim.array.key());
+            if let Some(at) = at.filter(|at| claim.computation.interpretations.contains_key(at)) {
+                let group = groups.entry((claim.computation.statement, at));
+                group.or_insert((claim.computation, Vec::new())).1.push(attached);
+            }
+        }
+    }
+    let mut descriptions = Descriptions::new();
+    for ((statement, at), (computation, claims)) in groups {
+        let possible = &computation.interpretations[&at];
+        let mut described = possible.describe(&computation.left, &interpretations(input, &claims, possible.rank()));
+        if let (Ok(access), Ok(inferred)) = (&mut described, &computation.arrays[at]) {
+            access.inferred = (access.reads != inferred.reads).then(|| Box::new(inferred.clone()));
+        }
+        descriptions.insert((statement, at), described);
+    }
+    descriptions
+}
+
+/// Returns the interpretation of each dimension that the specifications of an array use.
+pub(super) fn interpretations(input: CheckInput<'_>, claims: &[&Attached], rank: usize) -> Vec<Interpretation> {
+    let mut chosen = vec![Interpretation::default(); rank];
+    for region in claims.iter().flat_map(|attached| meaning(input, attached, rank, &[])) {
+        for (dimension, component) in region.union.schemes().iter().flat_map(|one| one.components.iter().enumerate()) {
+            if let Component::Within(interval) = component {
+                chosen[dimension].offsets |= interval.direction().is_some();
+                chosen[dimension].names |= matches!(interval.fixed(), Some(DecodedIndex::Named(_)));
+            }
+        }
+    }
+    chosen
+}

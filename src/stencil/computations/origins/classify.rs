@@ -1,0 +1,241 @@
+//! Finds the base of each subscript that has no DO variable.
+
+use std::cell::OnceCell;
+
+use camfort_semantics::flow::{DefinitionKind, FlowPosition, SsaValue, canonical};
+use camfort_semantics::names::{SymbolId, SymbolKind};
+use camfort_semantics::values::{Index, IndexAtom, IndexSum, ValueContext};
+use camfort_source::{Span, limits};
+use camfort_syntax::forms::Shifted;
+use camfort_syntax::visit::{walk_expressions, walk_references};
+use camfort_syntax::{ArgumentValue, DoControl, Expression, Name, StatementKind};
+use rustc_hash::FxHashSet;
+
+use super::{BaseKind, BasedIndex};
+use crate::computations::contribution::Contribution;
+use crate::computations::coordinate::{ClassifiedRead, Coordinate, classify_with, coordinates};
+use crate::computations::subscript::{Subscript, SubscriptKind};
+use crate::computations::unit::UnitContext;
+
+/// The maximum length of a chain of assignments such as `ip = i + 1` that is followed to an origin.
+const MAX_COPIES: usize = 8;
+
+/// A scalar plus a constant, as evaluated at one statement.
+#[derive(Clone, Copy)]
+struct ScalarUse {
+    position: FlowPosition,
+    symbol: SymbolId,
+    offset: i64,
+}
+
+/// Classifies the subscripts of one program unit.
+pub(super) struct Bases<'u, 't> {
+    unit: &'u UnitContext<'t>,
+    /// The names in the bounds of arrays, loops and sections.
+    bounds: OnceCell<FxHashSet<Name>>,
+}
+
+impl<'u, 't> Bases<'u, 't> {
+    pub(super) fn new(unit: &'u UnitContext<'t>) -> Self {
+        Bases { unit, bounds: OnceCell::new() }
+    }
+
+    /// Classifies the reads of one array, with the bases of their subscripts. Returns `None` if no subscript has a base,
+    /// or if a subscript cannot be classified.
+    pub(super) fn reads(&self, root: FlowPosition, contributions: &[&Contribution]) -> Option<Vec<ClassifiedRead>> {
+        let bases: Vec<_> = contributions.iter().map(|one| self.subscripts(root, one)).collect();
+        bases.iter().flatten().flatten().next()?;
+        let mut reads = Vec::with_capacity(contributions.len());
+        for (contribution, bases) in contributions.iter().zip(bases) {
+            let first = reads.len();
+            let mut fallback = |dimension: usize| bases[dimension].as_ref().map(BasedIndex::absolute);
+            classify_with(&self.unit.values, root, contribution, &mut reads, &mut fallback).ok()?;
+            for read in &mut reads[first..] {
+                read.subscripts.iter_mut().zip(&bases).for_each(|(written, base)| written.based.clone_from(base));
+            }
+        }
+        Some(reads)
+    }
+
+    /// Returns the base of each subscript of a reference, if the base still has the same value at the root.
+    pub(super) fn subscripts(&self, root: FlowPosition, reference: &Contribution) -> Vec<Option<BasedIndex>> {
+        reference.read.subscripts.iter().map(|subscript| self.subscript(root, reference, subscript)).collect()
+    }
+
+    fn subscript(&self, root: FlowPosition, reference: &Contribution, subscript: &Subscript) -> Option<BasedIndex> {
+        let (values, position) = (&self.unit.values, reference.position);
+        let SubscriptKind::Index(indices) = &subscript.kind else { return None };
+        let is_counted = |one: &Index| one.is_linear() && one.variables().any(|it| values.is_counted(position, it));
+        if indices.iter().all(is_counted) || indices.iter().any(|index| index.inside.runs_over) {
+            return None;
+        }
+        // A name in an inlined function belongs to another scope.
+        let written = subscript.scalar.filter(|_| reference.read.ordinal == 0);
+        let written = written.and_then(|(name, offset)| self.named(position, name, offset));
+        let Ok(possible) = coordinates(values, root, position, &reference.distance, subscript) else {
+            let scalar = written.or_else(|| self.passed(position, indices).filter(|_| reference.read.ordinal != 0))?;
+            let source = self.source(root, scalar).filter(|_| reference.distance.is_empty())?;
+            return self.is_listed(source).then(|| self.variable(BaseKind::List, source, subscript.span));
+        };
+        let ([index], Some(Coordinate::Absolute(_))) = (indices.as_slice(), possible.first()) else { return None };
+        let mut symbols = index.variables().chain(index.inside.arrays.iter().copied());
+        let is_in_loop = values.common_loop(root, position).is_some();
+        if !is_in_loop && !symbols.all(|symbol| self.is_unchanged(symbol, position, root)) {
+            return None;
+        }
+        let source = as_scalar(position, &index.form).and_then(|scalar| self.source(root, scalar));
+        if let Some(source) = source.filter(|source| self.is_point(source.symbol)) {
+            return Some(self.variable(BaseKind::Point, source, subscript.span));
+        }
+        // In a specification, only the name of a constant stands for a number.
+        let is_constant = |symbol| matches!(values.resolved.symbol(symbol).kind, SymbolKind::Parameter(_));
+        let written = written.filter(|scalar| index.form.as_constant().is_none() || is_constant(scalar.symbol));
+        Some(BasedIndex {
+            kind: BaseKind::Row,
+            name: written.map(|scalar| self.spelling(scalar.symbol, subscript.span)),
+            form: index.form.clone(),
+            offset: written.map_or(index.form.constant_term(), |scalar| scalar.offset),
+        })
+    }
+
+    fn named(&self, position: FlowPosition, name: Name, offset: i64) -> Option<ScalarUse> {
+        let ValueContext { resolved, flow, .. } = self.unit.values;
+        let symbol = canonical(resolved, resolved.symbol_at(flow.statements[position], name)?);
+        Some(ScalarUse { position, symbol, offset })
+    }
+
+    fn variable(&self, kind: BaseKind, ScalarUse { symbol, offset, .. }: ScalarUse, span: Span) -> BasedIndex {
+        let form = IndexSum::atom(IndexAtom::Variable(symbol)).with_constant(offset);
+        BasedIndex { kind, name: Some(self.spelling(symbol, span)), form, offset }
+    }
+
+    /// Returns the name of a symbol, in the letter case that it has in a subscript.
+    fn spelling(&self, symbol: SymbolId, subscript: Span) -> Box<str> {
+        let ValueContext { tree, resolved, .. } = self.unit.values;
+        let name = tree.names.text(resolved.symbol(symbol).name).as_bytes();
+        let mut words = camfort_source::words(tree.source.texts.bytes(subscript));
+        String::from_utf8_lossy(words.find(|word| word.eq_ignore_ascii_case(name)).unwrap_or(name)).into()
+    }
+
+    /// Expresses a subscript inside a callee by one of the scalars in the call.
+    fn passed(&self, position: FlowPosition, indices: &[Index]) -> Option<ScalarUse> {
+        let ([index], values) = (indices, &self.unit.values) else { return None };
+        let effects = &values.flow.effects;
+        let matching = |used: usize| {
+            let symbol = effects.variables.symbol(effects.uses[used].variable);
+            let known = values.scalar_values(position, symbol).filter(|known| known.len() == 1)?;
+            Some(ScalarUse { position, symbol, offset: index.form.distance_from(&known[0].form)? })
+        };
+        as_scalar(position, &index.form).or_else(|| values.flow.uses_at(position).find_map(matching))
+    }
+
+    /// Follows assignments such as `ip = i + 1` back to the first scalar that still has its value at the root.
+    fn source(&self, root: FlowPosition, mut scalar: ScalarUse) -> Option<ScalarUse> {
+        let is_current = |scalar: &ScalarUse| self.is_unchanged(scalar.symbol, scalar.position, root);
+        let mut copies = 0;
+        while let Some(earlier) = self.copied(scalar).filter(is_current)
+            && !limits::exceeds!(copies, MAX_COPIES)
+        {
+            (scalar, copies) = (earlier, copies + 1);
+        }
+        Some(scalar).filter(is_current)
+    }
+
+    /// Rewrites `ip` as `i + 1`, if `ip = i + 1` is the only definition that reaches it.
+    fn copied(&self, scalar: ScalarUse) -> Option<ScalarUse> {
+        let values = &self.unit.values;
+        let value = values.flow.values.of_use[self.use_index(scalar.symbol, scalar.position)?]?;
+        let SsaValue::Defined(definition) = values.flow.values.all[value] else { return None };
+        let definition = values.flow.effects.definitions[definition];
+        let (_, right) =
+            values.assignment(definition.position).filter(|_| definition.kind == DefinitionKind::Assigned)?;
+        let Shifted { name, offset, .. } = Shifted::new(right);
+        let earlier = self.named(definition.position, name?, offset.checked_add(scalar.offset)?)?;
+        values.is_integer(earlier.symbol).then_some(earlier)
+    }
+
+    fn use_index(&self, symbol: SymbolId, position: FlowPosition) -> Option<usize> {
+        let flow = self.unit.values.flow;
+        let variable = flow.effects.variables.get(symbol, Vec::new())?;
+        flow.uses_at(position).find(|&index| flow.effects.uses[index].variable == variable)
+    }
+
+    /// Returns whether a variable has the same value at a root as at a statement that flows to the root.
+    fn is_unchanged(&self, symbol: SymbolId, from: FlowPosition, root: FlowPosition) -> bool {
+        let values = &self.unit.values;
+        if from == root || !values.changes_in_unit(symbol) {
+            return true;
+        }
+        let (effects, declared) = (&values.flow.effects, values.resolved.symbol(symbol));
+        let change = effects.changes.get(effects.changes.partition_point(|&change| change < (symbol, from)));
+        let call = effects.calls.get(effects.calls.partition_point(|&call| call < from));
+        let is_shared = declared.in_common || !self.is_local(symbol) || values.changed_by_internal.contains(&symbol);
+        let has_aliases = declared.equivalenced || declared.is_pointer || declared.is_target || declared.is_volatile;
+        // A definition after the root may reach it through an inner loop.
+        let value = |position| self.use_index(symbol, position).map(|index| values.flow.values.of_use[index]);
+        from < root
+            && !has_aliases
+            && change.is_none_or(|&change| change >= (symbol, root))
+            && call.is_none_or(|&call| !is_shared || call >= root)
+            && value(root).is_none_or(|at_root| value(from) == Some(at_root))
+    }
+
+    fn is_local(&self, symbol: SymbolId) -> bool {
+        self.unit.functions.procedures.is_local(self.unit.values.flow.unit, self.unit.values.resolved.symbol(symbol))
+    }
+
+    /// Returns whether a loop around a use sets the scalar. The variable of a finished DO loop does not count.
+    fn is_listed(&self, ScalarUse { position, symbol, .. }: ScalarUse) -> bool {
+        let values = &self.unit.values;
+        let Some(used) = self.use_index(symbol, position).filter(|_| values.is_integer(symbol)) else { return false };
+        values.definitions_of(used).iter().any(|reaching| {
+            let definition = values.flow.effects.definitions[reaching.definition];
+            let statement = &values.tree.statements[values.flow.statements[definition.position]];
+            (definition.kills || definition.kind == DefinitionKind::Assigned)
+                && !matches!(statement.kind, StatementKind::Do { .. })
+                && values.common_loop(position, definition.position).is_some()
+        })
+    }
+
+    fn is_point(&self, symbol: SymbolId) -> bool {
+        let (values, declared) = (&self.unit.values, self.unit.values.resolved.symbol(symbol));
+        declared.is_dummy
+            && self.is_local(symbol)
+            && values.is_integer(symbol)
+            && !values.changes_in_unit(symbol)
+            && !self.bounds.get_or_init(|| names_in_bounds(values)).contains(&declared.name)
+    }
+}
+
+fn as_scalar(position: FlowPosition, form: &IndexSum) -> Option<ScalarUse> {
+    let (&IndexAtom::Variable(symbol), 1) = form.single_term()? else { return None };
+    Some(ScalarUse { position, symbol, offset: form.constant_term() })
+}
+
+/// Returns the names in the bounds of a unit's arrays, loops and sections. A window such as `i-1:i+1` does not count.
+fn names_in_bounds(values: &ValueContext<'_>) -> FxHashSet<Name> {
+    use StatementKind::{Allocate, AttributeStatement, Do, ForallConstruct, TypeDeclaration};
+    let (tree, mut names) = (values.tree, FxHashSet::default());
+    for kind in values.flow.statements.iter().map(|&id| tree.statements[id].kind.executed()) {
+        let is_concurrent = matches!(kind, ForallConstruct(_) | Do { control: DoControl::Concurrent(_), .. });
+        if is_concurrent || matches!(kind, TypeDeclaration(_) | AttributeStatement { .. } | Allocate { .. }) {
+            walk_expressions(&tree.names, kind, &mut |part| names.extend(Shifted::new(part).name));
+            continue;
+        }
+        let mut add_range = |ends: [Option<&Expression>; 2]| {
+            let [lower, upper] = ends.map(|end| end.and_then(|end| Shifted::new(end).name));
+            names.extend(lower.into_iter().chain(upper).filter(|_| lower != upper));
+        };
+        if let Do { control: DoControl::Counted { lower, upper, .. }, .. } = kind {
+            add_range([Some(&**lower), Some(&**upper)]);
+        }
+        walk_references(&tree.names, kind, &mut |reference, _| {
+            for item in reference.parts.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items) {
+                if let ArgumentValue::Section(section) = &item.value {
+                    add_range([section.lower.as_deref(), section.upper.as_deref()]);
+                }
+            }
+        });
+    }
+    names
+}

@@ -1,0 +1,169 @@
+//! Measures the subscripts that have no DO variable from their origins. This step is pure arithmetic, so it can be
+//! repeated for a candidate repair.
+
+use camfort_math::region::{DecodedIndex, Direction};
+use camfort_source::Span;
+
+use super::{BaseKind, BasedIndex};
+use crate::computations::coordinate::fixed_place;
+use crate::computations::{
+    AbsoluteIndex, ArrayAccess, ClassifiedRead, Coordinate, LeftSide, Reason, RelativeReads, Undescribed, relate,
+};
+use crate::spec::ComputationKind;
+
+/// The meaning of the subscripts without a DO variable in one dimension of an array.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct Interpretation {
+    /// Whether they are offsets, if they have an origin. Those that have none then keep their names.
+    pub offsets: bool,
+    /// Whether a fixed index such as `m-1` is distinguished by its name.
+    pub names: bool,
+}
+
+/// The data from which the reads of one array can be described under any interpretation.
+#[derive(Clone, Debug)]
+pub struct Interpretations {
+    /// The description in which only DO variables and sections are origins.
+    pub(super) plain: Result<ArrayAccess, Undescribed>,
+    /// The reads, with the bases of their subscripts. There is at least one, and all have the same rank.
+    pub(super) reads: Vec<ClassifiedRead>,
+}
+
+impl Interpretations {
+    /// Returns the rank of the array.
+    pub fn rank(&self) -> usize {
+        self.reads[0].coordinates.len()
+    }
+
+    /// Describes the reads under one interpretation for each dimension.
+    ///
+    /// # Errors
+    ///
+    /// The reason why no specification can describe the reads in this way.
+    pub fn describe(&self, left: &LeftSide, chosen: &[Interpretation]) -> Result<ArrayAccess, Undescribed> {
+        let applies =
+            |(at, one): (usize, &Interpretation)| one.names || one.offsets && has_origin(left, &self.reads, at);
+        if !chosen.iter().enumerate().any(applies) {
+            return self.plain.clone();
+        }
+        let (array, spelling) = match &self.plain {
+            Ok(ArrayAccess { array, spelling, .. }) | Err(Undescribed { array, spelling, .. }) => (array, spelling),
+        };
+        let (array, spelling, classified) = (array.clone(), spelling.clone(), self.reads.clone());
+        match relate_to_origins(left, &classified, chosen) {
+            Ok(relation) => Ok(ArrayAccess::new(array, spelling, relation, classified)),
+            Err((Reason::LoopVaryingIndex, _)) => self.plain.clone(),
+            Err((reason, span)) => Err(Undescribed { classified, ..Undescribed::new(array, spelling, reason, span) }),
+        }
+    }
+}
+
+/// Like [`relate`], but with one interpretation for each dimension of the array.
+///
+/// # Errors
+///
+/// The reason why the reads cannot be described, and its location.
+pub fn relate_to_origins(
+    left: &LeftSide,
+    reads: &[ClassifiedRead],
+    chosen: &[Interpretation],
+) -> Result<RelativeReads, (Reason, Span)> {
+    if let Some(other) = reads.iter().find(|read| read.coordinates.len() != chosen.len()) {
+        return Err((Reason::InconsistentInductionVariables, other.span));
+    }
+    let measured: Vec<usize> =
+        (0..chosen.len()).filter(|&at| chosen[at].offsets && has_origin(left, reads, at)).collect();
+    let mut left = left.clone();
+    let assigns_point = left.bases().any(|(_, index)| index.kind != BaseKind::Row);
+    if measured.iter().any(|&at| assigns_point || follows_left(&left, reads, at)) {
+        left.kind = ComputationKind::Stencil;
+    }
+    // Under `d(1,j)`, `pointed(dim=1)` must not describe both `c(j)` and `c(1)`, so the second needs `along`.
+    let is_used = |axis| reads.iter().flat_map(|read| &read.coordinates).any(|one| one.axis() == Some(axis));
+    let has_default = measured.len() > 1 || left.axes.keys().copied().all(is_used);
+    let mut placed = reads.to_vec();
+    for (dimension, interpretation) in chosen.iter().enumerate() {
+        if measured.contains(&dimension) {
+            measure(&left, &mut placed, dimension, has_default)?;
+            continue;
+        }
+        for read in &mut placed {
+            if read.based(dimension).is_some_and(|index| index.kind == BaseKind::List) {
+                return Err((Reason::LoopVaryingIndex, read.subscripts[dimension].span));
+            }
+            if interpretation.names {
+                name_index(read, dimension);
+            }
+        }
+    }
+    let mut relation = relate(&left, &placed, false)?;
+    for dimension in measured.into_iter().filter(|_| has_default && left.kind == ComputationKind::Stencil) {
+        relation.usual[dimension] = Some(dimension + 1);
+    }
+    Ok(relation)
+}
+
+/// Replaces the subscripts in one dimension with their offsets. A subscript without an origin stays a fixed index.
+fn measure(
+    left: &LeftSide,
+    reads: &mut [ClassifiedRead],
+    dimension: usize,
+    has_default: bool,
+) -> Result<(), (Reason, Span)> {
+    let follows_left = follows_left(left, reads, dimension);
+    let mut free: Option<BasedIndex> = None;
+    for read in reads {
+        let Some(index) = read.based(dimension) else { continue };
+        let (direction, offset) = match origin_on_left(left, read, dimension) {
+            Some((at, offset)) if at == dimension && has_default => (Direction::Usual, offset),
+            Some((at, offset)) => (Direction::Along(at + 1), offset),
+            None if index.kind == BaseKind::Row || index.kind == BaseKind::Point && follows_left => {
+                name_index(read, dimension);
+                continue;
+            }
+            None if index.distance_from(free.get_or_insert_with(|| index.clone())).is_none() => {
+                return Err((Reason::InconsistentInductionVariables, read.span));
+            }
+            None if left.kind == ComputationKind::Access => (Direction::Usual, index.offset),
+            None => (Direction::Free, index.offset),
+        };
+        let code = DecodedIndex::Offset(direction, offset).code().ok_or((Reason::NonNeighbourIndex, read.span))?;
+        read.coordinates[dimension] =
+            Coordinate::Absolute(AbsoluteIndex { form: index.form.clone(), place: Some(code) });
+        read.subscripts[dimension].constant_name = None;
+    }
+    Ok(())
+}
+
+/// Identifies a fixed index by its text, such as `m-1`, if its base has a name.
+fn name_index(read: &mut ClassifiedRead, dimension: usize) {
+    let Some(index) = read.based(dimension).filter(|index| index.name.is_some()) else { return };
+    let text = index.text();
+    let place = Some(fixed_place(&index.form, text.as_deref()));
+    read.coordinates[dimension] = Coordinate::Absolute(AbsoluteIndex { form: index.form.clone(), place });
+    read.subscripts[dimension].constant_name = text.map(Box::from);
+}
+
+/// Returns whether some read has an origin in a dimension, and no read has a DO variable or a section there.
+fn has_origin(left: &LeftSide, reads: &[ClassifiedRead], dimension: usize) -> bool {
+    let is_one_index = |read: &ClassifiedRead| {
+        matches!(read.coordinates[dimension], Coordinate::Absolute(AbsoluteIndex { place: Some(_), .. }))
+    };
+    let is_free = |read: &ClassifiedRead| read.based(dimension).is_some_and(|index| index.kind != BaseKind::Row);
+    reads.iter().all(is_one_index) && (reads.iter().any(is_free) || follows_left(left, reads, dimension))
+}
+
+fn follows_left(left: &LeftSide, reads: &[ClassifiedRead], dimension: usize) -> bool {
+    reads.iter().any(|read| origin_on_left(left, read, dimension).is_some())
+}
+
+/// Returns the dimension of the left side (from 0) that has the same base as a subscript, and the offset from it. Of
+/// several such dimensions, the nearest one is chosen.
+pub(super) fn origin_on_left(left: &LeftSide, read: &ClassifiedRead, dimension: usize) -> Option<(usize, i64)> {
+    let index = read.based(dimension)?;
+    // In `d(j,1) = f(j,2,3)`, the row belongs to the 2 alone.
+    let is_taken = |at: usize| at != dimension && index.form.as_constant().is_some() && read.based(at).is_some();
+    let origins = left.bases().filter(|&(at, _)| !is_taken(at));
+    let offsets = origins.filter_map(|(at, origin)| Some((at, index.distance_from(origin)?)));
+    offsets.min_by_key(|&(at, _)| at.abs_diff(dimension))
+}

@@ -1,0 +1,111 @@
+//! Tests the default selection of `infer`, and the origins other than DO variables.
+//!
+//! In `tests/fixtures/origins`, `!slip OLD => NEW` is an edit of the nearest statement above that contains OLD, and
+//! `!comments at most N` limits the number of inserted lines.
+
+use crate::common::{Folder, Ran, fortran_files, root};
+
+fn run(text: &str, arguments: &[&str]) -> Ran {
+    Folder::with(&[("a.f90", text)]).run(arguments)
+}
+
+/// Returns a text after a plain `infer`. `check` must accept it, and require nothing more.
+fn annotated(text: &str) -> String {
+    let folder = Folder::with(&[("a.f90", text)]);
+    assert_eq!(folder.run(&["infer"]).status, 0);
+    let checked = folder.run(&["check", "--require", "nontrivial"]);
+    assert_eq!((checked.status, checked.output.as_str()), (0, ""));
+    folder.text("a.f90")
+}
+
+fn procedure(body: &str) -> String {
+    format!(
+        "subroutine s(m, n, k, l, list, c, d, f)\ninteger :: m, n, k, l, list(n), i, j\n\
+         integer, parameter :: top = 40\nreal :: c(m), d(m,n), f(m,n), x\ndo j = 1, n\n{body}\nend do\nend\n"
+    )
+}
+
+#[test]
+fn each_slip_is_caught_and_a_hint_undoes_it() {
+    let mut slips = 0;
+    for path in fortran_files(&root().join("tests/fixtures/origins")) {
+        let text = annotated(&std::fs::read_to_string(path).unwrap());
+        let lines: Vec<&str> = text.lines().map(str::trim).collect();
+        let most = lines.iter().find_map(|line| line.strip_prefix("!comments at most ")).unwrap();
+        assert!(text.matches("!= ").count() <= most.parse::<usize>().unwrap(), "{text}");
+        for (number, line) in lines.iter().enumerate() {
+            let Some((old, new)) = line.strip_prefix("!slip ").and_then(|slip| slip.split_once(" => ")) else {
+                continue;
+            };
+            let at = lines[..number].iter().rposition(|line| !line.starts_with('!') && line.contains(old)).unwrap();
+            let edited = [lines[..at].join("\n"), lines[at].replacen(old, new, 1), lines[at + 1..].join("\n")];
+            let checked = run(&edited.join("\n"), &["check"]);
+            assert!(
+                checked.status == 1 && checked.output.contains(&format!("changed to '{old}'")),
+                "{}",
+                checked.output
+            );
+            slips += 1;
+        }
+    }
+    assert_eq!(slips, 14);
+}
+
+#[test]
+fn a_slip_next_to_an_origin_is_explained() {
+    for (body, right, wrong, expected) in [
+        ("d(m,j) = c(j)*f(m-1,j)", "c(j)*", "c(m)*", "dimension 1 runs over 'm', as dimension 1 of the left side"),
+        ("d(m,j) = f(m,j) - f(m-1,j)", "m-1,j", "m-2,j", "offset (-1, 0), that is 'f(m-1,j)'"),
+        ("d(1,j) = f(2,j) - f(m-1,j)", "m-1,j", "m-2,j", "(fixed index 'm-1', 0), that is 'f(m-1,j)'"),
+        ("d(1,j) = f(2,j) - f(top-1,j)", "top-1,j", "top-2,j", "changed to 'f(top-1,j)'"),
+        ("d(m,j) = f(m,j) - f(m-1,j)", "d(m,j)", "d(m-1,j)", "changed to 'd(m,j)'"),
+        ("x = f(k+1,l) - f(k,l)", "f(k,l)", "f(l,k)", "changed to 'f(k,l)'"),
+        ("i = list(j)\nd(i,j) = f(i+1,j)", "i+1", "i", "changed to 'f(i+1,j)'"),
+    ] {
+        let output = run(&annotated(&procedure(body)).replace(right, wrong), &["check"]).output;
+        assert!(output.contains(expected), "{body}: {output}");
+    }
+}
+
+#[test]
+fn a_specification_chooses_its_origins() {
+    for body in [
+        "!= stencil readOnce, pointed(dim=2) :: f\nd(m,j) = f(m-1,j)",
+        "!= stencil readOnce, fixed(dim=1)*pointed(dim=2) :: f\nd(m,j) = f(m-1,j)",
+        "!= stencil readOnce, fixed(at=M - 1, dim=1)*pointed(dim=2) :: f\nd(m,j) = f(m-1,j)",
+        "!= stencil readOnce, fixed(at=top-1, dim=1)*pointed(dim=2) :: f\nd(40,j) = f(39,j)",
+        "!= stencil readOnce, shifted(by=2, dim=1)*pointed(dim=2) :: f\nd(1,j) = f(3,j)",
+        "!= access readOnce, pointed(dim=2) :: f\nc(k) = f(k+1,j)",
+        "i = list(j)\n!= access readOnce, pointed(dim=1) :: list\nc(i) = c(i+1)",
+    ] {
+        let checked = run(&procedure(body), &["check"]);
+        assert_eq!((checked.status, checked.output.as_str()), (0, ""), "{body}");
+    }
+}
+
+#[test]
+fn a_wrong_specification_is_replaced_by_the_one_that_infer_writes() {
+    let wrong = procedure("!= stencil readOnce, forward(depth=1, dim=2) :: f\nd(m,j) = f(m-1,j)");
+    let folder = Folder::with(&[("a.f90", &wrong)]);
+    folder.run(&["check", "--fix", "--unsafe-fixes"]);
+    assert_eq!(folder.text("a.f90"), annotated(&procedure("d(m,j) = f(m-1,j)")));
+}
+
+#[test]
+fn a_pointwise_statement_is_annotated_only_on_request() {
+    let text = procedure("c(j) = c(j) - c(1)");
+    assert_eq!(annotated(&text), text);
+    let plain = run(&text, &["infer", "--report", "--why"]);
+    assert!(plain.output.contains("left alone") && plain.notes.contains("1 pointwise statement left alone"));
+    for flag in ["--all", "--paper"] {
+        assert!(run(&procedure("c(j) = 2*c(j)"), &["infer", "--diff", flag]).output.contains("pointed(dim=1) :: c"));
+    }
+}
+
+#[test]
+fn check_points_to_other_commands_only_if_there_is_no_specification() {
+    let text = procedure("c(j) = c(j-1)");
+    let bare = run(&text, &["check"]);
+    assert!(bare.status == 0 && bare.notes.contains("camfort-rs lint") && bare.notes.contains("camfort-rs infer"));
+    assert!(!run(&annotated(&text), &["check"]).notes.contains("help:"));
+}
