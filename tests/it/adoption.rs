@@ -24,7 +24,7 @@ fn a_report_on_many_files_prints_counts() {
     let star = KERNEL.replace("a(i-1)", "a(2*i)");
     let both = KERNEL.to_owned() + &KERNEL.replace(" + a(i-1)", "");
     let folder = Folder::with(&[("src/both.f90", &both), ("src/none.f90", "end\n"), ("src/star.f90", &star)]);
-    let ran = folder.run(&["infer", "--report", "src"]);
+    let ran = folder.run(&["infer", "--all", "--report", "src"]);
     insta::assert_snapshot!(ran.output, @r"
     src/both.f90: 2 specifications to insert, 1 beyond 'pointed'
     src/star.f90: 1 array without one
@@ -62,7 +62,7 @@ fn codes_are_links_on_a_terminal() {
 #[cfg(target_os = "linux")]
 #[test]
 fn many_insertions_need_confirmation_on_a_terminal() {
-    let many = "b(i) = a(i)\n".repeat(1001);
+    let many = "b(i) = a(i-1)\n".repeat(1001);
     let text = format!("subroutine step(a, b, n)\nreal a(n), b(n)\ndo i = 1, n\n{many}end do\nend\n");
     let folder = Folder::with(&[("a.f90", &text)]);
     let (status, said) = on_terminal(&folder, "infer a.f90", "n\n");
@@ -294,7 +294,7 @@ fn inference_is_narrowed_to_a_procedure_lines_or_an_array() {
 fn an_array_that_shares_its_specification_is_specified_alone() {
     let shared = KERNEL.replace("a(i) + a(i-1)", "a(i) + c(i)").replace("b(n)", "b(n), c(n)");
     let folder = Folder::with(&[("a.f90", &shared)]);
-    let ran = folder.run(&["infer", "--report", "--format", "concise", "--array", "c", "a.f90"]);
+    let ran = folder.run(&["infer", "--all", "--report", "--format", "concise", "--array", "c", "a.f90"]);
     assert_eq!(ran.output, "a.f90:5:5: stencil readOnce, pointed(dim=1) :: c\n");
 }
 

@@ -48,11 +48,10 @@ fn copies_of_included_files_are_written_too() {
 /// The second file includes it outside a loop, with another declaration of `a`, or with `a` as a function.
 #[test]
 fn a_file_is_left_alone_where_they_disagree() {
-    let without_loop = "subroutine two(a, b, n)\n  integer :: n, i\n  real :: a(n), b(n)\n  i = n\n  \
-                        include 'body.inc'\nend subroutine\n";
+    let components = "subroutine two(a, b)\n  real :: a(3), b(3)\n  i = 3\n  include 'body.inc'\nend subroutine\n";
     let shifted = includer("two", 1, "real :: a(n)").replace("do i = 2, n\n", "do j = 2, n\n    i = 2 * j\n");
     let function = includer("two", 1, "real, external :: a");
-    for second in [without_loop, &shifted, &function] {
+    for second in [components, &shifted, &function] {
         let folder = folder(second);
         let report = folder.run(&["infer", "--report", "--why", "src"]);
         assert!(report.output.contains("inside-include"), "{}", report.output);
@@ -78,13 +77,13 @@ fn branches_that_a_file_does_not_compile_do_not_count() {
     let first = second.replace("subroutine two", "#define ONE\nsubroutine one");
     let body = format!("#ifdef ONE\n{BODY}#endif\n    b(i) = 2 * b(i)\n");
     let folder = Folder::with(&[("one.F90", &first), ("two.F90", &second), ("body.inc", &body)]);
-    folder.run(&["infer", "."]);
+    folder.run(&["infer", "--all", "."]);
     let expected =
         format!("#ifdef ONE\n{ANNOTATED}#endif\n    != stencil readOnce, pointed(dim=1) :: b\n    b(i) = 2 * b(i)\n");
     assert_eq!(folder.text("body.inc"), expected);
     let wrong = second.replace("  do i", "  != region :: nonsense = centre(1)\n  do i");
     let folder = Folder::with(&[("one.F90", &first), ("two.F90", &wrong), ("body.inc", &body)]);
-    folder.run(&["infer", "."]);
+    folder.run(&["infer", "--all", "."]);
     assert_eq!(folder.text("body.inc"), body);
 }
 
@@ -96,9 +95,9 @@ fn a_named_file_must_agree_with_its_includers() {
                 do i = 3, n\n    b(i) = a(i-SHIFT)\n    b(i) = 2 * b(i)\n  end do\nend subroutine\n";
     let twice = "#define SHIFT 2\n#define WORK work_by_two\n#include \"work.F90\"\n";
     let folder = Folder::with(&[("work.F90", work), ("twice.F90", twice)]);
-    folder.run(&["infer", "."]);
+    folder.run(&["infer", "--all", "."]);
     let expected = work.replace("    b(i) = 2", "    != stencil readOnce, pointed(dim=1) :: b\n    b(i) = 2");
     assert_eq!(folder.text("work.F90"), expected);
     assert_eq!(folder.run(&["check", "."]).output, "");
-    assert!(folder.run(&["infer", "."]).notes.contains("nothing to insert"));
+    assert!(folder.run(&["infer", "--all", "."]).notes.contains("nothing to insert"));
 }

@@ -3,6 +3,12 @@
 //! In `tests/fixtures/origins`, `!slip OLD => NEW` is an edit of the nearest statement above that contains OLD, and
 //! `!comments at most N` limits the number of inserted lines.
 
+use std::path::Path;
+
+use camfort_project::analysis::analyse;
+use camfort_project::workspace::{Project, SourceOptions};
+use camfort_stencil::{Assist, AssistOptions, CheckOptions};
+
 use crate::common::{Folder, Ran, fortran_files, root};
 
 fn run(text: &str, arguments: &[&str]) -> Ran {
@@ -100,6 +106,18 @@ fn a_pointwise_statement_is_annotated_only_on_request() {
     for flag in ["--all", "--paper"] {
         assert!(run(&procedure("c(j) = 2*c(j)"), &["infer", "--diff", flag]).output.contains("pointed(dim=1) :: c"));
     }
+}
+
+#[test]
+fn an_editor_shows_the_offsets_of_a_row_and_offers_a_pointwise_comment_only_on_request() {
+    let project = Project::load(&[], SourceOptions::default());
+    let view = project.view(Path::new("a.f90"), procedure("d(1,j) = f(2,j) - f(m-1,j)\nc(j) = 2*c(j)"));
+    let options = AssistOptions { check: CheckOptions::default(), marker: '=', line_length: None };
+    let found = analyse::<Assist>(&view, options).computations;
+    let reads: Vec<&str> = found[0].arrays[0].reads.iter().map(|read| read.text.as_str()).collect();
+    assert_eq!(reads, ["(1, 0)", "(fixed index 'm-1', 0)"]);
+    let offers: Vec<_> = found.iter().map(|one| (one.insertions.len(), one.is_annotated_by_default)).collect();
+    assert_eq!(offers, [(1, true), (1, false)]);
 }
 
 #[test]

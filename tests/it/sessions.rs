@@ -1,6 +1,6 @@
 //! Runs the sessions that `docs/tutorial.md` and `docs/guard.md` show. A session starts from one source file, applies
 //! the changes in its `diff` blocks, and runs the commands in its `console` blocks, which must print the text shown.
-//! Git is needed.
+//! An `sh` block is one Git command. Git is needed.
 
 use std::fs;
 use std::path::Path;
@@ -48,6 +48,7 @@ fn run_session(session: &str, directory: &str, name: &str) -> usize {
     for (language, text) in blocks(session) {
         match language {
             "diff" => git(&folder, ".", &["apply", "--unidiff-zero", "-"], &text),
+            "sh" => git(&folder, ".", &text.split_whitespace().skip(1).collect::<Vec<_>>(), ""),
             "console" => {
                 for (command, expected) in commands(&text) {
                     let result = folder.run(&command.split_whitespace().collect::<Vec<_>>());
@@ -65,7 +66,7 @@ fn run_session(session: &str, directory: &str, name: &str) -> usize {
 
 #[test]
 fn the_tutorial_shows_what_happens() {
-    assert_eq!(run_session(&read("docs/tutorial.md"), "docs", "basin.f90"), 6);
+    assert_eq!(run_session(&read("docs/tutorial.md"), "docs", "basin.f90"), 8);
 }
 
 #[test]

@@ -86,8 +86,15 @@ impl ArrayAccess {
 
     /// Returns whether some read has an offset other than 0.
     pub fn reads_neighbour(&self) -> bool {
-        let mut indices = self.reads.iter().flat_map(|read| &read.offsets).flatten();
-        indices.any(|&code| matches!(DecodedIndex::decode(code), DecodedIndex::Offset(_, offset) if offset != 0))
+        self.distances().next().is_some()
+    }
+
+    /// Returns the magnitudes of the offsets other than 0.
+    pub(super) fn distances(&self) -> impl Iterator<Item = u64> {
+        self.reads.iter().flat_map(|read| &read.offsets).flatten().filter_map(|&code| {
+            let DecodedIndex::Offset(_, offset) = DecodedIndex::decode(code) else { return None };
+            (offset != 0).then_some(offset.unsigned_abs())
+        })
     }
 }
 

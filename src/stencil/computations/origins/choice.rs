@@ -12,9 +12,9 @@ use camfort_syntax::visit::{walk_expressions, walk_references};
 use camfort_syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Name, Reference, StatementId, Tree};
 use rustc_hash::FxHashSet;
 
-use super::BaseKind;
 use super::classify::Bases;
 use super::frame::{Interpretation, Interpretations, origin_on_left};
+use super::{BaseKind, MAX_DISTANCE};
 use crate::computations::contribution::{Contribution, Root};
 use crate::computations::unit::UnitContext;
 use crate::computations::{ArrayAccess, ClassifiedRead, Computation, LeftSide, Reason};
@@ -56,7 +56,7 @@ impl<'t> Grids<'t> {
         ends.is_some_and(|(lower, upper)| (1..MAX_COMPONENTS).contains(&upper.abs_diff(lower)))
     }
 
-    /// Returns the rows of the left side (by dimension, from 0) that some array of a computation shows to be on the grid.
+    /// Returns the dimensions of the left side (from 0) that some array of a computation shows to be on the grid.
     fn rows<'r>(
         &self,
         left: &LeftSide,
@@ -98,12 +98,16 @@ impl<'t> Grids<'t> {
         let (rank, left_rank) = (read.coordinates.len(), left.subscripts.len());
         let is_like_left =
             index.name.is_some() || (at, rank) == (dimension, left_rank) || offset == 0 && rank < left_rank;
-        rows.contains(&at) && !self.is_small(array, dimension) && (is_like_left || self.has_offsets(array, dimension))
+        let is_transposed = index.name.is_none() && rank == left_rank && at != dimension;
+        rows.contains(&at)
+            && !is_transposed
+            && !self.is_small(array, dimension)
+            && (is_like_left || self.has_offsets(array, dimension))
     }
 }
 
-/// Returns the names of the arrays that an assignment indexes with an offset, each with the dimension (from 0). A scalar
-/// such as `km` counts as an offset after `km = k - 1`.
+/// Returns the names of the arrays that an assignment indexes with an offset, each with the dimension (from 0). A
+/// scalar such as `km` counts as an offset after `km = k - 1`.
 fn shifted_dimensions(tree: &Tree) -> FxHashSet<(Name, usize)> {
     let (mut dimensions, mut scalars) = (FxHashSet::default(), FxHashSet::default());
     for statement in &tree.statements {
@@ -199,11 +203,8 @@ impl<'u, 't> Origins<'u, 't> {
             }
         }
         let is_wanted = left.bases().any(|(_, index)| index.kind == BaseKind::List)
-            || measured
-                .iter()
-                .map(|(_, access)| access)
-                .chain(arrays.iter().flatten())
-                .any(ArrayAccess::reads_neighbour);
+            || arrays.iter().flatten().any(ArrayAccess::reads_neighbour)
+            || measured.iter().flat_map(|(_, access)| access.distances()).any(|distance| distance <= MAX_DISTANCE);
         if is_wanted && !measured.is_empty() {
             measured.into_iter().for_each(|(at, access)| arrays[at] = Ok(access));
             computation.index_lists = self.index_lists(by_array, computation);

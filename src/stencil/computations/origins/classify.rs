@@ -40,8 +40,8 @@ impl<'u, 't> Bases<'u, 't> {
         Bases { unit, bounds: OnceCell::new() }
     }
 
-    /// Classifies the reads of one array, with the bases of their subscripts. Returns `None` if no subscript has a base,
-    /// or if a subscript cannot be classified.
+    /// Classifies the reads of one array, with the bases of their subscripts. Returns `None` if no subscript has a
+    /// base, or if a subscript cannot be classified.
     pub(super) fn reads(&self, root: FlowPosition, contributions: &[&Contribution]) -> Option<Vec<ClassifiedRead>> {
         let bases: Vec<_> = contributions.iter().map(|one| self.subscripts(root, one)).collect();
         bases.iter().flatten().flatten().next()?;

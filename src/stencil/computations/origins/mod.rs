@@ -18,8 +18,8 @@ use super::AbsoluteIndex;
 use super::coordinate::fixed_place;
 use crate::spec::shifted_name;
 
-/// The largest distance at which two numbers, such as 1 and 3, are rows at the same boundary.
-const MAX_ROW_DISTANCE: u64 = 8;
+/// The largest offset that suggests a neighbour. `f(100)` is not next to the row 1, and `w(k+192)` is part of a table.
+const MAX_DISTANCE: u64 = 8;
 
 /// The role of the variable in a subscript that has no DO variable.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -72,7 +72,7 @@ impl BasedIndex {
         let has_same_base = match (&self.name, &origin.name) {
             _ if self.form.as_constant().is_none() => true,
             (Some(name), Some(other)) => name.eq_ignore_ascii_case(other),
-            (None, None) => distance.unsigned_abs() <= MAX_ROW_DISTANCE,
+            (None, None) => distance.unsigned_abs() <= MAX_DISTANCE,
             (Some(_), None) | (None, Some(_)) => false,
         };
         has_same_base.then_some(distance)
