@@ -5,7 +5,7 @@ use camfort_math::symbolic::Condition;
 use camfort_semantics::names::{BaseType, Resolved, Symbol, SymbolId, SymbolKind};
 use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses, UnitAccesses};
 use camfort_source::Span;
-use camfort_syntax::{Identifier, Intent, Tree, UnitId};
+use camfort_syntax::{Identifier, Intent, StatementKind, Tree, UnitId};
 use rustc_hash::FxHashMap;
 
 use super::reasons::UndefinedReason;

@@ -166,3 +166,38 @@ impl<'t> StatementVisitor<'t> for NameCollector<'t> {
         self.is_complete = false;
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use std::path::Path;
+    use std::sync::Arc;
+
+    use camfort_source::{PrescanOptions, prescan};
+
+    use super::*;
+
+    const HEADER: &str = "integer n\nreal a(n)\nreal b\nreal c\ncommon /one/ b\ncommon /one/ c\n";
+
+    /// Returns the lines of [`HEADER`] that are omitted when a second procedure with this body includes it.
+    fn omitted_lines(body: &str) -> Vec<u32> {
+        let text = format!("subroutine s\ninclude 'h'\nend\nsubroutine t\ninclude 'h'\n{body}\nend\n");
+        let options = PrescanOptions { read: Arc::new(|_: &Path| Ok(HEADER.into())), ..PrescanOptions::default() };
+        let tree = parse_without_unused_declarations(prescan("a.f90", text.into_bytes(), &options));
+        let omitted = tree.statements.iter().filter(|it| it.kind == StatementKind::Common(Vec::new()));
+        omitted.map(|it| tree.source.texts.locate(it.span).1.line).collect()
+    }
+
+    #[test]
+    fn a_name_needs_its_bounds_and_its_whole_block() {
+        assert_eq!(omitted_lines("x = 1"), [1, 2, 3, 4, 5, 6]);
+        assert_eq!(omitted_lines("if (x > 0) x = f(a(1))"), [3, 4, 5, 6]);
+        assert_eq!(omitted_lines("x = c"), [1, 2]);
+    }
+
+    #[test]
+    fn nothing_is_omitted_if_other_code_may_use_it() {
+        for body in ["x = = 1", "!$omp flush(b)\nx = 1", "contains\nsubroutine u\nend subroutine"] {
+            assert!(omitted_lines(body).is_empty(), "{body}");
+        }
+    }
+}
