@@ -32,6 +32,8 @@ pub(super) struct ChangedArrays<'s> {
     pub bounds: BTreeMap<String, (Vec<SymbolicSubscript>, Vec<SymbolicSubscript>)>,
     /// The new names of the units and arrays that were renamed.
     pub names: Renamings,
+    /// Whether any unit applies LBOUND or UBOUND to an array whose indices shifted. The result may reach any index.
+    pub is_shift_inquired: bool,
 }
 
 impl<'s> ChangedArrays<'s> {
@@ -53,8 +55,13 @@ impl<'s> ChangedArrays<'s> {
             let uses = uses.get(array.as_str()).map(Vec::as_slice).unwrap_or_default();
             (array.clone(), layout::deduce(before, now, &|layout| votes(layout, uses)))
         };
-        let layouts = bounds.iter().map(layout).collect();
-        ChangedArrays { declared, layouts, bounds, names: aligned.names.clone() }
+        let layouts: BTreeMap<String, Layout> = bounds.iter().map(layout).collect();
+        let statements = aligned.new.units.iter().flat_map(|unit| unit.statements.iter());
+        let is_shift_inquired = statements.flat_map(|statement| &statement.uses).any(|used| {
+            let (UseKind::Inquiry(name, _) | UseKind::Argument(name, _)) = &used.role else { return false };
+            matches!(&**name, "lbound" | "ubound") && layouts.get(&*used.array).is_some_and(Layout::shifts_indices)
+        });
+        ChangedArrays { declared, layouts, bounds, names: aligned.names.clone(), is_shift_inquired }
     }
 
     /// Returns the change of dimensions for each array that changed, omitting the arrays whose dimensions cannot be
@@ -79,8 +86,9 @@ impl<'s> ChangedArrays<'s> {
     pub(super) fn is_implied_by_bounds(&self, array: &str) -> bool {
         self.bounds.get(array).is_some_and(|(before, now)| {
             let layout = layout::deduce(before, now, &|_| 0);
-            let keeps_extent =
-                |&(old, new): &(usize, usize)| old == new || layout::has_same_extent(&before[old], &now[new]);
+            let keeps_extent = |&(old, new): &(usize, usize)| {
+                old == new && layout.shift[new] == 0 || layout::has_same_extent(&before[old], &now[new])
+            };
             self.layouts.get(array) == Some(&layout) && layout.kept().iter().all(keeps_extent)
         })
     }

@@ -58,6 +58,11 @@ impl Layout {
         self.rank() != self.old_rank || self.from.iter().enumerate().any(|(at, from)| *from != Some(at))
     }
 
+    /// Returns whether the indices of some dimension are higher or lower than before.
+    pub fn shifts_indices(&self) -> bool {
+        self.shift.iter().any(|&shift| shift != 0)
+    }
+
     /// Returns the old dimensions that were removed.
     pub fn dropped(&self) -> Vec<usize> {
         (0..self.old_rank).filter(|&old| !self.from.contains(&Some(old))).collect()

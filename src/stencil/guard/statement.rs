@@ -1,7 +1,7 @@
 //! Classifies the array uses in a statement after the dimensions of its arrays changed. The subscripts are compared
 //! first, then the way in which the uses are combined, and finally the stencil specifications of the whole statement.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, HashMap};
 
 use camfort_syntax::intrinsics::{self, ResultShape};
 use thin_vec::ThinVec;
@@ -20,8 +20,6 @@ pub(super) struct UnitLoops<'s> {
     unit: &'s UnitSnapshot,
     /// For each statement, the index of the statement that opens its innermost enclosing loop.
     around: Vec<Option<usize>>,
-    /// The arrays to which the unit applies LBOUND or UBOUND.
-    inquired: BTreeSet<&'s str>,
 }
 
 impl<'s> UnitLoops<'s> {
@@ -36,12 +34,7 @@ impl<'s> UnitLoops<'s> {
             around
         });
         let around = around.collect();
-        let asks_bound = |used: &&ArrayUse| match &used.role {
-            UseKind::Inquiry(name, _) | UseKind::Argument(name, _) => matches!(&**name, "lbound" | "ubound"),
-            _ => false,
-        };
-        let uses = unit.statements.iter().flat_map(|statement| &statement.uses);
-        UnitLoops { unit, around, inquired: uses.filter(asks_bound).map(|used| &*used.array).collect() }
+        UnitLoops { unit, around }
     }
 
     /// Returns the loops that enclose a statement and the loops that the statement opens, outermost first.
@@ -114,13 +107,24 @@ impl<'s> ComparedStatement<'_, 's> {
             Some("the bounds alone do not determine the new layout")
         } else if layout.moves_dimensions() && is_by_storage {
             Some("the use may depend on the order of the elements in memory")
-        } else if layout.shift.iter().any(|&shift| shift != 0)
-            && self.loops.1.inquired.iter().any(|array| self.changes.is_changed(array))
-        {
+        } else if layout.shifts_indices() && self.changes.is_shift_inquired {
             Some("the index may come from LBOUND or UBOUND, which have shifted too")
+        } else if self.may_be_adapted(&layout) {
+            Some("the statement or a loop around it was edited too")
         } else {
             None
         }
+    }
+
+    /// Returns whether an edit to the statement or its loops may already account for a new layout.
+    fn may_be_adapted(&self, layout: &Layout) -> bool {
+        let Some((old_unit, old_at)) = self.before else { return true };
+        let (old, new) = (self.loops.0.around(old_at), self.loops.1.around(self.at));
+        let LoopChange { names, shift } = LoopChange::between(&old, &new);
+        old_unit.statements[old_at].hash != self.statement().hash
+            || !names.is_empty()
+            || !shift.is_empty()
+            || layout.shifts_indices() && new.iter().any(|one| !old.contains(one))
     }
 
     fn compared(&self, used: &ArrayUse, class: UseClass, why: String) -> ComparedUse {
