@@ -235,7 +235,10 @@ impl Pair<'_> {
     /// Classifies a use such as `size(a, 2)` by the dimension that it names.
     fn asked(self, old: u32, now: u32) -> UseVerdict {
         let name = &self.new.name;
-        let expected = self.layout.now(old as usize - 1).map(|at| at as u32 + 1);
+        let expected = match self.layout.moves_dimensions() {
+            true => self.layout.now(old as usize - 1).map(|at| at as u32 + 1),
+            false => Some(old),
+        };
         let (class, why) = match expected {
             Some(expected) if expected == now => return UseVerdict::follows(),
             Some(expected) if old == now => (
