@@ -80,7 +80,7 @@ impl Analysis for Guard {
 
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> RecordedFile) -> RecordedFile {
         let mut merged = analyse(view);
-        for further in view.configurations()[1..].iter().map(analyse) {
+        for further in view.configurations()[1..].iter().chain(&view.with_openmp()).map(analyse) {
             add_configuration(&mut merged.units, further.units);
             merged.spellings.extend(further.spellings);
             merged.allowances.join(further.allowances);

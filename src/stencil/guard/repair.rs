@@ -63,7 +63,7 @@ pub(super) fn suggest<'f>(
 
 fn replacements(file: &FileView<'_>, repairs: &BTreeMap<Location, &UseRepair>, speller: Speller<'_>) -> Replacements {
     let mut found = Replacements::new();
-    for view in file.configurations() {
+    for view in file.configurations().into_iter().chain(file.with_openmp()) {
         let tree = view.tree();
         for (id, statement) in tree.statements.iter_enumerated().filter(|(_, one)| view.texts().in_root(one.span)) {
             walk_references(&tree.names, &statement.kind, &mut |reference, _| {
