@@ -2,9 +2,15 @@
 
 use std::sync::Arc;
 
+use camfort_project::workspace::FileView;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::snapshot::{StatementSnapshot, UnitSnapshot};
+
+/// Returns the views of a file in all its configurations and with OpenMP, the primary configuration first.
+pub(super) fn builds<'p>(view: &FileView<'p>) -> Vec<FileView<'p>> {
+    view.configurations().into_iter().chain(view.with_openmp()).collect()
+}
 
 /// Adds the units, arrays and statements that occur only in another preprocessor configuration. If several
 /// configurations have a declaration or statement, the version from the first configuration is retained.

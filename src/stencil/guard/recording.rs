@@ -13,7 +13,7 @@ use camfort_project::workspace::{Coverage, Driver, FileView, OtherFiles, Project
 
 use super::affected::{Concern, Words, concerns, keep_concerned};
 use super::base::Base;
-use super::branches::add_configuration;
+use super::branches::{add_configuration, builds};
 use super::footprint;
 use super::record::units;
 use super::rules;
@@ -80,7 +80,7 @@ impl Analysis for Guard {
 
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> RecordedFile) -> RecordedFile {
         let mut merged = analyse(view);
-        for further in view.configurations()[1..].iter().chain(&view.with_openmp()).map(analyse) {
+        for further in builds(view)[1..].iter().map(analyse) {
             add_configuration(&mut merged.units, further.units);
             merged.spellings.extend(further.spellings);
             merged.allowances.join(further.allowances);

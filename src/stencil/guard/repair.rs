@@ -13,6 +13,7 @@ use camfort_source::Span;
 use camfort_syntax::visit::walk_references;
 use camfort_syntax::{Argument, StatementId, StatementKind};
 
+use super::branches::builds;
 use super::collect::end_of;
 use super::compare::ProgramComparison;
 use super::rules::STALE_ARRAY_USE;
@@ -63,7 +64,7 @@ pub(super) fn suggest<'f>(
 
 fn replacements(file: &FileView<'_>, repairs: &BTreeMap<Location, &UseRepair>, speller: Speller<'_>) -> Replacements {
     let mut found = Replacements::new();
-    for view in file.configurations().into_iter().chain(file.with_openmp()) {
+    for view in builds(file) {
         let tree = view.tree();
         for (id, statement) in tree.statements.iter_enumerated().filter(|(_, one)| view.texts().in_root(one.span)) {
             walk_references(&tree.names, &statement.kind, &mut |reference, _| {

@@ -15,6 +15,7 @@ use super::model::{ElementRead, Footprint, FootprintKind, UnitFootprints, origin
 use super::region::GuardedRegion;
 use super::values::{UnitValues, as_counter, counter_atom, counters_in};
 use crate::guard::affine::{SymbolicSubscript, TextualSum, names_in, shifted};
+use crate::guard::branches::builds;
 use crate::guard::record::FileRecorder;
 use crate::guard::snapshot::{Provenance, UnitSnapshot, own_name};
 
@@ -29,7 +30,7 @@ type FileArray = (Option<SymbolId>, String);
 /// Adds the footprints of a file to its units. A statement is taken from the first configuration that compiles it.
 pub(in crate::guard) fn record(view: &FileView<'_>, units: &mut [UnitSnapshot]) {
     let mut by_name: BTreeMap<String, UnitFootprints> = BTreeMap::new();
-    for view in view.configurations() {
+    for view in builds(view) {
         for (name, found) in of_configuration(&FileRecorder::new(view.tree(), view.names())) {
             let unit = by_name.entry(name).or_default();
             let known: BTreeSet<_> = unit.all.iter().map(|footprint| footprint.place.0.clone()).collect();
