@@ -133,9 +133,11 @@ impl<'s> Aligned<'s> {
             });
             let names: BTreeMap<String, String> = names.collect();
             let layout_of = |array: &str| layouts.and_then(|layouts| layouts.get(array));
+            // If only unlike statements came or went, the order still determines the pairs of the others.
+            let is_in_order = shared_texts(old_unit, new_unit) == shared_texts(new_unit, old_unit);
             // Transform old subscripts to the new layout, and omit the new dimensions on both sides.
             let token_of = |statement: &StatementSnapshot, is_old: bool| {
-                if layouts.is_none() {
+                if layouts.is_none() || is_in_order && !statement.uses.is_empty() {
                     return statement.hash;
                 }
                 token(statement, &|used| {
@@ -248,6 +250,13 @@ impl<'s> Aligned<'s> {
             }
         }
     }
+}
+
+/// Returns the hashes of the statements of `unit` that use an array and whose text also occurs in `other`, in order.
+fn shared_texts(unit: &UnitSnapshot, other: &UnitSnapshot) -> Vec<u64> {
+    let texts: HashSet<u64> = other.statements.iter().map(|statement| statement.hash).collect();
+    let with_arrays = unit.statements.iter().filter(|statement| !statement.uses.is_empty());
+    with_arrays.map(|statement| statement.hash).filter(|hash| texts.contains(hash)).collect()
 }
 
 /// Hashes a statement with its loop bounds and array uses, for matching. `written` returns the array and the subscripts
