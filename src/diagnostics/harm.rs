@@ -12,8 +12,12 @@ pub enum Harm {
     Statement,
     /// The blamed expression has a wrong value.
     Value,
+    /// The blamed element does not exist. One finding stands for all elements in its statement.
+    Element,
     /// The blamed variable has a wrong value. One finding stands for all further accesses to it.
     Variable,
+    /// The blamed variable has a wrong allocation status. One finding stands for all accesses until the next ALLOCATE.
+    Allocation,
 }
 
 crate::reasons! {

@@ -20,8 +20,8 @@ use super::{FaultSite, overwrites};
 const MAX_TRACED: usize = 32;
 /// The numbers of the units for standard error and standard output.
 const TERMINAL_UNITS: [i64; 2] = [0, 6];
-/// Parts of the usual names of those units and of log files, as in `stdout`, `iulog` and `error_unit`.
-const LOG_NAMES: [&str; 5] = ["output_unit", "std", "err", "log", "debug"];
+/// The beginnings or ends of words in the usual names of those units and of log files, as in `iulog` and `error_unit`.
+const LOG_NAMES: [&str; 6] = ["output_unit", "std", "stdout", "err", "log", "debug"];
 
 /// The trace of one wrong value. Each step returns the greatest [`Harmless`] reason that the uses of the value need, or
 /// `None` if a result may depend on the value.
@@ -125,6 +125,10 @@ impl<'a, 't> ValueTrace<'a, 't> {
         let (symbol, all) = (store.variable.symbol, self.accesses_of(store.variable.symbol));
         let (variable, is_confined) =
             (self.file.procedures.resolved.symbol(symbol), self.file.is_confined(self.id, symbol));
+        if variable.is_allocatable && store.is_whole {
+            // The value may determine the size or the length.
+            return None;
+        }
         let later = &all[all.partition_point(|access| access.statement <= id)..];
         let replaces = |next: &&DataAccess| {
             overwrites(next) && next.innermost == store.innermost && store.guard.evidently_implies(&next.guard)
@@ -132,6 +136,7 @@ impl<'a, 't> ValueTrace<'a, 't> {
         let has_alias = variable.is_pointer || variable.is_target || variable.equivalenced;
         if let Some(end) = later.iter().position(replaces)
             && (is_confined || !has_alias && !self.has_call(id, later[end].statement))
+            && !self.file.has_unlisted_use(self.id, symbol, [id, later[end].statement])
         {
             return self.of_reads(&later[..end]);
         }
@@ -161,11 +166,15 @@ impl<'a, 't> ValueTrace<'a, 't> {
             let positional = output.control.get(position).filter(|it| it.keyword.is_none());
             positional.or_else(|| output.control.iter().find(is_named))?.value.as_ref()
         };
+        let resolved = self.file.procedures.resolved;
+        let is_string = |name| {
+            resolved.symbol_at(id, name).and_then(|it| resolved.symbol(it).type_).is_some_and(|it| it.is_character())
+        };
         let is_terminal = |unit: &Expression| {
             let name = if let ExpressionKind::Reference(unit) = &unit.kind { unit.as_name() } else { None };
             unit.kind == ExpressionKind::Star
-                || name.is_some_and(|it| LOG_NAMES.iter().any(|part| tree.names.text(it.name).contains(part)))
-                || self.file.procedures.resolved.constant(tree, id, unit).is_some_and(|it| TERMINAL_UNITS.contains(&it))
+                || name.is_some_and(|it| is_log_name(tree.names.text(it.name)) && !is_string(it.name))
+                || resolved.constant(tree, id, unit).is_some_and(|it| TERMINAL_UNITS.contains(&it))
         };
         let (is_shown, format) = match output.operation {
             IoOperation::Print => (true, control(0, "fmt")),
@@ -177,7 +186,8 @@ impl<'a, 't> ValueTrace<'a, 't> {
         if is_shown && tree.units[self.id].kind != UnitKind::MainProgram {
             !texts.is_empty()
         } else {
-            is_error_message(&texts.join(" "))
+            // After another word, as in "maximum error", an error is a computed result.
+            is_error_message(&texts.join(" ").trim_start().replace(" error", " "))
         }
     }
 
@@ -189,6 +199,11 @@ impl<'a, 't> ValueTrace<'a, 't> {
         let labelled = statements.find(|statement| statement.label.map(i64::from) == Some(label))?;
         if let StatementKind::Format(text) = labelled.kind { Some(tree.names.text(text).to_owned()) } else { None }
     }
+}
+
+fn is_log_name(name: &str) -> bool {
+    let mut words = name.split('_').chain([name]);
+    words.any(|word| LOG_NAMES.iter().any(|&part| word.starts_with(part) || word.ends_with(part)))
 }
 
 fn may_be_call(class: &PartClass) -> bool {

@@ -113,8 +113,31 @@ impl Consequences<'_, '_> {
         unreachable(unit).or_else(|| match finding.rule.harm {
             _ if sites.is_empty() => None,
             Harm::Value => trace.of_values(&sites),
+            Harm::Element if !self.may_access_wrong_memory(finding, unit, main.statement) => trace.of_values(&sites),
+            Harm::Allocation if self.is_used_unallocated(unit, self.blamed_access(finding, unit)?) => None,
             _ => sites.iter().all(self.is_infeasible).then_some(Harmless::InfeasiblePath),
         })
+    }
+
+    /// Tests whether a statement that reads a missing element also writes an element, or uses it as a subscript.
+    fn may_access_wrong_memory(&self, finding: &Finding, unit: UnitId, id: StatementId) -> bool {
+        let accesses = self.file.accesses().unit(unit);
+        accesses.within(id..=id).iter().any(|access| access.kind.may_write() && !access.is_whole)
+            || self.blamed_access(finding, unit).is_some_and(|read| accesses.is_subscript(read))
+    }
+
+    /// Tests whether a feasible access lies between a blamed one and the next ALLOCATE of its variable.
+    fn is_used_unallocated(&self, unit: UnitId, blamed: &DataAccess) -> bool {
+        let mut accesses =
+            self.accesses_from(unit, blamed).into_iter().take_while(|it| it.kind != AccessKind::Allocate);
+        accesses.any(|access| !(self.is_infeasible)(&FaultSite::of_access(self.file.tree(), access)))
+    }
+
+    /// Returns the accesses to the variable of a blamed access, from its statement on.
+    fn accesses_from(&self, unit: UnitId, blamed: &DataAccess) -> Vec<&DataAccess> {
+        let is_later =
+            |it: &&DataAccess| it.variable.symbol == blamed.variable.symbol && it.statement >= blamed.statement;
+        self.file.accesses().unit(unit).accesses.iter().filter(is_later).collect()
     }
 
     /// Returns the access that a finding blames. If a call both reads and writes the variable, returns the write.
@@ -140,9 +163,7 @@ impl Consequences<'_, '_> {
     /// Returns the accesses that may have the same fault as a blamed one: all later writes for a write, and otherwise
     /// the other uses until the variable is certainly defined.
     fn like_accesses(&self, unit: UnitId, blamed: &DataAccess) -> Vec<&DataAccess> {
-        let is_later =
-            |it: &&DataAccess| it.variable.symbol == blamed.variable.symbol && it.statement >= blamed.statement;
-        let later = self.file.accesses().unit(unit).accesses.iter().filter(is_later);
+        let later = self.accesses_from(unit, blamed).into_iter();
         if blamed.kind.may_write() {
             return later.filter(|access| access.kind.may_write()).collect();
         }

@@ -140,7 +140,7 @@ end subroutine
 pub(super) static NOT_ALLOCATED: Rule = Rule {
     code: "U004",
     name: "not-allocated",
-    harm: Harm::Statement,
+    harm: Harm::Allocation,
     explanation: "\
 **What it does.** Reports an allocatable local variable or dummy argument that is used or deallocated where it is
 certainly not allocated, or that is allocated where it certainly is already.

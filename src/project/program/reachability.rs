@@ -6,12 +6,14 @@
 //! reaches one of its procedures, and main programs reach half the public procedures of that directory. A library with
 //! a small test and a component for another driver each fail one of these tests.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use camfort_diagnostics::Harmless;
 use camfort_semantics::procedures::lacks_code;
+use camfort_source::Prescanned;
 use camfort_source::dependencies::{FactDigests, FactKey, FactKind, TracedCell};
 use camfort_syntax::{UnitId, UnitKind, intrinsics};
 use fixedbitset::FixedBitSet;
@@ -42,6 +44,8 @@ pub(super) struct FileEntries {
     procedures: Vec<Callers>,
     /// Whether a missing include file may contain calls.
     lacks_code: bool,
+    /// The words in directives and in inactive macro definitions, which the call graph does not cover.
+    directive_words: BTreeSet<String>,
 }
 
 impl FileEntries {
@@ -68,8 +72,18 @@ impl FileEntries {
                 Some(_) => Callers::Unseen,
             }
         };
-        FileEntries { procedures: scan.units.iter().map(callers).chain([Callers::Unseen]).collect(), lacks_code }
+        let procedures = scan.units.iter().map(callers).chain([Callers::Unseen]).collect();
+        FileEntries { procedures, lacks_code, directive_words: directive_words(&tree.source) }
     }
+}
+
+fn directive_words(source: &Prescanned) -> BTreeSet<String> {
+    let inactive = source.inactive.iter().flat_map(|&span| source.texts.bytes(span).split(|&byte| byte == b'\n'));
+    let definitions =
+        inactive.filter_map(|line| line.trim_ascii().strip_prefix(b"#")?.trim_ascii().strip_prefix(b"define"));
+    let replacements = definitions.flat_map(|definition| camfort_source::words(definition).skip(1));
+    let clauses = source.directives.iter().flat_map(|it| camfort_source::words(source.texts.bytes(it.span)));
+    replacements.chain(clauses).map(|word| String::from_utf8_lossy(word).to_ascii_lowercase()).collect()
 }
 
 /// The nodes of the call graph that belong to one file, in all its configurations.
@@ -121,7 +135,10 @@ impl Reachability {
             drivers.extend(nodes(files, Callers::Public).into_iter().filter(|&node| words.has(graph.name(node))));
         }
         let libraries = libraries(by_home, &callers, &reach(drivers));
-        let reached = reach([mains, nodes(&built, Callers::Unseen), nodes(&libraries, Callers::Public)].concat());
+        let words = entries.iter().flat_map(|(_, file)| &file.directive_words);
+        let named = Vec::from_iter(words.flat_map(|word| graph.named(word)).copied());
+        let reached =
+            reach([mains, named, nodes(&built, Callers::Unseen), nodes(&libraries, Callers::Public)].concat());
         let built = built.into_iter().map(|file| (file, Harmless::UnreachableProcedure));
         let files = built.chain(unbuilt.into_iter().map(|file| (file, Harmless::UnbuiltFile)));
         let files = files.map(|(file, reason)| (file.path.to_path_buf(), (file.nodes.clone(), reason))).collect();

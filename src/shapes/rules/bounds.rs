@@ -8,7 +8,7 @@ use super::defaults::OF_SHAPES;
 pub(crate) static OUT_OF_BOUNDS: Rule = Rule {
     code: "A004",
     name: "out-of-bounds",
-    harm: Harm::Value,
+    harm: Harm::Element,
     explanation: "\
 **What it does.** Reports a subscript that is outside the bounds of its dimension in some loop iteration, for all
 values of the variables. The message gives the iteration, the value and the bounds. No upper bound is checked for the

@@ -1,6 +1,6 @@
 //! The variables whose accesses are all visible, and the role of a read in its statement.
 
-use camfort_syntax::{Expression, StatementKind, Tree, UnitId};
+use camfort_syntax::{Expression, StatementId, StatementKind, Tree, UnitId};
 
 use super::file::FileAccesses;
 use super::model::{AccessKind, DataAccess, UnitAccesses};
@@ -18,9 +18,15 @@ impl FileAccesses<'_> {
             && !self.procedures.tree.is_fragment(id)
             && variable.type_.is_some_and(|type_| type_.derived().is_none())
             && !(is_shared || variable.is_volatile || variable.is_dummy || variable.is_result)
-            && !self.unit(id).escaped.contains(&symbol)
-            && !self.hidden.may_hide(variable.name, bounds.first, bounds.last)
+            && !self.has_unlisted_use(id, symbol, [bounds.first, bounds.last])
             && !inner.any(|access| access.variable.symbol == symbol)
+    }
+
+    /// Tests whether the statements of a unit from `first` to `last` may use a variable without a listed access.
+    pub fn has_unlisted_use(&self, id: UnitId, symbol: SymbolId, [first, last]: [StatementId; 2]) -> bool {
+        let mut units = self.contained(id).iter().copied().chain([id]).map(|unit| self.unit(unit));
+        units.any(|unit| unit.escaped.contains(&symbol) || unit.read_by_declarations.contains(&symbol))
+            || self.hidden.may_hide(self.procedures.resolved.symbol(symbol).name, first, last)
     }
 }
 

@@ -217,6 +217,8 @@ pub struct UnitAccesses {
     pub possible_stops: Vec<(StatementId, Condition)>,
     /// Whether the unit has an ENTRY statement.
     pub has_entry: bool,
+    /// The names that declarations and statement functions read. These reads are not among the accesses.
+    pub(super) read_by_declarations: FxHashSet<SymbolId>,
     pub(super) values: Vec<ValueInfo>,
     pub(super) points: Vec<StatementPoint>,
 }

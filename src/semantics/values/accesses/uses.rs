@@ -60,6 +60,7 @@ pub(super) struct UnitUses<'t> {
     /// The statements that may change a non-local variable without naming it, in source order.
     pub calls: Vec<StatementId>,
     pub escaped: FxHashSet<SymbolId>,
+    pub read_by_declarations: FxHashSet<SymbolId>,
 }
 
 /// Returns the summary of the procedure that a symbol stands for, if there is one.
@@ -305,7 +306,8 @@ impl<'t> VariableUseCollector<'_, 't> {
             }
         };
         if self.is_declarative {
-            return;
+            let symbol = resolved.symbol_at(self.id, name.name);
+            return self.found.read_by_declarations.extend(symbol.map(|symbol| canonical(resolved, symbol)));
         }
         let Some(used) = self.new_use(name, parts, kind) else { return };
         if matches!(access, Access::Argument | Access::Synchronized | Access::Selector) {

@@ -67,6 +67,7 @@ pub(super) fn walk<'t>(
         loops: control.loops,
         bounds: recorder.bounds,
         escaped: uses.escaped.clone(),
+        read_by_declarations: uses.read_by_declarations.clone(),
         reallocations: reallocations(procedures, unit),
         cycles: labels.cycles,
         possible_stops,
