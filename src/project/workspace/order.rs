@@ -1,12 +1,17 @@
 //! The file dependency graph and its strongly connected components.
 //!
 //! Files are read when they are first reached. Tarjan's algorithm completes a component once all its dependencies are
-//! known.
+//! known. Within a cycle, a few dependencies are chosen as *feedback edges*, without which there would be no cycle.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 
+use petgraph::algo::greedy_feedback_arc_set;
+use petgraph::graph::DiGraph;
+use petgraph::visit::EdgeRef;
+
+use super::sharing::OnceMap;
 use super::{FileView, Project};
 
 /// A function that returns the files on which a file may depend.
@@ -16,17 +21,29 @@ pub type FileDependencies<'f> = &'f (dyn Fn(&FileView<'_>) -> Vec<PathBuf> + Syn
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct SccId(usize);
 
-/// The strongly connected components found so far.
+/// The position of a file in the dependency graph.
+#[derive(Debug)]
+pub(super) struct GraphPosition {
+    pub cycle: SccId,
+    /// The file's dependencies within its cycle, except those over feedback edges.
+    pub earlier: Vec<PathBuf>,
+}
+
+/// The part of the graph that has been explored.
 #[derive(Debug, Default)]
-pub(super) struct Order(Mutex<HashMap<PathBuf, SccId>>);
+pub(super) struct Order {
+    dependencies: OnceMap<PathBuf, Arc<[PathBuf]>>,
+    /// The files whose strongly connected components are complete.
+    positions: Mutex<HashMap<PathBuf, Arc<GraphPosition>>>,
+}
 
 /// The path of the depth-first search.
 #[derive(Default)]
 struct SearchPath {
     /// The index of each file in `open`.
     numbers: HashMap<PathBuf, usize>,
-    /// The files whose strongly connected component is not complete, in the order of discovery.
-    open: Vec<PathBuf>,
+    /// The files whose strongly connected component is not complete, in the order of discovery, with their dependencies.
+    open: Vec<(PathBuf, Arc<[PathBuf]>)>,
 }
 
 /// The parameters of a depth-first search of the dependency graph.
@@ -35,13 +52,13 @@ struct Exploration<'e> {
     asks: FileDependencies<'e>,
     /// The callback for each file that is not in a dependency cycle. It is called after all dependencies of the file
     /// have been visited.
-    alone: &'e dyn Fn(&FileView<'_>, SccId),
+    alone: &'e dyn Fn(&FileView<'_>),
 }
 
 impl Order {
-    /// Returns the strongly connected component of a file, if the search has completed that component.
-    pub(super) fn cycle_of(&self, file: &Path) -> Option<SccId> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).get(file).copied()
+    /// Returns the position of a file, if the search has completed its strongly connected component.
+    pub(super) fn position(&self, file: &Path) -> Option<Arc<GraphPosition>> {
+        self.positions.lock().unwrap_or_else(PoisonError::into_inner).get(file).cloned()
     }
 
     /// Finds the strongly connected components of a file and of all its dependencies. The caller may pass the file's
@@ -53,7 +70,7 @@ impl Order {
         asks: FileDependencies<'_>,
         file: &Path,
         view: Option<&FileView<'_>>,
-        alone: &dyn Fn(&FileView<'_>, SccId),
+        alone: &dyn Fn(&FileView<'_>),
     ) {
         self.visit(&Exploration { project, asks, alone }, file, view, &mut SearchPath::default());
     }
@@ -70,38 +87,58 @@ impl Order {
         if let Some(&number) = way.numbers.get(file) {
             return Some(number);
         }
-        if self.cycle_of(file).is_some() {
+        if self.position(file).is_some() {
             return None;
         }
         let number = way.open.len();
         way.numbers.insert(file.to_path_buf(), number);
-        way.open.push(file.to_path_buf());
         let read = if view.is_none() { exploration.project.read(file).ok() } else { None };
         let view = view.or(read.as_ref());
+        let find = || view.map(exploration.asks).unwrap_or_default().into();
+        let dependencies = self.dependencies.get_or_init(file.to_path_buf(), find);
+        way.open.push((file.to_path_buf(), Arc::clone(&dependencies)));
         let mut least = number;
-        for needed in view.map(exploration.asks).unwrap_or_default() {
-            least = self.visit(exploration, &needed, None, way).map_or(least, |other| least.min(other));
+        for needed in dependencies.iter() {
+            least = self.visit(exploration, needed, None, way).map_or(least, |other| least.min(other));
         }
         if least < number {
             return Some(least);
         }
-        let closed: Vec<PathBuf> = way.open.drain(number..).collect();
+        let closed = way.open.split_off(number);
         way.numbers.retain(|_, open| *open < number);
         let is_alone = closed.len() == 1;
-        let cycle = self.close(closed);
-        if let Some((view, cycle)) = view.zip(cycle).filter(|_| is_alone) {
-            (exploration.alone)(view, cycle);
+        if self.close(closed)
+            && let Some(view) = view.filter(|_| is_alone)
+        {
+            (exploration.alone)(view);
         }
         None
     }
 
-    /// Records `files` as a complete strongly connected component, unless another thread has already done so.
-    fn close(&self, files: Vec<PathBuf>) -> Option<SccId> {
-        let mut cycles = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let cycle = SccId(cycles.len());
-        for file in files {
-            cycles.entry(file).or_insert(cycle);
+    /// Records `files` as a complete strongly connected component. Returns `false` if another thread has done so.
+    fn close(&self, mut files: Vec<(PathBuf, Arc<[PathBuf]>)>) -> bool {
+        // The feedback edges must not depend on the file at which the search began.
+        files.sort();
+        let earlier = without_feedback_edges(&files);
+        let mut positions = self.positions.lock().unwrap_or_else(PoisonError::into_inner);
+        let cycle = SccId(positions.len());
+        for ((file, _), earlier) in files.into_iter().zip(earlier) {
+            positions.entry(file).or_insert_with(|| Arc::new(GraphPosition { cycle, earlier }));
         }
-        (cycles.len() > cycle.0).then_some(cycle)
+        positions.len() > cycle.0
     }
+}
+
+/// Returns the dependencies among the sorted `files` that remain when the heuristic of Eades, Lin and Smyth (1993) has
+/// broken all cycles.
+fn without_feedback_edges(files: &[(PathBuf, Arc<[PathBuf]>)]) -> Vec<Vec<PathBuf>> {
+    let index = |file: &PathBuf| files.binary_search_by(|(other, _)| other.cmp(file)).ok();
+    let edges_from = |from: usize| files[from].1.iter().filter_map(index).map(move |to| (from, to));
+    let graph = DiGraph::<(), (), usize>::from_edges((0..files.len()).flat_map(edges_from));
+    let feedback: HashSet<_> = greedy_feedback_arc_set(&graph).map(|edge| edge.id()).collect();
+    let mut earlier = vec![Vec::new(); files.len()];
+    for edge in graph.edge_references().filter(|edge| !feedback.contains(&edge.id())) {
+        earlier[edge.source().index()].push(files[edge.target().index()].0.clone());
+    }
+    earlier
 }

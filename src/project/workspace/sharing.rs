@@ -1,6 +1,9 @@
-//! Shares the procedures of one large file among threads, so that the file does not hold up a run.
+//! Shares work among threads, so that a large file does not hold up a run and no result is computed twice.
 
+use std::collections::HashMap;
+use std::hash::Hash;
 use std::panic::resume_unwind;
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::thread::{Builder, scope};
 
 use camfort_source::dependencies::Traced;
@@ -31,4 +34,22 @@ pub fn share_among_threads(statements: usize, here: impl FnOnce(), elsewhere: &(
             thread.join().unwrap_or_else(|panic| resume_unwind(panic)).into_inner();
         }
     });
+}
+
+/// A table whose entries are each computed once. A thread waits for an entry that another thread is computing, so
+/// entries must not depend on each other in a cycle.
+#[derive(Debug)]
+pub(super) struct OnceMap<K, T>(Mutex<HashMap<K, Arc<OnceLock<T>>>>);
+
+impl<K, T> Default for OnceMap<K, T> {
+    fn default() -> Self {
+        OnceMap(Mutex::default())
+    }
+}
+
+impl<K: Eq + Hash, T: Clone> OnceMap<K, T> {
+    pub(super) fn get_or_init(&self, key: K, compute: impl FnOnce() -> T) -> T {
+        let cell = Arc::clone(self.0.lock().unwrap_or_else(PoisonError::into_inner).entry(key).or_default());
+        cell.get_or_init(compute).clone()
+    }
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeSet, HashMap};
 use std::hash::Hash;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU8, Ordering};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 
 use camfort_source::dependencies::{Traced, untraced};
 use camfort_source::{Configuration, limits};
@@ -13,11 +13,12 @@ use camfort_syntax::Tree;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::order::{FileDependencies, Order, SccId};
+use super::order::{FileDependencies, GraphPosition, Order};
+use super::sharing::OnceMap;
 use super::{FileView, Project, ResultCache};
 use crate::program::calls::PublicProcedures;
 
-/// The maximum depth of cross-file summary lookups.
+/// The maximum depth of cross-file summary lookups, for an analysis that does not list its dependencies.
 const MAX_SUMMARY_DEPTH: u8 = 3;
 /// The lookup depth of a computation that reached the limit.
 const LIMIT_REACHED: u8 = u8::MAX;
@@ -66,14 +67,21 @@ impl<T> PerFile<T> {
 }
 
 /// The summaries of files, which may depend on the summaries of other files. They are keyed by file and by the
-/// remaining lookup depth, so that a summary never depends on the order of requests, even in cycles.
+/// remaining lookup depth or the pass, so that a summary never depends on the order of requests, even in cycles.
 #[derive(Debug)]
 pub struct FileSummaries<S> {
     limited: SharedTable<(PathBuf, u8), Limited<S>>,
-    /// The summaries that were computed without a limit on the lookup depth. Each summary is computed once, and other
-    /// threads wait for it.
-    whole: Mutex<HashMap<PathBuf, Arc<OnceLock<StampedSummary<S>>>>>,
+    ordered: OnceMap<(PathBuf, Pass), StampedSummary<S>>,
     order: Order,
+}
+
+/// A pass over the files of a cycle, in dependency order. A file outside cycles needs only the final pass.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+enum Pass {
+    /// A callee over a feedback edge is unknown.
+    Draft,
+    /// A callee over a feedback edge has its draft summary.
+    Final,
 }
 
 /// A summary that was computed with a depth limit.
@@ -90,7 +98,7 @@ type StampedSummary<S> = Option<(u128, Arc<S>)>;
 
 impl<S> Default for FileSummaries<S> {
     fn default() -> Self {
-        FileSummaries { limited: SharedTable::default(), whole: Mutex::default(), order: Order::default() }
+        FileSummaries { limited: SharedTable::default(), ordered: OnceMap::default(), order: Order::default() }
     }
 }
 
@@ -100,8 +108,8 @@ pub(super) type Summarise<'f, S> = dyn Fn(&FileView<'_>, &SummaryLookup<'_, S>) 
 /// The summaries of a project's files, as one file sees them.
 ///
 /// If the dependencies of files are known ([`FileDependencies`]), each file is analysed once, after its dependencies,
-/// and chains need no limit. Files in a cycle see each other's summaries up to a depth limit, as all files do if the
-/// dependencies are unknown.
+/// and chains need no limit. The files of a cycle are analysed at most twice, which follows every chain of calls that
+/// goes against their order only once. If the dependencies are unknown, lookups have a depth limit.
 pub struct SummaryLookup<'s, S> {
     project: &'s Project,
     known: &'s FileSummaries<S>,
@@ -109,9 +117,10 @@ pub struct SummaryLookup<'s, S> {
     asks: Option<FileDependencies<'s>>,
     /// The configuration of the requesting file, or `None` for the primary one.
     configuration: Option<&'s Configuration>,
-    /// The requesting file's strongly connected component in the dependency graph, once it is known.
-    cycle: Option<SccId>,
-    /// The number of further cross-file lookups that may be nested within the requesting file's dependency cycle.
+    /// The position of the file that is being summarised, if the dependencies are known.
+    position: Option<Arc<GraphPosition>>,
+    pass: Pass,
+    /// The number of further cross-file lookups that may be nested, if the dependencies are unknown.
     files: u8,
     /// The lookup depth used so far, or [`LIMIT_REACHED`].
     depth: AtomicU8,
@@ -168,7 +177,7 @@ impl<S: StoredSummary> SummaryLookup<'_, S> {
     pub fn load_or(&self, cache: Option<&ResultCache>, view: &FileView<'_>, summarise: &dyn Fn() -> S) -> S {
         let Some(cache) = cache else { return summarise() };
         let digest_of = |callee: &ProcedureKey| self.probe(&callee.file, callee.module.as_deref(), &callee.name);
-        cache.with_variant(&self.files).get_or_probe(view, &digest_of, &|| {
+        cache.with_variant(&(self.files, self.pass)).get_or_probe(view, &digest_of, &|| {
             let summary = summarise();
             let requested = std::mem::take(&mut *self.requested.lock().unwrap_or_else(PoisonError::into_inner));
             (summary, requested.into_iter().map(|callee| (callee.clone(), digest_of(&callee))).collect())
@@ -190,7 +199,8 @@ impl<'s, S> SummaryLookup<'s, S> {
             summarise,
             asks,
             configuration: None,
-            cycle: None,
+            position: None,
+            pass: Pass::Final,
             files: MAX_SUMMARY_DEPTH,
             depth: AtomicU8::new(0),
             requested: Mutex::default(),
@@ -201,14 +211,14 @@ impl<'s, S> SummaryLookup<'s, S> {
     /// so a file that the configuration [affects](Project::is_affected) has no summary in this lookup.
     #[must_use]
     pub fn in_configuration(&self, configuration: &'s Configuration) -> Self {
-        SummaryLookup { configuration: Some(configuration), ..self.inner(self.cycle, self.files) }
+        SummaryLookup { configuration: Some(configuration), ..self.inner(self.position.clone(), self.pass) }
     }
 
-    fn inner(&self, cycle: Option<SccId>, files: u8) -> Self {
+    fn inner(&self, position: Option<Arc<GraphPosition>>, pass: Pass) -> Self {
         SummaryLookup {
             configuration: None,
-            cycle,
-            files,
+            position,
+            pass,
             depth: AtomicU8::new(0),
             requested: Mutex::default(),
             ..*self
@@ -222,31 +232,30 @@ impl<'s, S> SummaryLookup<'s, S> {
             return None;
         }
         let Some(asks) = self.asks else { return self.limited(file) };
-        if self.cycle.is_none() {
-            self.explore(asks, file, None);
-        }
-        let cycle = self.known.order.cycle_of(file)?;
-        if self.cycle == Some(cycle) {
-            self.limited(file)
-        } else {
-            self.whole(file, cycle, None).map(|(_, found)| found)
-        }
+        let pass = match &self.position {
+            None => {
+                self.explore(asks, file, None);
+                Pass::Final
+            }
+            Some(own) if self.known.order.position(file)?.cycle != own.cycle => Pass::Final,
+            Some(own) if own.earlier.iter().any(|earlier| earlier == file) => self.pass,
+            Some(_) if self.pass == Pass::Final => Pass::Draft,
+            Some(_) => return None,
+        };
+        self.ordered(file, pass, None).map(|(_, found)| found)
     }
 
     /// Returns the summary of the file under analysis.
     pub fn of_view(&self, view: &FileView<'_>) -> Arc<S> {
         if !view.configuration().is_primary() {
             // No other file uses this summary, so it is not stored and cannot be part of a cycle.
-            let others = self.inner(None, MAX_SUMMARY_DEPTH).in_configuration(view.configuration());
+            let others = self.inner(None, Pass::Final).in_configuration(view.configuration());
             return Arc::new((self.summarise)(view, &others));
         }
         let own = view.text_digest();
-        let mut cycle = None;
         if let Some(asks) = self.asks {
             self.explore(asks, view.path(), Some(view));
-            cycle = self.known.order.cycle_of(view.path());
-            if let Some(cycle) = cycle
-                && let Some((bytes, found)) = self.whole(view.path(), cycle, Some(view))
+            if let Some((bytes, found)) = self.ordered(view.path(), Pass::Final, Some(view))
                 && bytes == own
             {
                 return found;
@@ -254,32 +263,28 @@ impl<'s, S> SummaryLookup<'s, S> {
             // This text differs from the one that other files see.
             asks(view).iter().for_each(|file| self.explore(asks, file, None));
         }
-        Arc::new((self.summarise)(view, &self.inner(cycle, MAX_SUMMARY_DEPTH)))
+        Arc::new((self.summarise)(view, &self.inner(self.known.order.position(view.path()), Pass::Final)))
     }
 
     /// Finds the direct and indirect dependencies of a file. Summarises each visited file that is not in a dependency
     /// cycle.
     fn explore(&self, asks: FileDependencies<'_>, file: &Path, view: Option<&FileView<'_>>) {
-        self.known.order.explore(self.project, asks, file, view, &|view, cycle| {
-            self.whole(view.path(), cycle, Some(view));
+        self.known.order.explore(self.project, asks, file, view, &|view| {
+            self.ordered(view.path(), Pass::Final, Some(view));
         });
     }
 
-    /// Returns a file's summary, computed without a depth limit.
-    fn whole(&self, file: &Path, cycle: SccId, view: Option<&FileView<'_>>) -> StampedSummary<S> {
-        let cell = {
-            let mut whole = self.known.whole.lock().unwrap_or_else(PoisonError::into_inner);
-            Arc::clone(whole.entry(file.to_path_buf()).or_default())
-        };
-        let make = |view: &FileView<'_>| {
-            let made = (self.summarise)(view, &self.inner(Some(cycle), MAX_SUMMARY_DEPTH));
-            (view.text_digest(), Arc::new(made))
-        };
-        let found = cell.get_or_init(|| match view {
-            Some(view) => Some(make(view)),
-            None => self.project.read(file).ok().map(|view| make(&view)),
-        });
-        found.clone()
+    /// Returns the summary of a file whose dependencies have been explored.
+    fn ordered(&self, file: &Path, pass: Pass, view: Option<&FileView<'_>>) -> StampedSummary<S> {
+        let position = self.known.order.position(file)?;
+        self.known.ordered.get_or_init((file.to_path_buf(), pass), || {
+            // On demand, each file of a long chain would keep its syntax tree while it waits for the next.
+            for earlier in &position.earlier {
+                untraced(|| self.ordered(earlier, pass, None));
+            }
+            let view = view.cloned().or_else(|| self.project.read(file).ok())?;
+            Some((view.text_digest(), Arc::new((self.summarise)(&view, &self.inner(Some(position), pass)))))
+        })
     }
 
     /// Returns a file's summary, computed with a depth limit.
@@ -297,7 +302,7 @@ impl<'s, S> SummaryLookup<'s, S> {
 
     /// Computes the summary of a file with a remaining lookup depth of `files`.
     fn find_out(&self, file: &Path, files: u8) -> Arc<Limited<S>> {
-        let inner = self.inner(self.cycle, files);
+        let inner = SummaryLookup { files, ..self.inner(None, self.pass) };
         let summary = Traced::new(|| Some(Arc::new((self.summarise)(&self.project.read(file).ok()?, &inner))));
         let depth = inner.depth.into_inner();
         let found = Arc::new(Limited { summary, depth });
