@@ -100,7 +100,9 @@ impl OperandTypes<'_> {
     }
 
     fn family_of_reference(&self, reference: &Reference) -> Option<TypeFamily> {
-        if self.resolved.classify(self.tree, self.statement, reference).first() == Some(&PartClass::Intrinsic) {
+        let first = reference.parts.first()?;
+        let symbol = self.resolved.symbol_at(self.statement, first.name.name);
+        if symbol.is_some_and(|symbol| self.resolved.class_of(symbol, first) == PartClass::Intrinsic) {
             return None;
         }
         match self.resolved.type_of(self.tree, self.statement, reference)?.base {

@@ -1,9 +1,9 @@
 //! Parses only those included declarations that a procedure needs.
 //!
 //! In FORTRAN 77 codes, every procedure includes the same headers, which may declare thousands of variables. The
-//! first copy of each declaration in a file is always parsed. A later copy is parsed only if it declares a variable or
-//! COMMON block that the procedure mentions, directly or through other declarations. Otherwise it becomes an empty
-//! COMMON statement, so every statement keeps its id.
+//! first copy of each declaration in a file is always parsed. A later copy is parsed only if it declares a name that
+//! the procedure mentions, directly or through other declarations. Otherwise it becomes an empty COMMON statement, so
+//! every statement keeps its id.
 
 use std::rc::Rc;
 
@@ -18,13 +18,16 @@ use crate::parse::lexical::{ParseContext, ParsedStatements};
 use crate::parse::statement::statement;
 use crate::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
 use crate::{
-    Expression, Identifier, Name, NameTable, Reference, Statement, StatementId, StatementKind, Tree, TypeSpecKind,
-    UnitId, UnitKind,
+    Expression, ExpressionKind, Identifier, Name, NameTable, Reference, Statement, StatementId, StatementKind, Tree,
+    TypeSpecKind, UnitId, UnitKind,
 };
+
+/// The maximum length of a name (C601).
+const MAX_NAME_LENGTH: usize = 63;
 
 /// The names in a declaration that may be omitted.
 struct DeclarationNames {
-    /// The variables and COMMON blocks that it declares.
+    /// The variables, constants and COMMON blocks that it declares.
     declared: Vec<Name>,
     /// All its names, including those in bounds.
     mentioned: Vec<Name>,
@@ -82,10 +85,12 @@ fn declared_names(kind: &StatementKind, text: &[u8]) -> Option<Vec<Name>> {
         names.extend(groups.iter().flat_map(|group| &group.entities).map(|entity| entity.name.name));
         return Some(names);
     }
+    if let StatementKind::Parameter(constants) = kind {
+        return Some(constants.iter().map(|(constant, _)| constant.name).collect());
+    }
     let StatementKind::TypeDeclaration(declaration) = kind else { return None };
     // The block builder may read `real function f(n)` in another way, and an object of a derived type may be finalised.
     let is_plain = matches!(declaration.type_spec.kind, TypeSpecKind::Intrinsic { .. })
-        && declaration.entities.iter().all(|entity| entity.initial.is_none())
         && memmem::find(text, b"function").is_none();
     is_plain.then(|| declaration.entities.iter().map(|entity| entity.name.name).collect())
 }
@@ -149,6 +154,12 @@ impl<'t> Visitor<'t> for NameCollector<'t> {
     }
 
     fn expression(&mut self, expression: &'t Expression, access: Access) {
+        // A literal such as `1.0_wp` names its kind.
+        if let ExpressionKind::Literal(literal) = &expression.kind {
+            let text = self.names.text(literal.text);
+            let parts = text.match_indices('_').flat_map(|(at, _)| [&text[..at], &text[at + 1..]]);
+            self.found.extend(parts.filter(|it| it.len() <= MAX_NAME_LENGTH).filter_map(|it| self.names.get(it)));
+        }
         walk_expression(self, expression, access);
     }
 }
@@ -176,7 +187,7 @@ mod tests {
 
     use super::*;
 
-    const HEADER: &str = "integer n\nreal a(n)\nreal b\nreal c\ncommon /one/ b\ncommon /one/ c\n";
+    const HEADER: &str = "parameter (n = 4)\nreal a(n)\nreal b\nreal c\ncommon /one/ b\ncommon /one/ c\n";
 
     /// Returns the lines of [`HEADER`] that are omitted when a second procedure with this body includes it.
     fn omitted_lines(body: &str) -> Vec<u32> {
@@ -191,6 +202,7 @@ mod tests {
     fn a_name_needs_its_bounds_and_its_whole_block() {
         assert_eq!(omitted_lines("x = 1"), [1, 2, 3, 4, 5, 6]);
         assert_eq!(omitted_lines("if (x > 0) x = f(a(1))"), [3, 4, 5, 6]);
+        assert_eq!(omitted_lines("x = 1.0_n"), [2, 3, 4, 5, 6]);
         assert_eq!(omitted_lines("x = c"), [1, 2]);
     }
 
