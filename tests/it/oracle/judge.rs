@@ -94,7 +94,9 @@ pub fn judge(kernel: &Kernel, source: &str, name: &str) {
     assert!(view.not_understood().is_empty(), "{:?}\n{source}", view.not_understood());
     let result = analyse::<Infer>(&view, InferOptions::default());
     let mut found: BTreeMap<String, Vec<&InferredSpecification>> = BTreeMap::new();
-    for specification in result.inference.computations.iter().flat_map(|root| &root.specifications) {
+    // The functions of a kernel are point procedures, with specifications of their own.
+    let roots = result.inference.computations.iter().filter(|root| root.unit.eq_ignore_ascii_case("kernel"));
+    for specification in roots.flat_map(|root| &root.specifications) {
         for variable in &specification.variables {
             found.entry(variable.to_lowercase()).or_default().push(specification);
         }

@@ -327,7 +327,8 @@ fn left_side(random: &mut Random, idioms: &mut Idioms, depth: usize, needs_array
     let mut indices = Vec::new();
     for variable in variables {
         if random.chance(15) {
-            indices.push(Index::Absolute(random.between(1, 5)));
+            // The row is too far from the constants of the reads to be their origin.
+            indices.push(Index::Absolute(90 + random.between(1, 5)));
         }
         let offset = if random.chance(30) { random.between(-2, 2) } else { 0 };
         offsets.insert(variable, offset);
