@@ -14,7 +14,7 @@ use super::reads::is_array_valued;
 use super::search::FlowSearch;
 use super::subscript::{ArrayReference, SubscriptKind};
 use super::unit::UnitContext;
-use super::{ArrayAccess, Computation};
+use super::{ArrayAccess, Computation, Reason};
 
 /// The assignments to describe in addition to the computation roots.
 #[derive(Clone, Copy, Debug)]
@@ -113,8 +113,13 @@ impl UnitContext<'_> {
                 continue;
             }
             let computation = describe(&root);
-            if computation.arrays.iter().flatten().any(ArrayAccess::reads_neighbour) {
+            let is_root = computation.arrays.iter().flatten().any(ArrayAccess::reads_neighbour);
+            // A part can reveal a neighbour only in an array that could not be described as a whole.
+            let mut undescribed = computation.arrays.iter().filter_map(|array| array.as_ref().err());
+            if is_root || undescribed.all(|array| array.reason == Reason::AbsoluteOnly) {
                 taken.extend(through.into_iter().map(FlowPosition::index));
+            }
+            if is_root {
                 found.push(Computation { is_origin_root: true, ..computation });
             }
         }
