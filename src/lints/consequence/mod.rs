@@ -113,17 +113,16 @@ impl Consequences<'_, '_> {
         unreachable(unit).or_else(|| match finding.rule.harm {
             _ if sites.is_empty() => None,
             Harm::Value => trace.of_values(&sites),
-            Harm::Element if !self.may_access_wrong_memory(finding, unit, main.statement) => trace.of_values(&sites),
+            Harm::Element if !self.may_access_wrong_memory(unit, main.statement) => trace.of_values(&sites),
             Harm::Allocation if self.is_used_unallocated(unit, self.blamed_access(finding, unit)?) => None,
             _ => sites.iter().all(self.is_infeasible).then_some(Harmless::InfeasiblePath),
         })
     }
 
-    /// Tests whether a statement that reads a missing element also writes an element, or uses it as a subscript.
-    fn may_access_wrong_memory(&self, finding: &Finding, unit: UnitId, id: StatementId) -> bool {
+    /// Tests whether a statement that reads a missing element also writes an element, or uses one as a subscript.
+    fn may_access_wrong_memory(&self, unit: UnitId, id: StatementId) -> bool {
         let accesses = self.file.accesses().unit(unit);
-        accesses.within(id..=id).iter().any(|access| access.kind.may_write() && !access.is_whole)
-            || self.blamed_access(finding, unit).is_some_and(|read| accesses.is_subscript(read))
+        accesses.within(id..=id).iter().any(|it| !it.is_whole && (it.kind.may_write() || accesses.is_subscript(it)))
     }
 
     /// Tests whether a feasible access lies between a blamed one and the next ALLOCATE of its variable.
