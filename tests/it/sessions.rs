@@ -66,7 +66,7 @@ fn run_session(session: &str, directory: &str, name: &str) -> usize {
 
 #[test]
 fn the_tutorial_shows_what_happens() {
-    assert_eq!(run_session(&read("docs/tutorial.md"), "docs", "basin.f90"), 8);
+    assert_eq!(run_session(&read("docs/tutorial.md"), "docs", "basin.f90"), 9);
 }
 
 #[test]

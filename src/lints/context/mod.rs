@@ -86,8 +86,8 @@ impl<'f, 't> ProcedureContext<'f, 't> {
         self.file.accesses().procedures.statements(self.id)
     }
 
-    /// Returns whether this is a further configuration, and the procedure and its callees in the file are the same as in
-    /// the primary configuration. A rule that reads only these would repeat its findings.
+    /// Returns whether this is a further configuration, and the procedure and its callees in the file are the same as
+    /// in the primary configuration. A rule that reads only these would repeat its findings.
     pub fn repeats_primary(self) -> bool {
         let repeats = |unit| self.file.view.repeats_primary(unit);
         repeats(self.id) && self.file.accesses().procedures.with_callees(vec![self.id]).into_iter().all(repeats)

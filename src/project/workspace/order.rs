@@ -42,7 +42,7 @@ pub(super) struct Order {
 struct SearchPath {
     /// The index of each file in `open`.
     numbers: HashMap<PathBuf, usize>,
-    /// The files whose strongly connected component is not complete, in the order of discovery, with their dependencies.
+    /// The files whose component is not complete, in the order of discovery, with their dependencies.
     open: Vec<(PathBuf, Arc<[PathBuf]>)>,
 }
 
