@@ -2,8 +2,8 @@ name: camfort-rs
 description: Finds array bugs in Fortran code, compares array uses with an older revision, and shows findings beside the code
 inputs:
   install:
-    description: The argument for pip, either a package name or the path or URL of a wheel
-    default: camfort-rs
+    description: The argument for pip, such as the path or URL of a wheel
+    required: true
   paths:
     description: The files and directories to analyse, relative to the working directory
     default: .
