@@ -1,5 +1,5 @@
 -- The steps that .ci/neovim runs in Neovim.
-local file, patience = "corpus/burgers.f90", 60000
+local file, patience = "corpus/examples/burgers.f90", 60000
 
 local function check(holds, message)
   if not holds then
@@ -13,7 +13,7 @@ local original = vim.api.nvim_buf_get_lines(0, 0, -1, true)
 local client = vim.lsp.start_client({
   name = "camfort-rs",
   cmd = { vim.g.camfort_rs, "server" },
-  root_dir = vim.fn.getcwd() .. "/corpus",
+  root_dir = vim.fn.getcwd() .. "/corpus/examples",
 })
 check(client, "the server does not start")
 vim.lsp.buf_attach_client(0, client)

@@ -1,8 +1,8 @@
 //! Measures each phase of the analysis in bytes of source per second. Run it with `cargo bench`.
 //!
-//! The inputs are the programs in `corpus/` and the inference fixtures, separately for free and fixed form. They are
-//! repeated to about one megabyte. Prescanning and parsing read them as one file. Later phases read them file by file,
-//! as in a project.
+//! The inputs are the programs in `corpus/examples` and the inference fixtures, separately for free and fixed form.
+//! They are repeated to about one megabyte. Prescanning and parsing read them as one file. Later phases read them file
+//! by file, as in a project.
 
 use std::collections::BTreeSet;
 use std::hint::black_box;
@@ -29,7 +29,7 @@ const SIZE: usize = 1 << 20;
 /// Returns the paths and contents of the input files with one extension.
 fn files(extension: &str) -> Vec<(PathBuf, Vec<u8>)> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let mut paths: Vec<PathBuf> = ["corpus", "tests/fixtures/infer"]
+    let mut paths: Vec<PathBuf> = ["corpus/examples", "tests/fixtures/infer"]
         .iter()
         .flat_map(|folder| std::fs::read_dir(root.join(folder)).expect("the folder is part of the repository"))
         .filter_map(|entry| Some(entry.ok()?.path()))

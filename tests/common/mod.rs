@@ -121,7 +121,7 @@ pub fn fortran_files(folder: &Path) -> Vec<PathBuf> {
     files
 }
 
-/// Returns the Fortran files of a public package; there are none unless `corpus/fetch` has downloaded it.
+/// Returns the Fortran files of a public package; there are none unless `corpus/scripts/fetch.py` has downloaded it.
 pub fn public_package(name: &str) -> Vec<PathBuf> {
     fortran_files(&root().join("target/corpus").join(name))
 }

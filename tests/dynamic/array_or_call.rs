@@ -458,7 +458,7 @@ fn judged(files: &[PathBuf]) -> (usize, usize) {
 }
 
 pub fn arrays_of_the_corpus_are_arrays() {
-    let (arrays, calls) = judged(&fortran_files(&root().join("corpus")));
+    let (arrays, calls) = judged(&fortran_files(&root().join("corpus/examples")));
     assert!(arrays > 500 && calls > 50, "only {arrays} arrays and {calls} calls were judged");
 }
 

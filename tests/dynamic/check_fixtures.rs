@@ -2,7 +2,8 @@
 //!
 //! A comment `!~ CODE[,CODE]` expects these findings on the line above it, and consecutive marks refer to the same
 //! line. `!~? CODE` allows a finding. Any other finding fails the test. Files whose name ends in `_required` are
-//! checked with `--require`. The specifications in `corpus/` and `tests/fixtures/infer` must hold and be complete.
+//! checked with `--require`. The specifications in `corpus/examples` and `tests/fixtures/infer` must hold and be
+//! complete.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -25,7 +26,7 @@ pub fn trials() -> Vec<Trial> {
             Trial::test(name, move || check(&path))
         })
         .collect();
-    for folder in ["corpus", "tests/fixtures/infer"] {
+    for folder in ["corpus/examples", "tests/fixtures/infer"] {
         for entry in std::fs::read_dir(root.join(folder)).expect("part of the repository") {
             let path = entry.expect("readable").path();
             let is_fortran =

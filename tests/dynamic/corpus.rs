@@ -1,5 +1,5 @@
-//! Tests on whole corpora. The programs in `corpus/` must compile. On them and on every file of LAPACK, insertion must
-//! change nothing but comments, and must be idempotent.
+//! Tests on whole corpora. The programs in `corpus/examples` must compile. On them and on every file of LAPACK,
+//! insertion must change nothing but comments, and must be idempotent.
 //!
 //! `.ci/setup --tests` fetches LAPACK.
 
@@ -49,8 +49,8 @@ fn neutral_on(files: &[PathBuf]) -> usize {
 }
 
 pub fn insertion_is_neutral_on_the_corpus() {
-    let files = fortran_files(&root().join("corpus"));
-    assert!(files.len() >= 30, "corpus/ holds {} programs", files.len());
+    let files = fortran_files(&root().join("corpus/examples"));
+    assert!(files.len() >= 30, "corpus/examples holds {} programs", files.len());
     neutral_on(&files);
 }
 
@@ -71,14 +71,14 @@ fn objections(path: &Path, arguments: &[&str]) -> Option<String> {
 }
 
 pub fn corpus_programs_compile() {
-    let files = fortran_files(&root().join("corpus"));
+    let files = fortran_files(&root().join("corpus/examples"));
     let failed: Vec<String> = files.par_iter().filter_map(|path| objections(path, &["-Wall", "-Werror"])).collect();
     assert!(failed.is_empty(), "{}", failed.join("\n"));
 }
 
 /// Checks that the printed tree of each corpus program compiles too.
 pub fn unparsed_corpus_programs_compile() {
-    let files = fortran_files(&root().join("corpus"));
+    let files = fortran_files(&root().join("corpus/examples"));
     let folder = tempfile::tempdir().expect("a temporary folder");
     let unparsed = |path: &PathBuf| {
         let bytes = std::fs::read(path).expect("the file is there");

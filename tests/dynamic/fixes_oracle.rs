@@ -51,7 +51,7 @@ pub fn a_repaired_layout_computes_the_same_result() {
         ("ocean_tracer.f90", "dimension(0:km)", "dimension(km+1)"),
         ("ocean_tracer.f90", "dimension(0:im+1, 0:jm+1)", "dimension(0:jm+1, 0:im+1)"),
     ] {
-        let original = std::fs::read_to_string(root().join("corpus").join(name)).unwrap();
+        let original = std::fs::read_to_string(root().join("corpus/examples").join(name)).unwrap();
         let stale = original.replace(was, now);
         let folder = Folder::with(&[("old/a.f90", &original), ("new/a.f90", &stale)]);
         let ran = folder.run(&["guard", "--base", "old", "--fix", "--fix-code", "new"]);

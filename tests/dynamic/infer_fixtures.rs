@@ -16,10 +16,10 @@ pub fn trials() -> Vec<Trial> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut trials = Vec::new();
     let partial = "tests/fixtures/partial";
-    for folder in ["tests/fixtures/infer", "tests/fixtures/paper", partial, "tests/fixtures/slips", "corpus"] {
+    for folder in ["tests/fixtures/infer", "tests/fixtures/paper", partial, "tests/fixtures/slips", "corpus/examples"] {
         for path in fortran_files(&root.join(folder)) {
             let name = path.strip_prefix(root).unwrap_or(&path).display().to_string();
-            if folder == "corpus" {
+            if folder == "corpus/examples" {
                 let path = path.clone();
                 trials.push(Trial::test(format!("{name} by another name"), move || in_the_form_of_its_content(&path)));
             }

@@ -50,9 +50,9 @@ impl Needs {
             Needs::Nothing => None,
             Needs::Gfortran => missing_program("gfortran"),
             Needs::Cmake => ["cmake", "make", "gfortran"].into_iter().find_map(missing_program),
-            Needs::Package(name) => {
-                common::public_package(name).is_empty().then(|| format!("{name} is missing: run corpus/fetch {name}"))
-            }
+            Needs::Package(name) => common::public_package(name)
+                .is_empty()
+                .then(|| format!("{name} is missing: run corpus/scripts/fetch.py {name}")),
             Needs::Variable(name) => std::env::var_os(name).is_none().then(|| format!("{name} is not set")),
         }
     }

@@ -1,8 +1,8 @@
 //! Runs `shapes` on each case in tests/fixtures/shapes. A case is a file, or a folder that forms one project.
 //!
 //! A comment `!~ CODE[,CODE]` expects these findings on the line above it, and `!~? CODE` allows one. Any other finding
-//! fails the test. Files whose name ends in `_possible` are analysed with `--possible`. The programs in `corpus/` must
-//! have no findings.
+//! fails the test. Files whose name ends in `_possible` are analysed with `--possible`. The programs in
+//! `corpus/examples` must have no findings.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -18,7 +18,7 @@ use libtest_mimic::{Failed, Trial};
 pub fn trials() -> Vec<Trial> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut trials = Vec::new();
-    for folder in ["tests/fixtures/shapes", "corpus"] {
+    for folder in ["tests/fixtures/shapes", "corpus/examples"] {
         for entry in std::fs::read_dir(root.join(folder)).expect("part of the repository") {
             let path = entry.expect("readable").path();
             let name = path.strip_prefix(root).unwrap_or(&path).display().to_string();

@@ -1,5 +1,6 @@
-//! Tests `guard` with mechanical refactorings of the programs in `corpus/`. A refactoring adds, removes or swaps
-//! dimensions, or moves a lower bound. It changes every use of an array and of the arrays that are combined with it.
+//! Tests `guard` with mechanical refactorings of the programs in `corpus/examples`. A refactoring adds, removes or
+//! swaps dimensions, or moves a lower bound. It changes every use of an array and of the arrays that are combined with
+//! it.
 //!
 //! After a complete refactoring, `guard` must find nothing. If some uses are skipped, or one is changed wrongly, it
 //! must find exactly those. The refactoring shares only the parser and name resolution with `guard`.
@@ -689,7 +690,7 @@ fn with_slip(
 
 #[test]
 fn refactorings_of_the_corpus_are_followed_and_slips_are_found() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("corpus");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("corpus/examples");
     let mut paths: Vec<_> = std::fs::read_dir(folder)
         .expect("part of the repository")
         .map(|entry| entry.expect("readable").path())

@@ -2,7 +2,7 @@
 //! slip with the right hint. The results are printed by kind of slip. Stencils are counted separately, because only
 //! their specifications say which variable an index follows.
 //!
-//! By default, a sample of the slips in `corpus/` is tried. These variables change that:
+//! By default, a sample of the slips in `corpus/examples` is tried. These variables change that:
 //!
 //! - `CAMFORT_MUTANTS=DIR` uses the files below a directory, as one project.
 //! - `CAMFORT_EVERY=N` tries every N-th slip of each kind.
@@ -295,7 +295,7 @@ fn show(texts: &SourceTexts, slip: Slip, edits: &[(Span, String)], subject: &Sub
 
 #[test]
 fn slips_are_caught_and_hints_undo_them() {
-    let folder = std::env::var_os("CAMFORT_MUTANTS").map_or_else(|| root().join("corpus"), PathBuf::from);
+    let folder = std::env::var_os("CAMFORT_MUTANTS").map_or_else(|| root().join("corpus/examples"), PathBuf::from);
     let every = std::env::var("CAMFORT_EVERY").ok().and_then(|text| text.parse().ok()).unwrap_or(23);
     let (mut turn, mut shares) = (BTreeMap::new(), BTreeMap::new());
     let files = fortran_files(&folder);

@@ -1,8 +1,8 @@
 //! Checks that inferred specifications still hold after edits that preserve a program's meaning. Prints the number of
 //! edits of each kind.
 //!
-//! By default, a sample of the edits in `corpus/` is tried. `CAMFORT_EDITS=DIR` uses the files below a directory, as
-//! one project. `CAMFORT_EVERY=N` tries every N-th edit of each kind.
+//! By default, a sample of the edits in `corpus/examples` is tried. `CAMFORT_EDITS=DIR` uses the files below a
+//! directory, as one project. `CAMFORT_EVERY=N` tries every N-th edit of each kind.
 #![allow(clippy::print_stdout, reason = "the counts are a result of their own")]
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -335,7 +335,7 @@ fn try_file(project: &Project, path: &Path, every: usize, turn: &mut BTreeMap<Ki
 
 #[test]
 fn edits_that_change_no_meaning_raise_no_error() {
-    let folder = std::env::var_os("CAMFORT_EDITS").map_or_else(|| root().join("corpus"), PathBuf::from);
+    let folder = std::env::var_os("CAMFORT_EDITS").map_or_else(|| root().join("corpus/examples"), PathBuf::from);
     let every = std::env::var("CAMFORT_EVERY").ok().and_then(|text| text.parse().ok()).unwrap_or(5);
     let files = fortran_files(&folder);
     let project = Project::load(&files, SourceOptions::default());

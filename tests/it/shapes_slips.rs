@@ -1,7 +1,7 @@
 //! A mutation test for `shapes`. It makes one slip in working code, and `shapes` should report a new finding. For each
 //! kind of slip, it prints how many are found with and without `--possible`.
 //!
-//! By default, a sample of the slips in `corpus/` is tried. These variables change that:
+//! By default, a sample of the slips in `corpus/examples` is tried. These variables change that:
 //!
 //! - `CAMFORT_SLIPS=DIR` uses the files below a directory, as one project.
 //! - `CAMFORT_EVERY=N` tries every N-th slip of each kind.
@@ -406,7 +406,7 @@ fn try_file(
 
 #[test]
 fn slips_are_found() {
-    let folder = std::env::var_os("CAMFORT_SLIPS").map_or_else(|| root().join("corpus"), PathBuf::from);
+    let folder = std::env::var_os("CAMFORT_SLIPS").map_or_else(|| root().join("corpus/examples"), PathBuf::from);
     let every = std::env::var("CAMFORT_EVERY").ok().and_then(|text| text.parse().ok()).unwrap_or(6);
     let files = fortran_files(&folder);
     let project = Project::load(&files, SourceOptions::default());

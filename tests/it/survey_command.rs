@@ -79,7 +79,7 @@ fn people_get_text() {
 #[test]
 fn rows_add_up_and_percentages_are_of_the_same_whole() {
     let folder = two_packages();
-    let corpus = root().join("corpus").display().to_string();
+    let corpus = root().join("corpus/examples").display().to_string();
     let ran = folder.run(&["survey", "--format", "json", "one", "two", &corpus]);
     let study: serde_json::Value = serde_json::from_str(&ran.output).unwrap();
     let packages = study["packages"].as_array().unwrap();
@@ -144,7 +144,7 @@ fn packages_are_the_directories_that_are_named() {
 #[test]
 fn partial_results_add_up_to_the_whole() {
     let folder = two_packages();
-    let corpus = root().join("corpus").display().to_string();
+    let corpus = root().join("corpus/examples").display().to_string();
     let paths = ["one", "two", corpus.as_str()];
     let whole = folder.run(&[&["survey", "--format", "json"], &paths[..]].concat()).output;
     for part in ["1/3", "2/3", "3/3"] {
@@ -341,7 +341,7 @@ fn a_summary_is_a_few_lines() {
 #[test]
 fn rows_are_what_the_tables_count() {
     let folder = two_packages();
-    let corpus = root().join("corpus").display().to_string();
+    let corpus = root().join("corpus/examples").display().to_string();
     let rows = folder.run(&["survey", "--format", "rows", "one", "two", &corpus]).output;
     let study = folder.run(&["survey", "--format", "json", "one", "two", &corpus]).output;
     let study: serde_json::Value = serde_json::from_str(&study).unwrap();

@@ -141,7 +141,7 @@ fn every_class_has_a_fixture() {
 /// The classification agrees with inference: the same computations, the same specifications, the same reasons.
 #[test]
 fn the_survey_agrees_with_inference() {
-    let files: Vec<PathBuf> = ["corpus", "tests/fixtures/infer", "tests/fixtures/reasons"]
+    let files: Vec<PathBuf> = ["corpus/examples", "tests/fixtures/infer", "tests/fixtures/reasons"]
         .iter()
         .flat_map(|folder| fortran_files(&root().join(folder)))
         .collect();

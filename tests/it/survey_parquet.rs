@@ -20,7 +20,7 @@ fn text(field: &Field) -> String {
 #[test]
 fn the_file_holds_the_rows() {
     let folder = Folder::with(&[]);
-    let corpus = root().join("corpus").display().to_string();
+    let corpus = root().join("corpus/examples").display().to_string();
     assert_eq!(folder.run(&["survey", "--format", "parquet", &corpus]).status, 2, "it needs --output");
     let ran = folder.run(&["survey", "--format", "parquet", "--output", "rows.parquet", &corpus]);
     assert_eq!((ran.status, ran.output.as_str()), (0, ""));

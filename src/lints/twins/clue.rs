@@ -4,8 +4,8 @@ use std::fmt;
 
 /// A piece of evidence about a suspect token, measured as a count, or as 1 if a condition holds. The *copy* is the
 /// statement that contains the suspect, and the *model* is the similar statement that it is compared with. "Value" is
-/// the value that the suspect has, and "expected" is the value that it should have. corpus/fit_twins reads the names
-/// and their order from this list.
+/// the value that the suspect has, and "expected" is the value that it should have. corpus/scripts/fit_twins.py reads
+/// the names and their order from this list.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Clue {
     // The support of the prediction: the first ten count the sources of the same names.

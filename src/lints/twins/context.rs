@@ -36,7 +36,7 @@ impl<'c, 't> TwinContext<'c, 't> {
         Location::from_span(&self.tree.source.texts, span)
     }
 
-    /// Returns the location of a token for the trace log, from which corpus/fit_twins learns the weights.
+    /// Returns the location of a token for the trace log, from which corpus/scripts/fit_twins.py learns the weights.
     pub(super) fn describe(&self, site: SiteId) -> String {
         let Location { path, start, end } = self.location(self.site(site).span);
         format!("{}:{}:{}:{}:{}", path.display(), start.line, start.column, end.line, end.column)

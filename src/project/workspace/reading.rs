@@ -343,7 +343,7 @@ mod tests {
         let root = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."));
         let options = SourceOptions::default();
         let mut known = 0;
-        for folder in ["corpus", "tests/fixtures"] {
+        for folder in ["corpus/examples", "tests/fixtures"] {
             let files = walkdir::WalkDir::new(root.join(folder)).into_iter().filter_map(Result::ok);
             for file in files.filter(|file| file.path().is_file()) {
                 let bytes = std::fs::read(file.path()).expect("a file of the repository can be read");

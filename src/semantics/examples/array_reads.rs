@@ -1,6 +1,6 @@
 //! Lists the array reads of a Fortran file, using only the front end.
 //!
-//! Run it with `cargo run -p camfort-semantics --example array_reads -- corpus/heat_2d.f90`.
+//! Run it with `cargo run -p camfort-semantics --example array_reads -- corpus/examples/heat_2d.f90`.
 
 use std::error::Error;
 use std::io::{self, Write};

@@ -109,9 +109,11 @@ fn lock_text(snapshot: &Snapshot) -> String {
 
 #[test]
 fn a_lock_file_gives_the_same_result_as_the_sources() {
-    for text in
-        [STEP, include_str!("../../../corpus/ocean_tracer.f90"), include_str!("../../../corpus/multigrid_2d.f90")]
-    {
+    for text in [
+        STEP,
+        include_str!("../../../corpus/examples/ocean_tracer.f90"),
+        include_str!("../../../corpus/examples/multigrid_2d.f90"),
+    ] {
         let before = snapshot(&[("a.f90", text)]);
         let locked = lock_text(&before);
         let mut read = lock::read(&locked).expect("it can be read");

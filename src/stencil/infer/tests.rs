@@ -6,6 +6,7 @@ use std::path::Path;
 use camfort_math::region::{DecodedIndex, Direction};
 use camfort_project::workspace::{Project, SourceOptions};
 use proptest::prelude::*;
+use proptest::test_runner::FileFailurePersistence;
 
 use super::*;
 use crate::computations::{NoLibrary, computations};
@@ -121,8 +122,11 @@ fn index(variable: &str, offset: Option<i64>) -> String {
     )
 }
 
+/// The seeds of earlier failures, which are tried first.
+const SEEDS: FileFailurePersistence = FileFailurePersistence::Direct("../../tests/proptest-regressions/infer.txt");
+
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 96, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: 96, ..ProptestConfig::with_failure_persistence(SEEDS) })]
 
     /// Tests, point by point, that each inferred specification agrees with the array reads.
     #[test]

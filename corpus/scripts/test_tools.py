@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Tests of corpus/diff, corpus/bench, corpus/history/run and the injection tools, with a real camfort-rs.
+"""Tests of diff.py, bench.py, history.py and the injection tools, with a real camfort-rs.
 
-    corpus/test_tools.py target/debug/camfort-rs
+    corpus/scripts/test_tools.py target/debug/camfort-rs
 """
 
 import shlex
@@ -61,7 +61,7 @@ class Diff(ToolTest):
     def diff(self, old, new, verdict=None, *options):
         row = f"demo\tsrc/smooth.f90:4\tA004\t{verdict}\tthe reason\n" if verdict else ""
         verdicts = self.write("verdicts.tsv", f"package\tplace\trule\tverdict\treason\n{row}")
-        return [HERE / "diff", old, new, f"demo={self.folder / 'code'}", "--verdicts", verdicts, *options]
+        return [HERE / "diff.py", old, new, f"demo={self.folder / 'code'}", "--verdicts", verdicts, *options]
 
     def test_losing_a_reviewed_defect_fails(self):
         lost = "FAILURE: reviewed defect is not reported: src/smooth.f90:4 A004"
@@ -107,7 +107,7 @@ class Diff(ToolTest):
         self.expect(self.diff(self.binary, confused, "bug"), 0, "shapes, F002: 1 appeared")
 
     def test_a_missing_package_or_an_unknown_verdict_is_refused(self):
-        self.expect([HERE / "diff", "-", self.binary, "lapack", "--target", self.folder], 2, "corpus/fetch lapack")
+        self.expect([HERE / "diff.py", "-", self.binary, "lapack", "--target", self.folder], 2, "fetch.py lapack")
         self.expect(self.diff("-", self.binary, "bgu"), 2, "the verdict must be one of")
 
 
@@ -122,7 +122,7 @@ class History(ToolTest):
     def history(self, fix, line, *options):
         header = "repository\tfix\tpath\tlines\tflags\tevidence\tdescription\n"
         bugs = self.write("bugs.tsv", f"{header}owner/code\t{fix}\tsmooth.f90\t{line}\t\tbounds\ta bug\n")
-        return [HERE / "history/run", self.binary, self.folder / "clones", bugs, "--command", "shapes", *options]
+        return [HERE / "history.py", self.binary, self.folder / "clones", bugs, "--command", "shapes", *options]
 
     def test_a_bug_is_found_if_its_finding_disappears_with_the_fix(self):
         first = self.commit(FAULTY)
@@ -153,7 +153,7 @@ end subroutine
 
     def inject(self, kind, *options):
         self.source = self.write("code/slopes.f90", self.CORRECT)
-        return [HERE / "inject", self.binary, self.folder / "code", "--kinds", kind, *options]
+        return [HERE / "inject.py", self.binary, self.folder / "code", "--kinds", kind, *options]
 
     def test_a_slip_counts_as_found_only_if_it_is_reported(self):
         for kind in ("stale-index", "whole-array", "missing-step", "duplicate-operand"):
@@ -178,7 +178,7 @@ class Bench(ToolTest):
         source, log = self.write("code/m.f90", self.MODULE), self.folder / "log"
         changes = "git diff | sed -n 's/^+  *//p'"
         new = self.variant("new", f'echo "$*:" $({changes}) >>{shlex.quote(str(log))}; exec "$real" "$@"')
-        command = [HERE / "bench", self.binary, new, f"demo={source.parent}"]
+        command = [HERE / "bench.py", self.binary, new, f"demo={source.parent}"]
         self.expect(command, 0, "| demo | 12 | ", "| geometric mean | **")
         edits = ["a(11) = 0.1", "integer :: bench_variable", "call bench_callee subroutine bench_callee end subroutine"]
         after_edits = [f"{command} .: {edit}" for edit in edits for command in ("lint", "lint --since HEAD")]
@@ -187,7 +187,7 @@ class Bench(ToolTest):
 
     def test_a_run_that_fails_gives_no_table(self):
         source, broken = self.write("code/m.f90", self.MODULE), self.variant("broken", "exit 101")
-        self.expect([HERE / "bench", self.binary, broken, source.parent], 1, "lint' ended with status 101")
+        self.expect([HERE / "bench.py", self.binary, broken, source.parent], 1, "lint' ended with status 101")
 
 
 class InjectNamelists(ToolTest):
@@ -204,7 +204,7 @@ end
 
     def inject(self, *options):
         source, self.data = self.write("code/main.f90", self.PROGRAM), self.write("run.nml", self.VALID)
-        return [HERE / "inject_namelists", self.binary, source, "--files", self.data, *options]
+        return [HERE / "inject_namelists.py", self.binary, source, "--files", self.data, *options]
 
     def test_slips_are_made_in_copies_of_the_groups_that_are_read(self):
         self.expect(self.inject("--show", "error"), 0, "error missing-quote ", "missing-terminator        2       2")

@@ -25,7 +25,7 @@ import tarfile
 import tomllib
 from pathlib import Path, PurePosixPath
 
-HERE = Path(__file__).resolve().parent
+CORPUS = Path(__file__).resolve().parents[1]
 
 # The extensions of Fortran files and of the files that they include.
 EXTENSIONS = frozenset(".f .for .ftn .f77 .fpp .f90 .f95 .f03 .f08 .f18 .inc .h .fh .fypp".split())
@@ -377,7 +377,7 @@ def show(entries, target):
 
 def arguments(entries):
     parser = argparse.ArgumentParser(
-        prog="corpus/fetch",
+        prog="corpus/scripts/fetch.py",
         description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter,
         epilog="Exit status: 0 when all that was asked for is here, 1 when something is not, 2 for a wrong command.",
@@ -386,7 +386,7 @@ def arguments(entries):
     parser.add_argument("--all", action="store_true", help="fetch everything in public.toml, about 800 MB to download")
     parser.add_argument("--list", action="store_true", help="show what public.toml names and what is here")
     parser.add_argument(
-        "--target", type=Path, metavar="DIR", default=HERE.parent / "target" / "corpus",
+        "--target", type=Path, metavar="DIR", default=CORPUS.parent / "target" / "corpus",
         help="where to unpack (default: target/corpus of this project)",
     )
     options = parser.parse_args()
@@ -397,7 +397,7 @@ def arguments(entries):
 
 
 def main():
-    entries = load_entries(HERE / "public.toml")
+    entries = load_entries(CORPUS / "public.toml")
     options = arguments(entries)
     target = options.target.resolve()
     if options.list:

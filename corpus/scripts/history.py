@@ -18,7 +18,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
+CORPUS = Path(__file__).resolve().parents[1]
 
 # Fortran files and the files that they include; MITgcm and others have include files without an extension.
 SOURCE = re.compile(r"(\.(f|for|f77|f90|f95|f03|f08|fpp|ftn|h|h90|inc|fh|fypp)|/(?-i:[A-Z_0-9]+))$", re.I)
@@ -138,7 +138,7 @@ def outcomes(options):
 
 def arguments():
     parser = argparse.ArgumentParser(
-        prog="corpus/history/run",
+        prog="corpus/scripts/history.py",
         description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter,
         epilog="Exit status: 0 when at least one bug was tried, 1 when none was, 2 for a wrong command.",
@@ -149,7 +149,8 @@ def arguments():
         help="the directory that holds a clone of each repository, as OWNER+NAME or OWNER+NAME/repo",
     )
     parser.add_argument(
-        "bugs", metavar="LIST", nargs="?", type=Path, default=HERE / "bugs.tsv", help="the bugs (default: bugs.tsv)"
+        "bugs", metavar="LIST", nargs="?", type=Path, default=CORPUS / "history/bugs.tsv",
+        help="the bugs (default: bugs.tsv)",
     )
     parser.add_argument(
         "--command", type=shlex.split, default=["lint"], help="run this command, with its options (default: lint)"

@@ -203,7 +203,7 @@ def named_checkout(text):
 
 def arguments():
     parser = argparse.ArgumentParser(
-        prog="corpus/bench",
+        prog="corpus/scripts/bench.py",
         description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter,
         epilog="Exit status: 0 if all runs were completed, 1 if one failed, 2 for a wrong command.",

@@ -2,10 +2,10 @@
 """Count how many of LAPACK's argument checks `requires` recovers.
 
 A LAPACK routine sets INFO = -i if argument i is invalid, and passes i to XERBLA. For each i, this script asks for the
-requirement that prevents that call. The requirement must exist and must mention argument i. Run `corpus/fetch lapack`
-first. A run takes a few minutes.
+requirement that prevents that call. The requirement must exist and must mention argument i. Run
+`corpus/scripts/fetch.py lapack` first. A run takes a few minutes.
 
-    corpus/info_codes target/release/camfort-rs
+    corpus/scripts/info_codes.py target/release/camfort-rs
 """
 
 import json
@@ -14,7 +14,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-SOURCES = Path(__file__).parent.parent / "target/corpus/lapack/lapack-3.11.0"
+SOURCES = Path(__file__).resolve().parents[2] / "target/corpus/lapack/lapack-3.11.0"
 CODES = range(1, 16)
 
 
@@ -56,4 +56,5 @@ def main():
     print(f"{len(routines)} routines", *(f"{count} {what}" for what, count in counts.items()), sep=", ")
 
 
-main()
+if __name__ == "__main__":
+    main()

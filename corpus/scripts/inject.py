@@ -603,7 +603,7 @@ def measure(options, folder, root):
 
 def arguments():
     parser = argparse.ArgumentParser(
-        prog="corpus/inject", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+        prog="corpus/scripts/inject.py", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
     parser.add_argument("binary", type=lambda path: Path(path).resolve(), help="the camfort-rs program")
     parser.add_argument("folders", nargs="+", type=Path, metavar="FOLDER", help="source trees; they are not changed")

@@ -20,7 +20,7 @@ import sys
 from pathlib import Path
 from typing import NamedTuple
 
-HERE = Path(__file__).resolve().parent
+CORPUS = Path(__file__).resolve().parents[1]
 
 # The commands, with the options that keep them from writing files. `guard` needs two versions of a code, `inputs` needs
 # data files, and `survey` reports only counts.
@@ -223,15 +223,16 @@ def choose_codes(names, target):
         name, _, folder = text.partition("=")
         codes[name] = Path(folder).expanduser() if folder else target / name
         if not codes[name].is_dir():
-            raise ValueError(f"'{codes[name]}' is not a directory" + ("" if folder else f"; run corpus/fetch {name}"))
+            advice = "" if folder else f"; run corpus/scripts/fetch.py {name}"
+            raise ValueError(f"'{codes[name]}' is not a directory{advice}")
     if not codes:
-        raise ValueError(f"no package in '{target}'; run corpus/fetch")
+        raise ValueError(f"no package in '{target}'; run corpus/scripts/fetch.py")
     return codes
 
 
 def arguments():
     parser = argparse.ArgumentParser(
-        prog="corpus/diff",
+        prog="corpus/scripts/diff.py",
         description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter,
         epilog="Exit status: 0 without a failure, 1 with one (a failed run of NEW is one too), 2 for a wrong command.",
@@ -254,11 +255,11 @@ def arguments():
     )
     parser.add_argument("--jobs", type=int, metavar="N", help="run each command with N threads")
     parser.add_argument(
-        "--target", type=Path, metavar="DIR", default=HERE.parent / "target" / "corpus",
-        help="where corpus/fetch has unpacked the packages (default: target/corpus of this project)",
+        "--target", type=Path, metavar="DIR", default=CORPUS.parent / "target" / "corpus",
+        help="where corpus/scripts/fetch.py has unpacked the packages (default: target/corpus of this project)",
     )
     parser.add_argument(
-        "--verdicts", type=Path, metavar="FILE", default=HERE / "shapes_verdicts.tsv",
+        "--verdicts", type=Path, metavar="FILE", default=CORPUS / "shapes_verdicts.tsv",
         help="read the reviewed findings from FILE",
     )
     options = parser.parse_intermixed_args()

@@ -7,9 +7,9 @@ to separate two sets of suspicions in the training codes of corpus/twin_sources.
   slips    those on an injected slip, or on a defect that corpus/found.md or corpus/history/live.tsv lists
   correct  all others in the unchanged code
 
-Some injected slips come from corpus/inject. The others revert a token that follows its twin, which also covers distant
-twins and the terms of a sum. The model is a logistic regression on conjunctions of up to three tests, which are added
-greedily. Several models, each without some of the clues, can be averaged.
+Some injected slips come from corpus/scripts/inject.py. The others revert a token that follows its twin, which also
+covers distant twins and the terms of a sum. The model is a logistic regression on conjunctions of up to three tests,
+which are added greedily. Several models, each without some of the clues, can be averaged.
 
 The held-out codes set only the constant row, which decides how many warnings there are. The tool measures the present
 table and the new table on those codes, and prints the results to standard error. All seeds are fixed.
@@ -25,25 +25,16 @@ import re
 import subprocess
 import sys
 import tempfile
-import types
 import zlib
 from pathlib import Path
 
 import numpy as np
 
-CORPUS = Path(__file__).resolve().parent
+import history
+import inject
+
+CORPUS = Path(__file__).resolve().parents[1]
 TWINS = CORPUS.parent / "src/lints/twins"
-
-
-def load(name, path):
-    """Returns a script as a module. The scripts have no extension, so they cannot be imported."""
-    module = sys.modules[name] = types.ModuleType(name)
-    module.__file__ = path
-    exec(path.read_text(), vars(module))
-    return module
-
-
-inject, history = load("inject", CORPUS / "inject"), load("history", CORPUS / "history/run")
 
 CLUES = re.findall(r"^    (\w+),$", (TWINS / "clue.rs").read_text().split("CLUE_COUNT")[0], re.M)
 WARNING_POINTS = int(re.search(r"const WARNING_POINTS: i32 = (\d+)", (TWINS / "verdict.rs").read_text())[1])
@@ -320,7 +311,7 @@ def measurements(examples, table):
 
 def arguments():
     parser = argparse.ArgumentParser(
-        prog="corpus/fit_twins", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+        prog="corpus/scripts/fit_twins.py", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
     parser.add_argument("binary", metavar="BINARY", type=lambda path: Path(path).resolve(), help="camfort-rs")
     parser.add_argument(
