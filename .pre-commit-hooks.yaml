@@ -1,4 +1,4 @@
-# Hooks for https://pre-commit.com; see docs/ci.md. They check the whole tree, because a change in one file can cause a
+# Hooks for https://pre-commit.com; see docs/how-to/ci.md. They check the whole tree, because a change in one file can cause a
 # finding in another.
 - id: camfort-rs
   name: camfort-rs lint

@@ -1,8 +1,8 @@
 """Test the JSON schemas with Python's jsonschema.
 
-- The schemas in docs/ and those from `requires --schema` are valid under the meta-schema (2020-12).
+- The schemas in docs/schemas and those from `requires --schema` are valid under the meta-schema (2020-12).
 - The schemas from `requires --schema` accept and reject the values in tests/fixtures/requires as those fixtures expect.
-- The JSON output for tests/fixtures/inputs and tests/fixtures/requires matches the schemas in docs/.
+- The JSON output for tests/fixtures/inputs and tests/fixtures/requires matches the schemas in docs/schemas.
 """
 
 import json
@@ -53,14 +53,14 @@ def plan(program, documented):
 
 
 def main():
-    documented = {path.name: validator(json.loads(path.read_text())) for path in Path("docs").glob("*.schema.json")}
+    documented = {path.name: validator(json.loads(path.read_text())) for path in Path("docs/schemas").glob("*.schema.json")}
     requires = json.loads((REQUIRES / "cases.json").read_text())["requires"]
     count = sum(valuations(case, documented["requires.schema.json"]) for case in requires)
     assert count > 50, count
     programs = json.loads((INPUTS / "cases.json").read_text())["inputs"]
     for program in programs:
         plan(program, documented["inputs.schema.json"])
-    print(f"{len(documented)} schemas of docs/, {count} valuations and {len(programs)} plans are judged right by Python.")
+    print(f"{len(documented)} schemas of docs/schemas, {count} valuations and {len(programs)} plans are judged right by Python.")
 
 
 main()

@@ -291,7 +291,7 @@ pub(super) struct ExplainArguments {
     /// The code or name of a rule, such as S010; omit it to list all rules
     #[arg(value_name = "CODE")]
     pub code: Option<String>,
-    /// Explain every rule (the output is the same as docs/rules.md)
+    /// Explain every rule (the output is the same as docs/reference/rules.md)
     #[arg(long, conflicts_with = "code")]
     pub all: bool,
 }

@@ -98,7 +98,7 @@ pub(super) enum Command {
     ///
     /// The server reports findings as you type, shows the elements that an array reference reads, and offers to insert
     /// inferred specifications. It also checks and completes namelist files. Your editor starts it: see editors/ and
-    /// docs/editors.md.
+    /// docs/how-to/editors.md.
     Server(ServerArguments),
     /// Explain a rule, with an example and its correction
     Explain(ExplainArguments),

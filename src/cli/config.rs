@@ -1,4 +1,5 @@
-//! The configuration file: `camfort.toml`, or the table `[extra.camfort]` of an `fpm.toml`. See docs/configuration.md.
+//! The configuration file: `camfort.toml`, or the table `[extra.camfort]` of an `fpm.toml`. See
+//! docs/reference/configuration.md.
 //!
 //! [`find`] locates the one file that configures a run, and parses it into a [`Config`] with the position of each
 //! value. [`super::settings`] combines it with the command line.

@@ -72,7 +72,7 @@ fn schema() -> serde_json::Value {
 #[test]
 fn the_documented_schema_of_the_configuration_is_that_of_its_types() {
     let text = serde_json::to_string_pretty(&schema()).expect("a schema is JSON");
-    assert_made_from("camfort.schema.json", &(text + "\n"));
+    assert_made_from("schemas/camfort.schema.json", &(text + "\n"));
 }
 
 /// A configuration that sets every key to a valid value.

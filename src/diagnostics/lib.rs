@@ -15,7 +15,8 @@
 //!   `Document::add` (removes duplicates) → text. A `Finding` has marks, notes, fixes and records, and nothing specific
 //!   to one analysis. Any other output of an analysis is an `Entry`.
 //! - *Each `Rule` is a `static` that is defined next to its analysis.* `explain`, the configuration and its schema,
-//!   SARIF, `allow` comments and `docs/rules.md` all use the registry that is built from the list of analyses.
+//!   SARIF, `allow` comments and `docs/reference/rules.md` all use the registry that is built from the list of
+//!   analyses.
 //! - *Files are written atomically.* Output goes to a temporary file, which is then renamed. A signal removes
 //!   unfinished files (`edit/temporary.rs`, the only global state). Messages on standard error contain no control
 //!   characters.

@@ -1,8 +1,8 @@
 //! Rules: the kinds of findings, with their metadata and documentation.
 //!
 //! Each rule is one `static` in the folder of its analysis, and appears in that analysis's list of rules. That `static`
-//! is the only source for `camfort-rs explain`, `docs/rules.md`, the configuration schema, the rules of a SARIF
-//! document and the test of its examples.
+//! is the only source for `camfort-rs explain`, `docs/reference/rules.md`, the configuration schema, the rules of a
+//! SARIF document and the test of its examples.
 
 use std::cmp::Ordering;
 use std::hash::{Hash, Hasher};

@@ -20,5 +20,5 @@ struct RequiresDocument<'d> {
 
 #[test]
 fn the_documented_schema_is_that_of_the_records() {
-    assert_made_from("requires.schema.json", &schema_of::<RequiresDocument<'_>>());
+    assert_made_from("schemas/requires.schema.json", &schema_of::<RequiresDocument<'_>>());
 }

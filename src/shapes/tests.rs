@@ -20,5 +20,5 @@ struct ShapesDocument<'d> {
 
 #[test]
 fn the_documented_schema_is_that_of_the_records() {
-    assert_made_from("shapes.schema.json", &schema_of::<ShapesDocument<'_>>());
+    assert_made_from("schemas/shapes.schema.json", &schema_of::<ShapesDocument<'_>>());
 }

@@ -18,7 +18,7 @@ use super::rules;
 #[derive(Clone, Debug)]
 pub struct StencilOptions {
     /// Whether to reproduce the behaviour of the paper and of CamFort, without the extensions in section 6 of
-    /// docs/semantics.md.
+    /// docs/reference/semantics.md.
     pub paper: bool,
     /// Whether to omit inferred specifications that consist only of `pointed`.
     pub nontrivial: bool,

@@ -31,6 +31,6 @@ struct CheckDocument<'d> {
 
 #[test]
 fn the_documented_schemas_are_those_of_the_records() {
-    assert_made_from("infer.schema.json", &schema_of::<InferDocument<'_>>());
-    assert_made_from("check.schema.json", &schema_of::<CheckDocument<'_>>());
+    assert_made_from("schemas/infer.schema.json", &schema_of::<InferDocument<'_>>());
+    assert_made_from("schemas/check.schema.json", &schema_of::<CheckDocument<'_>>());
 }

@@ -26,7 +26,7 @@ pub fn trials() -> Vec<Trial> {
             trials.push(Trial::test(name, move || specified_file(&path)));
         }
     }
-    trials.extend(documented(&root.join("docs/inference.md")));
+    trials.extend(documented(&root.join("docs/reference/inference.md")));
     trials
 }
 
@@ -36,7 +36,7 @@ fn documented(page: &Path) -> Vec<Trial> {
     let pieces =
         text.split("```fortran\n").skip(1).map(|piece| piece.split("```").next().unwrap_or_default().to_owned());
     let trial = |(number, piece): (usize, String)| {
-        Trial::test(format!("docs/inference.md {number}"), move || {
+        Trial::test(format!("docs/reference/inference.md {number}"), move || {
             specified(Path::new("piece.f90"), piece.as_bytes(), InferOptions::default())
         })
     };

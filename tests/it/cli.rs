@@ -315,7 +315,8 @@ fn json_is_as_its_schema_says() {
         ("c.f90", "x = +*\nend\n"),
         ("d.f90", &KERNEL.replace("a(i-1)", "a(2*i)")),
     ]);
-    let schema = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/infer.schema.json")).unwrap();
+    let schema =
+        fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/schemas/infer.schema.json")).unwrap();
     let validator = jsonschema::validator_for(&serde_json::from_str(&schema).unwrap()).unwrap();
     let ran = folder.run(&["infer", "--report", "--format", "json", ".", "none.f90"]);
     let document: serde_json::Value = serde_json::from_str(&ran.output).unwrap();
@@ -334,7 +335,8 @@ fn json_is_as_its_schema_says() {
 
 #[test]
 fn the_schema_rejects_invalid_input() {
-    let schema = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/infer.schema.json")).unwrap();
+    let schema =
+        fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/schemas/infer.schema.json")).unwrap();
     let validator = jsonschema::validator_for(&serde_json::from_str(&schema).unwrap()).unwrap();
     let file = serde_json::json!({"path": "a.f90", "form": "round", "statements": 1, "notUnderstood": []});
     let document = serde_json::json!({"version": 1, "files": [file], "computations": [], "findings": []});
@@ -363,7 +365,7 @@ fn services_get_findings_alone() {
 
 #[test]
 fn the_documented_rules_are_those_that_the_program_explains() {
-    assert_made_from("rules.md", &Folder::with(&[]).run(&["explain", "--all"]).output);
+    assert_made_from("reference/rules.md", &Folder::with(&[]).run(&["explain", "--all"]).output);
 }
 
 #[test]

@@ -244,13 +244,13 @@ fn a_directory_by_the_name_of_a_configuration_is_an_error() {
 
 #[test]
 fn the_example_of_the_manual_is_a_configuration() {
-    let manual = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/configuration.md");
+    let manual = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/configuration.md");
     let manual = fs::read_to_string(manual).unwrap();
     let example = manual.split("```toml\n").nth(1).and_then(|rest| rest.split("```").next()).unwrap();
     let folder = Folder::with(&[("a.f90", KERNEL), ("camfort.toml", example)]);
     settings(&folder, &["a.f90"]);
     let schema: serde_json::Value = {
-        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/camfort.schema.json");
+        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/schemas/camfort.schema.json");
         serde_json::from_str(&fs::read_to_string(path).unwrap()).unwrap()
     };
     for key in schema["properties"].as_object().unwrap().keys() {

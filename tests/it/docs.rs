@@ -7,11 +7,12 @@ fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-/// Returns the Markdown files at the top level, in `docs`, and in the folders that have a README.
+/// Returns the Markdown files at the top level, below `docs`, and in the folders that have a README.
 fn documents() -> Vec<PathBuf> {
-    let folders = ["", "docs", "corpus", "fuzz", "grammar", "packaging/action", "tests/schemas"];
+    let folders = ["", "corpus", "fuzz", "grammar", "packaging/action", "tests/schemas"];
     let entries = folders.iter().flat_map(|folder| std::fs::read_dir(root().join(folder)).unwrap());
     let mut files: Vec<PathBuf> = entries.map(|entry| entry.unwrap().path()).collect();
+    files.extend(walkdir::WalkDir::new(root().join("docs")).into_iter().map(|entry| entry.unwrap().into_path()));
     files.retain(|file| file.extension().is_some_and(|extension| extension == "md"));
     files.sort();
     files
@@ -106,7 +107,8 @@ fn links_and_paths_resolve() {
 #[test]
 fn broken_links_and_paths_are_found() {
     let readme = root().join("README.md");
-    let text = "See [there](docs/gone.md), [here](docs/ci.md#gitlab), [no](docs/ci.md#bitbucket) and `src/gone.rs`.";
+    let text =
+        "See [there](docs/gone.md), [here](CONTRIBUTING.md#style), [no](CONTRIBUTING.md#gone) and `src/gone.rs`.";
     assert_eq!(broken_links(&readme, text).len(), 2);
     assert!(words(text).contains(&"src/gone.rs"));
     assert!(is_repository_path("src/gone.rs") && is_repository_path("flow/gone.rs") && !is_repository_path("a.f90"));

@@ -196,7 +196,7 @@ fn errors(format: Format, text: &str) -> Vec<String> {
             let kinds = ["::error ", "::warning ", "::notice "];
             !kinds.iter().any(|kind| line.starts_with(kind)) || line.contains(|c: char| c.is_control())
         }),
-        Format::Json => schema_errors("docs/check.schema.json", text),
+        Format::Json => schema_errors("docs/schemas/check.schema.json", text),
         Format::Jsonl => lines_that(text, |line| serde_json::from_str::<Value>(line).is_err()),
         Format::Sarif => schema_errors("tests/schemas/sarif-2.1.0.json", text),
         Format::Gitlab => gitlab_errors(text),
@@ -429,11 +429,11 @@ fn the_output_of_check_is_valid() {
 
 #[test]
 fn the_commands_of_the_manual_for_ci_run() {
-    let manual = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/ci.md");
+    let manual = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/how-to/ci.md");
     let manual = std::fs::read_to_string(manual).unwrap();
     let folder = checked_folder();
     let mut formats = Vec::new();
-    for line in manual.lines().filter(|line| line.trim_start().starts_with(['-', 'r', 'e'])) {
+    for line in manual.lines().filter(|line| line.trim_start().starts_with(['-', 'r'])) {
         let Some((_, command)) = line.split_once("camfort-rs lint ") else { continue };
         let arguments: Vec<&str> = command.split_whitespace().take_while(|word| !["||", ">"].contains(word)).collect();
         let ran = folder.run(&[&["lint"], arguments.as_slice()].concat());

@@ -1,6 +1,6 @@
 //! Tests `grammar/fortran.toml`. Each example must parse as its listed statement, no rule of the standards may be
-//! missing, and `docs/grammar.md` must be up to date. `CAMFORT_WRITE_DOCS=1 cargo test --test it grammar` regenerates
-//! that page.
+//! missing, and `docs/reference/grammar.md` must be up to date. `CAMFORT_WRITE_DOCS=1 cargo test --test it grammar`
+//! regenerates that page.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -201,7 +201,7 @@ fn table(forms: &[&Form]) -> String {
     text
 }
 
-/// The text of `docs/grammar.md`.
+/// The text of `docs/reference/grammar.md`.
 fn page(grammar: &Grammar) -> String {
     let order = |form: &&Form| {
         let digits = |character: char| character.is_ascii_digit();
@@ -234,11 +234,11 @@ fn page(grammar: &Grammar) -> String {
 
 #[test]
 fn the_page_in_docs_is_up_to_date() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/grammar.md");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/grammar.md");
     let page = page(&grammar());
     if std::env::var_os("CAMFORT_WRITE_DOCS").is_some() {
         std::fs::write(&path, &page).expect("docs/ is there");
     }
     let there = std::fs::read_to_string(&path).unwrap_or_default();
-    assert!(there == page, "docs/grammar.md is old; `CAMFORT_WRITE_DOCS=1 cargo test --test it grammar` makes it anew");
+    assert!(there == page, "the page is old; `CAMFORT_WRITE_DOCS=1 cargo test --test it grammar` regenerates it");
 }

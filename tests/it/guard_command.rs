@@ -155,7 +155,7 @@ fn the_document_names_arrays_and_classes_of_uses_as_its_schema_says() {
     let folder = repository();
     let document = folder.run(&["guard", "--base", "v1", "--format", "json", "-v", "."]).output;
     let document: serde_json::Value = serde_json::from_str(&document).expect("it is JSON");
-    let schema = fs::read_to_string(crate::common::root().join("docs/guard.schema.json")).expect("it is there");
+    let schema = fs::read_to_string(crate::common::root().join("docs/schemas/guard.schema.json")).expect("it is there");
     let schema = serde_json::from_str(&schema).expect("it is JSON");
     let validator = jsonschema::validator_for(&schema).expect("it is a schema");
     let errors: Vec<String> = validator.iter_errors(&document).map(|error| error.to_string()).collect();

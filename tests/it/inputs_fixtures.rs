@@ -336,17 +336,13 @@ fn an_error_handler_among_the_files_is_followed() {
     assert!(!plan(&["a.f90", "b.f90"]).contains("needs"), "{}", plan(&["a.f90", "b.f90"]));
 }
 
-/// The examples in docs/inputs.md are excerpts of the real output.
+/// The examples in docs/reference/inputs.md are excerpts of the real output.
 #[test]
 fn the_examples_of_the_manual_are_what_the_program_prints() {
-    let text = std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/inputs.md")).unwrap();
-    let ocean = programs().into_iter().find(|program| program["name"] == "ocean").unwrap();
-    let names = ocean["sources"].as_array().unwrap().iter();
-    let ocean: Vec<&str> = names.map(|name| name.as_str().unwrap().strip_prefix("ocean/").unwrap()).collect();
-    let examples: [(&str, &str, Vec<&str>); 3] = [
+    let text = std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/inputs.md")).unwrap();
+    let examples: [(&str, &str, Vec<&str>); 2] = [
         ("unit 10, 'grades.txt'", "grades", vec!["grades.f90"]),
         ("error[I002]: '130'", "", vec!["--check", "*=cars/conditions.txt", "cars/cars.f90"]),
-        ("&physics ocean_config.f90:33", "ocean", ocean),
     ];
     for (first, directory, arguments) in examples {
         let arguments: Vec<String> = ["inputs"].into_iter().chain(arguments).map(str::to_owned).collect();

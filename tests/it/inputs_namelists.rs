@@ -192,7 +192,7 @@ fn the_schema_has_types_defaults_and_comments() {
 
 #[test]
 fn the_examples_of_the_manual_are_what_the_program_prints() {
-    let page = std::fs::read_to_string(root().join("docs/namelists.md")).unwrap();
+    let page = std::fs::read_to_string(root().join("docs/how-to/namelists.md")).unwrap();
     let read = |name: &str| std::fs::read_to_string(root().join("tests/fixtures/inputs/harbour").join(name)).unwrap();
     let (settings, program, slips) = (read("settings.f90"), read("harbour.f90"), read("slips.nml"));
     let folder = Folder::with(&[("settings.f90", &settings), ("harbour.f90", &program), ("slips.nml", &slips)]);

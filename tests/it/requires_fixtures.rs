@@ -167,11 +167,11 @@ fn undecided_requirements_are_reported() {
     assert_eq!(listed["procedures"][0]["undecided"][0]["reason"], "too large");
 }
 
-/// Runs the examples in docs/requires.md. Each Fortran block is a file that its first line names, and each console
-/// block is a command with its output. Set `UPDATE_DOCS` to regenerate them.
+/// Runs the examples in docs/reference/requires.md. Each Fortran block is a file that its first line names, and each
+/// console block is a command with its output. Set `UPDATE_DOCS` to regenerate them.
 #[test]
 fn the_examples_of_the_manual_are_what_the_program_prints() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/requires.md");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/requires.md");
     let text = std::fs::read_to_string(&path).unwrap();
     let mut files: Vec<(String, String)> = Vec::new();
     let mut made = String::new();
@@ -194,7 +194,7 @@ fn the_examples_of_the_manual_are_what_the_program_prints() {
     if std::env::var_os("UPDATE_DOCS").is_some() {
         std::fs::write(&path, made).unwrap();
     } else {
-        assert!(made == text, "docs/requires.md is old; UPDATE_DOCS=1 makes it anew");
+        assert!(made == text, "docs/reference/requires.md is old; UPDATE_DOCS=1 makes it anew");
     }
 }
 

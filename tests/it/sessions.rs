@@ -1,6 +1,6 @@
-//! Runs the sessions that `docs/tutorial.md` and `docs/guard.md` show. A session starts from one source file, applies
-//! the changes in its `diff` blocks, and runs the commands in its `console` blocks, which must print the text shown.
-//! An `sh` block is one Git command. Git is needed.
+//! Runs the sessions that the documents and `tests/fixtures/sessions` show. A session starts from one source file,
+//! applies the changes in its `diff` blocks, and runs the commands in its `console` blocks, which must print the text
+//! shown. A `fortran` block is a further file that its first line names, and an `sh` block is one Git command.
 
 use std::fs;
 use std::path::Path;
@@ -49,6 +49,11 @@ fn run_session(session: &str, directory: &str, name: &str) -> usize {
         match language {
             "diff" => git(&folder, ".", &["apply", "--unidiff-zero", "-"], &text),
             "sh" => git(&folder, ".", &text.split_whitespace().skip(1).collect::<Vec<_>>(), ""),
+            "fortran" => {
+                let file =
+                    text.lines().next().and_then(|line| line.strip_prefix("! ")).expect("a comment names the file");
+                fs::write(folder.path(file), &text).expect("the folder is writable");
+            }
             "console" => {
                 for (command, expected) in commands(&text) {
                     let result = folder.run(&command.split_whitespace().collect::<Vec<_>>());
@@ -70,11 +75,22 @@ fn the_tutorial_shows_what_happens() {
 }
 
 #[test]
-fn the_page_on_guard_shows_what_happens() {
+fn the_readme_shows_what_happens() {
+    assert_eq!(run_session(&read("README.md"), "docs", "basin.f90"), 3);
+}
+
+#[test]
+fn the_guide_to_layouts_shows_what_happens() {
+    assert_eq!(run_session(&read("docs/how-to/layout.md"), "docs", "basin.f90"), 2);
+}
+
+#[test]
+fn guard_follows_each_kind_of_layout_change() {
     let mut count = 0;
-    for section in read("docs/guard.md").split("\n## ").filter(|section| section.contains("```diff")) {
-        let name = section.split("`corpus/").nth(1).and_then(|rest| rest.split('`').next());
-        count += run_session(section, "corpus", name.expect("a program is named"));
+    for section in read("tests/fixtures/sessions/guard.md").split("\n## ").filter(|section| section.contains("```diff"))
+    {
+        let name = section.split("`corpus/examples/").nth(1).and_then(|rest| rest.split('`').next());
+        count += run_session(section, "corpus/examples", name.expect("a program is named"));
     }
     assert!(count >= 9, "{count} commands");
 }

@@ -107,7 +107,7 @@ fn rows_add_up_and_percentages_are_of_the_same_whole() {
 #[test]
 fn the_document_is_as_its_schema_says() {
     let folder = two_packages();
-    let schema = fs::read_to_string(root().join("docs/survey.schema.json")).unwrap();
+    let schema = fs::read_to_string(root().join("docs/schemas/survey.schema.json")).unwrap();
     let schema: serde_json::Value = serde_json::from_str(&schema).unwrap();
     let ran = folder.run(&["survey", "--format", "json", "one", "two"]);
     let study: serde_json::Value = serde_json::from_str(&ran.output).unwrap();

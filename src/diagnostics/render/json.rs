@@ -1,5 +1,5 @@
-//! The JSON output. `docs/json.md` explains it. `docs/infer.schema.json` and `docs/check.schema.json` are generated
-//! from the record types here and in the analyses.
+//! The JSON output. `docs/reference/json.md` explains it. `docs/schemas/infer.schema.json` and
+//! `docs/schemas/check.schema.json` are generated from the record types here and in the analyses.
 //!
 //! The JSON Lines renderer shares these records. New fields may be added at any time. An incompatible change raises
 //! [`VERSION`].

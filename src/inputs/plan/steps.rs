@@ -327,6 +327,6 @@ mod tests {
 
     #[test]
     fn the_schema_is_documented() {
-        assert_made_from("inputs.schema.json", &schema_of::<Plan>());
+        assert_made_from("schemas/inputs.schema.json", &schema_of::<Plan>());
     }
 }

@@ -1,4 +1,5 @@
-//! The values that periodic and clamped indices have away from the edges of an array (docs/semantics.md, section 6).
+//! The values that periodic and clamped indices have away from the edges of an array (docs/reference/semantics.md,
+//! section 6).
 //!
 //! `mod(i - 2 + n, n) + 1` is *i - 1* except where it wraps around, and `min(i + 1, n)` is *i + 1* except at the edge.
 

@@ -1,5 +1,5 @@
-//! Attaches the specifications of a file to their statements, and resolves their region variables (docs/semantics.md,
-//! section 1).
+//! Attaches the specifications of a file to their statements, and resolves their region variables
+//! (docs/reference/semantics.md, section 1).
 //!
 //! A *group* is a sequence of specification comments above one statement. Each of them is *attached* to that statement.
 //! Entry point: [`specifications`]; result: [`Specifications`], with findings for malformed and unattached comments.

@@ -56,7 +56,7 @@ pub struct CheckInput<'s> {
     /// The inferred specifications.
     pub inference: &'s Inference,
     /// Whether to reproduce the behaviour of the paper and of CamFort, without the extensions in section 6 of
-    /// docs/semantics.md.
+    /// docs/reference/semantics.md.
     pub paper: bool,
 }
 

@@ -1,4 +1,4 @@
-//! Checks every specification of a file against the code below it (docs/semantics.md, section 3).
+//! Checks every specification of a file against the code below it (docs/reference/semantics.md, section 3).
 //!
 //! - A *claim* is the part of a specification that describes one array. All claims of a group on one array are checked
 //!   together.

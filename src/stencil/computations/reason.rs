@@ -1,6 +1,6 @@
 //! The reasons why the reads of an array cannot be described.
 
-/// Why an array gets no specification (docs/semantics.md, section 5).
+/// Why an array gets no specification (docs/reference/semantics.md, section 5).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Reason {
     /// One of the reads has only absolute indices, such as `a(1,n)`, so the set of offsets is unconstrained.

@@ -40,7 +40,7 @@ struct GuardFinding<'d> {
 
 #[test]
 fn the_documented_schema_is_that_of_the_records() {
-    assert_made_from("guard.schema.json", &schema_of::<GuardDocument<'_>>());
+    assert_made_from("schemas/guard.schema.json", &schema_of::<GuardDocument<'_>>());
 }
 
 fn snapshot(files: &[(&str, &str)]) -> Snapshot {

@@ -1,5 +1,5 @@
-//! The classes into which the survey sorts array computations (paper, section 2.1). `docs/survey.md` defines each class
-//! with an example.
+//! The classes into which the survey sorts array computations (paper, section 2.1). `docs/reference/survey.md` defines
+//! each class with an example.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,5 +1,5 @@
 //! Origins other than DO variables: index lists, the arguments of point procedures, and boundary rows
-//! (docs/semantics.md, section 7).
+//! (docs/reference/semantics.md, section 7).
 //!
 //! In `d(m,j) = f(m-1,j)`, the subscript `m-1` is both a fixed index and the offset -1 from the assigned row. Both
 //! *interpretations* are true. `infer` chooses one by a heuristic, but `check` takes the one that the specification

@@ -1,4 +1,4 @@
-//! Prints survey results as one JSON document (`docs/survey.schema.json`).
+//! Prints survey results as one JSON document (`docs/schemas/survey.schema.json`).
 
 #[cfg(test)]
 use schemars::JsonSchema;
@@ -49,6 +49,6 @@ mod tests {
 
     #[test]
     fn the_documented_schema_is_that_of_the_records() {
-        assert_made_from("survey.schema.json", &schema_of::<StudyDocument<'static>>());
+        assert_made_from("schemas/survey.schema.json", &schema_of::<StudyDocument<'static>>());
     }
 }
