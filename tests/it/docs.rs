@@ -41,7 +41,7 @@ fn between<'a>(text: &'a str, open: &str, close: &str) -> Vec<&'a str> {
 
 /// Returns the words, without surrounding punctuation.
 fn words(prose: &str) -> Vec<&str> {
-    let is_mark = |c: char| c.is_whitespace() || "`'\"()[]<>,;:|".contains(c);
+    let is_mark = |c: char| c.is_whitespace() || "`'\"()[]<>,;:|#".contains(c);
     prose.split(is_mark).map(|word| word.trim_end_matches('.')).collect()
 }
 

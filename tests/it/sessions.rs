@@ -1,4 +1,4 @@
-//! Runs the sessions that the documents and `tests/fixtures/sessions` show. A session starts from one source file,
+//! Runs the sessions that the documents and `tests/sessions` show. A session starts from one source file,
 //! applies the changes in its `diff` blocks, and runs the commands in its `console` blocks, which must print the text
 //! shown. A `fortran` block is a further file that its first line names, and an `sh` block is one Git command.
 
@@ -87,8 +87,7 @@ fn the_guide_to_layouts_shows_what_happens() {
 #[test]
 fn guard_follows_each_kind_of_layout_change() {
     let mut count = 0;
-    for section in read("tests/fixtures/sessions/guard.md").split("\n## ").filter(|section| section.contains("```diff"))
-    {
+    for section in read("tests/sessions/guard.md").split("\n## ").filter(|section| section.contains("```diff")) {
         let name = section.split("`corpus/examples/").nth(1).and_then(|rest| rest.split('`').next());
         count += run_session(section, "corpus/examples", name.expect("a program is named"));
     }
