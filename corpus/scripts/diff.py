@@ -76,7 +76,7 @@ def run(binary, command, folder, jobs):
 
 
 def results_of(document):
-    """Yields the results in a JSON document of camfort-rs (docs/json.md)."""
+    """Yields the results in a JSON document of camfort-rs (docs/reference/json.md)."""
     for finding in document["findings"]:
         blamed = tuple(location(finding | mark) for mark in finding.get("related", []) if mark["toBlame"])
         yield Result(finding["code"], *location(finding), finding["severity"], finding["message"], blamed)
