@@ -25,7 +25,7 @@ pub(super) const CHECK_EXAMPLES: &str = "\
 Examples:
   camfort-rs check src/                         check every specification
   camfort-rs check --require nontrivial src/    also report missing specifications
-  camfort-rs check --diff --unsafe-fixes a.f90  show replacements for the wrong specifications
+  camfort-rs check --diff --fix-specs a.f90     show replacements for the wrong specifications
   camfort-rs check --since main src/            report only the findings that this branch added
   camfort-rs check --baseline known.txt src/    hide known findings (see --write-baseline)
   camfort-rs check --format sarif src/          write findings for a code scanning service
@@ -49,9 +49,9 @@ pub(super) struct CheckArguments {
     pub diff: bool,
     /// With --fix or --diff, also replace specifications that contradict the code with inferred ones
     #[arg(long, requires = "mode")]
-    pub unsafe_fixes: bool,
+    pub fix_specs: bool,
     /// With --fix or --diff, also change the code where a finding suggests exactly one replacement; review the result
-    #[arg(long, requires = "mode", conflicts_with = "unsafe_fixes")]
+    #[arg(long, requires = "mode", conflicts_with = "fix_specs")]
     pub fix_code: bool,
     /// Also report array computations that have no specification: `all` of them, or only the `nontrivial` ones, which
     /// excludes those like `b(i) = a(i)` that need only `pointed` [default: nothing]
@@ -171,8 +171,8 @@ impl<C: FindingCommand> CheckTask<C> {
         output_settings.syntax.take_if(|_| mode == CheckMode::Edit(FixDestination::Filter));
         checker.adjust_output(&mut output_settings);
         let narrowing = arguments.narrowing.clone();
-        let extent = match (arguments.unsafe_fixes, arguments.fix_code) {
-            (true, _) => FixScope::Unsafe,
+        let extent = match (arguments.fix_specs, arguments.fix_code) {
+            (true, _) => FixScope::Specifications,
             (false, true) => FixScope::Code,
             (false, false) => FixScope::Safe,
         };
@@ -311,7 +311,7 @@ impl<C: FindingCommand> Task for CheckTask<C> {
         };
         let others = match summary.other_fixes {
             0 => String::new(),
-            count => format!("{} could be fixed with --unsafe-fixes", counted(count, "finding")),
+            count => format!("{} could be fixed with --fix-specs", counted(count, "finding")),
         };
         let mut lines = vec![self.checker.sentence(summary, &self.output_settings), others, edit_line];
         lines.retain(|line| !line.is_empty());

@@ -14,7 +14,7 @@ pub(super) enum FixScope {
     /// Safe changes to comments.
     Safe,
     /// All changes to comments.
-    Unsafe,
+    Specifications,
     /// Safe changes to comments, and repairs of the code.
     Code,
 }
@@ -46,7 +46,7 @@ impl FileFixes {
         let in_code = without_new_errors(view, &proposed, check);
         repairs.retain(|line, _| in_code.binary_search_by_key(line, |change| change.first_line).is_ok());
         let of_finding = |finding: &Finding| match (&finding.fix, extent) {
-            (Some(fix), FixScope::Unsafe) => Some(fix.changes.clone()),
+            (Some(fix), FixScope::Specifications) => Some(fix.changes.clone()),
             (Some(fix), FixScope::Safe | FixScope::Code) => fix.safe_changes.clone(),
             (None, _) => None,
         };

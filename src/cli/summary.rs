@@ -15,7 +15,7 @@ pub(super) struct Summary<C> {
     pub coverage: Coverage,
     /// Files that were changed, or would be.
     pub changed_files: usize,
-    /// Findings that only `--unsafe-fixes` would remove.
+    /// Findings that only `--fix-specs` would remove.
     pub other_fixes: usize,
     /// The counts of findings. They are empty in the summary of a single file, because duplicates from different files
     /// are removed only when the output document is assembled.

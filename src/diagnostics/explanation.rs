@@ -48,7 +48,7 @@ fn fix(rule: &Rule) -> String {
     } else if rule.is_fix_safe || !rule.is_reported_by("check") {
         "--fix"
     } else {
-        "--fix --unsafe-fixes"
+        "--fix --fix-specs"
     };
     format!("\n**Fix** (`{option}`). {description}.\n")
 }

@@ -180,7 +180,7 @@ fn a_specification_is_not_rewritten_for_one_configuration() {
     let comment = "    != stencil readOnce, backward(depth=1, dim=1, nonpointed) :: a\n";
     let text = SCHEMES.replace("    b(i)", &format!("{comment}    b(i)"));
     let folder = Folder::with(&[("s.F90", &text), ("smooth.h", "")]);
-    let ran = folder.run(&["check", "--fix", "--unsafe-fixes"]);
+    let ran = folder.run(&["check", "--fix", "--fix-specs"]);
     assert!(ran.status == 1 && ran.output.contains("when AHEAD is defined"), "{}", ran.output);
     assert_eq!(folder.text("s.F90"), text);
 }

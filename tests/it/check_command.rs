@@ -59,15 +59,15 @@ fn every_solver_gives_the_same_answer() {
 #[test]
 fn fixing_shows_the_change_and_makes_it() {
     let folder = Folder::with(&[("wrong.f90", &specified(WRONG))]);
-    let shown = folder.run(&["check", "--diff", "--unsafe-fixes", "wrong.f90"]);
+    let shown = folder.run(&["check", "--diff", "--fix-specs", "wrong.f90"]);
     assert_eq!(shown.status, 1);
     assert!(shown.output.contains(&format!("-    {WRONG}\n+    {RIGHT}\n")), "{}", shown.output);
     assert!(shown.notes.contains("error[S010]") && shown.notes.ends_with("1 file would be fixed\n"), "{}", shown.notes);
     assert_eq!(folder.text("wrong.f90"), specified(WRONG));
-    let fixed = folder.run(&["check", "--fix", "--unsafe-fixes", "wrong.f90"]);
+    let fixed = folder.run(&["check", "--fix", "--fix-specs", "wrong.f90"]);
     assert_eq!((fixed.status, fixed.output.as_str()), (0, shown.output.as_str()));
     assert_eq!(folder.text("wrong.f90"), specified(RIGHT));
-    let again = folder.run(&["check", "--fix", "--unsafe-fixes", "wrong.f90"]);
+    let again = folder.run(&["check", "--fix", "--fix-specs", "wrong.f90"]);
     assert_eq!((again.status, again.output.as_str()), (0, ""));
     assert!(again.notes.ends_with("nothing to fix\n"));
 }
@@ -80,7 +80,7 @@ fn fixing_changes_no_more_than_the_comments() {
     let latin = |text: &str| text.chars().map(|character| character as u8).collect::<Vec<u8>>();
     let folder = Folder::with(&[]);
     fs::write(folder.path("a.f"), latin(original)).unwrap();
-    assert_eq!(folder.run(&["check", "--fix", "--unsafe-fixes", "--format", "json", "a.f"]).status, 0);
+    assert_eq!(folder.run(&["check", "--fix", "--fix-specs", "--format", "json", "a.f"]).status, 0);
     let fixed = fs::read(folder.path("a.f")).unwrap();
     let right = "c= stencil readOnce, backward(depth=1, dim=1, nonpointed) :: a";
     let expected = original.replace("c= stencil &\r\nc= & readOnce, pointed(dim=1) :: a", right);
@@ -92,13 +92,13 @@ fn only_safe_fixes_are_applied_by_default() {
     let text = specified("!= stencil readOnce, reflexive(dim=1) :: a");
     let folder = Folder::with(&[("a.f90", &text), ("b.f90", &specified("!= stencil backward(depth=1, dim=1) :: a"))]);
     let ran = folder.run(&["check", "--fix", "."]);
-    assert!(ran.notes.ends_with("2 findings could be fixed with --unsafe-fixes\n1 file fixed\n"), "{}", ran.notes);
+    assert!(ran.notes.ends_with("2 findings could be fixed with --fix-specs\n1 file fixed\n"), "{}", ran.notes);
     // Only the safe part of a comment's fixes is applied.
     assert_eq!(folder.text("a.f90"), specified("!= stencil readOnce, pointed(dim=1) :: a"));
     // A missing `readOnce` may mean that the code should read an element twice.
     assert_eq!(folder.text("b.f90"), specified("!= stencil backward(depth=1, dim=1) :: a"));
-    assert_eq!(folder.run(&["check", "--unsafe-fixes", "."]).status, 2);
-    assert_eq!(folder.run(&["check", "--fix", "--unsafe-fixes", "."]).status, 0);
+    assert_eq!(folder.run(&["check", "--fix-specs", "."]).status, 2);
+    assert_eq!(folder.run(&["check", "--fix", "--fix-specs", "."]).status, 0);
     assert_eq!(folder.text("a.f90"), specified(RIGHT));
 }
 
@@ -128,7 +128,7 @@ fn each_fix_is_as_small_as_it_can_be() {
             "subroutine s(a, c, b, n)\n  integer :: n, i\n  real :: a(n), c(n), b(n)\n  do i = 2, n - 1\n{comments}    {statement}\n  end do\nend subroutine\n"
         );
         let folder = Folder::with(&[("a.f90", &text)]);
-        folder.run(&["check", "--fix", "--unsafe-fixes", "-q", "--format", "json", "a.f90"]);
+        folder.run(&["check", "--fix", "--fix-specs", "-q", "--format", "json", "a.f90"]);
         assert_eq!(folder.run(&["check", "a.f90"]).status, 0, "{}", folder.text("a.f90"));
         let after = folder.text("a.f90");
         let (start, end) = (after.find("n - 1\n").unwrap() + 6, after.find(&format!("    {statement}")).unwrap());
@@ -216,7 +216,7 @@ fn missing_specifications_are_inserted_in_order() {
         assert_eq!(folder.run(command).status, 0, "{group}");
         folder.text("a.f90")
     };
-    let fix = ["check", "--require", "all", "--fix", "--unsafe-fixes", "a.f90"];
+    let fix = ["check", "--require", "all", "--fix", "--fix-specs", "a.f90"];
     let (c, d) = ("!= stencil readOnce, pointed(dim=1) :: c\n", "!= stencil readOnce, pointed(dim=1) :: d\n");
     for group in [d.to_owned(), format!("{d}{c}")] {
         assert_eq!(after(&group, &fix), after("", &["infer", "a.f90"]), "{group}");
@@ -234,7 +234,7 @@ fn missing_specifications_are_inserted_in_order() {
     }
     // The fix for another finding must not move a specification into a preprocessor branch either.
     let wrong = format!("{d}#ifndef X\n{}#endif\n", c.replace(":: c", ":: a"));
-    let fixed = after(&wrong, &["check", "--fix", "--unsafe-fixes", "a.f90"]);
+    let fixed = after(&wrong, &["check", "--fix", "--fix-specs", "a.f90"]);
     assert!(fixed.contains(&format!("{d}#ifndef X\n!= stencil readOnce, backward")), "{fixed}");
 }
 
@@ -250,7 +250,7 @@ fn the_variable_of_a_loop_is_spelt_as_in_the_source() {
 fn line_numbers_are_not_part_of_the_program() {
     let text = specified(WRONG).replace("end subroutine", "  if (n < 0) call fail(__LINE__)\nend subroutine");
     let folder = Folder::with(&[("a.F90", &text), ("b.F90", &text.replace(&format!("    {WRONG}\n"), ""))]);
-    assert_eq!(folder.run(&["check", "--fix", "--unsafe-fixes", "a.F90"]).status, 0);
+    assert_eq!(folder.run(&["check", "--fix", "--fix-specs", "a.F90"]).status, 0);
     assert_eq!(folder.run(&["infer", "b.F90"]).status, 0);
     assert_eq!(folder.text("b.F90"), folder.text("a.F90"));
 }
@@ -275,11 +275,10 @@ fn an_inactive_branch_of_an_included_file_is_reported_once() {
 #[test]
 fn standard_input_is_filtered() {
     let folder = Folder::with(&[]);
-    let fixed = folder
-        .run_with_input(&["check", "--fix", "--unsafe-fixes", "-", "--stdin-filename", "a.f90"], &specified(WRONG));
+    let fixed =
+        folder.run_with_input(&["check", "--fix", "--fix-specs", "-", "--stdin-filename", "a.f90"], &specified(WRONG));
     assert_eq!((fixed.status, fixed.output), (0, specified(RIGHT)));
-    let unchanged =
-        folder.run_with_input(&["check", "--fix", "--unsafe-fixes", "-", "--stdin-filename", "a.f90"], KERNEL);
+    let unchanged = folder.run_with_input(&["check", "--fix", "--fix-specs", "-", "--stdin-filename", "a.f90"], KERNEL);
     assert_eq!((unchanged.status, unchanged.output.as_str()), (0, KERNEL));
     assert_eq!(folder.run_with_input(&["check", "--fix", "--format", "json", "-"], KERNEL).status, 2);
     let checked = folder.run_with_input(&["check", "-", "--stdin-filename", "a.f90"], &specified(WRONG));
@@ -331,7 +330,7 @@ fn unwritable_files_are_reported_and_left_unchanged() {
     let mut permissions = fs::metadata(folder.path("a.f90")).unwrap().permissions();
     permissions.set_readonly(true);
     fs::set_permissions(folder.path("a.f90"), permissions).unwrap();
-    let ran = folder.run(&["check", "--fix", "--unsafe-fixes", "."]);
+    let ran = folder.run(&["check", "--fix", "--fix-specs", "."]);
     assert!(ran.status == 2 && ran.notes.contains("a.f90"), "{}", ran.notes);
     // A change that was not made is not reported.
     assert!(ran.output.contains("+++ b/b.f90") && !ran.output.contains("+++ b/a.f90"), "{}", ran.output);
@@ -344,7 +343,7 @@ fn fixed_with(comments: &str, statement: &str, config: &str) -> String {
     let before = "subroutine s(a, b, n)\n  integer :: n, i\n  real :: a(n), b(n)\n  do i = 2, n - 1\n";
     let following = format!("{statement}\n  end do\nend subroutine\n");
     let folder = Folder::with(&[("a.f90", &format!("{before}{comments}{following}")), ("camfort.toml", config)]);
-    let ran = folder.run(&["check", "--fix", "--unsafe-fixes", "-q", "--format", "json", "a.f90"]);
+    let ran = folder.run(&["check", "--fix", "--fix-specs", "-q", "--format", "json", "a.f90"]);
     assert!(ran.status < 2, "{}", ran.notes);
     let after = folder.text("a.f90");
     after.strip_prefix(before).and_then(|rest| rest.strip_suffix(&following)).unwrap().to_owned()
@@ -564,7 +563,7 @@ fn lines_may_end_with_a_carriage_return() {
         let folder = Folder::with(&[("a.f90", &text(WRONG))]);
         let ran = folder.run(&["check", "--format", "concise", "a.f90"]);
         assert!(ran.output.starts_with("a.f90:6:5: S010"), "{}", ran.output);
-        assert_eq!(folder.run(&["check", "--fix", "--unsafe-fixes", "-q", "--format", "json", "a.f90"]).status, 0);
+        assert_eq!(folder.run(&["check", "--fix", "--fix-specs", "-q", "--format", "json", "a.f90"]).status, 0);
         assert_eq!(folder.text("a.f90"), text(RIGHT));
         let bare = KERNEL.replace('\n', end);
         let folder = Folder::with(&[("a.f90", &bare)]);
@@ -584,7 +583,7 @@ fn a_comment_that_is_replaced_joins_its_equal_however_it_was_worded() {
         |comments: &str| format!("real a(9), b(9), z(9)\ndo i = 1, 9\n{comments}b(i) = a(i) + z(i)\nend do\nend\n");
     let wrong = "!= stencil readOnce, pointed(dim=1) :: z\n!= stencil readOnce, forward(depth=1,dim=1) :: a\n";
     let folder = Folder::with(&[("a.f90", &text(wrong))]);
-    assert_eq!(folder.run(&["check", "--fix", "--unsafe-fixes", "a.f90"]).status, 0);
+    assert_eq!(folder.run(&["check", "--fix", "--fix-specs", "a.f90"]).status, 0);
     assert_eq!(folder.text("a.f90"), text("!= stencil readOnce, pointed(dim=1) :: a, z\n"));
 }
 

@@ -317,7 +317,7 @@ fn rules_have_other_severities_in_some_files() {
     assert!(ran.output.starts_with("./a.f90:6:5: S010 warning"), "{}", ran.output);
     assert!(settings(&folder, &["."]).contains("rules = { \"region-differs\" = \"off\" }"));
     // A rule that is turned off is not fixed either.
-    folder.run(&["check", "--fix", "--unsafe-fixes", "."]);
+    folder.run(&["check", "--fix", "--fix-specs", "."]);
     assert_eq!(folder.text("old/a.f90"), wrong);
     assert_ne!(folder.text("a.f90"), wrong);
 }

@@ -93,7 +93,7 @@ fn a_specification_chooses_its_origins() {
 fn a_wrong_specification_is_replaced_by_the_one_that_infer_writes() {
     let wrong = procedure("!= stencil readOnce, forward(depth=1, dim=2) :: f\nd(m,j) = f(m-1,j)");
     let folder = Folder::with(&[("a.f90", &wrong)]);
-    folder.run(&["check", "--fix", "--unsafe-fixes"]);
+    folder.run(&["check", "--fix", "--fix-specs"]);
     assert_eq!(folder.text("a.f90"), annotated(&procedure("d(m,j) = f(m-1,j)")));
 }
 
