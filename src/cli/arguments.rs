@@ -38,8 +38,9 @@ pub(super) struct PathArguments {
 /// The arguments that exclude files.
 #[derive(Args, Clone, Debug, Default)]
 pub(super) struct ExcludeArguments {
-    /// Skip matching files when searching directories: a name (`*_old.f90`, `vendor`) or a path (`src/gen/**`);
-    /// repeatable
+    /// Skip matching files when searching directories; repeatable
+    ///
+    /// GLOB is a name (`*_old.f90`, `vendor`) or a path (`src/gen/**`).
     #[arg(long = "exclude", value_name = "GLOB", help_heading = "Files")]
     pub globs: Vec<String>,
 }
@@ -114,16 +115,12 @@ pub(super) struct SourceArguments {
     pub allow_commands: bool,
 }
 
-/// The values of `--format`, as help shows them.
-pub(super) const FORMATS: &str = "full|concise|json|jsonl|sarif|github|gitlab|junit|rdjsonl|html";
-
 /// The arguments that control the output.
 #[derive(Args, Debug)]
 #[command(next_help_heading = "Output")]
 pub(super) struct OutputArguments {
-    /// Set the output format: `full`, `concise` and `html` are for reading, `json` and `jsonl` contain all results, and
-    /// the others contain the findings for code review services [default: full]
-    #[arg(long, value_parser = Format::parser(), hide_possible_values = true, value_name = FORMATS)]
+    /// Set the output format [default: full]
+    #[arg(long, value_parser = Format::parser(), value_name = "FORMAT")]
     pub format: Option<Format>,
     /// End with the number of findings per rule; `infer` adds the share of fully specified computations and the reasons
     /// for missing specifications, and `shapes` adds the number of array checks, grouped by their result

@@ -5,10 +5,7 @@ use std::path::{Path, PathBuf};
 use camfort_diagnostics::paths;
 use camfort_project::workspace::{BuildDescription, SourceRoots};
 
-use super::config::MANIFEST_NAME;
-
-/// The value of `--compile-commands` that turns off the search for a compilation database.
-pub(super) const NO_DATABASE: &str = "none";
+use super::config::{MANIFEST_NAME, NO_FILE};
 
 /// Reads the `fpm.toml` and the `compile_commands.json` of each of the `directories`. If the user named a `database`,
 /// it is used instead of searching for one. Files found by searching are read only if they lie within the `roots`.
@@ -34,7 +31,7 @@ pub(super) fn describe(
             build.add_database(&found)?;
         }
     }
-    if let Some(named) = database.filter(|&path| path != Path::new(NO_DATABASE)) {
+    if let Some(named) = database.filter(|&path| path != Path::new(NO_FILE)) {
         build.add_database(named)?;
     }
     Ok(build)

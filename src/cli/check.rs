@@ -41,21 +41,22 @@ pub(super) struct CheckArguments {
     #[command(flatten)]
     pub paths: PathArguments,
 
-    /// Apply the safe fixes to comments, show the changes, and report the remaining findings
-    #[arg(long, group = "mode", conflicts_with = "write_baseline")]
+    /// Apply fixes; by default, only safe changes to comments
+    #[arg(long, group = "mode", conflicts_with_all = ["write_baseline", "staged"])]
     pub fix: bool,
-    /// Print the changes of --fix as a unified diff, without modifying any file
+    /// Show the fixes as a diff, without modifying any file
     #[arg(long, group = "mode", conflicts_with = "write_baseline")]
     pub diff: bool,
-    /// With --fix or --diff, also replace specifications that contradict the code with inferred ones
-    #[arg(long, requires = "mode")]
-    pub fix_specs: bool,
-    /// With --fix or --diff, also change the code where a finding suggests exactly one replacement; review the result
+    /// With --fix or --diff, also correct the code where a finding suggests exactly one replacement; review the result
     #[arg(long, requires = "mode", conflicts_with = "fix_specs")]
     pub fix_code: bool,
+    /// With --fix or --diff, trust the code and also replace the specifications that contradict it
+    #[arg(long, requires = "mode")]
+    pub fix_specs: bool,
     /// Also report array computations that have no specification: `all` of them, or only the `nontrivial` ones, which
     /// excludes those like `b(i) = a(i)` that need only `pointed` [default: nothing]
     #[arg(long, value_parser = Require::parser(), value_name = "nontrivial|all", hide_possible_values = true)]
+    #[arg(hide_short_help = true)]
     pub require: Option<Require>,
 
     #[command(flatten)]
@@ -292,8 +293,8 @@ impl<C: FindingCommand> Task for CheckTask<C> {
         outcome
     }
 
-    fn narrowing(&self) -> NarrowingArguments {
-        self.narrowing.clone()
+    fn narrowing(&self) -> Option<&NarrowingArguments> {
+        Some(&self.narrowing)
     }
 
     fn output_settings(&self) -> &OutputSettings {
@@ -305,6 +306,9 @@ impl<C: FindingCommand> Task for CheckTask<C> {
         let edit_line = match self.mode {
             CheckMode::Report | CheckMode::Edit(FixDestination::Filter) => String::new(),
             CheckMode::Edit(_) if summary.changed_files == 0 && failed => String::new(),
+            CheckMode::Edit(_) if summary.changed_files == 0 && self.extent == FixScope::Safe => {
+                "nothing to fix safely in comments; --fix-code also corrects the code".to_owned()
+            }
             CheckMode::Edit(_) if summary.changed_files == 0 => "nothing to fix".to_owned(),
             CheckMode::Edit(FixDestination::InPlace) => format!("{files} fixed"),
             CheckMode::Edit(FixDestination::Diff) => format!("{files} would be fixed"),
@@ -330,8 +334,9 @@ pub(super) fn run_checker<C: FindingCommand>(
     checker: impl FnOnce(&Settings) -> C,
     terminal: &mut Terminal,
 ) -> anyhow::Result<Exit> {
-    let CheckArguments { paths, source, output_options, .. } = arguments;
-    let flags = Flags { require: arguments.require, ..run::flags(paths, source, output_options) };
+    let CheckArguments { paths, source, output_options, require, narrowing, .. } = arguments;
+    let flags =
+        Flags { require: *require, baseline: narrowing.baseline.clone(), ..run::flags(paths, source, output_options) };
     let settings = run::settings(flags, paths, source)?;
     let plan = CheckTask::new(checker(&settings), arguments, &settings)?;
     run::run(&plan, settings, paths, output_options, false, terminal)

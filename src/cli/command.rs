@@ -27,7 +27,7 @@ pub(super) struct Arguments {
     pub command: Command,
 }
 
-/// The commands. The hidden ones are the names that CamFort gives them.
+/// The commands. The hidden ones are the names that CamFort gives them, and [`super::help`] groups the others.
 #[derive(Subcommand, Debug)]
 pub(super) enum Command {
     /// Find array bugs, with no annotations or configuration
@@ -67,12 +67,10 @@ pub(super) enum Command {
         after_help = SURVEY_EXAMPLES,
         args_conflicts_with_subcommands = true,
         subcommand_negates_reqs = true,
-        disable_help_subcommand = true,
-        // A survey uses no solver.
-        mut_arg("solver", |solver| solver.hide(true))
+        disable_help_subcommand = true
     )]
     Survey(SurveyArguments),
-    /// Find shape mismatches, out-of-bounds subscripts and array arguments that are too small
+    /// Find shape mismatches, out-of-bounds subscripts and undersized array arguments
     ///
     /// An error is a statement that fails whenever it is reached. A warning is a statement that is correct only if two
     /// extents are equal or an extent is 1. Findings that are probably harmless are notes. Of 50 errors and warnings on
@@ -80,7 +78,7 @@ pub(super) enum Command {
     /// The rules were tuned on these models, so expect more false findings on other code.
     #[command(after_help = SHAPES_EXAMPLES)]
     Shapes(ShapesArguments),
-    /// Show the conditions that arguments and settings must satisfy for the program not to stop
+    /// Show the conditions on arguments and settings that keep the program from stopping
     ///
     /// The analysis starts at each STOP, ERROR STOP and call that ends the program. It traces their conditions back
     /// through branches, loops and calls to the entry of each procedure. A call that stops the program whenever it is

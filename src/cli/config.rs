@@ -27,6 +27,8 @@ use crate::RULES;
 const OWN_NAME: &str = "camfort.toml";
 /// The manifest of the Fortran package manager, which has a section for other tools.
 pub(super) const MANIFEST_NAME: &str = "fpm.toml";
+/// The value that turns off a setting that names a file.
+pub(super) const NO_FILE: &str = "none";
 
 /// Severities of rules, by code or name.
 pub(super) type RuleTable = BTreeMap<Located<String>, Located<EnumValue<Level>>>;
@@ -57,6 +59,8 @@ pub(super) struct Config {
     /// Files and directories to skip when searching: a name at any depth, or a path.
     #[serde(deserialize_with = "list")]
     pub exclude: Option<Located<Vec<Located<String>>>>,
+    /// The file of known findings, which are not reported, or `none`. `--write-baseline` writes it.
+    pub baseline: Option<Located<PathBuf>>,
     /// The severity of rules, by code or name.
     #[cfg_attr(test, schemars(schema_with = "super::config_tests::rules_schema"))]
     pub rules: RuleTable,
@@ -256,6 +260,7 @@ impl Config {
             branches: self.branches.or(other.branches),
             max_configurations: self.max_configurations.or(other.max_configurations),
             exclude: self.exclude.or(other.exclude),
+            baseline: self.baseline.or(other.baseline),
             rules,
             require: self.require.or(other.require),
             solver: self.solver.or(other.solver),

@@ -180,8 +180,3 @@ fn the_nearest_word_is_named_if_there_is_one() {
     assert_eq!(hint("Forn", &known), "did you mean 'form'?");
     assert_eq!(hint("colour", &known), "expected one of form, format, fixed-line-length");
 }
-
-#[test]
-fn help_lists_the_formats_there_are() {
-    assert_eq!(super::arguments::FORMATS, names::<camfort_diagnostics::Format>().join("|"));
-}

@@ -19,6 +19,7 @@ pub(super) struct Flags {
     pub define: Vec<String>,
     pub undefine: Vec<String>,
     pub compile_commands: Option<PathBuf>,
+    pub baseline: Option<PathBuf>,
     pub primary_only: bool,
     pub isolated: bool,
     pub exclude: Vec<String>,

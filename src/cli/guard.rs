@@ -56,10 +56,10 @@ pub(super) struct GuardArguments {
     /// Record every array and its uses in a lock file, for a later comparison
     #[arg(long, value_name = "FILE", conflicts_with_all = ["base", "fix", "diff"])]
     pub save: Option<PathBuf>,
-    /// Update specification comments and region variables to the new layouts
+    /// Apply fixes; by default, only update specification comments to the new layouts
     #[arg(long, group = "mode")]
     pub fix: bool,
-    /// Print the changes of --fix as a unified diff, without modifying any file
+    /// Show the fixes as a diff, without modifying any file
     #[arg(long, group = "mode")]
     pub diff: bool,
     /// With --fix or --diff, also move and shift the subscripts of stale uses; review the result

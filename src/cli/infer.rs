@@ -43,8 +43,9 @@ pub(super) struct InferArguments {
     #[command(flatten)]
     pub paths: PathArguments,
 
-    /// Print the changes as a unified diff, without modifying any file; apply it with `patch -p1`, or with `patch -p1
-    /// -d /` if the paths are absolute or outside the working directory
+    /// Print the changes as a unified diff, without modifying any file
+    ///
+    /// Apply it with `patch -p1`, or with `patch -p1 -d /` if the paths are absolute or outside the working directory.
     #[arg(long, group = "mode")]
     pub diff: bool,
     /// List the specifications without modifying any file; for directories or several files, print only counts per
@@ -52,42 +53,42 @@ pub(super) struct InferArguments {
     #[arg(long, group = "mode")]
     pub report: bool,
     /// With --report, list the specifications even for directories or several files
-    #[arg(long, requires = "report")]
+    #[arg(long, requires = "report", hide_short_help = true)]
     pub list: bool,
     /// Write annotated copies of the files to DIR, under their relative paths, and leave the originals unchanged
-    #[arg(long, group = "mode", value_name = "DIR")]
+    #[arg(long, group = "mode", value_name = "DIR", hide_short_help = true)]
     pub output: Option<PathBuf>,
     /// Infer only in this procedure (`name` or `module::name`)
     #[arg(long, value_name = "NAME")]
     pub procedure: Option<String>,
     /// Infer only for the statements in these lines; requires a single file
-    #[arg(long, value_name = "A-B", value_parser = lines)]
+    #[arg(long, value_name = "A-B", value_parser = lines, hide_short_help = true)]
     pub lines: Option<RangeInclusive<u32>>,
     /// Infer only for this array
-    #[arg(long, value_name = "NAME")]
+    #[arg(long, value_name = "NAME", hide_short_help = true)]
     pub array: Option<String>,
     /// Annotate every array computation, and not only the statements that read a neighbour; --paper implies this
     #[arg(long)]
     pub all: bool,
     /// Omit specifications that use only `pointed`, such as the one for `c` in `b(i) = c(i)*a(i+1)`
-    #[arg(long)]
+    #[arg(long, hide_short_help = true)]
     pub nontrivial: bool,
     /// Also write `fixed` for a dimension in which all reads have a fixed subscript, such as the second dimension of
     /// `a(i,1) + a(i,2)`; by default, the specification omits that dimension
-    #[arg(long)]
+    #[arg(long, hide_short_help = true)]
     pub fixed: bool,
     /// Infer an `atMost` specification when the index of one dimension is unknown, as in `g(i,j,elem(e))`
-    #[arg(long)]
+    #[arg(long, hide_short_help = true)]
     pub partial_dimensions: bool,
     /// Also list the arrays that get no specification, each with the reason
     #[arg(long)]
     pub why: bool,
     /// Insert more than 1,000 lines without asking (the question appears only on a terminal)
-    #[arg(long, conflicts_with_all = ["diff", "report"])]
+    #[arg(long, conflicts_with_all = ["diff", "report"], hide_short_help = true)]
     pub yes: bool,
     /// Set the character that marks a comment as a specification, like the `=` in `!= stencil`; one of `=`, `!`, `>`
     /// or `<` [default: =]
-    #[arg(long, value_enum, value_name = "CHAR", hide_possible_values = true)]
+    #[arg(long, value_enum, value_name = "CHAR", hide_possible_values = true, hide_short_help = true)]
     pub marker: Option<MarkerArgument>,
 
     #[command(flatten)]

@@ -1,9 +1,12 @@
 //! `camfort-rs lint PATH…`: runs every rule family, and merges repeated findings.
 
+use std::collections::BTreeSet;
+
 use camfort_diagnostics::counts::counted;
+use camfort_diagnostics::render::quotation::printable;
 use camfort_diagnostics::{Finding, Format, Rule, Severity, rules};
 use camfort_project::analysis::Session;
-use camfort_project::workspace::FileView;
+use camfort_project::workspace::{Coverage, FileView};
 use camfort_stencil::CheckCounts;
 use clap::Args;
 
@@ -27,6 +30,13 @@ Examples:
   camfort-rs lint --baseline known.txt     hide known findings (--write-baseline writes the file)
 
 Exit status: 0 no error found, 1 an error in the code, 2 the run itself failed.";
+
+/// The maximum number of missing modules, and of missing include files, that the closing lines name.
+const MAX_NAMED: usize = 3;
+const LOST_WITH_MODULE: &str = "bounds, shapes, calls and undefined values (A, C, U) that depend on imported names
+  help: add the source of each missing module to the project or to the paths";
+const LOST_WITH_INCLUDE: &str = "undefined values (U) in the including procedures, and uses of the included names
+  help: name the directory of each include file with -I, and build generated files first";
 
 /// Arguments of `lint`.
 #[derive(Args, Debug)]
@@ -70,6 +80,7 @@ impl FindingCommand for Linter {
     }
 
     fn adjust_output(&self, settings: &mut OutputSettings) {
+        settings.output.levels.clone_from(&self.options.levels);
         settings.output.gaps.summarised.extend(&self.summarised_rules);
         if self.shows_notes || self.format.is_complete() {
             settings.output.lowest_severity = Severity::Note;
@@ -105,7 +116,18 @@ impl FindingCommand for Linter {
         if summary.counts.checked > 0 {
             result += &format!("; {} checked", counted(summary.counts.checked, "specification"));
         }
-        result
+        let Coverage { missing_modules, missing_includes, .. } = &summary.coverage;
+        lost_checks(missing_modules, LOST_WITH_MODULE) + &lost_checks(missing_includes, LOST_WITH_INCLUDE) + &result
+    }
+}
+
+/// Returns the lines that name some missing files or modules and their `consequence`, or nothing if none is missing.
+fn lost_checks(missing: &BTreeSet<String>, consequence: &str) -> String {
+    let names = Vec::from_iter(missing.iter().take(MAX_NAMED).map(|name| format!("'{}'", printable(name)))).join(", ");
+    match missing.len() {
+        0 => String::new(),
+        1..=MAX_NAMED => format!("not checked without {names}: {consequence}\n"),
+        count => format!("not checked without {names} and {} more: {consequence}\n", count - MAX_NAMED),
     }
 }
 

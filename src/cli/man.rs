@@ -5,11 +5,10 @@ use std::{fs, io};
 
 use anyhow::Context;
 use camfort_diagnostics::edit;
-use clap::CommandFactory;
 
 use super::Exit;
 use super::arguments::ManArguments;
-use super::command::Arguments;
+use super::help;
 
 /// Writes a man page for the program and a man page for each command.
 pub(super) fn run(arguments: &ManArguments) -> anyhow::Result<Exit> {
@@ -24,7 +23,7 @@ fn write_pages(directory: &Path) -> io::Result<()> {
     edit::refuse_escaping_links(directory)?;
     fs::create_dir_all(directory)?;
     let generated = tempfile::tempdir()?;
-    clap_mangen::generate_to(Arguments::command(), generated.path())?;
+    clap_mangen::generate_to(help::definition(), generated.path())?;
     for page in fs::read_dir(generated.path())? {
         let page = page?;
         edit::write_new(&directory.join(page.file_name()), &fs::read(page.path())?)?;

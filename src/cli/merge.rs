@@ -17,9 +17,9 @@ use camfort_project::workspace::{
 use globset::Glob;
 
 use super::arguments::{AnalysedBranches, Stops};
-use super::build::{self, NO_DATABASE};
+use super::build;
 use super::choices::Choice;
-use super::config::{Config, ConfigFile, FilesTable, RuleTable};
+use super::config::{Config, ConfigFile, FilesTable, NO_FILE, RuleTable};
 use super::config_values::{EnumValue, Located, RuleUrl, name, nearest};
 use super::flags::Flags;
 use crate::RULES;
@@ -248,6 +248,31 @@ impl SettingsMerge<'_> {
         if branches == AnalysedBranches::All { count } else { 0 }
     }
 
+    /// Merges a setting that names a file or is [`NO_FILE`]. A configuration file that was found by searching may only
+    /// name a file within the `roots`.
+    pub(super) fn path(
+        &mut self,
+        key: &str,
+        flag: Option<PathBuf>,
+        configured: Option<&Located<PathBuf>>,
+        roots: &SourceRoots,
+    ) -> anyhow::Result<Option<PathBuf>> {
+        let (path, from) = match (flag, configured.zip(self.file)) {
+            (None, None) => return Ok(None),
+            (Some(path), _) => (path, "command line".to_owned()),
+            (None, Some((placed, _))) if placed.value == Path::new(NO_FILE) => (NO_FILE.into(), self.place(placed)),
+            (None, Some((placed, file))) => {
+                let here = std::env::current_dir().unwrap_or_default();
+                let path = paths::below(&here, &file.directory.join(&placed.value));
+                let refusal = format!("this file is hidden or lies outside of the project: pass it to --{key}");
+                ensure!(file.is_choice(&placed.span) || roots.enclose(&path), self.error(placed, &refusal));
+                (path, self.place(placed))
+            }
+        };
+        self.write(key, string(&paths::text(&path)), from);
+        Ok(Some(path))
+    }
+
     /// Returns the build description, and the directories from which source may be read. The include paths of a
     /// compilation database are trusted like `-I` only if the user named the database.
     pub(super) fn build(
@@ -258,26 +283,16 @@ impl SettingsMerge<'_> {
         directory: &Path,
     ) -> anyhow::Result<(BuildDescription, SourceRoots)> {
         let roots = self.roots(named, flags, directory, Vec::new());
-        let (mut database, mut from, mut is_chosen) = (flags.compile_commands.clone(), "command line".to_owned(), true);
-        if let (None, Some(placed), Some(file)) = (&database, &config.compile_commands, self.file) {
-            let is_none = placed.value == Path::new(NO_DATABASE);
-            let path = paths::below(&std::env::current_dir().unwrap_or_default(), &directory.join(&placed.value));
-            is_chosen = file.is_choice(&placed.span);
-            if !is_none && !is_chosen && !roots.enclose(&path) {
-                return Err(self.error(
-                    placed,
-                    "this file is hidden or lies outside of the project: pass it to --compile-commands",
-                ));
-            }
-            (database, from) = (Some(if is_none { placed.value.clone() } else { path }), self.place(placed));
-        }
+        let configured = config.compile_commands.as_ref();
+        let database = self.path("compile-commands", flags.compile_commands.clone(), configured, &roots)?;
+        let is_chosen = flags.compile_commands.is_some()
+            || configured.zip(self.file).is_some_and(|(placed, file)| file.is_choice(&placed.span));
         let build = build::describe(&searched_directories(named, &roots, false), database.as_deref(), &roots)?;
         self.refused.extend(build.warnings.iter().cloned());
-        if let Some(path) = database.as_ref().or(build.databases.first()) {
-            let from = if database.is_some() { from } else { "found".to_owned() };
-            self.write("compile-commands", string(&paths::text(path)), from);
+        if let (None, Some(path)) = (&database, build.databases.first()) {
+            self.write("compile-commands", string(&paths::text(path)), "found".to_owned());
         }
-        let trusted = if database.is_some() && is_chosen { build.include_directories() } else { Vec::new() };
+        let trusted = if is_chosen { build.include_directories() } else { Vec::new() };
         Ok((build, self.roots(named, flags, directory, trusted)))
     }
 

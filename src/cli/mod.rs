@@ -23,6 +23,7 @@ mod explain;
 mod fixing;
 mod flags;
 mod guard;
+mod help;
 mod infer;
 mod inputs;
 mod lint;
@@ -45,9 +46,8 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 
 use camfort_diagnostics::render::quotation::printable;
-use clap::Parser;
 
-use command::{Arguments, Command};
+use command::Command;
 
 pub use exit::Exit;
 use infer::InferArguments;
@@ -61,12 +61,12 @@ pub use mimalloc::MiMalloc as Allocator;
 pub fn run(arguments: impl IntoIterator<Item = OsString>) -> Exit {
     let mut terminal = Terminal::new();
     let typed: Vec<OsString> = arguments.into_iter().collect();
-    let arguments = match Arguments::try_parse_from(&typed) {
+    let arguments = match help::parse(&typed) {
         Ok(arguments) => arguments,
         Err(error) => {
             // The message quotes the arguments, which a shell may have expanded from file names.
             let quotable = typed.iter().map(|argument| quotable(&argument.to_string_lossy()));
-            return answer(&Arguments::try_parse_from(quotable).err().unwrap_or(error), &mut terminal);
+            return answer(&help::parse(quotable).err().unwrap_or(error), &mut terminal);
         }
     };
     process::prepare();

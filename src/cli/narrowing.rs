@@ -10,47 +10,47 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
-use anyhow::Context;
+use anyhow::{Context, ensure};
 use camfort_diagnostics::baseline::{Baseline, KnownFinding};
 use camfort_diagnostics::counts::counted;
-use camfort_diagnostics::{Finding, Levels, edit};
+use camfort_diagnostics::{Finding, Levels, Rule, edit, paths};
 use camfort_project::analysis::{Analysis, Session};
 use camfort_project::workspace::revision::{self, Revision};
-use camfort_project::workspace::{FileView, files};
+use camfort_project::workspace::{FileView, digest, files};
 use camfort_source::SourceTexts;
 use clap::Args;
 
-use super::arguments::PathArguments;
 use super::since::BaseSession;
+use crate::RULES;
 
 /// The options that narrow a run to new findings.
-#[derive(Args, Clone, Debug, Default)]
+#[derive(Args, Clone, Debug)]
 #[command(next_help_heading = "Adoption")]
 pub(super) struct NarrowingArguments {
-    /// Ignore the findings that are listed in this file
-    #[arg(long, value_name = "FILE")]
+    /// Hide the known findings that are listed in this file
+    #[arg(long, value_name = "FILE|none")]
     pub baseline: Option<PathBuf>,
-    /// Write the findings to the file that --baseline names, and report nothing
-    #[arg(long, requires = "baseline", conflicts_with = "since")]
+    /// Record the findings in the baseline, and report nothing
+    #[arg(long, group = "narrowing")]
     pub write_baseline: bool,
-    /// Report only findings that are new since this git revision (a tag, a branch, `HEAD`) of the repository that
-    /// contains the first path
-    #[arg(long, value_name = "REV")]
+    /// Report only findings that are new since this git revision
+    ///
+    /// REV is a tag, a branch or a commit of the repository that contains the first path.
+    #[arg(long, value_name = "REV", group = "narrowing")]
     pub since: Option<String>,
-}
-
-impl NarrowingArguments {
-    /// Returns whether neither a baseline nor a revision is named.
-    pub(super) fn is_empty(&self) -> bool {
-        self.baseline.is_none() && self.since.is_none()
-    }
+    /// Report only findings that the changes staged in git introduce
+    #[arg(long, group = "narrowing", conflicts_with = "stdin_filename")]
+    pub staged: bool,
 }
 
 /// The baseline and the revision that a run is compared with.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct KnownFindings {
     baseline: Option<BaselineUse>,
-    revision: Option<Revision>,
+    /// The revision of `--since`, or `HEAD` with `--staged`.
+    pub revision: Option<Revision>,
+    /// The staged files, if the run analyses them instead of the work tree.
+    pub staged: Option<Revision>,
 }
 
 /// Removes the findings that a run of the analysis `A` must not report.
@@ -71,7 +71,7 @@ struct BaselineUse {
 
 #[derive(Debug, Default)]
 struct Found {
-    /// The analysed files, named as in the baseline.
+    /// The analysed files and their included files, named as in the baseline.
     files: BTreeSet<String>,
     /// The findings of the analysed files, both known and new.
     findings: BTreeSet<KnownFinding>,
@@ -88,32 +88,42 @@ impl<A: Analysis> FindingFilter<'_, A> {
     ) {
         self.levels.apply(findings);
         if let Some(baseline) = self.baseline {
-            baseline.apply(view.path(), view.all_texts(), findings);
+            baseline.apply(view.all_texts(), findings);
         }
         if let Some(base) = &self.base {
-            base.retain_new(view, findings, analyse);
+            base.retain_new(view, findings, |session, old_view| {
+                // Otherwise a known finding could also stand for a new one on an equal line.
+                let mut old = analyse(session, old_view);
+                self.baseline.iter().for_each(|baseline| baseline.known.remove_known(old_view.all_texts(), &mut old));
+                old
+            });
         }
     }
 }
 
 impl KnownFindings {
-    /// Reads the baseline and the revision that the arguments name.
+    /// Reads the baseline `file`, and the revisions that the arguments name.
     ///
     /// # Errors
     ///
     /// When the baseline or the revision can't be read.
-    pub(super) fn new(arguments: &NarrowingArguments, paths: &PathArguments) -> anyhow::Result<Self> {
-        let baseline = arguments.baseline.as_deref().map(|file| BaselineUse::open(file, arguments.write_baseline));
-        let named = paths.named();
+    pub(super) fn new(arguments: &NarrowingArguments, file: Option<&Path>, named: &[PathBuf]) -> anyhow::Result<Self> {
+        let NarrowingArguments { write_baseline, ref since, staged, .. } = *arguments;
+        ensure!(file.is_some() || !write_baseline, "--write-baseline needs --baseline, or `baseline` in camfort.toml");
         let first = named.first().map_or(Path::new("."), PathBuf::as_path);
-        let read = |name| revision::read(name, first).with_context(|| format!("--since '{name}'"));
-        let revision = arguments.since.as_deref().map(read);
-        Ok(KnownFindings { baseline: baseline.transpose()?, revision: revision.transpose()? })
+        let read = |name| revision::read_base(name, first).with_context(|| format!("cannot compare with '{name}'"));
+        Ok(KnownFindings {
+            baseline: file.map(|file| BaselineUse::open(file, write_baseline)).transpose()?,
+            revision: since.as_deref().or(staged.then_some("HEAD")).map(read).transpose()?,
+            staged: staged.then(|| revision::read_staged(first)).transpose()?,
+        })
     }
 
-    /// Returns the revision of `--since`.
-    pub(super) fn revision(&self) -> Option<&Revision> {
-        self.revision.as_ref()
+    /// Returns a hash of the known findings for the cache, or `None` if the run must not be replayed.
+    pub(super) fn digest(&self) -> Option<u128> {
+        let baseline = self.baseline.as_ref();
+        let is_repeatable = self.revision.is_none() && baseline.is_none_or(|baseline| !baseline.is_to_be_written);
+        is_repeatable.then(|| digest(&baseline.map(|baseline| baseline.known.findings())))
     }
 
     /// Returns the filter for a run. `base` analyses the project as it was in [`KnownFindings::revision`].
@@ -122,7 +132,7 @@ impl KnownFindings {
         levels: &'f Levels,
         base: Option<Session<'f, A>>,
     ) -> FindingFilter<'f, A> {
-        let base = self.revision().zip(base).map(|(revision, session)| BaseSession { revision, session });
+        let base = self.revision.as_ref().zip(base).map(|(revision, session)| BaseSession { revision, session });
         FindingFilter { levels, baseline: self.baseline.as_ref(), base }
     }
 
@@ -132,52 +142,55 @@ impl KnownFindings {
     ///
     /// When the baseline cannot be written, or if `failed` is set because some file could not be read. Also when
     /// the clone lacks an included file of the revision.
-    pub(super) fn close(&self, failed: bool) -> anyhow::Result<Option<String>> {
+    pub(super) fn close(&self, command: &str, levels: &Levels, failed: bool) -> anyhow::Result<Option<String>> {
         self.revision.iter().try_for_each(Revision::check_complete)?;
-        self.baseline.as_ref().map(|baseline| baseline.close(failed)).transpose()
+        self.baseline.as_ref().map(|baseline| baseline.close(command, levels, failed)).transpose()
     }
 }
 
 impl BaselineUse {
     fn open(file: &Path, is_to_be_written: bool) -> anyhow::Result<Self> {
-        let directory = match file.parent() {
-            Some(parent) if !parent.as_os_str().is_empty() => parent,
-            _ => Path::new("."),
-        };
-        let known = match is_to_be_written {
-            true => Baseline::new(directory),
+        let (directory, name) = (paths::resolved(&file.join("..")), file.display());
+        ensure!(is_to_be_written || file.exists(), "cannot read the baseline '{name}': --write-baseline creates it");
+        // Reading the old file first also keeps a configuration from having any other file overwritten.
+        let known = match is_to_be_written && file.metadata().map_or(0, |old| old.len()) == 0 {
+            true => Baseline::new(&directory),
             false => {
-                let text = files::read_text(file).with_context(|| format!("cannot read '{}'", file.display()))?;
-                Baseline::parse(&text, directory).with_context(|| format!("'{}'", file.display()))?
+                let text = files::read_text(file).with_context(|| format!("cannot read '{name}'"))?;
+                Baseline::parse(&text, &directory).with_context(|| format!("'{name}'"))?
             }
         };
         Ok(BaselineUse { file: file.to_path_buf(), is_to_be_written, known, found: Mutex::default() })
     }
 
-    fn apply(&self, path: &Path, texts: &SourceTexts, findings: &mut Vec<Finding>) {
-        let described = self.known.describe(texts, findings);
-        let is_known: Vec<bool> =
-            described.iter().map(|finding| self.is_to_be_written || self.known.contains(finding)).collect();
+    fn apply(&self, texts: &SourceTexts, findings: &mut Vec<Finding>) {
         let mut found = self.found.lock().unwrap_or_else(PoisonError::into_inner);
-        found.files.insert(self.known.path_text(path));
-        found.findings.extend(described);
-        let mut is_known = is_known.into_iter();
-        findings.retain(|_| !is_known.next().unwrap_or(false));
+        found.files.extend(texts.all().iter().map(|text| self.known.path_text(&text.path)));
+        found.findings.extend(self.known.describe(texts, findings));
+        if self.is_to_be_written { findings.clear() } else { self.known.remove_known(texts, findings) }
     }
 
-    fn close(&self, failed: bool) -> anyhow::Result<String> {
+    /// Ends a run of a command. The run says nothing about the entries of files and rules that it did not check.
+    fn close(&self, command: &str, levels: &Levels, failed: bool) -> anyhow::Result<String> {
         let found = self.found.lock().unwrap_or_else(PoisonError::into_inner);
         let file = self.file.display();
-        if self.is_to_be_written {
-            anyhow::ensure!(!failed, "'{file}' was not written, because some files could not be checked");
-            let baseline = self.known.with_findings(found.findings.clone());
-            edit::write_new(&self.file, baseline.text().as_bytes())
-                .with_context(|| format!("cannot write '{file}'"))?;
-            return Ok(format!("{} written to '{file}'", counted(found.findings.len(), "finding")));
-        }
+        let source = |entry: &KnownFinding| self.file.with_file_name(&entry.path);
+        let was_checked = |entry: &KnownFinding| {
+            let has_run =
+                |rule: &'static Rule| rule.commands.contains(&command) && levels.is_any_on(&[rule], &source(entry));
+            found.files.contains(&entry.path) && RULES.find(&entry.code).is_none_or(has_run)
+        };
         let (present, other): (Vec<_>, Vec<_>) =
             self.known.findings().iter().partition(|finding| found.findings.contains(finding));
-        let gone = other.iter().filter(|finding| found.files.contains(&finding.path)).count();
+        if self.is_to_be_written {
+            ensure!(!failed, "'{file}' was not written, because some files could not be checked");
+            let kept = other.into_iter().filter(|entry| !was_checked(entry) && source(entry).exists());
+            let baseline = self.known.with_findings(kept.chain(&found.findings).cloned().collect());
+            edit::write_new(&self.file, baseline.text().as_bytes())
+                .with_context(|| format!("cannot write '{file}'"))?;
+            return Ok(format!("{} written to '{file}'", counted(baseline.findings().len(), "finding")));
+        }
+        let gone = other.iter().filter(|entry| was_checked(entry)).count();
         let sentence = format!("{} hidden by the baseline '{file}'", counted(present.len(), "finding"));
         Ok(match gone {
             0 => sentence,

@@ -134,8 +134,8 @@ impl Task for RequiresTask {
         FileOutcome { report, summary, ..FileOutcome::default() }
     }
 
-    fn narrowing(&self) -> NarrowingArguments {
-        self.narrowing.clone()
+    fn narrowing(&self) -> Option<&NarrowingArguments> {
+        Some(&self.narrowing)
     }
 
     fn output_settings(&self) -> &OutputSettings {
@@ -161,7 +161,8 @@ pub(super) fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> any
         source,
         output_options,
     } = arguments;
-    let flags = Flags { primary_only: true, ..run::flags(paths, source, output_options) };
+    let flags =
+        Flags { primary_only: true, baseline: narrowing.baseline.clone(), ..run::flags(paths, source, output_options) };
     let mut settings: Settings = run::settings(flags, paths, source)?;
     if *undocumented {
         settings.stencils.levels.ask(&REQUIREMENT_UNDOCUMENTED, Level::Note);

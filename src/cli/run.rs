@@ -51,8 +51,8 @@ pub(super) trait Task: Sync {
         filter: &FindingFilter<'_, Self::Analysis>,
     ) -> FileOutcome<Self::Counts>;
     /// Returns the values of `--baseline` and `--since`, if the command has these options.
-    fn narrowing(&self) -> NarrowingArguments {
-        NarrowingArguments::default()
+    fn narrowing(&self) -> Option<&NarrowingArguments> {
+        None
     }
     /// Returns whether the printed output is all that the task produces, so that the output of an earlier run with the
     /// same inputs can stand in for it.
@@ -220,17 +220,23 @@ pub(super) fn run<T: Task>(
         terminal.print(settings.show().as_bytes())?;
         return Ok(Exit::Clean);
     }
-    let known = KnownFindings::new(&task.narrowing(), paths)?;
+    let read_known = |arguments| KnownFindings::new(arguments, settings.baseline.as_deref(), &paths.named());
+    let known = task.narrowing().map(read_known).transpose()?.unwrap_or_default();
     terminal.write_to(options.output_file.as_deref(), task.output_settings().syntax)?;
     settings.report_refused(terminal);
     let driver = Driver::new(options.jobs.or_else(|| T::Analysis::HAS_DEPENDENCIES.then(Driver::with_spare_thread)?))?;
     let roots = settings.source.roots.clone();
     let exclusions = Exclusions::new(&settings.exclude, &settings.exclude_below, task.output_directory(), roots)?;
     let from_stdin = paths.reads_stdin()?;
-    let found = match from_stdin {
+    let mut found = match from_stdin {
         true => DiscoveredFiles { files: vec![paths.stdin_name().to_path_buf()], ..DiscoveredFiles::default() },
         false => discovery::find(&paths.paths, &exclusions),
     };
+    if let Some(staged) = &known.staged {
+        // Untracked files get no findings, but still supply modules as part of the project.
+        found.files.retain(|file| staged.contains(file));
+        settings.source = staged.source_options(&settings.source);
+    }
     report_skipped(&found, paths.show_files || options.verbose, terminal);
     if paths.show_files {
         return show_files(&found, terminal);
@@ -243,12 +249,11 @@ pub(super) fn run<T: Task>(
     settings.source.omits_unused_declarations = !T::Analysis::NEEDS_UNUSED_DECLARATIONS;
     let mut cache = if paths.no_cache || from_stdin { None } else { RunCache::open(&mut settings) };
     let rest = LazyCell::new(|| discovery::rest_of_projects(&found.files, &exclusions));
-    // The cache does not record baselines and old revisions.
-    let is_repeatable = task.is_repeatable() && task.narrowing().is_empty() && found.unreadable.is_empty();
+    let is_repeatable = task.is_repeatable() && known.digest().is_some() && found.unreadable.is_empty();
     if let Some(cache) = cache.as_mut().filter(|_| is_repeatable) {
         let rest = (!paths.isolated).then(|| &*rest);
         let streams = (coloured(options.color), coloured_notes(options.color), io::stdout().is_terminal());
-        if let Some(exit) = cache.repeat(&(&found.files, rest, streams), terminal)? {
+        if let Some(exit) = cache.repeat(&(&found.files, rest, streams, known.digest()), terminal)? {
             return Ok(exit);
         }
     }
@@ -268,7 +273,8 @@ pub(super) fn run<T: Task>(
     };
     run.over_files(&sources, &known, &driver, !options.quiet)?;
     let exit = run.close(options, &settings.exit, always_table)?;
-    if let Some(sentence) = known.close(exit == Exit::Failure)?.filter(|_| !options.quiet) {
+    let of_baseline = known.close(T::Analysis::NAME, &task.output_settings().output.levels, exit == Exit::Failure)?;
+    if let Some(sentence) = of_baseline.filter(|_| !options.quiet) {
         terminal.note(&sentence);
     }
     if let Some(failure) = cache.and_then(|cache| cache.close(exit, terminal)).filter(|_| !options.quiet) {
@@ -405,7 +411,7 @@ impl<T: Task> Run<'_, T> {
         }
         let mut advance = || progress.advance(1);
         let session = Session::prepared(Collector::parallel(&project, driver, &mut advance), task.options());
-        let base = known.revision().map(|revision| sources.project(Some(revision), driver, || ()));
+        let base = known.revision.as_ref().map(|revision| sources.project(Some(revision), driver, || ()));
         let base_session =
             base.as_ref().map(|base| Session::prepared(Collector::parallel(base, driver, &mut || ()), task.options()));
         let filter = known.filter(&task.output_settings().output.levels, base_session);

@@ -55,5 +55,5 @@ fn load(arguments: &ServerArguments, roots: &[PathBuf]) -> anyhow::Result<Server
     let StencilOptions { paper, levels, .. } = settings.stencils;
     let data = settings.data.clone();
     let guard = Some(GuardSettings { exclusions, paper, levels });
-    Ok(ServerSettings { source, paths, assist, lint, inputs, data, guard })
+    Ok(ServerSettings { source, paths, assist, lint, inputs, data, guard, baseline: settings.baseline })
 }

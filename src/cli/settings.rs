@@ -23,8 +23,7 @@ use camfort_stencil::infer::{InferenceFilter, describe_reads};
 use camfort_stencil::{CheckOptions, InferOptions, StencilOptions};
 
 use super::arguments::{FormArgument, MarkerArgument};
-use super::build::NO_DATABASE;
-use super::config::{self, Config, ConfigFile};
+use super::config::{self, Config, ConfigFile, NO_FILE};
 use super::flags::Flags;
 use super::merge::{SettingLine, SettingsMerge, searched_directories, select, setting_lines_text, string};
 use super::terminal::Terminal;
@@ -49,6 +48,8 @@ pub(super) struct Settings {
     pub exclude: Vec<String>,
     /// The directory of the configuration file, and its exclusion globs, which are relative to it.
     pub exclude_below: (PathBuf, Vec<String>),
+    /// The file of known findings.
+    pub baseline: Option<PathBuf>,
     /// Which computations must have a specification.
     pub require: Require,
     /// The statements that `requires` and `inputs` treat as failures.
@@ -89,7 +90,7 @@ impl Settings {
     /// When the configuration has a fault, or a symbolic link redirects a path on the command line.
     pub(super) fn load(named: &[PathBuf], flags: Flags, config: &[String]) -> anyhow::Result<Settings> {
         // These paths decide which files the run may read, so they are checked first.
-        let database = flags.compile_commands.iter().filter(|path| path.as_os_str() != NO_DATABASE);
+        let database = flags.compile_commands.iter().filter(|path| path.as_os_str() != NO_FILE);
         for path in named.iter().chain(&flags.include).chain(database) {
             refuse_escaping_links(path).with_context(|| format!("cannot read '{}'", path.display()))?;
         }
@@ -113,6 +114,7 @@ impl Settings {
         let exclude_below = (directory.clone(), merge.excluded(&flags.exclude, config)?);
         let exclusions = Arc::new(Exclusions::new(&flags.exclude, &exclude_below, None, roots.clone())?);
         let headers = HeaderSearch::new(&searched_directories(named, &roots, flags.isolated), exclusions);
+        let baseline = merge.path("baseline", flags.baseline, config.baseline.as_ref(), &roots)?;
         let require = merge.choice("require", flags.require, &config.require, Require::Nothing);
         let procedure = merge.choice("solver", flags.solver, &config.solver, DecisionProcedure::default());
         let paper = merge.switch("paper", flags.paper, &config.paper);
@@ -167,6 +169,7 @@ impl Settings {
             rule_url,
             exclude: flags.exclude,
             exclude_below,
+            baseline: baseline.filter(|path| path.as_os_str() != NO_FILE),
             require,
             failures,
             axes,

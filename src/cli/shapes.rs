@@ -9,9 +9,9 @@ use clap::Args;
 
 use super::Exit;
 use super::arguments::{OutputArguments, PathArguments, SourceArguments};
+use super::flags::Flags;
 use super::narrowing::{FindingFilter, NarrowingArguments};
 use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
-use super::settings::Settings;
 use super::summary::Summary;
 use super::terminal::Terminal;
 use crate::lint::flood;
@@ -87,8 +87,8 @@ impl Task for ShapesTask {
         FileOutcome { report, summary: Summary::new(view, counts), ..FileOutcome::default() }
     }
 
-    fn narrowing(&self) -> NarrowingArguments {
-        self.narrowing.clone()
+    fn narrowing(&self) -> Option<&NarrowingArguments> {
+        Some(&self.narrowing)
     }
 
     fn output_settings(&self) -> &OutputSettings {
@@ -108,7 +108,8 @@ impl Task for ShapesTask {
 pub(super) fn run(arguments: &ShapesArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let ShapesArguments { paths, possible, assumptions, undecided, narrowing, source, output_options } = arguments;
     let shown = Shown { assumptions: *assumptions, undecided: *undecided };
-    let settings: Settings = run::settings(run::flags(paths, source, output_options), paths, source)?;
+    let flags = Flags { baseline: narrowing.baseline.clone(), ..run::flags(paths, source, output_options) };
+    let settings = run::settings(flags, paths, source)?;
     let options = ShapeOptions { possible: *possible, ..settings.shape_options() };
     let contents = if shown.is_any() { Contents::Entries(ListedProcedure::NAME) } else { Contents::Findings };
     let mut output_settings = OutputSettings::new(output_options, &settings, contents, false, false)?;

@@ -59,7 +59,7 @@ impl<A: Analysis> BaseSession<'_, A> {
 
 /// A finding in the old or the new version of a file. It may have a counterpart in the other version.
 struct VersionedFinding<'f> {
-    /// The fingerprint of the finding, without the ordinal that distinguishes equal findings.
+    /// The fingerprint of the finding, without its ordinal and its path. An included file may have been renamed.
     identity: u128,
     /// The finding's line in the current version of the file, or `None` if that line was deleted.
     line: Option<usize>,
@@ -69,7 +69,7 @@ struct VersionedFinding<'f> {
 
 impl<'f> VersionedFinding<'f> {
     fn new(finding: &'f Finding, texts: &SourceTexts, line: Option<usize>) -> Self {
-        let identity = fingerprint::fnv1a(&fingerprint::identity(finding, &finding.location.path, Some(texts)));
+        let identity = fingerprint::fnv1a(&fingerprint::identity(finding, Path::new(""), Some(texts)));
         VersionedFinding { identity, line, message: &finding.message, is_paired: false }
     }
 }

@@ -18,7 +18,7 @@ use super::{Finding, paths};
 const HEAD: &str = "# camfort-rs baseline 1: known findings, written by `check --write-baseline`";
 
 /// A known finding.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct KnownFinding {
     /// The path of the file, relative to the directory of the baseline.
     pub path: String,
@@ -45,7 +45,7 @@ pub struct Baseline {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum BaselineError {
     /// The first line is not the header of a baseline.
-    #[error("not a baseline for this version of camfort-rs (create one with `--write-baseline`)")]
+    #[error("not a baseline for this version of camfort-rs")]
     NoBaseline,
     /// The line with this number, counted from 1, is not a valid entry.
     #[error("line {0} is invalid: expected a rule code, a fingerprint and a path")]
@@ -95,9 +95,10 @@ impl Baseline {
         findings.iter().map(describe).collect()
     }
 
-    /// Whether a finding is known.
-    pub fn contains(&self, finding: &KnownFinding) -> bool {
-        self.findings.contains(finding)
+    /// Removes the known findings from the findings of one file.
+    pub fn remove_known(&self, texts: &SourceTexts, findings: &mut Vec<Finding>) {
+        let mut described = self.describe(texts, findings).into_iter();
+        findings.retain(|_| described.next().is_some_and(|finding| !self.findings.contains(&finding)));
     }
 
     /// Returns a baseline for the same directory with different findings.
@@ -149,7 +150,7 @@ mod tests {
         assert_eq!(written.findings().len(), 3);
         let read = Baseline::parse(&written.text(), Path::new("/top")).expect("a baseline");
         assert_eq!(read, written);
-        assert!(known.iter().all(|one| read.contains(one)));
+        assert!(known.iter().all(|one| read.findings().contains(one)));
     }
 
     #[test]

@@ -10,13 +10,15 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use camfort_diagnostics::Finding;
+use camfort_diagnostics::baseline::Baseline;
+use camfort_diagnostics::{Finding, paths};
 use camfort_inputs::namelists::Catalogue;
 use camfort_inputs::{InputFile, InputOptions, Inputs, validate};
 use camfort_lints::axes::ProgramAxes;
 use camfort_project::analysis::Session;
 use camfort_project::program::Collector;
 use camfort_project::workspace::{InputLog, Project, files, findings_in_all_branches};
+use camfort_source::SourceTexts;
 use crossbeam_channel::Sender;
 use gen_lsp_types::{Diagnostic, PublishDiagnosticsParams};
 use lsp_server::{Message, Notification};
@@ -93,6 +95,8 @@ pub(super) struct Board {
     published: Mutex<HashMap<PathBuf, Published>>,
     /// The array axes (groups of dimensions with the same meaning) from the most recent background analysis.
     axes: Mutex<Arc<ProgramAxes>>,
+    /// The file of known findings.
+    baseline: Mutex<Option<PathBuf>>,
     /// The namelist groups of the project.
     pub namelists: NamelistIndex,
 }
@@ -112,7 +116,23 @@ struct Published {
 
 impl Board {
     pub(super) fn new(sender: Sender<Message>) -> Self {
-        Board { sender, published: Mutex::default(), axes: Mutex::default(), namelists: NamelistIndex::default() }
+        let (published, axes, baseline, namelists) = Default::default();
+        Board { sender, published, axes, baseline, namelists }
+    }
+
+    pub(super) fn set_baseline(&self, file: Option<PathBuf>) {
+        *self.baseline.lock().unwrap_or_else(PoisonError::into_inner) = file.as_deref().map(paths::resolved);
+    }
+
+    /// Converts the findings that are not in the baseline. Editors do not watch that file, so it is read each time. A
+    /// baseline that cannot be read hides nothing.
+    fn diagnostics(&self, path: &Path, document: &OpenDocument, findings: &[Finding]) -> Vec<Diagnostic> {
+        let read = |file: &Path| Baseline::parse(&files::read_text(file).ok()?, file.parent()?).ok();
+        let mut findings = findings.to_vec();
+        if let Some(baseline) = self.baseline.lock().unwrap_or_else(PoisonError::into_inner).as_deref().and_then(read) {
+            baseline.remove_known(&SourceTexts::new(path, document.text.as_bytes().to_vec()), &mut findings);
+        }
+        diagnostics(&findings, path, &document.uri, &PositionMap::new(&document.text))
     }
 
     /// Returns the array axes that the most recent background analysis inferred for the project.
@@ -127,7 +147,7 @@ impl Board {
     /// Publishes the findings of a new version of a document. The background diagnostics of the previous version move
     /// with their lines and stay until they are replaced.
     pub(super) fn publish(&self, path: &Path, document: &OpenDocument, findings: &[Finding]) {
-        let immediate = of_document(path, document, findings);
+        let immediate = self.diagnostics(path, document, findings);
         let mut published = self.lock();
         let (background, findings) = match published.remove(path) {
             Some(old) if old.document == *document => (old.background, old.findings),
@@ -141,7 +161,7 @@ impl Board {
 
     /// Replaces the background diagnostics of a document, unless another version was published in the meantime.
     fn publish_more(&self, path: &Path, document: &OpenDocument, findings: Vec<Finding>) {
-        let mut background = of_document(path, document, &findings);
+        let mut background = self.diagnostics(path, document, &findings);
         let mut published = self.lock();
         let Some(current) = published.get_mut(path).filter(|current| current.document == *document) else { return };
         background.retain(|diagnostic| !current.immediate.contains(diagnostic));
@@ -172,10 +192,6 @@ impl Board {
         let notification = Notification::new("textDocument/publishDiagnostics".to_owned(), parameters);
         let _ = self.sender.send(notification.into());
     }
-}
-
-fn of_document(path: &Path, document: &OpenDocument, findings: &[Finding]) -> Vec<Diagnostic> {
-    diagnostics(findings, path, &document.uri, &PositionMap::new(&document.text))
 }
 
 /// The background analysis of documents.

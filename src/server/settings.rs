@@ -34,6 +34,8 @@ pub struct ServerSettings {
     pub data: Vec<DataSettings>,
     /// The settings of `guard`. If they are `None`, the server does not compare the project with an older version.
     pub guard: Option<GuardSettings>,
+    /// The file of known findings, which are not published.
+    pub baseline: Option<PathBuf>,
 }
 
 /// A data file that is checked against a program.
@@ -87,6 +89,7 @@ impl Default for ServerSettings {
             inputs: InputOptions::default(),
             data: Vec::new(),
             guard: None,
+            baseline: None,
         }
     }
 }

@@ -83,13 +83,11 @@ impl Worker<'_> {
     /// Works until the queue is closed.
     pub(super) fn run(&self) {
         loop {
-            let ServerSettings { source, paths, assist, lint, inputs, data, guard } = match (self.load)(&self.roots) {
-                Ok(settings) => settings,
-                Err(error) => {
-                    self.log(MessageType::Error, format!("{error:#}"));
-                    ServerSettings::default()
-                }
-            };
+            let settings =
+                (self.load)(&self.roots).inspect_err(|error| self.log(MessageType::Error, format!("{error:#}")));
+            let ServerSettings { source, paths, assist, lint, inputs, data, guard, baseline } =
+                settings.unwrap_or_default();
+            self.board.set_baseline(baseline);
             let documents = self.documents.clone();
             let overlay = move |path: &Path| {
                 let document = documents.get(&camfort_diagnostics::paths::resolved(path))?;

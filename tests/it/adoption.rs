@@ -119,6 +119,36 @@ fn a_baseline_that_can_t_be_used_fails_the_run() {
 }
 
 #[test]
+fn a_configured_baseline_keeps_the_entries_that_a_run_did_not_check() {
+    let config = ("camfort.toml", "baseline = \"known.txt\"\n");
+    let folder = Folder::with(&[("src/a.f90", &wrong()), ("src/b.f90", &called("other", &wrong())), config]);
+    assert!(folder.run(&["lint"]).notes.contains("--write-baseline creates it"));
+    let write = |arguments: &[&str]| {
+        assert_eq!(folder.run_in("src", &[arguments, &["--write-baseline"]].concat()).status, 0);
+        folder.text("known.txt").matches("S010").count()
+    };
+    for arguments in [&["lint"][..], &["lint", "a.f90"], &["lint", "--select", "A"], &["shapes"]] {
+        assert_eq!(write(arguments), 2, "{arguments:?}");
+        let ran = folder.run_in("src", arguments);
+        assert!(ran.status == 0 && !ran.notes.contains("no longer found"), "{}", ran.notes);
+    }
+    assert_eq!(folder.run(&["lint", "--baseline", "none"]).status, 1);
+    fs::write(folder.path("src/a.f90"), KERNEL).unwrap();
+    fs::remove_file(folder.path("src/b.f90")).unwrap();
+    assert_eq!(write(&["lint"]), 0);
+}
+
+#[test]
+fn a_configuration_cannot_direct_the_baseline_at_another_file() {
+    for (file, words) in [("../known.txt", "outside"), (".git/config", "hidden"), ("a.f90", "not a baseline")] {
+        let folder = Folder::with(&[("code/a.f90", KERNEL), ("code/camfort.toml", &format!("baseline = '{file}'"))]);
+        let ran = folder.run_in("code", &["lint", "--write-baseline"]);
+        assert!(ran.status == 2 && ran.notes.contains(words), "{file}: {}", ran.notes);
+        assert_eq!(folder.text("code/a.f90"), KERNEL);
+    }
+}
+
+#[test]
 fn fixing_skips_findings_in_the_baseline() {
     let folder = Folder::with(&[("a.f90", &wrong())]);
     folder.run(&["check", "--baseline", "known.txt", "--write-baseline", "a.f90"]);

@@ -215,7 +215,18 @@ fn clean_removes_all_entries_and_no_other_file() {
 }
 
 #[test]
-fn a_run_with_a_baseline_is_never_repeated() {
+fn a_run_is_repeated_until_its_baseline_changes() {
+    let folder = project();
+    write(&folder, "code/camfort.toml", "baseline = \"known.txt\"\n");
+    outcome(command(&folder, &["lint", "--write-baseline"]));
+    assert_eq!(lint(&folder), Some(0));
+    assert!(log(&folder).contains(REPEATED));
+    write(&folder, "code/known.txt", &folder.text("code/known.txt").replace("\nA", "\n#"));
+    assert_eq!(lint(&folder), Some(1));
+}
+
+#[test]
+fn a_run_that_writes_a_baseline_is_never_repeated() {
     let folder = project();
     for analysis in ["lint", "requires"] {
         for _ in 0..2 {

@@ -32,6 +32,29 @@ fn help_is_as_documented() {
     insta::assert_snapshot!("help", folder.run(&["--help"]).output);
     insta::assert_snapshot!("help_infer", folder.run(&["infer", "--help"]).output);
     insta::assert_snapshot!("help_debug", folder.run(&["debug", "--help"]).output);
+    insta::assert_snapshot!("short_help_lint", folder.run(&["lint", "-h"]).output);
+}
+
+#[test]
+fn every_command_is_in_a_group_of_the_help() {
+    let folder = Folder::with(&[]);
+    folder.run(&["man", "pages"]);
+    let help = folder.run(&["-h"]).output;
+    for page in fs::read_dir(folder.path("pages")).unwrap() {
+        let page = page.unwrap().file_name().into_string().unwrap();
+        let command = page.trim_end_matches(".1").split('-').nth(2);
+        assert!(command.is_none_or(|command| help.contains(&format!("\n  {command} "))), "{page}");
+    }
+}
+
+#[test]
+fn an_option_without_effect_is_neither_shown_nor_accepted() {
+    let folder = Folder::with(&[("a.f90", KERNEL)]);
+    for (command, option) in [("shapes", "--paper"), ("requires", "--primary-only"), ("inputs", "--paper")] {
+        let ran = folder.run(&[command, option]);
+        assert_eq!((ran.status, ran.notes), (2, format!("error: `{command}` has no option '{option}'\n")));
+        assert!(!folder.run(&[command, "--help"]).output.contains(option));
+    }
 }
 
 #[test]

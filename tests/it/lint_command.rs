@@ -98,7 +98,12 @@ fn gaps_are_summarised_in_the_closing_line() {
     assert_eq!(
         ran.notes,
         "2 files, 13 lines; 76 % analysed (2 lines are in branches that no configuration reaches; 1 line could not be \
-         parsed; 2 modules are missing; 1 include file is missing); -v shows the details\n0 errors, 0 warnings\n"
+         parsed; 2 modules are missing; 1 include file is missing); -v shows the details
+not checked without 'ice', 'ocean': bounds, shapes, calls and undefined values (A, C, U) that depend on imported names
+  help: add the source of each missing module to the project or to the paths
+not checked without 'grid.inc': undefined values (U) in the including procedures, and uses of the included names
+  help: name the directory of each include file with -I, and build generated files first
+0 errors, 0 warnings\n"
     );
     let listed = folder.run(&["lint", "-v"]).output;
     for expected in ["note[F004]: Module 'ocean'", "note[F004]: Module 'ice'", "note[F003]", "note[F001]"] {

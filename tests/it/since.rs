@@ -115,3 +115,35 @@ fn a_partial_clone_may_lack_files_that_are_not_read() {
         assert_eq!(ran.status, 0, "{arguments:?}: {}", ran.notes);
     }
 }
+
+const OVERRUN: &str = "program p\n  real :: a(3)\n  read (*, *) a\n  a(4) = 0\n  print *, a\nend\n";
+
+#[test]
+fn a_renamed_file_keeps_its_findings_but_a_copy_does_not() {
+    let folder = committed(&[("a.f90", OVERRUN)]);
+    git(&folder, ".", &["mv", "a.f90", "b.F90"], "");
+    edit(&folder, "b.F90", "  print", "  a(5) = 0\n  print");
+    assert_eq!(new_findings(&folder, "shapes", "."), ["./b.F90:5 A004"]);
+    fs::write(folder.path("a.f90"), OVERRUN).unwrap();
+    assert_eq!(new_findings(&folder, "shapes", "."), ["./b.F90:4 A004", "./b.F90:5 A004"]);
+}
+
+#[test]
+fn a_finding_in_both_the_baseline_and_the_revision_hides_only_one() {
+    let folder = committed(&[("a.f90", OVERRUN), ("camfort.toml", "baseline = 'known.txt'")]);
+    folder.run(&["shapes", "--write-baseline"]);
+    edit(&folder, "a.f90", "end", "  a(4) = 0\nend");
+    assert_eq!(new_findings(&folder, "shapes", "."), ["./a.f90:6 A004"]);
+}
+
+#[test]
+fn staged_files_are_read_from_the_index() {
+    let correct = OVERRUN.replace("a(4)", "a(3)");
+    let folder = committed(&[("a.f90", &correct)]);
+    for (staged, on_disk, status) in [(OVERRUN, &*correct, 1), (&*correct, OVERRUN, 0)] {
+        fs::write(folder.path("a.f90"), staged).unwrap();
+        git(&folder, ".", &["add", "."], "");
+        fs::write(folder.path("a.f90"), on_disk).unwrap();
+        assert_eq!(folder.run(&["lint", "--staged"]).status, status);
+    }
+}

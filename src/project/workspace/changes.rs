@@ -1,9 +1,14 @@
-//! Maps line numbers between two versions of a file.
+//! Maps line numbers between two versions of a file, and recognises renamed files.
 
 use std::hash::Hash;
+use std::path::PathBuf;
 
 use camfort_diagnostics::edit::differences;
+use rustc_hash::{FxHashMap, FxHashSet};
 use similar::{Algorithm, DiffOp};
+
+/// The maximum number of removed files that a line may occur in, if it is to identify a renamed file.
+const MAX_ORIGINS: usize = 256;
 
 /// Maps the lines of an old version of a file to the lines of the new version.
 #[derive(Debug)]
@@ -23,6 +28,34 @@ impl LineMap {
         let mut replacement = operation.new_range();
         replacement.clone().nth(offset).or_else(|| replacement.next_back())
     }
+}
+
+/// Maps the old path of each renamed file to the new one. An added file continues the removed file with which it shares
+/// the most lines, if these are at least half of the lines of each.
+pub(super) fn renames(
+    removed: &[(&PathBuf, &[u8])],
+    added: impl Iterator<Item = (PathBuf, Vec<u8>)>,
+) -> FxHashMap<PathBuf, PathBuf> {
+    fn lines(text: &[u8]) -> FxHashSet<&[u8]> {
+        text.split(|&byte| byte == b'\n').map(<[u8]>::trim_ascii).filter(|line| !line.is_empty()).collect()
+    }
+    let mut unpaired: Vec<_> = removed.iter().map(|(_, text)| Some(lines(text))).collect();
+    let mut origins: FxHashMap<&[u8], Vec<usize>> = FxHashMap::default();
+    for (index, old) in unpaired.iter().flatten().enumerate() {
+        old.iter().for_each(|&line| origins.entry(line).or_default().push(index));
+    }
+    let pair = |(path, text): (PathBuf, Vec<u8>)| {
+        let (new, mut votes) = (lines(&text), FxHashMap::<usize, usize>::default());
+        let proposed = new.iter().filter_map(|&line| origins.get(line)).filter(|files| files.len() <= MAX_ORIGINS);
+        for &index in proposed.flatten().filter(|&&index| unpaired[index].is_some()) {
+            *votes.entry(index).or_default() += 1;
+        }
+        let is_namesake = |index: usize| removed[index].0.file_stem() == path.file_stem();
+        let (best, _) = votes.into_iter().max_by_key(|&(index, count)| (count, is_namesake(index), index))?;
+        unpaired[best].take_if(|old| 2 * new.intersection(old).count() >= old.len().max(new.len()))?;
+        Some((removed[best].0.clone(), path))
+    };
+    added.filter_map(pair).collect()
 }
 
 #[cfg(test)]

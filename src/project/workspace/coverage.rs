@@ -23,8 +23,10 @@ pub struct Coverage {
     unparsed_lines: usize,
     /// The number of files with an unmatched construct start or END in their primary configuration.
     unbalanced_files: usize,
-    missing_modules: BTreeSet<String>,
-    missing_includes: BTreeSet<String>,
+    /// The modules that were not found, except those of compilers and well-known libraries.
+    pub missing_modules: BTreeSet<String>,
+    /// The include files that could not be read.
+    pub missing_includes: BTreeSet<String>,
     /// The include file names that match several different files.
     ambiguous_includes: BTreeSet<String>,
 }

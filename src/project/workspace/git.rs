@@ -49,7 +49,7 @@ pub(super) enum GitQuery<'q> {
     /// Requests the ids of the objects of a commit, one on each line, without the files of `size_limit` bytes or more.
     /// A `?` precedes each id that the clone lacks. Asking for the size of such an object would be an error.
     Inventory { commit: &'q str, size_limit: u64 },
-    /// Requests the paths in the index, separated by NUL.
+    /// Requests the entries of the index, separated by NUL.
     Index,
     /// Requests the objects whose ids are written to standard input.
     Objects,
@@ -111,7 +111,7 @@ impl Repository {
             GitQuery::Inventory { commit, size_limit } => command
                 .args(["rev-list", "--objects", "--no-object-names", "--no-walk", "--missing=print"])
                 .args([&format!("--filter=blob:limit={size_limit}"), commit, "--"]),
-            GitQuery::Index => command.args(["ls-files", "--cached", "-z"]),
+            GitQuery::Index => command.args(["ls-files", "--stage", "-z"]),
             GitQuery::Objects => command.args(["cat-file", "--batch"]),
         };
         command
@@ -124,7 +124,10 @@ impl Repository {
             Some(_) => command.env("PATH", NOWHERE).env("GIT_EXEC_PATH", NOWHERE),
             None => command.envs(env::var_os("PATH").map(|path| ("PATH", path))),
         };
+        // Git runs a hook at the root of the work tree, and names a temporary index for commands like `git commit -a`.
+        let is_at_root = paths::real(Path::new(".")) == self.root;
         command
+            .envs(env::vars_os().filter(|(name, _)| is_at_root && name == "GIT_INDEX_FILE"))
             .envs(self.root.parent().map(|parent| ("GIT_CEILING_DIRECTORIES", parent)))
             // This list of allowed transports overrides every `protocol.*.allow`.
             .env("GIT_ALLOW_PROTOCOL", "none")

@@ -1,10 +1,10 @@
-//! An older revision of a git repository, read without touching the work tree or the index.
+//! An older revision of a git repository, or its staged files, read without changing the work tree or the index.
 //!
 //! Git supplies only objects and the listing of the index (module `git`). Contents are compared here, byte for byte,
 //! and an unchanged file is read from the disk. Nothing is fetched, so it is an error if the clone lacks the revision,
 //! one of its source files, or a file that these include. A partial clone may lack all other files.
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::path::{Component, Path, PathBuf};
 use std::process::Stdio;
@@ -16,7 +16,7 @@ use camfort_diagnostics::paths;
 
 use super::discovery::{self, Exclusions};
 use super::git::{GitQuery, Repository, path_from_bytes};
-use super::{Files, SourceOptions, files};
+use super::{Files, SourceOptions, changes, files};
 
 /// The maximum size of a source file that is read from a revision, in bytes.
 const MAX_BYTES: u64 = 64 << 20;
@@ -28,7 +28,7 @@ pub(super) const MAX_INCLUDE: u64 = 4 << 20;
 pub(super) type DifferentFiles = HashMap<PathBuf, Option<Vec<u8>>>;
 
 /// The contents of a revision.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Revision {
     name: String,
     /// The root of the work tree.
@@ -118,8 +118,7 @@ pub fn read(name: &str, path: &Path) -> anyhow::Result<Revision> {
     let tree = repository.output(GitQuery::Tree(&commit)).with_context(incomplete)?;
     let all: HashSet<PathBuf> = tree.split(|&byte| byte == 0).filter_map(entry).map(|(path, _)| path).collect();
     let tracked = repository.output(GitQuery::Index)?;
-    let tracked: HashSet<PathBuf> =
-        tracked.split(|&byte| byte == 0).filter(|path| !path.is_empty()).map(path_from_bytes).collect();
+    let tracked: HashSet<PathBuf> = tracked.split(|&byte| byte == 0).filter_map(entry).map(|(path, _)| path).collect();
     // Files that were added later do not exist in the revision.
     let mut different: DifferentFiles = tracked.difference(&all).map(|path| (root.join(path), None)).collect();
     let of_sources = inventory(&repository, &commit, MAX_BYTES).with_context(incomplete)?;
@@ -128,7 +127,7 @@ pub fn read(name: &str, path: &Path) -> anyhow::Result<Revision> {
     for (path, id) in tree.split(|&byte| byte == 0).filter_map(blob) {
         let (file, is_source) = (root.join(&path), discovery::is_fortran(&path));
         match if is_source { &of_sources } else { &of_others }.get(id) {
-            Some(Availability::Present) => wanted.push((path, id.to_owned())),
+            Some(Availability::Present) => wanted.push((path, id)),
             // A sparse checkout omits this file from both versions.
             Some(Availability::Missing) if tracked.contains(&path) && !file.exists() => continue,
             Some(Availability::Missing) if is_source => return Err(not_in_clone(&path, name)),
@@ -141,12 +140,7 @@ pub fn read(name: &str, path: &Path) -> anyhow::Result<Revision> {
         }
         files.push(file);
     }
-    blobs(&repository, name, wanted, |path, bytes| {
-        let path = root.join(path);
-        if files::read(&path).ok().as_ref() != Some(&bytes) {
-            different.insert(path, Some(bytes));
-        }
-    })?;
+    different.extend(different_blobs(&repository, name, wanted)?);
     files.sort();
     Ok(Revision {
         name: name.to_owned(),
@@ -155,6 +149,57 @@ pub fn read(name: &str, path: &Path) -> anyhow::Result<Revision> {
         different: Arc::new(different),
         unavailable: Arc::new(unavailable),
     })
+}
+
+/// Reads a revision to compare findings with. Renamed files appear under their new names, and `HEAD` is empty before
+/// the first commit.
+///
+/// # Errors
+///
+/// As for [`read`].
+pub fn read_base(name: &str, path: &Path) -> anyhow::Result<Revision> {
+    if name == "HEAD" && !exists(name, path) {
+        // This query fails if git refuses the whole repository.
+        return Repository::containing(path)?.output(GitQuery::IsShallow).map(|_| Revision::default());
+    }
+    let mut revision = read(name, path)?;
+    let removed = revision.files.iter().filter(|file| !file.exists());
+    let removed = Vec::from_iter(removed.filter_map(|file| Some((file, revision.different.get(file)?.as_deref()?))));
+    let added = BTreeSet::from_iter(revision.different.keys().filter(|file| !revision.contains(file)));
+    let added = added.into_iter().filter(|file| !removed.is_empty() && is_comparable(file));
+    let renames = changes::renames(&removed, added.filter_map(|file| Some((file.clone(), files::read(file).ok()?))));
+    let different = Arc::make_mut(&mut revision.different);
+    for file in &mut revision.files {
+        if let Some(new) = renames.get(file) {
+            // The old name stays readable, because the revision's INCLUDE lines use it.
+            different.insert(new.clone(), different.get(file).cloned().flatten());
+            file.clone_from(new);
+        }
+    }
+    revision.files.sort();
+    Ok(revision)
+}
+
+/// Reads the staged version of the files in a work tree.
+///
+/// # Errors
+///
+/// When there is no repository, or its index cannot be read.
+pub fn read_staged(path: &Path) -> anyhow::Result<Revision> {
+    let repository = Repository::containing(path)?;
+    let (root, index) = (repository.root().to_path_buf(), repository.output(GitQuery::Index)?);
+    let staged = index.split(|&byte| byte == 0).filter_map(blob);
+    let mut files = Vec::from_iter(staged.clone().map(|(path, _)| root.join(path)));
+    files.sort();
+    let wanted = staged.filter(|(path, _)| is_comparable(&root.join(path))).collect();
+    let different = Arc::new(different_blobs(&repository, "the index", wanted)?);
+    Ok(Revision { root, files, different, ..Revision::default() })
+}
+
+/// Returns whether a path in the work tree is a regular file within the size limit.
+fn is_comparable(file: &Path) -> bool {
+    let limit = if discovery::is_fortran(file) { MAX_BYTES } else { MAX_INCLUDE };
+    file.symlink_metadata().is_ok_and(|metadata| metadata.is_file() && metadata.len() <= limit)
 }
 
 /// Returns whether a name is a revision of the repository that contains a path.
@@ -178,18 +223,18 @@ fn inventory(repository: &Repository, commit: &str, max_bytes: u64) -> anyhow::R
     Ok(String::from_utf8_lossy(&listing).lines().map(object).collect())
 }
 
-/// Splits an entry of `git ls-tree -z` into its path and the fields before it.
+/// Splits an entry of a tree or of the index into its path and the fields before it.
 fn entry(entry: &[u8]) -> Option<(PathBuf, &str)> {
     let at = entry.iter().position(|&byte| byte == b'\t')?;
     Some((path_from_bytes(&entry[at + 1..]), std::str::from_utf8(&entry[..at]).ok()?))
 }
 
-/// Returns the path and id of the regular file in a `git ls-tree` entry, or `None` for a link or submodule.
+/// Returns the path and id of the regular file in an [`entry`], or `None` for a link or submodule.
 fn blob(text: &[u8]) -> Option<(PathBuf, &str)> {
     let (path, head) = entry(text)?;
-    let mut parts = head.split_ascii_whitespace();
-    let (mode, kind, id) = (parts.next()?, parts.next()?, parts.next()?);
-    let is_file = kind == "blob" && mode.starts_with("100");
+    // The fields are `MODE KIND ID` in a tree, and `MODE ID STAGE` in the index.
+    let id = head.split_ascii_whitespace().skip(1).find(|&field| field != "blob")?;
+    let is_file = head.starts_with("100");
     // A crafted tree can have an entry named `..`.
     let is_inside = path.components().all(|component| matches!(component, Component::Normal(_)));
     (is_file && is_inside).then_some((path, id))
@@ -208,16 +253,13 @@ fn commit(repository: &Repository, name: &str) -> anyhow::Result<String> {
     bail!("'{name}' is not a revision of the repository in '{}'{advice}", repository.root().display())
 }
 
-/// Passes the contents of blobs to a callback, each with its path.
-fn blobs(
+/// Returns the contents of the blobs that differ from their files in the work tree.
+fn different_blobs(
     repository: &Repository,
     name: &str,
-    wanted: Vec<(PathBuf, String)>,
-    mut take: impl FnMut(PathBuf, Vec<u8>),
-) -> anyhow::Result<()> {
-    if wanted.is_empty() {
-        return Ok(());
-    }
+    wanted: Vec<(PathBuf, &str)>,
+) -> anyhow::Result<DifferentFiles> {
+    let mut different = DifferentFiles::new();
     let mut child = repository
         .command(GitQuery::Objects)
         .stdin(Stdio::piped())
@@ -234,7 +276,7 @@ fn blobs(
         let mut head = String::new();
         output.read_line(&mut head)?;
         let size = head.split_ascii_whitespace().nth(2).and_then(|size| size.parse::<usize>().ok());
-        let Some(size) = size else {
+        let Some(size) = size.filter(|&size| size as u64 <= MAX_BYTES) else {
             let _ = child.kill();
             let _ = child.wait();
             return Err(not_in_clone(&path, name));
@@ -242,10 +284,13 @@ fn blobs(
         let mut bytes = vec![0; size + 1];
         output.read_exact(&mut bytes).context("git ended early")?;
         bytes.pop();
-        take(path, bytes);
+        let path = repository.root().join(path);
+        if files::read(&path).ok().as_ref() != Some(&bytes) {
+            different.insert(path, Some(bytes));
+        }
     }
     drop(output);
     let _ = child.wait();
     let _ = writer.join();
-    Ok(())
+    Ok(different)
 }

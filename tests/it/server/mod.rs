@@ -466,6 +466,18 @@ fn the_configuration_holds_and_is_read_again_when_it_changes() {
     editor.stop();
 }
 
+#[test]
+fn findings_in_the_baseline_are_not_published() {
+    let folder = Folder::with(&[("a.f90", &specified(WRONG)), ("camfort.toml", "baseline = \"known.txt\"\n")]);
+    folder.run(&["lint", "--write-baseline"]);
+    let mut editor = Editor::start(&folder, Value::Null);
+    for (name, count) in [("a.f90", 0), ("b.f90", 1)] {
+        editor.open(&folder.path(name), &specified(WRONG));
+        assert_eq!(editor.diagnostics(&folder.path(name), 1).len(), count);
+    }
+    editor.stop();
+}
+
 /// Returns a document of procedures with 20 lines each.
 fn long_document(procedures: usize) -> String {
     let procedure = |number: usize| {
