@@ -1,20 +1,17 @@
-# Hooks for https://pre-commit.com; see docs/ci.md. They check the whole tree, because a change in one file can cause a
-# finding in another.
+# Hooks for https://pre-commit.com. They analyse the whole tree, because a change in one file can cause a finding in
+# another, and report only the findings that the commit introduces. They always run, because an included file can have
+# any name.
 - id: camfort-rs
   name: camfort-rs lint
-  description: Find array bugs in Fortran code (builds the program; needs Rust and libz3)
-  entry: camfort-rs lint
-  args: [.]
+  description: Find new bugs in Fortran code (builds the program; needs Rust and libz3)
+  entry: camfort-rs lint --staged
   language: rust
   pass_filenames: false
-  require_serial: true
-  files: &fortran '(?i)(\.(f|for|ftn|f77|fpp|f90|f95|f03|f08|f18|f23|inc|h|fi)|(^|/)(camfort|fpm)\.toml)$'
+  always_run: true
 - id: camfort-rs-installed
   name: camfort-rs lint
-  description: Find array bugs in Fortran code with the camfort-rs that is installed
-  entry: camfort-rs lint
-  args: [.]
+  description: Find new bugs in Fortran code with the camfort-rs that is installed
+  entry: camfort-rs lint --staged
   language: system
   pass_filenames: false
-  require_serial: true
-  files: *fortran
+  always_run: true
