@@ -24,6 +24,7 @@
 
 pub mod ast;
 pub mod directives;
+pub mod format;
 pub mod forms;
 pub mod intrinsics;
 pub mod nesting;

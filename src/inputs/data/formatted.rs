@@ -1,8 +1,9 @@
 //! Formatted input (Fortran 2023, 13.3 to 13.8): reads the fields of records by edit descriptors, as gfortran's runtime
 //! does.
 
+use camfort_syntax::format::{DataEdit, EditDescriptor, FormatItem, FormatSpecification};
+
 use super::cursor::{Cursor, DataPosition};
-use super::format::{DataEdit, EditDescriptor, FormatItem, FormatSpecification};
 use super::list::fitted;
 use super::number::{self, NumberFault};
 use super::scanned::{Fault, FaultKind, Field, Loss, Scanned, quoted};

@@ -4,7 +4,6 @@
 //! [`read_group`] reads a namelist group. Result: [`Scanned`]. This module knows nothing about programs.
 
 mod cursor;
-mod format;
 mod formatted;
 mod given;
 mod list;
@@ -14,8 +13,8 @@ mod namelist_names;
 mod number;
 mod scanned;
 
+pub use camfort_syntax::format::FormatSpecification;
 pub use cursor::{Cursor, DataPosition};
-pub use format::{DataEdit, EditDescriptor, FormatItem, FormatSpecification};
 pub use formatted::{FormatSteps, FormattedReader};
 pub use given::{GivenGroup, GivenValue};
 pub use list::{ListReader, is_separator};
