@@ -48,9 +48,17 @@ fn intrinsic_type(
         IntrinsicType::Logical => BaseType::Logical,
         IntrinsicType::Byte => BaseType::Byte,
     };
+    // The size in `complex*16` is that of both parts.
+    let of_size = |size: Constant<Name>| {
+        if let (Constant::Integer(bytes), BaseType::Complex) = (&size, base) {
+            Constant::Integer(bytes / 2)
+        } else {
+            size
+        }
+    };
     let kind = kind.as_ref().map(|kind| match kind {
         KindSelector::Kind(kind) => Constant::from_expression(kind, names),
-        KindSelector::Bytes(bytes) => Constant::Integer(*bytes),
+        KindSelector::Bytes(bytes) => of_size(Constant::Integer(*bytes)),
     });
     let given = |length: &Length| match length {
         Length::Expression(length) => Constant::from_expression(length, names),
@@ -61,7 +69,7 @@ fn intrinsic_type(
         return DeclaredType { base: DeclaredBase::Known(base), kind, length: Some(length) };
     }
     // In `integer x*2`, the length after a numeric name is its size in bytes.
-    let kind = length.map(given).or(kind);
+    let kind = length.map(given).map(of_size).or(kind);
     DeclaredType { base: DeclaredBase::Known(base), kind, length: None }
 }
 
