@@ -7,6 +7,7 @@ use std::sync::Arc;
 use camfort_diagnostics::{Finding, Levels, Registry, Rule};
 use camfort_lints::axes::{Axes, ProgramAxes, StatedAxes};
 use camfort_lints::context::FileContext;
+use camfort_lints::mpi::Mpi;
 use camfort_lints::{FILE_FAMILIES, Family, ProgramFamily};
 use camfort_project::analysis::{Analysis, AnalysisState, Context, Session};
 use camfort_project::program::{Collector, FileModel, ProgramModel};
@@ -54,6 +55,7 @@ pub struct Lint {
     arrays: ArrayRules,
     calls: FailingCalls,
     axes: Axes,
+    mpi: Mpi,
     program: Arc<ProgramModel>,
 }
 
@@ -78,17 +80,19 @@ impl Analysis for Lint {
             arrays: ArrayRules(AnalysisState::new(shapes)),
             calls: FailingCalls(AnalysisState::new(requires)),
             axes: Axes::new(axes),
+            mpi: Mpi::default(),
             program: Arc::default(),
         }
     }
 
     /// Collects the whole-program information for all rule families in one pass over the files.
     fn prepare(&mut self, collector: &mut Collector<'_, '_>) {
-        let needs_axes = collector.project().paths().iter().any(|path| self.levels.is_any_on(self.axes.rules(), path));
-        let program = Arc::new(if needs_axes {
-            let files = collector.collect(&|view| (FileModel::collect(view), Axes::collect(view)));
-            self.axes.solve(&files.parts(|(_, axes)| axes));
-            ProgramModel::solve(&files.parts(|(model, _)| model), collector.project())
+        let is_on = |rules| collector.project().paths().iter().any(|path| self.levels.is_any_on(rules, path));
+        let program = Arc::new(if is_on(self.axes.rules()) || is_on(self.mpi.rules()) {
+            let files = collector.collect(&|view| (FileModel::collect(view), Axes::collect(view), Mpi::collect(view)));
+            self.axes.solve(&files.parts(|(_, axes, _)| axes));
+            self.mpi.solve(&files.parts(|(.., mpi)| mpi));
+            ProgramModel::solve(&files.parts(|(model, ..)| model), collector.project())
         } else {
             ProgramModel::new(collector)
         });
@@ -159,12 +163,12 @@ impl Lint {
     }
 
     /// Returns the families that need facts from other files, after summarising the callees of `view` for them.
-    fn program_families(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> [&dyn Family; 3] {
+    fn program_families(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> [&dyn Family; 4] {
         let is_on = |family: &dyn Family| self.levels.is_any_on(family.rules(), view.path());
         if is_on(&self.arrays) && is_on(&self.calls) && view.configuration().is_primary() {
             context.summaries.of_view(view);
         }
-        [&self.arrays, &self.calls, &self.axes]
+        [&self.arrays, &self.calls, &self.axes, &self.mpi]
     }
 
     /// Runs the families that need facts from other files.

@@ -1,6 +1,6 @@
 //! The interface for rules, and the rule families of `lint` that need no symbolic execution: [`loops`] (L), [`twins`]
-//! (T), [`parallel`] (P), [`undefined`] (U) and [`axes`] (X). [`replacements`] checks the fixes that they suggest,
-//! and [`consequence`] lowers the findings of any family that cannot change a result.
+//! (T), [`parallel`] (P), [`undefined`] (U), [`axes`] (X), [`mpi`] (M) and [`formats`] (C003). [`replacements`] checks
+//! the fixes that they suggest, and [`consequence`] lowers the findings of any family that cannot change a result.
 //!
 //! This crate uses `camfort-project` and the crates below it, but no other analysis. Start with [`Family`] and
 //! [`context`], and then read [`loops`], the simplest family.
@@ -9,7 +9,9 @@ pub mod axes;
 pub mod consequence;
 pub mod context;
 mod family;
+pub mod formats;
 pub mod loops;
+pub mod mpi;
 pub mod parallel;
 pub mod replacements;
 pub mod twins;
@@ -18,4 +20,5 @@ pub mod undefined;
 pub use family::{Family, ProgramFamily};
 
 /// The families that need only one file and the declarations that it uses.
-pub const FILE_FAMILIES: &[&dyn Family] = &[&loops::Loops, &twins::Twins, &undefined::Undefined, &parallel::Parallel];
+pub const FILE_FAMILIES: &[&dyn Family] =
+    &[&loops::Loops, &twins::Twins, &undefined::Undefined, &parallel::Parallel, &formats::Formats];

@@ -33,6 +33,8 @@ fn unasserted_reasons() -> Result<(), Failed> {
         ("A", camfort_shapes::REASONS),
         ("I", camfort_inputs::REASONS),
         ("L", camfort_lints::loops::REASONS),
+        ("M", camfort_lints::mpi::REASONS),
+        ("C", camfort_lints::formats::REASONS),
         ("P", camfort_lints::parallel::REASONS),
         ("R", camfort_requires::REASONS),
         ("T", camfort_lints::twins::REASONS),

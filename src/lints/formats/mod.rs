@@ -1,0 +1,226 @@
+//! C003: an edit descriptor does not fit the item that it transfers (Fortran 2023, 13.4).
+//!
+//! An array of unknown size may end at any of several descriptors. So the rule tracks the set of descriptors that may
+//! come next, and reports an item only if none of them fits.
+
+pub(crate) mod items;
+
+use std::cell::LazyCell;
+use std::collections::BTreeSet;
+
+use camfort_diagnostics::{Example, Finding, Harm, Level, Location, Rule};
+use camfort_project::program::InitialValues;
+use camfort_semantics::names::SymbolKind;
+use camfort_source::limits;
+use camfort_syntax::format::{EditDescriptor, FormatItem, FormatSpecification};
+use camfort_syntax::forms::{as_name, unparenthesised};
+use camfort_syntax::print::{Style, expression_text};
+use camfort_syntax::{Expression, ExpressionKind, InputOutput, IoOperation, LiteralKind, StatementId, StatementKind};
+use rustc_hash::FxHashMap;
+
+use crate::{Family, context::FileContext};
+use items::{ItemReader, ItemType};
+
+/// The rules for formats.
+pub const RULES: &[&Rule] = &[&FORMAT_MISMATCH];
+/// The identifiers of the reasons that can lower a finding of this family.
+pub const REASONS: &[&str] = FormatReason::IDENTIFIERS;
+
+/// The maximum number of data edit descriptors of a format that are compared, with repeats expanded.
+const MAX_DESCRIPTORS: usize = 256;
+/// The maximum number of comparisons of a value with a descriptor in one statement.
+const MAX_COMPARISONS: usize = 4096;
+
+static FORMAT_MISMATCH: Rule = Rule {
+    code: "C003",
+    name: "format-mismatch",
+    level: Level::Warning,
+    harm: Harm::Statement,
+    commands: &["lint"],
+    explanation: "\
+**What it does.** Reports an item of a READ, WRITE or PRINT statement whose edit descriptor is for another type, or is
+missing. It follows repeat counts, implied DO loops and format reversion. The format must be a FORMAT statement, a
+literal or a named constant of the same file. `A` with a number is a note.
+
+**Why it matters.** The statement compiles, but fails when it runs, often in place of an error message.",
+    bad_example: Example::File("subroutine show(dt)\n  real :: dt\n  print '(a,i6)', 'dt', dt\nend subroutine\n"),
+    good_example: Example::File("subroutine show(dt)\n  real :: dt\n  print '(a,f6.1)', 'dt', dt\nend subroutine\n"),
+    ..Rule::DEFAULT
+};
+
+camfort_diagnostics::reasons! {
+    /// A reason why a mismatch may be intended.
+    enum FormatReason {
+        TextInNumber => Note: "Compilers accept A for any type, because old programs store text in numbers",
+    }
+}
+
+/// The rule for formats.
+pub struct Formats;
+
+impl Family for Formats {
+    fn rules(&self) -> &'static [&'static Rule] {
+        RULES
+    }
+
+    fn check(&self, file: &FileContext<'_>) -> Vec<Finding> {
+        let (tree, names) = (file.tree(), file.names());
+        let labelled = FxHashMap::from_iter(tree.statements.iter_enumerated().filter_map(|(id, statement)| {
+            let StatementKind::Format(text) = statement.kind else { return None };
+            Some(((tree.unit_of[id], i64::from(statement.label?)), (text, statement.span)))
+        }));
+        let constants = LazyCell::new(|| InitialValues::new(tree, names));
+        let location = |span| Location::from_span(&tree.source.texts, span);
+        let check = |id: StatementId| {
+            let StatementKind::InputOutput(transfer) = tree.statements[id].kind.executed() else { return None };
+            let mut format = unparenthesised(format_specifier(file, transfer)?);
+            if let Some(symbol) = as_name(format).and_then(|name| names.symbol_at(id, name))
+                && matches!(names.symbol(symbol).kind, SymbolKind::Parameter(_))
+            {
+                format = constants.of_variable(symbol)?.1;
+            }
+            let (text, span) = if let ExpressionKind::Literal(literal) = &format.kind
+                && let LiteralKind::Integer(label) = literal.kind
+            {
+                let &(text, span) = labelled.get(&(tree.unit_of[id], label?))?;
+                (format!("({})", tree.names.text(text)), span)
+            } else {
+                (constant_text(file, format)?, format.span)
+            };
+            let (format, reader) = (FormatSpecification::parse(&text)?, ItemReader { tree, names, statement: id });
+            let mismatch = |is_strict| FormatControl::new(&format, reader, is_strict).list(&transfer.items, [0].into());
+            let strict = mismatch(true).err()?;
+            let Mismatch { item, type_, letter } = mismatch(false).err().unwrap_or(strict);
+            let (quoted, type_) = (expression_text(item, &tree.names, Style::Fortran), type_.keyword());
+            let descriptor = letter.map_or("missing".to_owned(), |it| char::from(it).to_uppercase().to_string());
+            let message =
+                format!("'{}' is {type_}, but its edit descriptor is {descriptor}", quoted.trim_matches('\''));
+            let mut finding = Finding::new(&FORMAT_MISMATCH, location(tree.statements[id].span), message);
+            finding.blame(location(item.span), format!("this is {type_}"));
+            finding.cite(location(span), "the format");
+            finding.concerns(&quoted);
+            if mismatch(false).is_ok() {
+                finding.lower(FormatReason::TextInNumber);
+            }
+            Some(finding)
+        };
+        tree.statements.indices().filter_map(check).collect()
+    }
+}
+
+/// Returns the format of a READ, WRITE or PRINT statement that has items.
+fn format_specifier<'t>(file: &FileContext<'_>, transfer: &'t InputOutput) -> Option<&'t Expression> {
+    let is_transfer = matches!(transfer.operation, IoOperation::Read | IoOperation::Write | IoOperation::Print);
+    let (_, format) = transfer.control.iter().enumerate().find(|(at, control)| {
+        control.keyword.map_or(*at == usize::from(transfer.bracketed), |it| file.tree().names.text(it.name) == "fmt")
+    })?;
+    format.value.as_ref().filter(|_| is_transfer && !transfer.items.is_empty())
+}
+
+/// Returns the value of a character literal, or of a concatenation of literals.
+fn constant_text(file: &FileContext<'_>, expression: &Expression) -> Option<String> {
+    if let ExpressionKind::Binary(operations) = &expression.kind {
+        return operations.operands().map(|operand| constant_text(file, operand)).collect();
+    }
+    let ExpressionKind::Literal(literal) = &expression.kind else { return None };
+    camfort_syntax::string_contents(file.tree().names.text(literal.text))
+}
+
+/// An item, and the letter of a descriptor that does not fit it.
+struct Mismatch<'t> {
+    item: &'t Expression,
+    type_: ItemType,
+    letter: Option<u8>,
+}
+
+/// The indices of the descriptors that may come next. The set is empty once a limit has ended the comparison.
+type Positions = BTreeSet<usize>;
+type Progress<'t> = Result<Positions, Mismatch<'t>>;
+
+/// The state of the comparison of one item list with its format.
+struct FormatControl<'t> {
+    reader: ItemReader<'t>,
+    /// The letters of the data edit descriptors, with repeats expanded.
+    letters: Vec<u8>,
+    /// The index in `letters` that follows the last one.
+    reversion: usize,
+    /// Whether `A` fits only strings.
+    is_strict: bool,
+    comparisons: usize,
+}
+
+impl<'t> FormatControl<'t> {
+    fn new(format: &FormatSpecification, reader: ItemReader<'t>, is_strict: bool) -> Self {
+        let (mut letters, mut reversion) =
+            (expanded(&format.items), expanded(&format.items[..format.reversion()]).len());
+        if limits::exceeds!(letters.len(), MAX_DESCRIPTORS) {
+            // G fits every type, so it stands for the rest of the format.
+            (letters[MAX_DESCRIPTORS], reversion) = (b'g', MAX_DESCRIPTORS);
+        }
+        FormatControl { reader, letters, reversion, is_strict, comparisons: 0 }
+    }
+
+    fn list(&mut self, items: &'t [Expression], start: Positions) -> Progress<'t> {
+        items.iter().map(unparenthesised).try_fold(start, |positions, item| {
+            if let ExpressionKind::ImpliedDo(implied) = &item.kind {
+                let trips = self.reader.trip_count(implied);
+                return self.repeat(trips, positions, &|control, from| control.list(&implied.items, from));
+            }
+            let (type_, size) = self.reader.type_and_size(item);
+            // An item of unknown type may be a structure with any number of values.
+            let count = type_.zip(size).and_then(|(it, size)| size.checked_mul(1 + i64::from(it == ItemType::Complex)));
+            self.repeat(count, positions, &|control, from| control.value(item, type_, &from))
+        })
+    }
+
+    /// Applies `step` `count` times. If the count is unknown, only the first application must succeed.
+    fn repeat(
+        &mut self,
+        count: Option<i64>,
+        mut all: Positions,
+        step: &dyn Fn(&mut Self, Positions) -> Progress<'t>,
+    ) -> Progress<'t> {
+        let mut latest = all.clone();
+        for round in 0..count.unwrap_or(i64::MAX) {
+            self.comparisons += latest.len();
+            if latest.is_empty() || limits::exceeds!(self.comparisons, MAX_COMPARISONS) {
+                break;
+            }
+            latest = if count.is_some() || round == 0 {
+                step(self, latest)?
+            } else {
+                step(self, latest).unwrap_or_default()
+            };
+            latest.retain(|&position| count.is_some() || all.insert(position));
+        }
+        let reached = if count.is_some() { latest } else { all };
+        Ok(if self.comparisons > MAX_COMPARISONS { Positions::new() } else { reached })
+    }
+
+    /// Transfers one value of an item.
+    fn value(&self, item: &'t Expression, type_: Option<ItemType>, from: &Positions) -> Progress<'t> {
+        let accepts = |&letter: &u8| type_.is_none_or(|it| it.fits(letter)) || letter == b'a' && !self.is_strict;
+        let fitting = from.iter().filter(|&&at| self.letters.get(at).is_some_and(accepts));
+        let next: Positions =
+            fitting.map(|at| if at + 1 < self.letters.len() { at + 1 } else { self.reversion }).collect();
+        match type_.zip(from.last()).filter(|_| next.is_empty()) {
+            Some((type_, &at)) => Err(Mismatch { item, type_, letter: self.letters.get(at).copied() }),
+            None => Ok(next),
+        }
+    }
+}
+
+/// Returns the letters of the data edit descriptors, at most one more than [`MAX_DESCRIPTORS`]. An unlimited group
+/// occurs once, because reversion repeats it.
+fn expanded(items: &[FormatItem]) -> Vec<u8> {
+    let letters = |item: &FormatItem| {
+        let once = match &item.edit {
+            EditDescriptor::Data(edit) => vec![edit.letter],
+            EditDescriptor::Group(items) => expanded(items),
+            _ => Vec::new(),
+        };
+        let count = once.len().saturating_mul(item.repeat.unwrap_or(1) as usize);
+        once.into_iter().cycle().take(count)
+    };
+    items.iter().flat_map(letters).take(MAX_DESCRIPTORS + 1).collect()
+}

@@ -1,0 +1,157 @@
+//! M003: a namelist variable is read on one rank and used on all, but never broadcast.
+//!
+//! Three properties pass from dummy arguments to actual arguments: a variable is broadcast, is defined on all ranks in
+//! another way, or is used on all ranks. The order of statements is ignored, so a broadcast may be in any procedure.
+
+use std::collections::VecDeque;
+use std::path::{Path, PathBuf};
+
+use camfort_diagnostics::Finding;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::facts::{Call, GroupRead, Key, ProcedureFacts, Role, key};
+use super::rules::NOT_BROADCAST;
+use super::transfers::{Operand, library_transfers};
+
+/// For each node, the nodes that inherit its properties.
+#[derive(Default)]
+struct Graph(FxHashMap<Key, Vec<Key>>);
+
+/// The nodes that have a property, each with the name of a procedure that causes it.
+type Reached<'p> = FxHashMap<Key, &'p str>;
+
+impl Graph {
+    fn add(&mut self, from: Key, to: Key) {
+        self.0.entry(from).or_default().push(to);
+    }
+
+    fn reached<'p>(&self, seeds: impl IntoIterator<Item = (Key, &'p str)>) -> Reached<'p> {
+        let (mut pending, mut reached) = (VecDeque::from_iter(seeds), Reached::default());
+        while let Some((node, cause)) = pending.pop_front() {
+            reached.entry(node).or_insert_with(|| {
+                pending.extend(self.0.get(&node).into_iter().flatten().map(|&next| (next, cause)));
+                cause
+            });
+        }
+        reached
+    }
+}
+
+/// Returns the nodes for a dummy argument of a procedure: by position and by keyword.
+fn slots(procedure: Key, position: usize, keyword: Key) -> [Key; 2] {
+    [key((procedure, position as Key)), key((procedure, keyword))]
+}
+
+/// Returns each variable that a call passes, after the node for its dummy argument.
+fn passed(call: &Call) -> impl Iterator<Item = (Key, Key)> {
+    (0..).zip(&call.arguments).filter_map(|(at, &(keyword, it))| Some((key((call.callee, keyword.unwrap_or(at))), it?)))
+}
+
+/// Returns the procedures that all ranks may execute: those without callers, and their callees outside root-only code.
+fn on_all_ranks<'p>(program: &[(&Path, &'p ProcedureFacts)]) -> Vec<&'p ProcedureFacts> {
+    let (mut graph, mut called) = (Graph::default(), FxHashSet::default());
+    for (_, procedure) in program {
+        let calls = procedure.calls.iter().map(|call| (key(&procedure.name), call.callee, call.is_root_only));
+        for (from, to, is_root_only) in calls.chain(procedure.generics.iter().map(|it| (it.0, it.1, false))) {
+            called.extend((from != to).then_some(to));
+            graph.add(from, if is_root_only { from } else { to });
+        }
+    }
+    let names = program.iter().map(|(_, it)| key(&it.name)).chain(graph.0.keys().copied());
+    let reached = graph.reached(names.filter(|name| !called.contains(name)).map(|name| (name, "")));
+    program.iter().map(|it| it.1).filter(|it| reached.contains_key(&key(&it.name))).collect()
+}
+
+/// Returns the edges from dummy arguments to the actual arguments of `calls`, and the names of the known procedures.
+fn argument_graph<'p>(
+    procedures: &[&ProcedureFacts],
+    calls: impl Iterator<Item = &'p Call>,
+) -> (Graph, FxHashSet<Key>) {
+    let (mut graph, mut generics, mut known) = (Graph::default(), Graph::default(), FxHashSet::default());
+    procedures.iter().flat_map(|it| &it.generics).for_each(|&(generic, specific)| generics.add(specific, generic));
+    // A serial stand-in for an MPI procedure does not show how MPI uses the arguments.
+    for procedure in procedures.iter().filter(|it| !it.name.starts_with("mpi_")) {
+        for name in generics.reached([(key(&procedure.name), "")]).into_keys() {
+            known.insert(name);
+            for (at, &(keyword, dummy)) in procedure.dummies.iter().enumerate() {
+                slots(name, at, keyword).into_iter().for_each(|slot| graph.add(dummy, slot));
+            }
+        }
+    }
+    calls.flat_map(passed).for_each(|(slot, variable)| graph.add(slot, variable));
+    (graph, known)
+}
+
+/// Returns the variables that `all` procedures broadcast, and those that the `procedures` of all ranks define and use.
+fn properties<'p>(all: &[&'p ProcedureFacts], procedures: &[&'p ProcedureFacts]) -> [Reached<'p>; 3] {
+    let calls = || {
+        procedures
+            .iter()
+            .flat_map(|&it| it.calls.iter().filter(|it| !it.is_root_only).map(move |call| (call, &*it.name)))
+    };
+    let roles = || procedures.iter().flat_map(|&it| it.roles.iter().map(move |&(node, role)| (node, role, &*it.name)));
+    let with_role = |wanted: Role| roles().filter(move |it| it.1 == wanted).map(|(node, _, name)| (node, name));
+    let arguments = |(call, name): (&'p Call, &'p str)| passed(call).map(move |(_, variable)| (variable, name));
+    let (mut graph, known) = argument_graph(procedures, calls().map(|it| it.0));
+
+    // A broadcast involves all ranks, even if its guard looks like a test for one.
+    let every_call = || all.iter().flat_map(|&it| &it.calls);
+    let (whole, _) = argument_graph(all, every_call());
+    let first = |name: &'p str, keyword: &str| slots(key(name), 0, key(keyword)).map(|slot| (slot, name));
+    let mut broadcast = whole.reached(["mpi_bcast", "mpi_ibcast"].into_iter().flat_map(|name| first(name, "buffer")));
+    // A procedure that is named like a broadcast, but cannot be followed to one, may broadcast any argument.
+    let is_opaque = |call: &Call| call.is_named_broadcast && !passed(call).any(|it| broadcast.contains_key(&it.0));
+    broadcast.extend(whole.reached(every_call().filter(|it| is_opaque(it)).flat_map(|it| arguments((it, "")))));
+
+    let mut defined = [first("mpi_get_address", "location"), first("mpi_address", "location")].concat();
+    for (name, transfer) in library_transfers() {
+        let Operand::Argument(at, keyword) = transfer.buffer else { continue };
+        defined.extend(slots(name, at, keyword).map(|slot| (slot, "")));
+    }
+    let defined = graph.reached(with_role(Role::Defined).chain(defined));
+
+    for (variable, role, _) in roles() {
+        match role {
+            Role::Feeds(target) if !broadcast.contains_key(&target) => graph.add(target, variable),
+            _ => {}
+        }
+    }
+    let escaping = calls().filter(|(call, _)| !known.contains(&call.callee)).flat_map(arguments);
+    [broadcast, defined, graph.reached(with_role(Role::Used).chain(escaping))]
+}
+
+/// Returns the M003 findings of each file that has any.
+pub(super) fn findings(program: &[(&Path, &ProcedureFacts)]) -> FxHashMap<PathBuf, Vec<Finding>> {
+    let mut found = FxHashMap::<PathBuf, Vec<Finding>>::default();
+    let procedures = on_all_ranks(program);
+    let shared = FxHashSet::from_iter(procedures.iter().map(|it| &it.name));
+    let reads = program.iter().flat_map(|&(path, it)| it.reads.iter().map(move |read| (path, &it.name, read)));
+    let (on_root, on_all): (Vec<_>, Vec<_>) =
+        reads.partition(|(_, name, it)| it.is_root_only || !shared.contains(name));
+    if on_root.is_empty() {
+        return found;
+    }
+    let [broadcast, mut defined, used] = properties(&Vec::from_iter(program.iter().map(|it| it.1)), &procedures);
+    // The same READ may lack its guard in a serial configuration.
+    let mut pending = FxHashSet::from_iter(on_root.iter().map(|(.., read)| &read.location));
+    let unguarded = on_all.iter().filter(|(.., read)| !pending.contains(&read.location));
+    defined.extend(unguarded.flat_map(|(.., read)| &read.members).map(|member| (member.0, "")));
+    for (path, _, GroupRead { location, members, .. }) in on_root {
+        let (sent, mut missing): (Vec<_>, Vec<_>) = members.iter().partition(|it| broadcast.contains_key(&it.0));
+        missing.retain(|(member, _)| used.contains_key(member) && defined.insert(*member, "").is_none());
+        if missing.is_empty() || missing.len() > sent.len() || !pending.remove(location) {
+            continue;
+        }
+        let list = Vec::from_iter(missing.iter().map(|(_, name)| format!("'{name}'"))).join(", ");
+        let verb = if missing.len() == 1 { "is" } else { "are" };
+        let message = format!("{list} {verb} read on one rank and never broadcast");
+        let mut finding = Finding::new(&NOT_BROADCAST, location.clone(), message);
+        finding.remark(format!("The program broadcasts {} of the other variables in the group", sent.len()));
+        for (member, name) in missing {
+            finding.concerns(name);
+            finding.remark(format!("All ranks use the value of '{name}' in '{}'", used[member]));
+        }
+        found.entry(path.to_path_buf()).or_default().push(finding);
+    }
+    found
+}

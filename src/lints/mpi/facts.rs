@@ -1,0 +1,295 @@
+//! Summarises the calls of each procedure, and its use of variables.
+
+use std::cell::{LazyCell, OnceCell};
+use std::hash::{BuildHasher, Hash};
+
+use camfort_diagnostics::Location;
+use camfort_project::program::{InitialValues, variable_name};
+use camfort_project::workspace::FileView;
+use camfort_semantics::flow::canonical;
+use camfort_semantics::names::{ScopeKind, SymbolId, SymbolKind};
+use camfort_semantics::procedures::{HiddenText, namelist_read, namelist_symbols};
+use camfort_syntax::IoOperation::{Print, Write};
+use camfort_syntax::forms::as_reference;
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::{
+    DoControl, DummyArgument, Expression, Name, Reference, StatementId, StatementKind, UnitKind, construct_part,
+};
+use oxc_index::IndexVec;
+use rustc_hash::{FxBuildHasher, FxHashSet};
+use serde::{Deserialize, Serialize};
+
+/// The maximum number of statements in a construct whose condition is traced to the variables that it sets.
+const MAX_CONTROLLED: usize = 24;
+
+/// A hash that identifies a variable, a procedure or a keyword in the whole program.
+pub(super) type Key = u64;
+
+pub(super) fn key(identity: impl Hash) -> Key {
+    FxBuildHasher.hash_one(identity)
+}
+
+/// The facts about one program unit.
+#[derive(Default, Serialize, Deserialize)]
+pub struct ProcedureFacts {
+    pub(super) name: String,
+    pub(super) has_host: bool,
+    /// The keyword and the variable of each dummy argument.
+    pub(super) dummies: Vec<(Key, Key)>,
+    /// The generic names that the unit declares, each with one of its specific procedures.
+    pub(super) generics: Vec<(Key, Key)>,
+    pub(super) calls: Vec<Call>,
+    pub(super) roles: FxHashSet<(Key, Role)>,
+    pub(super) reads: Vec<GroupRead>,
+}
+
+/// An action of all ranks on a variable, other than passing it to a subroutine.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub(super) enum Role {
+    Used,
+    /// The value is used to compute this other variable.
+    Feeds(Key),
+    /// The variable gets a value that is not constant, or may get one through its address.
+    Defined,
+    /// The variable gets the value of this named constant, which may be a datatype.
+    Holds(Key),
+}
+
+#[derive(Serialize, Deserialize)]
+pub(super) struct Call {
+    pub callee: Key,
+    /// The keyword and the variable of each argument, if it has them.
+    pub arguments: Vec<(Option<Key>, Option<Key>)>,
+    pub is_root_only: bool,
+    pub is_named_broadcast: bool,
+}
+
+/// A READ of a namelist group.
+#[derive(Serialize, Deserialize)]
+pub(super) struct GroupRead {
+    pub location: Location,
+    pub is_root_only: bool,
+    pub members: Vec<(Key, String)>,
+}
+
+/// The keys of the names in a file.
+pub(super) struct Keys<'t> {
+    view: &'t FileView<'t>,
+    known: IndexVec<SymbolId, OnceCell<Key>>,
+}
+
+impl<'t> Keys<'t> {
+    pub(super) fn new(view: &'t FileView<'t>) -> Self {
+        Keys { view, known: view.names().symbols().map(|_| OnceCell::new()).collect() }
+    }
+
+    fn symbol(&self, id: SymbolId) -> Key {
+        *self.known[id].get_or_init(|| {
+            let (tree, names) = (self.view.tree(), self.view.names());
+            let (id, symbol) = (canonical(names, id), names.symbol(canonical(names, id)));
+            let text = tree.names.text(symbol.name);
+            if is_procedure(&symbol.kind) {
+                key(names.origin(tree, id).map_or(text, |origin| origin.name))
+            } else if symbol.in_common || text.starts_with("mpi_") && !symbol.is_dummy {
+                key(text)
+            } else {
+                let unit = names.scope_kind(symbol.scope);
+                let unit = if let ScopeKind::Unit(it) = unit { tree.unit_name(it) } else { None };
+                let local = || key((self.view.path().as_os_str(), unit.map(|it| tree.names.text(it)), text));
+                symbol.use_associated.then(|| variable_name(tree, names, id)).flatten().map_or_else(local, key)
+            }
+        })
+    }
+
+    fn name(&self, id: StatementId, name: Name) -> Option<Key> {
+        self.view.names().symbol_at(id, name).map(|symbol| self.symbol(symbol))
+    }
+
+    /// Returns the key of the whole variable that an expression designates a part of.
+    pub(super) fn variable(&self, id: StatementId, expression: &Expression) -> Option<Key> {
+        self.name(id, as_reference(expression)?.parts[0].name.name)
+    }
+
+    /// Returns the key of a called procedure. For a type-bound call, this is the key of the object.
+    pub(super) fn callee(&self, id: StatementId, call: &Reference) -> Key {
+        self.name(id, call.parts[0].name.name).unwrap_or_default()
+    }
+}
+
+fn is_procedure(kind: &SymbolKind) -> bool {
+    use SymbolKind::{ExternalProcedure, Function, Generic, Subroutine};
+    matches!(kind, Function { .. } | Subroutine { .. } | Generic { .. } | ExternalProcedure)
+}
+
+/// Returns the facts about the units of a file.
+pub(super) fn collect(view: &FileView<'_>) -> Vec<ProcedureFacts> {
+    let (tree, names) = (view.tree(), view.names());
+    let text = |name| tree.names.text(name);
+    let is_detailed =
+        names.symbols().any(|it| matches!(it.kind, SymbolKind::Namelist) || text(it.name).starts_with("mpi_"));
+    let reader = FactReader { view, keys: Keys::new(view), root_only: super::ranks::root_only(tree), is_detailed };
+    let (keys, hidden) = (&reader.keys, LazyCell::new(|| HiddenText::new(tree)));
+    let mut units = Vec::from_iter(tree.units.iter().map(|_| ProcedureFacts::default()));
+    for (id, statement) in tree.statements.iter_enumerated() {
+        let Some(unit) = tree.unit_of[id] else { continue };
+        let (facts, kind) = (&mut units[unit.index()], statement.kind.executed());
+        if tree.units[unit].kind == UnitKind::InterfaceBody {
+            continue;
+        } else if id == tree.units[unit].first {
+            facts.has_host = tree.units[unit].parent.is_some();
+            facts.name = tree.unit_name(unit).map_or("main program", text).to_owned();
+            facts.dummies.extend(tree.subprogram(unit).iter().flat_map(|it| &it.dummies).map_while(|dummy| {
+                let DummyArgument::Name(dummy) = dummy else { return None };
+                Some((key(text(dummy.name)), keys.name(tree.units[unit].last, dummy.name)?))
+            }));
+        } else if let StatementKind::Use { items, .. } = kind {
+            let renamed = items.iter().filter_map(|it| Some((it.local.identifier(), it.remote.as_ref()?.identifier())));
+            facts
+                .roles
+                .extend(renamed.map(|(local, remote)| (key(text(local.name)), Role::Holds(key(text(remote.name))))));
+        } else if let StatementKind::InputOutput(transfer) = kind
+            && let Some(group) = namelist_read(tree, names, id, transfer).filter(|_| transfer.operation.is_input())
+        {
+            let members = namelist_symbols(tree, names, id, group).into_iter().filter_map(|member| {
+                let symbol = names.symbol(member);
+                let is_aliased = symbol.equivalenced || symbol.is_target || symbol.is_pointer || symbol.is_dummy;
+                let is_visible = !is_aliased && !hidden.may_hide(symbol.name, id, tree.units[unit].last);
+                is_visible.then(|| (keys.symbol(member), text(symbol.name).to_owned()))
+            });
+            let (members, location) = (Vec::from_iter(members), Location::from_span(view.texts(), statement.span));
+            // Earlier statements only set and use the defaults.
+            for (member, _) in &members {
+                facts.roles.remove(&(*member, Role::Used));
+                facts.roles.remove(&(*member, Role::Defined));
+            }
+            facts.reads.push(GroupRead { location, is_root_only: reader.root_only[id], members });
+        }
+        reader.statement(id, facts);
+    }
+    units.push(reader.declarations());
+    units
+}
+
+struct FactReader<'t> {
+    view: &'t FileView<'t>,
+    keys: Keys<'t>,
+    root_only: IndexVec<StatementId, bool>,
+    /// Whether local variables and assignments are followed. They matter only beside namelists and MPI calls.
+    is_detailed: bool,
+}
+
+impl FactReader<'_> {
+    /// Returns the generic names and initial values of the file, as the facts of a unit without a name.
+    fn declarations(&self) -> ProcedureFacts {
+        let (tree, names, mut facts) = (self.view.tree(), self.view.names(), ProcedureFacts::default());
+        let initial = if self.is_detailed { InitialValues::new(tree, names) } else { InitialValues::default() };
+        for (id, symbol) in self.keys.known.indices().zip(names.symbols()).filter(|(_, it)| it.declared.is_some()) {
+            if let SymbolKind::Generic { specifics, .. } = &symbol.kind {
+                facts.generics.extend(specifics.iter().map(|specific| (self.keys.symbol(id), key(specific))));
+            }
+            let value = initial.of_variable(id).and_then(|(statement, value)| self.keys.variable(statement, value));
+            facts.roles.extend(value.map(|value| (self.keys.symbol(id), Role::Holds(value))));
+        }
+        facts
+    }
+
+    fn statement(&self, id: StatementId, facts: &mut ProcedureFacts) {
+        let (tree, names, is_root_only) = (self.view.tree(), self.view.names(), self.root_only[id]);
+        let (kind, targets) = (&tree.statements[id].kind, LazyCell::new(|| self.targets(id)));
+        let mut assigned = None;
+        walk_references(&tree.names, kind, &mut |reference, access| {
+            let Some(found) = names.symbol_at(id, reference.parts[0].name.name) else { return };
+            let (symbol, own) = (names.symbol(found), || self.keys.symbol(found));
+            if access == Access::Called || is_procedure(&symbol.kind) {
+                self.call(id, reference, facts);
+            }
+            if is_root_only || matches!(symbol.kind, SymbolKind::Intrinsic) {
+                return;
+            }
+            let is_constant = matches!(symbol.kind, SymbolKind::Parameter(_))
+                || self.is_detailed && tree.names.text(symbol.name).starts_with("mpi_");
+            if !is_constant {
+                facts.roles.extend(
+                    assigned.take_if(|target| *target != found).map(|it| (self.keys.symbol(it), Role::Defined)),
+                );
+            }
+            match access {
+                _ if !(self.is_detailed || symbol.use_associated || symbol.in_common || symbol.is_dummy) => {}
+                Access::Assigned => {
+                    assigned = Some(found);
+                    if let StatementKind::Assignment { value, .. } = kind.executed() {
+                        facts.roles.extend(self.keys.variable(id, value).map(|value| (own(), Role::Holds(value))));
+                    }
+                }
+                Access::Input => _ = facts.roles.insert((own(), Role::Defined)),
+                Access::Read | Access::Selector if !is_constant => match &*targets {
+                    Some(targets) => facts.roles.extend(targets.iter().map(|&target| (own(), Role::Feeds(target)))),
+                    None => _ = facts.roles.insert((own(), Role::Used)),
+                },
+                _ => {}
+            }
+        });
+    }
+
+    fn call(&self, id: StatementId, call: &Reference, facts: &mut ProcedureFacts) {
+        let (tree, names) = (self.view.tree(), self.view.names());
+        let name = call.parts.last().map_or("", |part| tree.names.text(part.name.name));
+        let is_named_broadcast = name.contains("bcast") || name.contains("broadcast");
+        let arguments = Vec::from_iter(call.arguments().map(|it| {
+            (
+                it.keyword.map(|it| key(tree.names.text(it.name))),
+                it.expression().and_then(|it| self.keys.variable(id, it)),
+            )
+        }));
+        let argument = |at| call.arguments().nth(at)?.expression();
+        // A variable in COMMON with a count other than 1 may stand for the rest of its block.
+        if is_named_broadcast
+            && let Some(first) = argument(0).and_then(as_reference).map(|it| it.parts[0].name.name)
+            && names.symbol_at(id, first).is_some_and(|symbol| names.symbol(symbol).in_common)
+            && argument(1).is_some_and(|count| names.constant(tree, id, count) != Some(1))
+        {
+            for statement in &tree.statements {
+                let StatementKind::Common(blocks) = &statement.kind else { continue };
+                let rest = blocks.iter().flat_map(|block| block.entities.iter().skip_while(|it| it.name.name != first));
+                facts.roles.extend(rest.map(|member| (key(tree.names.text(member.name.name)), Role::Defined)));
+            }
+        }
+        let (callee, is_root_only) = (self.keys.callee(id, call), self.root_only[id]);
+        facts.calls.push(Call { callee, arguments, is_root_only, is_named_broadcast });
+    }
+
+    /// Returns the variables that a statement, or the construct that it controls, assigns on all ranks. Returns `None`
+    /// if there may be another effect than these assignments, output and stopping.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "any other statement may have any effect")]
+    fn targets(&self, id: StatementId) -> Option<Vec<Key>> {
+        let (tree, names, mut targets) = (self.view.tree(), self.view.names(), Vec::new());
+        let local = |target: &Reference| {
+            let found = names.symbol_at(id, target.parts[0].name.name).filter(|_| self.is_detailed)?;
+            (!names.symbol(found).is_dummy && !names.symbol(found).is_result).then(|| self.keys.symbol(found))
+        };
+        let construct = tree.construct_of[id].map(|construct| &tree.constructs[construct]);
+        let (mut first, mut last) =
+            (id, construct.filter(|it| it.headers.binary_search(&id).is_ok()).map_or(id, |it| it.last));
+        // The test of a search loop controls the whole loop and its variable.
+        let search = construct.filter(|_| matches!(tree.statements[id].kind.executed(), StatementKind::Exit(None)));
+        if let Some(search) = search {
+            (first, last) = (*search.headers.first()?, search.last);
+            let StatementKind::Do { control: DoControl::Counted { variable, .. }, .. } = &tree.statements[first].kind
+            else {
+                return None;
+            };
+            targets.push(local(variable)?);
+        }
+        let controlled = (last <= first + MAX_CONTROLLED).then_some(first.index()..=last.index())?;
+        for id in controlled.map(StatementId::new).filter(|&id| !self.root_only[id]) {
+            match tree.statements[id].kind.executed() {
+                StatementKind::Assignment { target, .. } => targets.push(local(target)?),
+                StatementKind::Exit(None) if search.is_some() => {}
+                StatementKind::InputOutput(transfer) if matches!(transfer.operation, Write | Print) => {}
+                StatementKind::Stop { .. } | StatementKind::Do { .. } | construct_part!() => {}
+                _ => return None,
+            }
+        }
+        Some(targets)
+    }
+}

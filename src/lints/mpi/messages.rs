@@ -1,0 +1,169 @@
+//! M001 and M002: compares the datatype and the count of a message with its buffer.
+
+use std::cell::LazyCell;
+
+use camfort_diagnostics::{Finding, Location, Rule};
+use camfort_project::workspace::FileView;
+use camfort_semantics::names::{BaseType, Resolved, Symbol};
+use camfort_syntax::forms::{as_name, as_reference, form};
+use camfort_syntax::print::{Style, expression_text};
+use camfort_syntax::{Expression, ExpressionKind, Reference, StatementId, StatementKind, Tree};
+use rustc_hash::FxHashSet;
+
+use super::facts::{Keys, key};
+use super::rules::{MPI_COUNT, MPI_DATATYPE, MpiReason};
+use super::transfers::{Datatype, Operand, Transfer, Transfers};
+use crate::formats::items::ItemReader;
+use crate::formats::items::ItemType::{self, Character, Complex, Real};
+
+/// Returns the M001 and M002 findings of a file, at most one for each statement.
+pub(super) fn findings(view: &FileView<'_>, transfers: &Transfers) -> Vec<Finding> {
+    let (tree, keys, in_any_build) = (view.tree(), Keys::new(view), LazyCell::new(|| view.names_in_any_build()));
+    let (mut found, mut fitting) = (Vec::new(), FxHashSet::default());
+    for (id, statement) in tree.statements.iter_enumerated() {
+        let StatementKind::Call { procedure: call } = statement.kind.executed() else { continue };
+        let site = CallSite { tree, names: view.names(), id, call };
+        for ways in transfers.of_procedure(keys.callee(id, call)).chunk_by(|one, other| one.buffer == other.buffer) {
+            let Some(message) = site.message(ways, &keys, transfers) else { continue };
+            // Branches that send one buffer with different datatypes select the right one when the program runs.
+            let is_conditional = tree.construct_of[id].is_some() || statement.kind.action().is_some();
+            let choice = is_conditional.then(|| (tree.unit_of[id], call.parts[0].name.name, form(message.buffer)));
+            let holds_with = |names| CallSite { names, ..site }.wrong_datatype(&message).is_some();
+            match site.wrong_datatype(&message).filter(|_| in_any_build.as_ref().is_none_or(holds_with)) {
+                Some(finding) => found.push((choice, finding)),
+                None => fitting.extend(choice),
+            }
+            found.extend(site.short_count(&message).map(|finding| (None, finding)));
+        }
+    }
+    found.retain(|(choice, _)| !choice.is_some_and(|choice| fitting.contains(&choice)));
+    found.dedup_by(|(_, later), (_, first)| later.location == first.location && later.severity <= first.severity);
+    found.into_iter().map(|(_, finding)| finding).collect()
+}
+
+/// One buffer of a call.
+struct Message<'t> {
+    buffer: &'t Expression,
+    reference: &'t Reference,
+    symbol: &'t Symbol,
+    type_: ItemType,
+    /// The ways in which the callee may transfer the buffer.
+    ways: Vec<(Transfer, Datatype)>,
+}
+
+#[derive(Clone, Copy)]
+struct CallSite<'t> {
+    tree: &'t Tree,
+    names: &'t Resolved,
+    id: StatementId,
+    call: &'t Reference,
+}
+
+impl<'t> CallSite<'t> {
+    fn argument(self, operand: Operand) -> Option<&'t Expression> {
+        let keywords = self.call.arguments().map(|it| it.keyword.map(|it| key(self.tree.names.text(it.name))));
+        self.call.arguments().nth(operand.find(keywords)?)?.expression()
+    }
+
+    fn count(self, transfer: Transfer) -> Option<i64> {
+        self.names.constant(self.tree, self.id, self.argument(transfer.count)?)
+    }
+
+    fn symbol(self, reference: &Reference) -> Option<&'t Symbol> {
+        Some(self.names.symbol(self.names.symbol_at(self.id, reference.parts[0].name.name)?))
+    }
+
+    /// Returns the message for the transfers of one buffer, if its type and all its datatypes are known.
+    fn message(self, transfers: &[Transfer], keys: &Keys<'_>, all: &Transfers) -> Option<Message<'t>> {
+        let (buffer, mut ways) = (self.argument(transfers.first()?.buffer)?, Vec::new());
+        let reference = as_reference(buffer)?;
+        // MPI_IN_PLACE and MPI_BOTTOM are not data.
+        let symbol = self.symbol(reference).filter(|it| !self.tree.names.text(it.name).starts_with("mpi_"))?;
+        for &transfer in transfers {
+            let name = match transfer.datatype {
+                Operand::Fixed(name) => name,
+                given => keys.variable(self.id, self.argument(given).filter(|it| as_name(it).is_some())?)?,
+            };
+            ways.extend(all.datatypes(name)?.into_iter().map(|datatype| (transfer, datatype)));
+        }
+        let type_ = ItemType::of_reference(self.tree, self.names, self.id, reference)?;
+        Some(Message { buffer, reference, symbol, type_, ways })
+    }
+
+    fn wrong_datatype(self, message: &Message<'_>) -> Option<Finding> {
+        let Message { reference, symbol, type_, ref ways, .. } = *message;
+        let declared = self.names.type_of(self.tree, self.id, reference)?;
+        let is_double = matches!(declared.base, BaseType::DoublePrecision | BaseType::DoubleComplex);
+        let kind = if is_double { Some(8) } else { declared.kind };
+        // A complex number may be sent as two reals, and two reals as a complex number.
+        let part = |type_| if type_ == Complex { Real } else { type_ };
+        let fits = |(name, other, bytes): Datatype| {
+            name == "mpi_byte" || part(other) == part(type_) && kind.is_none_or(|kind| kind == bytes)
+        };
+        let size = |type_, bytes: i64| if type_ == Complex { bytes.saturating_mul(2) } else { bytes };
+        let own = size(type_, if type_ == Character { declared.length.unwrap_or(1) } else { kind.unwrap_or(4) });
+        let &(transfer, (name, other, bytes)) = ways.iter().max_by_key(|(_, datatype)| datatype.2)?;
+        // With an explicit interface, the buffer has the type of the dummy argument, so the fault is in the wrapper.
+        let is_explicit = transfer.is_type_checked || self.symbol(self.call)?.kind.interface().is_some();
+        let (count, is_fixed) = (self.count(transfer), matches!(transfer.datatype, Operand::Fixed(_)));
+        if is_explicit && is_fixed || count == Some(0) || ways.iter().any(|way| fits(way.1)) {
+            return None;
+        }
+        let type_text = type_.keyword() + &kind.map_or(String::new(), |kind| format!("({kind})"));
+        let fault = format!("is {type_text}, but is transferred as {}", name.to_uppercase());
+        let mut finding = self.finding(&MPI_DATATYPE, message, &fault, transfer.datatype);
+        let (sent, bounds) = (size(other, bytes), symbol.shape.as_ref().and_then(|shape| shape.bounds.last()));
+        let is_ratio = |factor| self.names.constant(self.tree, self.id, factor) == Some(own / sent);
+        let is_scaled = self.argument(transfer.count).is_some_and(|count| match &count.kind {
+            ExpressionKind::Binary(product) => product.operands().any(is_ratio),
+            _ => is_ratio(count),
+        });
+        // External procedures often take arrays of any type, as data or as work space.
+        let is_external = self.tree.units[self.tree.unit_of[self.id]?].parent.is_none();
+        let is_open =
+            is_external && symbol.is_dummy && bounds.is_some_and(|it| it.upper.is_none_or(|upper| upper == 1));
+        let is_overlay =
+            symbol.equivalenced || symbol.in_common && bounds.is_none() || is_open && part(other) != part(type_);
+        let is_work_space = is_fixed && sent <= own && (bounds.is_some() || type_ == Character);
+        let is_computed = transfer.is_reduced && [type_, other].map(part).contains(&Real);
+        if own == sent && !is_computed {
+            finding.lower(MpiReason::EqualSizes);
+        } else if is_work_space
+            || count != Some(1) && (is_overlay || own == 1 || sent == 1 || is_scaled && !is_computed)
+        {
+            finding.lower(MpiReason::RawStorage);
+        }
+        Some(finding)
+    }
+
+    fn short_count(self, message: &Message<'_>) -> Option<Finding> {
+        let length = self.names.type_of(self.tree, self.id, message.reference)?.length?;
+        let is_array = self.names.shapes(self.tree, self.id, message.reference).last()?.is_some();
+        let is_substring = message.reference.parts.last()?.lists.len() > usize::from(is_array);
+        let mut ways = message.ways.iter().filter(|(_, datatype)| datatype.1 == Character).map(|way| way.0);
+        let transfer = ways.clone().find(|transfer| transfer.is_sent_whole && !is_substring)?;
+        let count = self.count(transfer).filter(|_| ways.all(|it| it.count == transfer.count))?;
+        // The count for an array of strings may be its number of elements by mistake.
+        let (_, elements) =
+            ItemReader { tree: self.tree, names: self.names, statement: self.id }.type_and_size(message.buffer);
+        let length = if elements == Some(count) { length.checked_mul(count)? } else { length };
+        let fault =
+            (1..length).contains(&count).then(|| format!("has {length} characters, but the count is {count}"))?;
+        let mut finding = self.finding(&MPI_COUNT, message, &fault, transfer.count);
+        finding.help("compute the count with LEN");
+        Some(finding)
+    }
+
+    fn finding(self, rule: &'static Rule, message: &Message<'_>, fault: &str, blamed: Operand) -> Finding {
+        let location = |span| Location::from_span(&self.tree.source.texts, span);
+        let text = expression_text(message.buffer, &self.tree.names, Style::Fortran);
+        let mut finding = Finding::new(rule, location(self.tree.statements[self.id].span), format!("'{text}' {fault}"));
+        let span = self.argument(blamed).map_or(self.call.parts[0].name.span, |argument| argument.span);
+        finding.blame(location(span), "does not match the buffer");
+        if let Some(declaration) = message.symbol.declared {
+            finding.cite(location(declaration), "declared here");
+        }
+        finding.concerns(&text);
+        finding
+    }
+}

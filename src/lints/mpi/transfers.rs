@@ -1,0 +1,177 @@
+//! The buffers of MPI procedures and of their wrappers, and the values of datatypes.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use rustc_hash::FxHashMap;
+
+use super::facts::{Call, Key, ProcedureFacts, Role, key};
+use crate::formats::items::ItemType::{self, Character, Complex, Integer, Logical, Real};
+
+/// The maximum number of wrappers around an MPI call, and of copies of a datatype, that are followed.
+const MAX_DEPTH: usize = 4;
+
+/// MPI procedures with their first dummy arguments. A nonblocking version has the same ones.
+const SIGNATURES: &[(&str, &str)] = &[
+    ("bcast", "buffer count datatype"),
+    ("send bsend rsend ssend recv send_init recv_init sendrecv_replace", "buf count datatype"),
+    ("sendrecv", "sendbuf sendcount sendtype dest sendtag recvbuf recvcount recvtype"),
+    ("reduce allreduce scan exscan", "sendbuf recvbuf count datatype op"),
+    ("reduce_scatter", "sendbuf recvbuf recvcounts datatype op"),
+    ("gather allgather scatter alltoall", "sendbuf sendcount sendtype recvbuf recvcount recvtype"),
+    ("gatherv allgatherv", "sendbuf sendcount sendtype recvbuf recvcounts displs recvtype"),
+    ("scatterv", "sendbuf sendcounts displs sendtype recvbuf recvcount recvtype"),
+    ("alltoallv", "sendbuf sendcounts sdispls sendtype recvbuf recvcounts rdispls recvtype"),
+    ("pack", "inbuf incount datatype"),
+    ("unpack", "- insize position outbuf outcount datatype"),
+    ("file_read file_write file_read_all file_write_all", "fh buf count datatype"),
+    ("file_read_at file_write_at file_read_at_all file_write_at_all", "fh offset buf count datatype"),
+];
+
+/// A predefined datatype: its name, its type, and the bytes in one number, or in one part of a complex number.
+pub(super) type Datatype = (&'static str, ItemType, i64);
+
+#[rustfmt::skip]
+const DATATYPES: &[Datatype] = &[
+    ("mpi_integer", Integer, 4), ("mpi_integer2", Integer, 2), ("mpi_integer4", Integer, 4), ("mpi_int", Integer, 4),
+    ("mpi_integer8", Integer, 8), ("mpi_2integer", Integer, 4), ("mpi_logical", Logical, 4), ("mpi_real", Real, 4),
+    ("mpi_real4", Real, 4), ("mpi_real8", Real, 8), ("mpi_real16", Real, 16), ("mpi_double_precision", Real, 8),
+    ("mpi_float", Real, 4), ("mpi_double", Real, 8), ("mpi_2real", Real, 4), ("mpi_2double_precision", Real, 8),
+    ("mpi_complex", Complex, 4), ("mpi_complex8", Complex, 4), ("mpi_complex16", Complex, 8),
+    ("mpi_double_complex", Complex, 8), ("mpi_character", Character, 1), ("mpi_char", Character, 1),
+    ("mpi_byte", Character, 1),
+];
+
+/// The source of an argument of an MPI call, as the caller of a procedure sees it.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Operand {
+    /// The argument with this position and keyword.
+    Argument(usize, Key),
+    /// A variable or constant that a wrapper supplies.
+    Fixed(Key),
+    Unknown,
+}
+
+impl Operand {
+    /// Returns the index of the actual argument, given the keywords of a call.
+    pub(super) fn find(self, keywords: impl Iterator<Item = Option<Key>>) -> Option<usize> {
+        let Operand::Argument(position, keyword) = self else { return None };
+        keywords.enumerate().position(|(at, given)| given.map_or(at == position, |given| given == keyword))
+    }
+
+    /// Translates an operand of a callee to an operand of its caller.
+    fn through(self, call: &Call, caller: &ProcedureFacts) -> Operand {
+        let Operand::Argument(..) = self else { return self };
+        let actual = self.find(call.arguments.iter().map(|it| it.0)).and_then(|at| call.arguments[at].1);
+        match caller.dummies.iter().position(|&(_, dummy)| Some(dummy) == actual) {
+            Some(at) => Operand::Argument(at, caller.dummies[at].0),
+            None => actual.map_or(Operand::Unknown, Operand::Fixed),
+        }
+    }
+}
+
+/// One buffer that a procedure sends or receives.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Transfer {
+    pub buffer: Operand,
+    pub count: Operand,
+    pub datatype: Operand,
+    /// Whether the buffer is sent, and the count is for all of it and not for each rank.
+    pub is_sent_whole: bool,
+    pub is_reduced: bool,
+    /// Whether the compiler compares the buffer with the dummy argument of a wrapper.
+    pub is_type_checked: bool,
+}
+
+/// Returns the buffers of the MPI procedures, each with the key of its procedure.
+pub(super) fn library_transfers() -> Vec<(Key, Transfer)> {
+    let mut found = Vec::new();
+    for (name, dummies) in SIGNATURES.iter().flat_map(|(names, dummies)| names.split(' ').map(move |it| (it, dummies)))
+    {
+        let operand = |own: &str, shared: &str| {
+            let found = dummies.split(' ').enumerate().find(|(_, dummy)| [own, shared].contains(dummy));
+            found.map_or(Operand::Unknown, |(at, dummy)| Operand::Argument(at, key(dummy)))
+        };
+        for (side, _) in dummies.split(' ').filter_map(|dummy| dummy.split_once("buf")) {
+            let transfer = Transfer {
+                buffer: operand(&format!("{side}buf"), "buffer"),
+                count: operand(&format!("{side}count"), "count"),
+                datatype: operand(&format!("{side}type"), "datatype"),
+                is_sent_whole: side != "recv" && ["bcast", "send", "gather"].iter().any(|verb| name.contains(verb)),
+                is_reduced: dummies.ends_with(" op"),
+                is_type_checked: false,
+            };
+            found.extend(["mpi_", "mpi_i"].map(|prefix| (key(format!("{prefix}{name}")), transfer)));
+        }
+    }
+    found
+}
+
+/// The buffers of all procedures, and the values that variables may hold.
+#[derive(Default)]
+pub(super) struct Transfers {
+    procedures: FxHashMap<Key, BTreeSet<Transfer>>,
+    /// The names that are copied to each variable. `None` stands for any other value.
+    values: FxHashMap<Key, BTreeSet<Option<Key>>>,
+}
+
+impl Transfers {
+    pub(super) fn new(program: &[(&Path, &ProcedureFacts)]) -> Self {
+        let (mut all, mut found) = (Transfers::default(), library_transfers());
+        for _ in 0..=MAX_DEPTH {
+            found.drain(..).for_each(|(name, transfer)| _ = all.procedures.entry(name).or_default().insert(transfer));
+            for (_, caller) in program {
+                for &(generic, specific) in &caller.generics {
+                    let checked = |transfer| (generic, Transfer { is_type_checked: true, ..transfer });
+                    found.extend(all.of_procedure(specific).into_iter().map(checked));
+                }
+                for call in &caller.calls {
+                    for it in all.of_procedure(call.callee) {
+                        let [buffer, count, datatype] =
+                            [it.buffer, it.count, it.datatype].map(|it| it.through(call, caller));
+                        if let Operand::Argument(..) = buffer {
+                            let transfer = Transfer { buffer, count, datatype, is_type_checked: caller.has_host, ..it };
+                            found.push((key(&caller.name), transfer));
+                        }
+                    }
+                }
+            }
+        }
+        for (_, procedure) in program {
+            let mut add = |variable, value| _ = all.values.entry(variable).or_default().insert(value);
+            let commits = procedure.calls.iter().filter(|call| call.callee == key("mpi_type_commit"));
+            let derived = commits.filter_map(|call| call.arguments.first()?.1);
+            derived.chain(procedure.dummies.iter().map(|it| it.1)).for_each(|variable| add(variable, None));
+            for &(variable, role) in &procedure.roles {
+                if let Role::Holds(value) = role {
+                    add(variable, Some(value));
+                }
+            }
+        }
+        all
+    }
+
+    /// Returns the transfers of a procedure, ordered by buffer.
+    pub(super) fn of_procedure(&self, name: Key) -> Vec<Transfer> {
+        self.procedures.get(&name).into_iter().flatten().copied().collect()
+    }
+
+    /// Returns the predefined datatypes that a name may stand for, or `None` if it may have another value.
+    pub(super) fn datatypes(&self, name: Key) -> Option<Vec<Datatype>> {
+        let (mut found, mut names) = (Vec::new(), BTreeSet::from([name]));
+        for _ in 0..MAX_DEPTH {
+            for name in std::mem::take(&mut names) {
+                let predefined = |name: Key| DATATYPES.iter().copied().find(|datatype| key(datatype.0) == name);
+                let values = self.values.get(&name);
+                if let Some(own) = predefined(name) {
+                    // A program may redefine MPI_REAL as another datatype.
+                    found.push(own);
+                    found.extend(values.into_iter().flatten().filter_map(|&value| predefined(value?)));
+                } else {
+                    names.extend(values?.iter().copied().collect::<Option<Vec<_>>>()?);
+                }
+            }
+        }
+        names.is_empty().then_some(found)
+    }
+}
