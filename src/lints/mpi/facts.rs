@@ -68,6 +68,8 @@ pub(super) struct Call {
 #[derive(Serialize, Deserialize)]
 pub(super) struct GroupRead {
     pub location: Location,
+    /// The name of the group in its first NAMELIST statement.
+    pub declaration: Option<Location>,
     pub is_root_only: bool,
     pub members: Vec<(Key, String)>,
 }
@@ -162,7 +164,9 @@ pub(super) fn collect(view: &FileView<'_>) -> Vec<ProcedureFacts> {
                 facts.roles.remove(&(*member, Role::Used));
                 facts.roles.remove(&(*member, Role::Defined));
             }
-            facts.reads.push(GroupRead { location, is_root_only: reader.root_only[id], members });
+            let declared = names.symbol_at(id, group).and_then(|group| names.symbol(group).declared);
+            let declaration = declared.map(|span| Location::from_span(view.texts(), span));
+            facts.reads.push(GroupRead { location, declaration, is_root_only: reader.root_only[id], members });
         }
         reader.statement(id, facts);
     }

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use camfort_diagnostics::counts::{Additive, grouped};
 use camfort_semantics::names::NameNote;
+use camfort_semantics::names::external::is_library_header;
 use camfort_source::{LineRole, SourceNote, line_role};
 use serde::{Deserialize, Serialize};
 
@@ -25,7 +26,7 @@ pub struct Coverage {
     unbalanced_files: usize,
     /// The modules that were not found, except those of compilers and well-known libraries.
     pub missing_modules: BTreeSet<String>,
-    /// The include files that could not be read.
+    /// The include files that could not be read, except the headers of well-known libraries.
     pub missing_includes: BTreeSet<String>,
     /// The include file names that match several different files.
     ambiguous_includes: BTreeSet<String>,
@@ -55,7 +56,8 @@ impl Coverage {
                 if let NameNote::ModuleNotFound(module) = note { Some(module.to_ascii_lowercase()) } else { None }
             }));
             coverage.missing_includes.extend(view.tree().source.notes.iter().filter_map(|(_, note)| {
-                if let SourceNote::NotIncluded { file, .. } = note { Some(file.clone()) } else { None }
+                let SourceNote::NotIncluded { file, .. } = note else { return None };
+                (!is_library_header(file)).then(|| file.clone())
             }));
             coverage.ambiguous_includes.extend(view.tree().source.notes.iter().filter_map(|(_, note)| {
                 if let SourceNote::AmbiguousInclude { file, .. } = note { Some(file.clone()) } else { None }

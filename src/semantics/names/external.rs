@@ -84,6 +84,11 @@ pub fn external_include(file: &str) -> Option<&'static External> {
     EXTERNALS.iter().find(|external| matches(external.includes, base))
 }
 
+/// Tests whether an include file, such as `mpif.h`, is known to declare nothing but the names of its library.
+pub fn is_library_header(file: &str) -> bool {
+    external_include(file).is_some_and(|library| !library.declares_anything())
+}
+
 /// Returns the value of a named constant of an intrinsic module. Kinds are numbers of bytes; units and IOSTAT values
 /// are those of the common compilers.
 pub fn external_constant(name: &str) -> Option<i64> {

@@ -6,7 +6,7 @@ use camfort_source::{FormChoice, PrescanOptions, SourceForm, SourceNote, Span, i
 use camfort_syntax::{Name, StatementId, StatementKind, Tree, declarative, nesting};
 use rustc_hash::FxHashMap;
 
-use crate::names::external::external_include;
+use crate::names::external::{external_include, is_library_header};
 
 /// The missing include files, undefined macros, unparsed statements and inactive preprocessor branches of a file.
 pub struct HiddenText<'t> {
@@ -21,8 +21,8 @@ impl<'t> HiddenText<'t> {
     /// Finds the hidden text of a file.
     pub fn new(tree: &'t Tree) -> Self {
         let unread = tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::NotUnderstood { .. }));
-        let includes = tree.source.missing_includes.iter().map(|(span, _)| span.start);
-        let missing = includes.chain(unread.map(|(span, _)| span.start));
+        let includes = tree.source.missing_includes.iter().filter(|(_, file)| !is_library_header(file));
+        let missing = includes.map(|(span, _)| span.start).chain(unread.map(|(span, _)| span.start));
         let unparsed = tree.statements.iter_enumerated().filter(|(id, statement)| {
             matches!(statement.kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_)) || tree.hides(*id)
         });
