@@ -4,24 +4,31 @@
 //! it may change anything.
 
 use camfort_diagnostics::Harmless;
+use camfort_math::symbolic::Condition;
+use camfort_semantics::flow::ends_program;
 use camfort_semantics::names::{PartClass, SymbolId};
-use camfort_semantics::procedures::{is_error_message, literal_text};
+use camfort_semantics::procedures::{StopReport, is_error_message, literal_text, opening_message};
 use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses, UnitAccesses};
 use camfort_source::limits;
+use camfort_syntax::forms::as_name;
 use camfort_syntax::visit::{walk_references, walk_subexpressions};
 use camfort_syntax::{
-    BinaryOperator, Expression, ExpressionKind, InputOutput, IoControl, IoOperation, StatementId, StatementKind, Tree,
-    UnitId, UnitKind,
+    BinaryOperator, ConstructKind, Expression, ExpressionKind, InputOutput, IoControl, IoOperation, StatementId,
+    StatementKind, Tree, UnitId, UnitKind,
 };
 
 use super::{FaultSite, overwrites};
 
 /// The maximum number of assignments through which one value is traced.
 const MAX_TRACED: usize = 32;
-/// The numbers of the units for standard error and standard output.
-const TERMINAL_UNITS: [i64; 2] = [0, 6];
-/// The beginnings or ends of words in the usual names of those units and of log files, as in `iulog` and `error_unit`.
-const LOG_NAMES: [&str; 6] = ["output_unit", "std", "stdout", "err", "log", "debug"];
+/// The number of the unit for standard error.
+const ERROR_UNIT: i64 = 0;
+/// The beginnings or ends of words in the usual names of that unit and of log files, as in `iulog` and `error_unit`.
+const LOG_WORDS: &[&str] = &["err", "log", "debug"];
+/// The beginnings or ends of words that mark output as a diagnostic, in its text or in a condition around it.
+const DIAGNOSTIC_WORDS: &[&str] = &["debug", "dbg", "verbos", "warn"];
+/// The maximum number of statements in a branch that only reports an error.
+const MAX_REPORT: usize = 8;
 
 /// The trace of one wrong value. Each step returns the greatest [`Harmless`] reason that the uses of the value need, or
 /// `None` if a result may depend on the value.
@@ -157,8 +164,8 @@ impl<'a, 't> ValueTrace<'a, 't> {
         })
     }
 
-    /// Tests whether a statement writes a message, and not a result: it reports an error, or it is in a subprogram and
-    /// writes labelled values to the terminal or a log.
+    /// Tests whether a statement writes a message. Output is a result, unless there is a sign to the contrary: it goes
+    /// to a log with a label, it is a warning or serves debugging, or it reports an error.
     fn is_message(&self, id: StatementId, output: &InputOutput) -> bool {
         let tree = self.tree;
         let control = |position: usize, keyword: &str| {
@@ -170,25 +177,44 @@ impl<'a, 't> ValueTrace<'a, 't> {
         let is_string = |name| {
             resolved.symbol_at(id, name).and_then(|it| resolved.symbol(it).type_).is_some_and(|it| it.is_character())
         };
-        let is_terminal = |unit: &Expression| {
-            let name = if let ExpressionKind::Reference(unit) = &unit.kind { unit.as_name() } else { None };
-            unit.kind == ExpressionKind::Star
-                || name.is_some_and(|it| is_log_name(tree.names.text(it.name)) && !is_string(it.name))
-                || resolved.constant(tree, id, unit).is_some_and(|it| TERMINAL_UNITS.contains(&it))
+        let is_log = |unit: &Expression| {
+            as_name(unit).is_some_and(|it| has_word(tree.names.text(it), LOG_WORDS) && !is_string(it))
+                || resolved.constant(tree, id, unit) == Some(ERROR_UNIT)
         };
-        let (is_shown, format) = match output.operation {
-            IoOperation::Print => (true, control(0, "fmt")),
-            IoOperation::Write => (control(0, "unit").is_some_and(is_terminal), control(1, "fmt")),
+        let (is_logged, format) = match output.operation {
+            IoOperation::Print => (false, control(0, "fmt")),
+            IoOperation::Write => (control(0, "unit").is_some_and(is_log), control(1, "fmt")),
             _ => return false,
         };
         let mut texts = Vec::from_iter(output.items.iter().flat_map(|item| literals(tree, item)));
         texts.extend(format.and_then(|format| self.format_text(id, format)).filter(|text| text.contains(['\'', '"'])));
-        if is_shown && tree.units[self.id].kind != UnitKind::MainProgram {
-            !texts.is_empty()
-        } else {
-            // After another word, as in "maximum error", an error is a computed result.
-            is_error_message(&texts.join(" ").trim_start().replace(" error", " "))
-        }
+        let (text, unit) = (texts.join(" ").to_ascii_lowercase(), self.unit());
+        let guard = unit.points(id).last().map_or(&Condition::True, |point| &point.guard);
+        let is_switch = |test: &Condition| {
+            !matches!(test, Condition::Logical(_, false))
+                && test.any_place(&mut |it| has_word(&unit.value(it).text, DIAGNOSTIC_WORDS))
+        };
+        let may_be_skipped = *guard != Condition::True || tree.units[self.id].kind != UnitKind::MainProgram;
+        is_logged && !texts.is_empty()
+            || has_word(&text, DIAGNOSTIC_WORDS)
+            || guard.conjuncts().iter().any(is_switch)
+            || may_be_skipped && reports_error(&text)
+            || self.is_in_error_branch(id)
+    }
+
+    /// Tests whether a statement is in a short branch that begins with an error message, or that stops the program.
+    fn is_in_error_branch(&self, id: StatementId) -> bool {
+        let (tree, own) = (self.tree, self.file.procedures.statements(self.id));
+        let Some(construct) = tree.construct_of[id].map(|it| &tree.constructs[it]) else { return false };
+        let (before, after) = construct.headers.split_at(construct.headers.partition_point(|&it| it <= id));
+        let ends = [*before.last().unwrap_or(&id) + 1, *after.first().unwrap_or(&construct.last)];
+        let [start, end] = ends.map(|end| own.partition_point(|&it| it < end));
+        let Some(branch @ &[.., last]) = own.get(start..end) else { return false };
+        let stops = ends_program(tree, self.file.procedures.resolved, last, &tree.statements[last].kind);
+        matches!(construct.kind, ConstructKind::If | ConstructKind::SelectCase)
+            && branch.len() <= MAX_REPORT
+            && (reports_error(&opening_message(tree, branch))
+                || stops && StopReport::new(tree, own, last).may_be_failure())
     }
 
     /// Returns the text of a format that is a character literal or the label of a FORMAT statement.
@@ -201,9 +227,21 @@ impl<'a, 't> ValueTrace<'a, 't> {
     }
 }
 
-fn is_log_name(name: &str) -> bool {
-    let mut words = name.split('_').chain([name]);
-    words.any(|word| LOG_NAMES.iter().any(|&part| word.starts_with(part) || word.ends_with(part)))
+/// Tests whether a word of a lower-case text begins or ends with one of `parts`.
+fn has_word(text: &str, parts: &[&str]) -> bool {
+    let mut words = text.split(|it: char| !it.is_ascii_alphabetic());
+    words.any(|word| parts.iter().any(|&part| word.starts_with(part) || word.ends_with(part)))
+}
+
+/// Tests whether a text reports an error. In "maximum error" and "error =", the error is a computed result.
+fn reports_error(text: &str) -> bool {
+    let mut text = text.to_ascii_lowercase();
+    if let Some((before, after)) = text.split_once("error")
+        && (before.trim_end().ends_with(char::is_alphanumeric) || after.trim_start().starts_with('='))
+    {
+        text = text.replace("error", "");
+    }
+    is_error_message(&text)
 }
 
 fn may_be_call(class: &PartClass) -> bool {

@@ -9,6 +9,7 @@
 //!
 //! `file` and `unit` collect the facts; each of the other files with a `findings` function holds one or two rules.
 
+mod derived;
 mod duplicate;
 mod file;
 mod missing_subscript;
@@ -51,6 +52,7 @@ impl Family for Loops {
         for procedure in new {
             let unit = LoopUnit::new(&file, procedure);
             findings.extend(stale::findings(&unit));
+            findings.extend(derived::findings(&unit));
             findings.extend(missing_subscript::findings(&unit));
             findings.extend(range::findings(&unit, &ranges));
             duplicates.extend(duplicate::duplicates(&unit));

@@ -1,4 +1,4 @@
-//! L006: an array or element is assigned twice in a row, and nothing reads the first value.
+//! L006: an array, element or component is assigned twice in a row, and nothing reads the first value.
 
 use camfort_diagnostics::Finding;
 use camfort_semantics::flow::FlowPosition;
@@ -34,7 +34,7 @@ pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
 }
 
 /// Returns the right side of an unconditional assignment without side effects.
-fn plain_value<'t>(unit: &LoopUnit<'_, 't>, position: FlowPosition) -> Option<&'t Expression> {
+pub(super) fn plain_value<'t>(unit: &LoopUnit<'_, 't>, position: FlowPosition) -> Option<&'t Expression> {
     let id = *unit.flow.statements.get(position)?;
     let StatementKind::Assignment { value, .. } = &unit.file.tree.statements[id].kind else { return None };
     (!unit.file.tree.is_masked(id) && !unit.has_calls(position..=position)).then_some(value)
@@ -54,7 +54,7 @@ fn overwriting_store<'u, 't>(unit: &'u LoopUnit<'_, 't>, first: &Mention<'t>) ->
     let classes = file.resolved.classify(file.tree, start, first.reference);
     if unit.mentions.within(&key, range.clone()).any(|mention| mention.access != Access::Assigned)
         || unit.mentions.has_parent_within(&key, range.clone())
-        || !classes.iter().any(|class| matches!(class, PartClass::Array { .. }))
+        || key.components.is_empty() && !classes.iter().any(|class| matches!(class, PartClass::Array { .. }))
         || variable.equivalenced
         || variable.is_volatile
         || !matches!(variable.kind, SymbolKind::Variable)
@@ -134,6 +134,12 @@ struct OperandDifferences {
     subscripts: usize,
 }
 
+/// Tests whether two expressions are one formula for different variables.
+pub(super) fn is_renamed_formula(old: &Expression, new: &Expression) -> bool {
+    matches!(old.kind, ExpressionKind::Binary(_))
+        && matches!(differences(old, new), Some(OperandDifferences { leaves: 1.., subscripts: 0 }))
+}
+
 /// Compares two expressions; `None` if their operators differ.
 fn differences(old: &Expression, new: &Expression) -> Option<OperandDifferences> {
     let mut found = OperandDifferences::default();
@@ -178,10 +184,12 @@ fn is_default(unit: &LoopUnit<'_, '_>, target: &Mention<'_>, value: &Expression)
     matches!(terms(value)[..], [(_, Expression { kind: ExpressionKind::Literal(_), .. })]) || in_value.all(is_constant)
 }
 
-/// Tests whether the target of an assignment has a constant subscript.
+/// Tests whether the target of an assignment is a whole component or has a constant subscript.
 fn has_fixed_slot(unit: &LoopUnit<'_, '_>, target: &Mention<'_>) -> bool {
     let (file, id) = (unit.file, unit.flow.statements[target.position]);
     let items = last_subscripts(target.reference).map_or(&[][..], |(_, items)| items);
     let mut subscripts = items.iter().filter_map(|item| item.expression());
-    subscripts.any(|one| Shifted::new(one).base.is_none() || file.resolved.constant(file.tree, id, one).is_some())
+    target.reference.parts.len() > 1 && target.reference.arguments().next().is_none()
+        || subscripts
+            .any(|one| Shifted::new(one).base.is_none() || file.resolved.constant(file.tree, id, one).is_some())
 }

@@ -2,23 +2,28 @@
 
 use camfort_diagnostics::counts::counted as counted_noun;
 use camfort_diagnostics::{Finding, Location};
+use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
 use camfort_syntax::visit::Access;
-use camfort_syntax::{DoControl, StatementKind};
+use camfort_syntax::{DoControl, Expression, StatementKind};
 use rustc_hash::FxHashMap;
 
 use super::file::{LoopFile, SlipSite, WrittenRange};
-use super::forms::{ExpressionForm, Shifted, as_name};
+use super::forms::{ExpressionForm, Shifted, as_name, terms};
+use super::overwritten::{is_renamed_formula, plain_value};
 use super::reasons::LoopReason;
 use super::rules::SUSPICIOUS_LOOP_RANGE;
 use super::unit::{CountedLoop, LoopUnit};
-use crate::context::{MentionContext, SubscriptSite};
+use crate::context::{Mention, MentionContext, SubscriptSite};
 
 /// The largest literal that is taken to be a lower bound, as `1` is in `do k = n, 1`.
 const MAX_LOW_END: i64 = 2;
 /// The maximum number of references that are examined for a loop with one iteration.
 const MAX_REFERENCES: usize = 64;
+
+/// The maximum distance, in statements, between such a loop and its twin.
+const MAX_TWIN_DISTANCE: usize = 16;
 
 /// How often each pair of expressions, ignoring constant offsets, occurs as the lower and upper bound of a loop or
 /// dimension in a file.
@@ -90,11 +95,20 @@ fn misplaced_step(unit: &LoopUnit<'_, '_>, counted: &CountedLoop<'_>) -> Option<
     Some(finding)
 }
 
+/// Returns the limit and the size of a negative step, if the comma between them seems to be lost: `do k = n, 2 -1`.
+fn lost_comma<'t>(file: &LoopFile<'_>, counted: &CountedLoop<'t>) -> Option<(&'t Expression, i64)> {
+    let [(false, limit), (true, step)] = terms(counted.limit)[..] else { return None };
+    let Shifted { base: None, offset: size, .. } = Shifted::new(step) else { return None };
+    let is_apart = || file.text(counted.header, counted.limit.span).ends_with(" -1");
+    (counted.step.is_none() && (Shifted::new(limit).base.is_none() || is_apart())).then_some((limit, size))
+}
+
 /// Finds a loop whose bounds are in the wrong order for its step, as in `do k = n, 1` and `do k = 1, n, -1`.
 fn reversed(unit: &LoopUnit<'_, '_>, counted: &CountedLoop<'_>, counts: &RangeCounts) -> Option<Finding> {
     let (file, id) = (unit.file, counted.header);
     let step = counted.step.map_or(Shifted::literal(1), Shifted::new);
-    let (low, high) = ascending((Shifted::new(counted.start), Shifted::new(counted.limit)), step.offset);
+    let (last, size) = lost_comma(file, counted).unwrap_or((counted.limit, 1));
+    let (low, high) = ascending((Shifted::new(counted.start), Shifted::new(last)), step.offset);
     let position = unit.flow.loops.loops[counted.id].first;
     let is_counter = |bound: Shifted| bound.name.is_some_and(|name| unit.is_active_counter(position, name));
     if step.base.is_some() || is_counter(low) || is_counter(high) {
@@ -125,9 +139,33 @@ fn reversed(unit: &LoopUnit<'_, '_>, counted: &CountedLoop<'_>, counts: &RangeCo
         ));
     }
     if counted.step.is_none() {
-        file.suggest(&mut finding, id, range_span(counted), format!("{start}, {limit}, -1"));
+        file.suggest(&mut finding, id, range_span(counted), format!("{start}, {}, -{size}", file.text(id, last.span)));
     }
     Some(finding)
+}
+
+/// Returns a nearby loop that shares one bound with `counted`, and applies the same formulas to other arrays. Nothing
+/// else may assign the arrays of `counted`.
+fn wider_twin<'u, 't>(unit: &'u LoopUnit<'_, 't>, counted: &CountedLoop<'_>) -> Option<&'u CountedLoop<'t>> {
+    let stores = |counted: &CountedLoop<'_>| {
+        let (all, body) = (unit.mentions.all(), unit.body(counted.id));
+        let inside = all[all.partition_point(|it| it.position < *body.start())..].iter().take(MAX_REFERENCES);
+        Vec::from_iter(inside.filter(|it| body.contains(&it.position) && it.access == Access::Assigned))
+    };
+    let is_copy = |(own, other): (&&Mention<'_>, &Mention<'_>)| {
+        let key = ArrayKey::new(own.symbol, &own.reference.parts);
+        let values = plain_value(unit, own.position).zip(plain_value(unit, other.position));
+        values.is_some_and(|(own, other)| is_renamed_formula(own, other))
+            && unit.mentions.within(&key, unit.all_positions()).all(|it| it.is_read() || it.position == own.position)
+    };
+    let (own, bound, header) = (stores(counted), Shifted::new(counted.start), unit.flow.loops.loops[counted.id].first);
+    let nearby = header.index().saturating_sub(MAX_TWIN_DISTANCE)..header.index() + MAX_TWIN_DISTANCE;
+    nearby.filter_map(|at| unit.loop_at(FlowPosition::new(at))).find(|other| {
+        (Shifted::new(other.start) == bound) != (Shifted::new(other.limit) == bound)
+            && !own.is_empty()
+            && own.len() == stores(other).len()
+            && own.iter().zip(stores(other)).all(is_copy)
+    })
 }
 
 /// Finds `do j = je, je` if no other code fills the array and the indexed dimension has more than one element.
@@ -156,13 +194,16 @@ fn single_point(unit: &LoopUnit<'_, '_>, counted: &CountedLoop<'_>) -> Option<Fi
         .within(&counter, body.clone())
         .take(MAX_REFERENCES)
         .any(|mention| matches!(&mention.context, MentionContext::Subscript(site) if fills_one_row(site)));
-    let doubt = (!leaves_rest_unset).then_some(LoopReason::BoundaryRow);
+    let twin = wider_twin(unit, counted);
+    let doubt = (!leaves_rest_unset && twin.is_none()).then_some(LoopReason::BoundaryRow);
     let start = file.quote(id, counted.start.span);
     let message = format!("The loop starts and ends at '{start}'");
     let slip = SlipSite { statement: id, span: range_span(counted), label: "only one iteration" };
     let mut finding = file.finding(&SUSPICIOUS_LOOP_RANGE, doubt, slip, message);
     finding.concerns(&start);
-    if leaves_rest_unset {
+    if let Some(twin) = twin {
+        file.add_evidence(&mut finding, range_span(twin), "the same formula for another array has this range");
+    } else if leaves_rest_unset {
         finding.remark("The loop fills only part of an array, and nothing else in this program unit assigns the rest");
     }
     Some(finding)

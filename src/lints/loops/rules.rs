@@ -24,7 +24,8 @@ pub(super) static STALE_LOOP_VARIABLE: Rule = Rule {
 **What it does.** Reports a subscript that is the variable of a loop that has already ended, or a local integer that
 nothing has set. It does not report the variable of a search loop that can exit early, or of a loop with a step other
 than 1 or -1. The finding is a note if the author may have intended the variable's final value, or if the element is
-only printed.
+only printed. The rule also reports an index that a finished loop took from a table, as in `p = wet(f)`, or computed
+from its variable if a new loop over that variable uses the index.
 
 **Why it matters.** After `do k = 1, nz`, the variable `k` is `nz + 1`. The program reads or writes the wrong
 element, often outside the array. This typically happens when a statement is copied out of a loop.",
@@ -148,7 +149,7 @@ pub(super) static SUSPICIOUS_LOOP_RANGE: Rule = Rule {
 **What it does.** Reports a DO loop whose bounds are in the wrong order for its step (`do k = nz, 1`), whose step and
 last value are swapped (`do k = nz, -1, 1`), or whose bounds are equal (`do j = je, je`). The other loops and
 declarations of the file show which bound is the lower one. Equal bounds give only a note, unless the loop fills part
-of an array and nothing else assigns the rest.
+of an array and nothing else assigns the rest, or a nearby loop applies the same formula to a whole range.
 
 **Why it matters.** The loop silently runs once or not at all.",
     bad_example: Example::File(
@@ -227,8 +228,8 @@ pub(super) static OVERWRITTEN_VALUE: Rule = Rule {
     code: "L006",
     name: "overwritten-value",
     explanation: "\
-**What it does.** Reports an array or an element that is assigned twice within a few statements, with no read in
-between. It does not report the case where the first value is a constant. The finding is a note where the first
+**What it does.** Reports an array, an element or a component that is assigned twice within a few statements, with no
+read in between. It does not report the case where the first value is a constant. The finding is a note where the first
 assignment may be an alternative formula that the author has kept.
 
 **Why it matters.** The first value is lost. Usually one of the two assignments was meant for another element, which

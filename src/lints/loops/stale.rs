@@ -23,7 +23,7 @@ use super::unit::{CountedLoop, LoopUnit, span_of};
 use crate::context::{Mention, MentionContext, SubscriptSite};
 
 /// The maximum number of reaching definitions that are examined for one read.
-const MAX_DEFINITIONS: usize = 64;
+pub(super) const MAX_DEFINITIONS: usize = 64;
 /// The maximum number of further statements that a finding points at.
 const MAX_LISTED: usize = 8;
 /// The maximum distance, in statements, between a loop and a later statement that deliberately uses the final value of
@@ -167,7 +167,7 @@ fn subscript_site<'t>(read: &Mention<'t>) -> Option<SubscriptSite<'t>> {
 }
 
 /// Returns the constant that a subscript adds to a variable, if the subscript has the form `k + constant`.
-fn subscript_offset(read: &Mention<'_>) -> Option<i64> {
+pub(super) fn subscript_offset(read: &Mention<'_>) -> Option<i64> {
     let subscript = Shifted::new(subscript_site(read)?.subscript.expression()?);
     subscript.name.map(|_| subscript.offset)
 }
@@ -224,9 +224,8 @@ fn stale_finding(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[M
     Some(finding)
 }
 
-/// Adds labels for the other statements that read the same stale value. If there is only one read, suggests the loop
-/// variable that was probably meant.
-fn complete(unit: &LoopUnit<'_, '_>, finding: &mut Finding, suspects: &[&Mention<'_>]) {
+/// Adds labels for the other statements that read the same stale value.
+pub(super) fn cite_others(unit: &LoopUnit<'_, '_>, finding: &mut Finding, suspects: &[&Mention<'_>]) {
     let others: Vec<_> = suspects.chunk_by(|one, next| one.position == next.position).skip(1).collect();
     for reads in others.iter().take(MAX_LISTED) {
         unit.file.add_evidence(finding, span_of(reads[0].reference), "also used here");
@@ -234,6 +233,11 @@ fn complete(unit: &LoopUnit<'_, '_>, finding: &mut Finding, suspects: &[&Mention
     if others.len() > MAX_LISTED {
         finding.remark(format!("{} more statements use the same value", others.len() - MAX_LISTED));
     }
+}
+
+/// Cites the further reads. If there is only one read, suggests the loop variable that was probably meant.
+fn complete(unit: &LoopUnit<'_, '_>, finding: &mut Finding, suspects: &[&Mention<'_>]) {
+    cite_others(unit, finding, suspects);
     if let [read] = suspects
         && finding.severity > Severity::Note
         && let Some(counted) = intended_counter(unit, read)
@@ -331,7 +335,7 @@ fn is_count(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, read: &Mention<
             && !replaces_counter(unit, finished, read)
 }
 
-fn only_printed(unit: &LoopUnit<'_, '_>, suspects: &[&Mention<'_>]) -> Option<LoopReason> {
+pub(super) fn only_printed(unit: &LoopUnit<'_, '_>, suspects: &[&Mention<'_>]) -> Option<LoopReason> {
     suspects.iter().all(|read| is_output(unit, read)).then_some(LoopReason::OnlyPrinted)
 }
 

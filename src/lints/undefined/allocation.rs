@@ -1,76 +1,108 @@
-//! U004: an allocatable variable is used while it is certainly not allocated, or allocated while it certainly is.
+//! U004: an allocatable variable or pointer is used while it certainly has no storage, or is allocated twice.
 
 use camfort_diagnostics::Finding;
+use camfort_math::symbolic::Condition;
+use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::ArrayKey;
-use camfort_semantics::values::accesses::{AccessKind, DataAccess};
+use camfort_semantics::values::accesses::{AccessKind, DataAccess, StatementPoint};
 use camfort_solve::conditions::ConditionSolver;
 use camfort_source::limits;
-use camfort_syntax::{StatementId, StatementKind};
+use camfort_syntax::forms::as_reference;
+use camfort_syntax::{StatementId, StatementKind, UnitKind};
 
+use super::reasons::UndefinedReason;
 use super::rules::NOT_ALLOCATED;
+use super::status::{StatusEffect, effects};
+use super::tracker::Tracker;
 use super::variable::TrackedVariable;
+use crate::context::ProcedureContext;
 
 /// A variable is not checked if more than this many statements may change its allocation status.
 const MAX_CHANGES: usize = 100;
 
-/// The allocation status of a variable at an access.
-enum AllocationStatus<'a> {
-    /// The variable has not been allocated since the unit was entered.
-    Never,
-    /// This ALLOCATE or DEALLOCATE statement determines the status.
-    SetBy(&'a DataAccess),
-    Unknown,
+/// The origin of a status that is certain.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum StatusCause {
+    /// Nothing has provided storage since the unit was entered.
+    Entry,
+    /// The access at this position determines the status.
+    Access(usize),
 }
 
-/// Returns a finding on the first access that contradicts the allocation status.
-pub(super) fn finding(variable: &TrackedVariable<'_>, solver: &mut ConditionSolver) -> Option<Finding> {
-    if !variable.symbol.is_allocatable {
+/// Returns a finding on the first access that contradicts the status.
+pub(super) fn finding<'a>(
+    tracker: &Tracker<'a, '_>,
+    variable: &TrackedVariable<'a>,
+    solver: &mut ConditionSolver,
+) -> Option<Finding> {
+    if !(variable.symbol.is_allocatable || variable.symbol.is_pointer) {
         return None;
     }
-    let changes: Vec<usize> =
-        (0..variable.accesses.len()).filter(|&at| may_change_status(variable.accesses[at])).collect();
+    let effects = effects(tracker, variable, 0);
+    let changes = Vec::from_iter((0..effects.len()).filter(|&at| effects[at].is_change()));
     if limits::exceeds!(changes.len(), MAX_CHANGES) {
         return None;
     }
-    variable.accesses.iter().enumerate().find_map(|(position, &access)| {
-        let needs_allocation = match access.kind {
-            AccessKind::Allocate => false,
-            AccessKind::Deallocate | AccessKind::Inquire => true,
-            // An unallocated actual argument is absent, or is allocated by the callee.
-            AccessKind::Read if !access.is_by_callee => true,
-            AccessKind::Read | AccessKind::MayRead | AccessKind::Write | AccessKind::MayWrite => {
-                (!access.is_whole).then_some(true)?
-            }
-        };
-        if is_protected(variable, access) {
-            return None;
-        }
-        let cause = match status(variable, &changes, position) {
-            AllocationStatus::Never if needs_allocation => None,
-            AllocationStatus::SetBy(cause) if (cause.kind == AccessKind::Deallocate) == needs_allocation => Some(cause),
-            AllocationStatus::Never | AllocationStatus::SetBy(_) | AllocationStatus::Unknown => return None,
-        };
+    let allocates = |at: usize| matches!(effects[at], StatusEffect::Allocates(_));
+    let mut faults = variable.accesses.iter().enumerate().filter_map(|(position, &access)| {
+        let has_demand = matches!(effects[position], StatusEffect::Uses | StatusEffect::Passes)
+            || access.kind == AccessKind::Deallocate && access.variable == variable.key
+            || allocates(position) && variable.symbol.is_allocatable;
+        let cause = has_demand.then(|| status(variable, &effects, &changes, position))??;
         // The guard of dead code implies any other guard.
-        let is_dead = solver.is_impossible(std::slice::from_ref(&access.guard));
-        (!is_dead).then(|| report(variable, access, cause))
+        let is_fault = allocates(position) == matches!(cause, StatusCause::Access(at) if allocates(at))
+            && !is_protected(variable, access)
+            && !solver.is_impossible(std::slice::from_ref(&access.guard));
+        is_fault.then_some((position, cause))
+    });
+    let first = faults.next()?;
+    let certain = std::iter::once(first).chain(faults).find(|&(at, _)| !matches!(effects[at], StatusEffect::Passes));
+    let (position, cause) = certain.filter(|&(_, cause)| cause != first.1).unwrap_or(first);
+    let mut finding = report(variable, &effects, position, cause);
+    match certain {
+        None => finding.lower(UndefinedReason::Placeholder),
+        Some((at, _)) if at != position => {
+            finding.cite(variable.location(variable.accesses[at].span), "also used here")
+        }
+        Some(_) => {}
+    }
+    Some(finding)
+}
+
+/// Returns a finding if the first reference to a local pointer is ASSOCIATED, which needs a defined status.
+pub(super) fn undefined_inquiry(
+    procedure: ProcedureContext<'_, '_>,
+    variable: &TrackedVariable<'_>,
+) -> Option<Finding> {
+    // The variables of a main program are static, so in practice they start as null pointers.
+    let is_static = variable.tree.units[procedure.id].kind == UnitKind::MainProgram;
+    if !(variable.symbol.is_pointer && variable.is_undefined_on_entry) || is_static {
+        return None;
+    }
+    let (mentions, statements, unit) = (procedure.mentions(), procedure.statements(), variable.unit);
+    let first = mentions.within(&variable.key, FlowPosition::new(0)..=FlowPosition::new(statements.len())).next()?;
+    let (statement, &next) = (statements[first.position.index()], variable.accesses.first()?);
+    let calls = mentions.at(first.position).iter().map(|mention| mention.reference);
+    let inquiries = calls.filter(|call| variable.is_intrinsic(statement, call, "associated"));
+    let mut arguments = inquiries.filter_map(|call| call.arguments().next()?.expression());
+    let span = arguments.find(|it| as_reference(it) == Some(first.reference))?.span;
+    // In a loop, a condition may skip the inquiry until the pointer is set.
+    let is_first =
+        |it: &StatementPoint| it.guard == Condition::True || it.innermost.is_none() && unit.cycles.is_empty();
+    (next.statement >= statement && unit.points(statement).first().is_some_and(is_first)).then(|| {
+        let inquiry = DataAccess { statement, span, callee_read: None, ..next.clone() };
+        let message = format!("'{}' is tested with ASSOCIATED before anything sets it", variable.name(&inquiry));
+        let mut finding = variable.finding(&NOT_ALLOCATED, &inquiry, message, "its status is undefined");
+        finding.help("add a NULLIFY statement before the test");
+        finding
     })
-}
-
-/// Returns whether an access may change the allocation status. An assignment to the whole variable allocates it, and so
-/// may a procedure to which it is passed.
-fn may_change_status(access: &DataAccess) -> bool {
-    matches!(access.kind, AccessKind::Allocate | AccessKind::Deallocate) || access.is_whole && access.kind.may_write()
-}
-
-fn is_assignment(change: &DataAccess) -> bool {
-    change.kind == AccessKind::Write && !change.is_by_callee
 }
 
 /// Tests whether an access has a STAT= specifier, or may be guarded by a test of the variable, such as `allocated(a)`.
 /// A test of another local allocatable counts too, because variables that are allocated together are often tested
 /// through one of them.
-fn is_protected(variable: &TrackedVariable<'_>, access: &DataAccess) -> bool {
+pub(super) fn is_protected(variable: &TrackedVariable<'_>, access: &DataAccess) -> bool {
     let (tree, unit) = (variable.tree, variable.unit);
     let has_stat = matches!(tree.statements[access.statement].kind.executed(),
         StatementKind::Allocate { options, .. } | StatementKind::Deallocate { options, .. }
@@ -86,33 +118,40 @@ fn is_protected(variable: &TrackedVariable<'_>, access: &DataAccess) -> bool {
     access.is_masked
         || access.guard.any_place(&mut { tests_status })
         || has_stat && matches!(access.kind, AccessKind::Allocate | AccessKind::Deallocate)
-        || unit.is_tested(&access.guard, variable.id)
+        || unit.is_tested(&access.guard, variable.key.symbol)
 }
 
-fn status<'a>(variable: &TrackedVariable<'a>, changes: &[usize], position: usize) -> AllocationStatus<'a> {
+/// Returns the origin of the status at an access, unless that status is uncertain.
+fn status(
+    variable: &TrackedVariable<'_>,
+    effects: &[StatusEffect<'_>],
+    changes: &[usize],
+    position: usize,
+) -> Option<StatusCause> {
     let (unit, access) = (variable.unit, variable.accesses[position]);
     let preceding: Vec<usize> = changes.iter().copied().filter(|&at| variable.may_precede(at, position)).collect();
-    if preceding.iter().all(|&at| variable.accesses[at].kind == AccessKind::Deallocate)
-        && variable.is_undefined_on_entry
-    {
-        return AllocationStatus::Never;
+    let releases = |at: usize| matches!(effects[at], StatusEffect::Releases(_));
+    if variable.is_undefined_on_entry && preceding.iter().all(|&at| releases(at)) {
+        return Some(StatusCause::Entry);
     }
     let (before, after) = preceding.split_at(preceding.partition_point(|&at| at < position));
-    let mut latest = before.iter().rev().map(|&at| variable.accesses[at]).peekable();
     // An assignment leaves an allocated variable allocated.
-    let is_assigned = latest.peek().is_some_and(|change| is_assignment(change));
-    let cause = latest.find(|change| !is_assignment(change));
-    let Some(cause) = cause.filter(|cause| !is_assigned || cause.kind == AccessKind::Allocate) else {
-        return AllocationStatus::Unknown;
-    };
+    let &latest = before.iter().rfind(|&&at| !matches!(effects[at], StatusEffect::Assigns))?;
+    let is_set =
+        matches!(effects[latest], StatusEffect::Allocates(_)) || releases(latest) && before.ends_with(&[latest]);
+    let cause = variable.accesses[latest];
     // A later change lies between the two only if a loop repeats it without repeating the cause.
     let intervenes = |&at: &usize| {
         !unit.is_inside(cause.innermost, unit.common_loop(variable.accesses[at].innermost, access.innermost))
     };
     let is_replaced = |&(next, symbol): &(StatementId, SymbolId)| {
-        symbol == variable.id && cause.statement < next && (next <= access.statement || access.innermost.is_some())
+        symbol == variable.key.symbol
+            && cause.statement < next
+            && (next <= access.statement || access.innermost.is_some())
     };
-    let is_certain = matches!(cause.kind, AccessKind::Allocate | AccessKind::Deallocate)
+    let is_certain = is_set
+        && !variable.is_in_array
+        && !(cause.is_by_callee && cause.statement == access.statement)
         && unit.is_inside(access.innermost, cause.innermost)
         && access.guard.evidently_implies(&cause.guard)
         && unit.cycle_around(access.statement).is_none()
@@ -120,20 +159,34 @@ fn status<'a>(variable: &TrackedVariable<'a>, changes: &[usize], position: usize
         && !is_protected(variable, cause)
         && !after.iter().any(intervenes)
         && !unit.reallocations.iter().any(is_replaced);
-    if is_certain { AllocationStatus::SetBy(cause) } else { AllocationStatus::Unknown }
+    is_certain.then_some(StatusCause::Access(latest))
 }
 
-fn report(variable: &TrackedVariable<'_>, access: &DataAccess, cause: Option<&DataAccess>) -> Finding {
-    let name = variable.name(access);
-    let (message, label, evidence) = match cause.map(|cause| cause.kind) {
-        Some(AccessKind::Allocate) => (format!("'{name}' is allocated twice"), "already allocated", "allocated here"),
-        Some(_) => (format!("'{name}' is used after DEALLOCATE"), "not allocated", "deallocated here"),
-        None => (format!("'{name}' is used before anything allocates it"), "not allocated", "declared here"),
+fn report(
+    variable: &TrackedVariable<'_>,
+    effects: &[StatusEffect<'_>],
+    position: usize,
+    cause: StatusCause,
+) -> Finding {
+    let (access, name) = (variable.accesses[position], variable.name(variable.accesses[position]));
+    let (verb, label) =
+        if variable.symbol.is_pointer { ("associates", "not associated") } else { ("allocates", "not allocated") };
+    let StatusCause::Access(cause) = cause else {
+        let message = format!("'{name}' is used before anything {verb} it");
+        let mut finding = variable.finding(&NOT_ALLOCATED, access, message, label);
+        variable.cite_declaration(&mut finding, "declared here");
+        return finding;
     };
-    let mut finding = variable.finding(&NOT_ALLOCATED, access, message, label);
-    match cause {
-        Some(cause) => finding.cite(variable.location(cause.span), evidence),
-        None => variable.cite_declaration(&mut finding, evidence),
+    let (message, label, evidence) = if let StatusEffect::Releases(operation) = effects[cause] {
+        (format!("'{name}' is used after {operation}"), label, "loses its storage here")
+    } else {
+        (format!("'{name}' is allocated twice"), "already allocated", "allocated here")
+    };
+    let blamed = if let StatusEffect::Allocates(allocation) = effects[position] { allocation } else { access };
+    let mut finding = variable.finding(&NOT_ALLOCATED, blamed, message, label);
+    finding.cite(variable.location(variable.accesses[cause].span), evidence);
+    if blamed.statement != access.statement {
+        finding.cite(variable.location(access.span), "this call allocates it again");
     }
     finding
 }

@@ -1,39 +1,54 @@
-//! The values that the callers in a file pass to an INTENT(OUT) argument.
+//! Links the actual arguments of the calls in a file to their dummy arguments.
 
-use camfort_semantics::procedures::ProcedureLocation;
+use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::accesses::{DataAccess, FileAccesses};
-use camfort_syntax::{StatementKind, UnitId};
+use camfort_syntax::{Argument, StatementKind, UnitId};
 
-use super::variable::{TrackedVariable, own_variables};
+use super::tracker::Tracker;
+use super::variable::{TrackedVariable, is_plain_data};
 
 /// Tests whether a variable of `callee` is a dummy argument that, in practice, may have a value from every caller. An
 /// allocatable argument has none, because it is deallocated on entry.
-pub(super) fn may_provide_value(file: &FileAccesses<'_>, callee: UnitId, dummy: &TrackedVariable<'_>) -> bool {
-    let name = dummy.tree.names.text(dummy.symbol.name);
+pub(super) fn may_provide_value(tracker: &Tracker<'_, '_>, callee: UnitId, dummy: &TrackedVariable<'_>) -> bool {
+    let file = tracker.file;
     let is_passed_undefined = |actual: &TrackedVariable<'_>| {
         actual.is_undefined_on_entry
             && !actual.symbol.is_dummy
+            && is_plain_data(&actual.symbol)
             && actual.writes.first().is_some_and(|&first| {
-                receiver(file, actual.accesses[first]) == Some((callee, name))
+                receiver(file, actual.accesses[first]) == Some((callee, dummy.key.symbol))
+                    && actual.key.components.ends_with(&dummy.key.components)
                     && actual.preceding_writes(first).all(|(write, _)| write == first)
             })
     };
     let units = dummy.tree.executable_units().into_iter();
     let mut callers = units.filter(|&unit| file.procedures.referenced_procedures(unit).contains(&callee));
     dummy.symbol.is_dummy
-        && !dummy.symbol.is_allocatable
-        && !callers.any(|caller| own_variables(file, caller).iter().any(is_passed_undefined))
+        && !(dummy.symbol.is_allocatable || dummy.symbol.is_pointer)
+        && !callers.any(|caller| tracker.variables(caller).iter().any(is_passed_undefined))
 }
 
-/// Returns the subroutine of this file to which an access passes its variable, and the name of the dummy argument.
-fn receiver<'t>(file: &FileAccesses<'t>, access: &DataAccess) -> Option<(UnitId, &'t str)> {
-    let (procedures, tree) = (&file.procedures, file.procedures.tree);
+/// Returns the subroutine to which an access passes its variable, the position in the call, and the argument.
+pub(super) fn actual_argument<'t>(
+    file: &FileAccesses<'t>,
+    access: &DataAccess,
+) -> Option<(SymbolId, usize, &'t Argument)> {
+    let (resolved, tree) = (file.procedures.resolved, file.procedures.tree);
     let StatementKind::Call { procedure } = tree.statements[access.statement].kind.executed() else { return None };
-    let symbol = procedures.resolved.symbol_at(access.statement, procedure.parts[0].name.name)?;
-    let ProcedureLocation::Here(unit) = procedures.location(symbol)? else { return None };
+    let [called] = procedure.parts.as_slice() else { return None };
     let mut arguments = procedure.arguments().enumerate();
     let (position, actual) = arguments.find(|(_, it)| it.expression().is_some_and(|it| it.span == access.span))?;
-    let dummies = procedures.dummies_of(symbol)?;
-    let position = actual.dummy(position, dummies.iter().map(|&(name, _)| name), &tree.names)?;
-    Some((unit, dummies.get(position)?.0))
+    // All arguments from one macro have the same span.
+    let symbol =
+        resolved.symbol_at(access.statement, called.name.name).filter(|_| !tree.is_from_macro(access.statement))?;
+    Some((symbol, position, actual))
+}
+
+/// Returns the subroutine of this file to which an access passes its variable, and the dummy argument.
+pub(super) fn receiver(file: &FileAccesses<'_>, access: &DataAccess) -> Option<(UnitId, SymbolId)> {
+    let (procedures, tree) = (&file.procedures, file.procedures.tree);
+    let (symbol, position, actual) = actual_argument(file, access)?;
+    let (unit, dummies) = (procedures.location(symbol)?.own_unit()?, procedures.dummies_of(symbol)?);
+    let (name, _) = dummies.get(actual.dummy(position, dummies.iter().map(|&(name, _)| name), &tree.names)?)?;
+    Some((unit, procedures.resolved.symbol_at(tree.units[unit].last, tree.names.get(name)?)?))
 }

@@ -55,7 +55,7 @@ struct ArrayRead<'v, 'a> {
 
 /// Returns a finding on the first read of elements that are not defined. A warning is preferred to a note.
 pub(super) fn finding(variable: &TrackedVariable<'_>, solver: &mut ConditionSolver) -> Option<Finding> {
-    let declared = variable.unit.bounds.get(&variable.id)?;
+    let declared = variable.unit.bounds.get(&variable.key.symbol).filter(|_| variable.key.components.is_empty())?;
     if limits::exceeds!(variable.writes.len(), MAX_WRITES) {
         return None;
     }

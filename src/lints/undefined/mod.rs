@@ -1,7 +1,7 @@
 //! The U rules: values that are read before anything has defined them, found one file at a time.
 //!
-//! - *tracked variable*: a local variable or INTENT(OUT) dummy argument that is undefined on entry, and that only the
-//!   visible statements of its unit can define;
+//! - *tracked variable*: a local variable, a dummy argument or a component of either, which only the visible statements
+//!   of its unit can change;
 //! - a write *may precede* a read if some execution performs it first;
 //! - *face*: the elements that a read touches at one end of one dimension.
 //!
@@ -20,11 +20,14 @@ mod module_data;
 mod never;
 mod reasons;
 mod rules;
+mod status;
+mod tracker;
 mod variable;
 
 pub use rules::RULES;
 
 use std::cell::LazyCell;
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 use camfort_diagnostics::{Finding, Rule, Severity};
@@ -37,7 +40,8 @@ use crate::Family;
 use crate::context::FileContext;
 use never::ReadSelection;
 use reasons::UndefinedReason;
-use variable::TrackedVariable;
+use tracker::Tracker;
+use variable::{TrackedVariable, is_plain_data};
 
 /// The identifiers of the reasons that can lower a finding of this family.
 pub const REASONS: &[&str] = UndefinedReason::IDENTIFIERS;
@@ -52,25 +56,31 @@ impl Family for Undefined {
     }
 
     fn check(&self, context: &FileContext<'_>) -> Vec<Finding> {
-        let (view, file) = (context.view, context.accesses());
+        let (view, tracker) = (context.view, Tracker::new(context.view, context.accesses()));
+        let in_any_build = LazyCell::new(|| Tracker::new(view, context.accesses_in_any_build()));
         let answers: Arc<SharedAnswers> = Arc::default();
         let mut findings = module_data::findings(context);
-        for unit in context.procedures().filter(|it| !it.repeats_primary()).map(|it| it.id) {
+        for procedure in context.procedures().filter(|it| !it.repeats_primary()) {
             let mut solver = ConditionSolver::new(DecisionProcedure::Native, Arc::clone(&answers));
-            let mut variables = variable::own_variables(file, unit);
+            let (unit, mut variables) = (procedure.id, tracker.variables(procedure.id));
             variables.retain(|variable| !is_switch(view, view.tree().names.text(variable.symbol.name)));
-            let in_any_build = LazyCell::new(|| variable::own_variables(context.accesses_in_any_build(), unit));
-            for variable in &variables {
-                let Some(mut finding) = check(variable, &mut solver) else { continue };
+            for parts in variables.chunk_by(|one, next| one.key.symbol == next.key.symbol) {
+                if let Some(finding) = parts.iter().find_map(|it| allocation::undefined_inquiry(procedure, it)) {
+                    findings.push(finding);
+                    continue;
+                }
+                let found = parts.iter().filter_map(|it| Some((it, check(&tracker, it, &mut solver)?)));
+                let first = found.min_by_key(|(_, it)| (Reverse(it.severity), it.location.clone()));
+                let Some((variable, mut finding)) = first else { continue };
                 let mut is_confirmed = || {
-                    let general = in_any_build.iter().find(|other| other.id == variable.id);
-                    general.and_then(|general| check(general, &mut solver)).as_ref().is_some_and(is_certain)
+                    let general = in_any_build.track(unit, &variable.key);
+                    general.and_then(|it| check(&in_any_build, &it, &mut solver)).as_ref().is_some_and(is_certain)
                 };
                 if is_certain(&finding) && variable.has_dead_definition() {
                     finding.lower(UndefinedReason::DeadDefinition);
                 } else if is_certain(&finding) && !is_confirmed() {
                     finding.lower(UndefinedReason::DependsOnConstant);
-                } else if finding.severity == Severity::Error && callers::may_provide_value(file, unit, variable) {
+                } else if finding.severity == Severity::Error && callers::may_provide_value(&tracker, unit, variable) {
                     finding.lower(UndefinedReason::CallersValue);
                 }
                 findings.push(finding);
@@ -91,16 +101,20 @@ fn is_certain(finding: &Finding) -> bool {
 }
 
 /// Returns the most certain finding about a variable.
-fn check(variable: &TrackedVariable<'_>, solver: &mut ConditionSolver) -> Option<Finding> {
-    let not_allocated = allocation::finding(variable, solver);
+fn check<'a>(
+    tracker: &Tracker<'a, '_>,
+    variable: &TrackedVariable<'a>,
+    solver: &mut ConditionSolver,
+) -> Option<Finding> {
+    let not_allocated = allocation::finding(tracker, variable, solver);
     // An empty string or array needs no value.
     let is_deferred = |type_: SymbolType| type_.is_character() && type_.length.is_none();
     let may_be_empty = variable.symbol.is_allocatable
         && (variable.symbol.type_.is_some_and(is_deferred) || variable.is_allocated_empty());
-    if not_allocated.is_some() || !variable.is_undefined_on_entry || may_be_empty {
+    if not_allocated.is_some() || !variable.is_undefined_on_entry || !is_plain_data(&variable.symbol) || may_be_empty {
         return not_allocated;
     }
-    let never_defined = |selection| never::finding(variable, selection);
+    let never_defined = |selection| never::finding(tracker, variable, selection);
     if let Some(finding) = never_defined(ReadSelection::WithoutRecurrences).filter(is_certain) {
         return Some(finding);
     }

@@ -56,7 +56,7 @@ fn module_findings(context: &FileContext<'_>, module: UnitId) -> Vec<Finding> {
             {
                 continue;
             }
-            let variable = TrackedVariable::new(file, unit, id);
+            let variable = TrackedVariable::new(file, unit, &read.variable);
             let message = format!("'{}' is read, but nothing in its module defines it", variable.name(read));
             let mut finding = variable.finding(&NEVER_DEFINED, read, message, "has no value here");
             finding.lower(UndefinedReason::ModuleVariable);

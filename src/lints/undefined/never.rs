@@ -2,6 +2,7 @@
 
 use camfort_diagnostics::Finding;
 use camfort_math::symbolic::Condition;
+use camfort_semantics::values::ArrayKey;
 use camfort_semantics::values::accesses::{AccessKind, AccessSubscript, DataAccess};
 use camfort_syntax::forms::last_subscripts;
 use camfort_syntax::visit::walk_expressions;
@@ -9,6 +10,7 @@ use camfort_syntax::{Argument, ArgumentValue, ExpressionKind};
 
 use super::reasons::UndefinedReason;
 use super::rules::NEVER_DEFINED;
+use super::tracker::Tracker;
 use super::variable::TrackedVariable;
 
 /// The reads that are considered.
@@ -21,7 +23,11 @@ pub(super) enum ReadSelection {
 }
 
 /// Returns a finding on the first read that no definition can precede.
-pub(super) fn finding(variable: &TrackedVariable<'_>, selection: ReadSelection) -> Option<Finding> {
+pub(super) fn finding(
+    tracker: &Tracker<'_, '_>,
+    variable: &TrackedVariable<'_>,
+    selection: ReadSelection,
+) -> Option<Finding> {
     let mut passed = None;
     for (position, &access) in variable.accesses.iter().enumerate() {
         if access.kind.may_write() && access.guard == Condition::True && !is_update(variable, position) {
@@ -35,14 +41,14 @@ pub(super) fn finding(variable: &TrackedVariable<'_>, selection: ReadSelection) 
             continue;
         }
         if access.kind == AccessKind::Read {
-            return Some(report(variable, access));
+            return Some(report(tracker, variable, access));
         }
         let is_also_written = |&write: &usize| variable.accesses[write].statement == access.statement;
         if passed.is_none() && !variable.writes.iter().any(is_also_written) {
             passed = Some(access);
         }
     }
-    passed.map(|access| report(variable, access))
+    passed.map(|access| report(tracker, variable, access))
 }
 
 /// Tests whether a write needs the previous value of the same elements, as `s = s + x` does. Such a write cannot be the
@@ -98,12 +104,21 @@ fn is_appended_to(variable: &TrackedVariable<'_>, read: &DataAccess) -> bool {
         && variable.writes.iter().any(|&write| variable.accesses[write].statement == read.statement)
 }
 
+/// Tests whether a procedure may write to the first component of the structure around a variable, as MPI_Bcast does to
+/// fill the whole structure.
+fn is_filled_as_block(variable: &TrackedVariable<'_>) -> bool {
+    let type_ = variable.resolved.symbol(variable.key.symbol).type_;
+    let first = type_.and_then(|it| variable.resolved.derived_type(it.derived()?)?.components.first());
+    let Some(first) = first.and_then(|it| variable.tree.names.get(&it.name)) else { return false };
+    let start = ArrayKey { symbol: variable.key.symbol, components: vec![first] };
+    let mut passed = variable.unit.accesses.iter().filter(|it| it.is_by_callee && it.kind == AccessKind::MayWrite);
+    start != variable.key && passed.any(|it| it.variable == start)
+}
+
 /// Returns the strongest reason to lower the finding on a read.
-fn doubt(variable: &TrackedVariable<'_>, read: &DataAccess) -> Option<UndefinedReason> {
-    let may_be_foreign = variable.symbol.declared.is_none()
-        && variable.writes.is_empty()
-        && (!variable.has_host || variable.tree.source.is_preprocessed);
-    if may_be_foreign {
+fn doubt(tracker: &Tracker<'_, '_>, variable: &TrackedVariable<'_>, read: &DataAccess) -> Option<UndefinedReason> {
+    let is_unknown = variable.symbol.declared.is_none() && variable.writes.is_empty();
+    if is_unknown && (variable.tree.source.is_preprocessed || !variable.has_host && tracker.is_included()) {
         Some(UndefinedReason::MayBeForeign)
     } else if read.kind != AccessKind::Read {
         Some(UndefinedReason::OnlyPassed)
@@ -111,6 +126,10 @@ fn doubt(variable: &TrackedVariable<'_>, read: &DataAccess) -> Option<UndefinedR
         Some(reason)
     } else if is_appended_to(variable, read) {
         Some(UndefinedReason::AppendedString)
+    } else if is_filled_as_block(variable) {
+        Some(UndefinedReason::FilledAsBlock)
+    } else if is_unknown && !variable.has_host {
+        Some(UndefinedReason::ImplicitName)
     } else if read.is_by_callee {
         Some(UndefinedReason::ReadByCallee)
     } else {
@@ -118,7 +137,7 @@ fn doubt(variable: &TrackedVariable<'_>, read: &DataAccess) -> Option<UndefinedR
     }
 }
 
-fn report(variable: &TrackedVariable<'_>, read: &DataAccess) -> Finding {
+fn report(tracker: &Tracker<'_, '_>, variable: &TrackedVariable<'_>, read: &DataAccess) -> Finding {
     let name = variable.name(read);
     let usage = match (read.kind, read.is_by_callee) {
         (AccessKind::Read, false) => "read",
@@ -127,7 +146,7 @@ fn report(variable: &TrackedVariable<'_>, read: &DataAccess) -> Finding {
     };
     let message = format!("'{name}' is {usage} before anything defines it");
     let mut finding = variable.finding(&NEVER_DEFINED, read, message, "has no value here");
-    if let Some(doubt) = doubt(variable, read) {
+    if let Some(doubt) = doubt(tracker, variable, read) {
         finding.lower(doubt);
     }
     let first_write = variable.writes.first().map(|&write| variable.accesses[write]);

@@ -9,6 +9,9 @@ camfort_diagnostics::reasons! {
         ModuleVariable => Warning: "Most compilers set module variables to zero, and the code may rely on that",
         CallersValue => Warning: "Most compilers leave the caller's value in an INTENT(OUT) argument, and no call in \
             this file passes an undefined variable",
+        ImplicitName => Warning: "The name is implicitly typed and never assigned, so it may be misspelt, or its USE \
+            or COMMON statement may be missing",
+        FilledAsBlock => Note: "A procedure receives the first component, and may fill the whole structure",
         OnlyPassed => Note: "The called procedure is not known to read the value",
         MayBeForeign => Note: "The name is neither declared nor assigned, so it may be a macro or a variable of a \
             host procedure in another file",
@@ -23,6 +26,9 @@ camfort_diagnostics::reasons! {
         WholeDimension => Note: "The statement reads a whole dimension, which may include a halo that nothing uses",
         OnlyCopied => Note: "The undefined elements are only copied to a local variable, whose users may skip them",
         FilledAsVector => Note: "The definition may run beyond its first column, and fill the array as one long vector",
+
+        // U004
+        Placeholder => Note: "The variable is only passed to procedures, which may not use this argument",
 
         // Several rules
         DeadDefinition => Note: "Code that never runs sets this variable, so this statement may never run either",

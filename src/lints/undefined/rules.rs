@@ -12,11 +12,12 @@ pub(super) static NEVER_DEFINED: Rule = Rule {
     code: "U001",
     name: "never-defined",
     explanation: "\
-**What it does.** Reports a local variable or INTENT(OUT) dummy argument that is read although no path from the entry
-defines any part of it first. A sum that was never set to zero is an example. The finding is a warning if a called
-procedure performs the read, if a mask may make the value irrelevant, or if the variable is private module data that
-its module never defines. It is a note if the variable is only passed to a procedure that may read it, or if an
-undeclared name may be a macro or a variable of a host unit whose source is not available.
+**What it does.** Reports a local variable, an INTENT(OUT) dummy argument or a component of either that is read
+although no path from the entry defines any part of it first. A sum that was never set to zero is an example. The
+finding is a warning if a called procedure performs the read, if a mask may make the value irrelevant, if an external
+procedure or main program neither declares nor assigns the name, or if the variable is private module data that its
+module never defines. It is a note if the variable is only passed to a procedure that may read it, or if an undeclared
+name may be a macro or a variable of a file that includes this one.
 
 **Why it matters.** The value is whatever the memory held before. It is often zero in a small test, and changes with
 the compiler, its options and the number of threads.",
@@ -142,8 +143,10 @@ pub(super) static NOT_ALLOCATED: Rule = Rule {
     name: "not-allocated",
     harm: Harm::Allocation,
     explanation: "\
-**What it does.** Reports an allocatable local variable or dummy argument that is used or deallocated where it is
-certainly not allocated, or that is allocated where it certainly is already.
+**What it does.** Reports an allocatable variable or a pointer that is used or deallocated where it certainly has no
+storage, an allocatable variable that is allocated twice, and ASSOCIATED of a local pointer that nothing has set. It
+checks local variables, dummy arguments and their components, and follows calls of subroutines in the same file. The
+finding is a note if the variable is only passed to procedures that may ignore it.
 
 **Why it matters.** The program stops, or accesses memory that belongs to another variable.",
     bad_example: Example::File(

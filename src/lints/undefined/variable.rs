@@ -1,23 +1,26 @@
-//! The variables whose accesses are all visible in one unit, and the order of those accesses.
+//! A variable whose accesses are all visible in one unit, and the order of those accesses.
 
 use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_math::symbolic::Condition;
-use camfort_semantics::names::{BaseType, Resolved, Symbol, SymbolId, SymbolKind};
+use camfort_semantics::names::{BaseType, Resolved, Symbol, SymbolKind};
+use camfort_semantics::values::ArrayKey;
 use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses, UnitAccesses};
 use camfort_source::Span;
-use camfort_syntax::{Identifier, Intent, StatementKind, Tree, UnitId};
-use rustc_hash::FxHashMap;
+use camfort_syntax::{Identifier, Reference, StatementId, StatementKind, Tree, UnitId};
 
 use super::reasons::UndefinedReason;
 
-/// A variable with its accesses in one unit.
+/// A variable or component with its accesses in one unit.
 pub(super) struct TrackedVariable<'a> {
     pub tree: &'a Tree,
     pub resolved: &'a Resolved,
     pub unit: &'a UnitAccesses,
-    pub id: SymbolId,
-    pub symbol: &'a Symbol,
-    /// The accesses that are not dead code, in order.
+    pub key: ArrayKey,
+    /// The declaration. For a component, it is that of the structure with the component's type, shape and attributes.
+    pub symbol: Symbol,
+    /// Whether this is a component of the elements of an array.
+    pub is_in_array: bool,
+    /// The accesses that are not dead code, in order. They include the changes of a structure around the variable.
     pub accesses: Vec<&'a DataAccess>,
     /// The positions in `accesses` of the accesses that may define the variable.
     pub writes: Vec<usize>,
@@ -27,44 +30,8 @@ pub(super) struct TrackedVariable<'a> {
     pub has_host: bool,
 }
 
-/// Returns the local variables and dummy arguments that nothing but the visible statements of a unit can change, in
-/// the order of their first accesses.
-pub(super) fn own_variables<'a>(file: &'a FileAccesses<'_>, id: UnitId) -> Vec<TrackedVariable<'a>> {
-    let (tree, resolved, unit) = (file.procedures.tree, file.procedures.resolved, file.unit(id));
-    // Statements outside any procedure are a fragment that another file includes.
-    if unit.has_entry || tree.units[id].opening.is_none() {
-        return Vec::new();
-    }
-    let changed_inside = file.changed_inside(id);
-    let track = |symbol_id: SymbolId| {
-        let symbol = resolved.symbol(symbol_id);
-        let is_own = file.procedures.is_local(id, symbol)
-            && is_plain_data(symbol)
-            && !unit.escaped.contains(&symbol_id)
-            && !changed_inside.contains(&symbol_id)
-            && !file.hidden.may_hide(symbol.name, tree.units[id].first, tree.units[id].last);
-        let is_undefined_on_entry = if symbol.is_dummy { symbol.intent == Some(Intent::Out) } else { !symbol.is_saved };
-        (is_own && (is_undefined_on_entry || symbol.is_allocatable))
-            .then(|| TrackedVariable { is_undefined_on_entry, ..TrackedVariable::new(file, id, symbol_id) })
-    };
-    let mut variables: Vec<TrackedVariable<'a>> = Vec::new();
-    let mut positions: FxHashMap<SymbolId, Option<usize>> = FxHashMap::default();
-    for access in unit.accesses.iter().filter(|access| !is_dead(unit, access)) {
-        let position = positions.entry(access.variable.symbol).or_insert_with_key(|&symbol| {
-            variables.push(track(symbol)?);
-            Some(variables.len() - 1)
-        });
-        let Some(variable) = position.map(|position| &mut variables[position]) else { continue };
-        if access.kind.may_write() {
-            variable.writes.push(variable.accesses.len());
-        }
-        variable.accesses.push(access);
-    }
-    variables
-}
-
 /// Tests whether an access is evidently never executed: its guard is false, or a loop around it has no iterations.
-fn is_dead(unit: &UnitAccesses, access: &DataAccess) -> bool {
+pub(super) fn is_dead(unit: &UnitAccesses, access: &DataAccess) -> bool {
     let mut bounds = unit.chain(access.innermost).filter_map(|id| unit.loops[id].counter.as_ref()?.bounds());
     access.guard == Condition::False
         || bounds.any(|(lower, upper)| Condition::at_most(lower, upper) == Some(Condition::False))
@@ -74,25 +41,29 @@ fn is_dead(unit: &UnitAccesses, access: &DataAccess) -> bool {
 ///
 /// Derived types are excluded because they may have default values and defined assignments.
 pub(super) fn is_plain_data(symbol: &Symbol) -> bool {
-    let is_intrinsic = symbol.type_.is_some_and(|type_| {
-        type_.derived().is_none() && !matches!(type_.base, BaseType::Unknown | BaseType::Unlimited)
-    });
     let mut bounds = symbol.shape.iter().flat_map(|shape| &shape.bounds);
     let is_empty = bounds.any(|bounds| bounds.lower.zip(bounds.upper).is_some_and(|(lower, upper)| upper < lower));
     let is_shared = symbol.in_common || symbol.equivalenced || symbol.is_pointer || symbol.is_target;
-    matches!(symbol.kind, SymbolKind::Variable) && is_intrinsic && !(is_empty || is_shared || symbol.is_volatile)
+    matches!(symbol.kind, SymbolKind::Variable)
+        && has_intrinsic_type(symbol)
+        && !(is_empty || is_shared || symbol.is_volatile)
+}
+
+pub(super) fn has_intrinsic_type(symbol: &Symbol) -> bool {
+    symbol.type_.is_some_and(|it| it.derived().is_none() && !matches!(it.base, BaseType::Unknown | BaseType::Unlimited))
 }
 
 impl<'a> TrackedVariable<'a> {
     /// Creates the record for a variable of a unit. The variable is undefined on entry and has no accesses yet.
-    pub(super) fn new(file: &'a FileAccesses<'_>, unit: UnitId, id: SymbolId) -> Self {
+    pub(super) fn new(file: &'a FileAccesses<'_>, unit: UnitId, key: &ArrayKey) -> Self {
         let (tree, resolved) = (file.procedures.tree, file.procedures.resolved);
         TrackedVariable {
             tree,
             resolved,
             unit: file.unit(unit),
-            id,
-            symbol: resolved.symbol(id),
+            key: key.clone(),
+            symbol: resolved.symbol(key.symbol).clone(),
+            is_in_array: false,
             accesses: Vec::new(),
             writes: Vec::new(),
             is_undefined_on_entry: true,
@@ -124,13 +95,13 @@ impl<'a> TrackedVariable<'a> {
     /// Tests whether dead code defines or allocates the variable. The code that uses the variable then belongs to the
     /// same disabled feature, although the analysis may not see that.
     pub(super) fn has_dead_definition(&self) -> bool {
-        let mut own = self.unit.accesses.iter().filter(|access| access.variable.symbol == self.id);
+        let mut own = self.unit.accesses.iter().filter(|access| access.variable.symbol == self.key.symbol);
         own.any(|access| access.kind.may_change() && access.guard == Condition::False)
     }
 
     /// Returns the first definition that is never executed.
     pub(super) fn skipped_definition(&self) -> Option<&'a DataAccess> {
-        let mut own = self.unit.accesses.iter().filter(|access| access.variable.symbol == self.id);
+        let mut own = self.unit.accesses.iter().filter(|access| access.variable == self.key);
         own.find(|access| access.kind.may_write() && is_dead(self.unit, access))
     }
 
@@ -172,11 +143,19 @@ impl<'a> TrackedVariable<'a> {
             .then_some(UndefinedReason::PreviousIteration)
     }
 
-    /// Returns the name of the variable as an access spells it.
+    /// Tests whether a reference calls the intrinsic procedure with a given name.
+    pub(super) fn is_intrinsic(&self, id: StatementId, reference: &Reference, name: &str) -> bool {
+        let first = reference.parts[0].name.name;
+        let is_intrinsic = |symbol| matches!(self.resolved.symbol(symbol).kind, SymbolKind::Intrinsic);
+        self.tree.names.text(first) == name && self.resolved.symbol_at(id, first).is_some_and(is_intrinsic)
+    }
+
+    /// Returns the name of the variable as an access spells it, followed by its components.
     pub(super) fn name(&self, access: &DataAccess) -> String {
         let length = self.tree.names.text(self.symbol.name).len() as u32;
         let span = Span::new(access.span.start, access.span.end.min(access.span.start + length));
-        self.tree.spelling(access.statement, Identifier { name: self.symbol.name, span }).into_owned()
+        let first = self.tree.spelling(access.statement, Identifier { name: self.symbol.name, span }).into_owned();
+        self.key.components.iter().fold(first, |path, &name| path + "%" + self.tree.names.text(name))
     }
 
     /// Returns the location of a span.

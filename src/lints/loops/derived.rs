@@ -1,0 +1,100 @@
+//! L001 for an index that a loop derives from its counter, as in `p = wet(f)`, and that is a subscript after the loop.
+//!
+//! The last value of such an index is valid, and programs often use that of `ip = i + 1` on purpose. An index is
+//! therefore reported only if it comes from a table, or if a new loop over the same counter fails to compute it again.
+
+use std::collections::BTreeMap;
+
+use camfort_diagnostics::Finding;
+use camfort_semantics::flow::FlowPosition;
+use camfort_syntax::visit::Access;
+use rustc_hash::FxHashSet;
+
+use super::file::SlipSite;
+use super::overwritten::plain_value;
+use super::rules::STALE_LOOP_VARIABLE;
+use super::stale::{MAX_DEFINITIONS, cite_others, only_printed, subscript_offset};
+use super::unit::{CountedLoop, LoopUnit, span_of};
+use crate::context::{Mention, MentionContext};
+
+/// An assignment that computes an integer from the counter in every iteration of a loop.
+struct Derivation<'u, 't> {
+    target: &'u Mention<'t>,
+    source: &'u CountedLoop<'t>,
+    /// Whether the value is an array element.
+    is_from_table: bool,
+}
+
+type Derivations<'u, 't> = BTreeMap<FlowPosition, Derivation<'u, 't>>;
+
+/// Returns a finding for each derived index that is a subscript after its loop.
+pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
+    let (effects, derivations) = (&unit.flow.effects, derivations(unit));
+    let indices = FxHashSet::from_iter(derivations.values().map(|it| it.target.symbol));
+    let mut groups: BTreeMap<FlowPosition, Vec<&Mention<'_>>> = BTreeMap::new();
+    for (index, used) in effects.uses.iter().enumerate() {
+        let symbol = effects.variables.symbol(used.variable);
+        if indices.contains(&symbol)
+            && let Some(origin) = stale_origin(unit, &derivations, index)
+        {
+            let reads = unit.mentions.at(used.position).iter().filter(|it| it.symbol == symbol);
+            groups.entry(origin).or_default().extend(reads.filter(|it| subscript_offset(it) == Some(0)));
+        }
+    }
+    groups.into_iter().filter_map(|(origin, reads)| report(unit, origin, &reads)).collect()
+}
+
+/// Returns the derivations before the first branch of each loop body. A later assignment may belong to a search.
+fn derivations<'u, 't>(unit: &'u LoopUnit<'_, 't>) -> Derivations<'u, 't> {
+    let mut found = BTreeMap::new();
+    for source in unit.counted_loops().filter(|it| !unit.is_left_early(it.id)) {
+        let (body, mut varying) = (unit.body(source.id), FxHashSet::from_iter([source.symbol]));
+        for position in (body.start().index()..body.end().index()).map(FlowPosition::new) {
+            let Some(value) = plain_value(unit, position) else { break };
+            let [target, operands @ ..] = unit.mentions.at(position) else { break };
+            let variable = unit.file.resolved.symbol(target.symbol);
+            if variable.is_scalar_variable()
+                && variable.type_.is_some_and(|it| it.is_integer())
+                && unit.is_private(target.symbol)
+                && operands.iter().all(|it| it.symbol != target.symbol)
+                && let Some(operand) = operands.iter().find(|it| varying.contains(&it.symbol))
+            {
+                let is_from_table =
+                    matches!(operand.context, MentionContext::Subscript(it) if span_of(it.array) == value.span);
+                varying.insert(target.symbol);
+                found.insert(position, Derivation { target, source, is_from_table });
+            }
+        }
+    }
+    found
+}
+
+/// Returns the last derivation that reaches a use, if all definitions that reach it belong to finished loops.
+fn stale_origin(unit: &LoopUnit<'_, '_>, derivations: &Derivations<'_, '_>, index: usize) -> Option<FlowPosition> {
+    let (flow, position) = (unit.flow, unit.flow.effects.uses[index].position);
+    let reaching = flow.reaching_at_most(index, MAX_DEFINITIONS)?;
+    let origins = reaching.iter().map(|it| flow.effects.definitions[it.definition].position);
+    let last = origins.clone().filter(|&origin| origin < position).max()?;
+    let Derivation { target, source, is_from_table } = derivations.get(&last)?;
+    let is_finished = |at| derivations.get(&at).is_some_and(|it| !unit.body(it.source.id).contains(&position));
+    let name = unit.file.resolved.symbol(target.symbol).name;
+    let is_stale = origins.clone().all(is_finished)
+        && (*is_from_table || unit.is_active_counter(position, source.variable.name))
+        && !unit.is_active_counter(position, name)
+        && unit.mentions.at(position).iter().all(|it| it.symbol != target.symbol || it.access != Access::Input)
+        && !unit.file.hidden.may_hide(name, flow.statements[last], flow.statements[position]);
+    is_stale.then_some(last)
+}
+
+fn report(unit: &LoopUnit<'_, '_>, origin: FlowPosition, reads: &[&Mention<'_>]) -> Option<Finding> {
+    let (file, first) = (unit.file, reads.first()?);
+    let (statement, span) = (unit.flow.statements[first.position], span_of(first.reference));
+    let name = file.quote(statement, span);
+    let message = format!("Index '{name}' is used after the loop that computes it has ended");
+    let slip = SlipSite { statement, span, label: "still has the value of the last iteration" };
+    let mut finding = file.finding(&STALE_LOOP_VARIABLE, only_printed(unit, reads), slip, message);
+    finding.concerns(&name);
+    file.add_evidence(&mut finding, unit.statement(origin).span, "computed here in each iteration");
+    cite_others(unit, &mut finding, reads);
+    Some(finding)
+}

@@ -1,0 +1,168 @@
+//! The effect of an access on the status of an allocatable variable or pointer.
+
+use std::cmp::Ordering;
+
+use camfort_math::symbolic::Condition;
+use camfort_semantics::names::{Properties, SymbolKind};
+use camfort_semantics::values::ArrayKey;
+use camfort_semantics::values::accesses::{AccessKind, DataAccess};
+use camfort_source::limits;
+use camfort_syntax::forms::as_reference;
+use camfort_syntax::visit::walk_references;
+use camfort_syntax::{Intent, Reference, StatementKind};
+
+use super::allocation::is_protected;
+use super::callers::{actual_argument, receiver};
+use super::tracker::Tracker;
+use super::variable::{TrackedVariable, has_intrinsic_type};
+
+/// The maximum depth of the calls that are followed.
+const MAX_CALL_DEPTH: usize = 4;
+
+/// The relation between an access and the status of its variable.
+#[derive(Clone, Copy)]
+pub(super) enum StatusEffect<'a> {
+    /// Neither needs nor changes the status.
+    Ignores,
+    /// Needs storage.
+    Uses,
+    /// Passes the storage to a procedure that cannot allocate it, and may not use it.
+    Passes,
+    /// Executes this ALLOCATE, which may be in a callee.
+    Allocates(&'a DataAccess),
+    /// Leaves the variable without storage. The text names the operation.
+    Releases(&'static str),
+    /// Assigns the whole variable, which allocates it if necessary.
+    Assigns,
+    /// May leave any status.
+    Unknown,
+}
+
+impl StatusEffect<'_> {
+    pub(super) fn is_change(self) -> bool {
+        !matches!(self, Self::Ignores | Self::Uses | Self::Passes)
+    }
+}
+
+/// Returns the effect of each access to a variable. `depth` is the number of calls that were followed to its unit.
+pub(super) fn effects<'a>(
+    tracker: &Tracker<'a, '_>,
+    variable: &TrackedVariable<'a>,
+    depth: usize,
+) -> Vec<StatusEffect<'a>> {
+    let mut has_alias = false;
+    let effect = |&access: &&'a DataAccess| {
+        let level = access.variable.components.len().cmp(&variable.key.components.len());
+        has_alias |= level.is_lt() && variable.tree.statements[access.statement].kind.selectors().next().is_some();
+        match level {
+            _ if has_alias => StatusEffect::Unknown,
+            Ordering::Less => callee_effect(tracker, variable, access, depth).unwrap_or(StatusEffect::Unknown),
+            Ordering::Equal => own_effect(tracker, variable, access, depth),
+            // The shape of a component may be constant.
+            Ordering::Greater if access.kind == AccessKind::Inquire => StatusEffect::Ignores,
+            Ordering::Greater => StatusEffect::Uses,
+        }
+    };
+    variable.accesses.iter().map(effect).collect()
+}
+
+fn own_effect<'a>(
+    tracker: &Tracker<'a, '_>,
+    variable: &TrackedVariable<'a>,
+    access: &'a DataAccess,
+    depth: usize,
+) -> StatusEffect<'a> {
+    let calls = |reference: &Reference, name| variable.is_intrinsic(access.statement, reference, name);
+    match (access.kind, variable.tree.statements[access.statement].kind.executed()) {
+        (AccessKind::Allocate, _) => StatusEffect::Allocates(access),
+        (AccessKind::Deallocate, _) => StatusEffect::Releases("DEALLOCATE"),
+        (AccessKind::Read | AccessKind::Inquire, _) if !access.is_by_callee => StatusEffect::Uses,
+        (AccessKind::MayWrite, StatementKind::PointerAssignment { target, value }) if starts(target, access) => {
+            let is_null = as_reference(value).is_some_and(|it| calls(it, "null"));
+            if is_null { StatusEffect::Releases("'=> NULL()'") } else { StatusEffect::Unknown }
+        }
+        _ if has_subscripts(variable, access) => StatusEffect::Uses,
+        (kind, _) if access.is_by_callee => match dummy_properties(tracker, access) {
+            Some(Properties { allocatable: false, pointer: false, optional, .. }) => match (optional, kind) {
+                (true, _) => StatusEffect::Ignores,
+                (false, AccessKind::Read) => StatusEffect::Uses,
+                (false, _) => StatusEffect::Passes,
+            },
+            _ if kind.may_read() => StatusEffect::Ignores,
+            _ => callee_effect(tracker, variable, access, depth).unwrap_or(StatusEffect::Unknown),
+        },
+        (AccessKind::MayRead, _) | (AccessKind::Write, StatementKind::Allocate { .. }) => StatusEffect::Ignores,
+        (AccessKind::MayWrite, StatementKind::Nullify(_)) => StatusEffect::Releases("NULLIFY"),
+        (AccessKind::MayWrite, StatementKind::Call { procedure })
+            if calls(procedure, "move_alloc") && procedure.arguments().count() == 2 =>
+        {
+            StatusEffect::Releases("MOVE_ALLOC")
+        }
+        (AccessKind::Write, StatementKind::Assignment { .. }) if variable.symbol.is_allocatable => {
+            StatusEffect::Assigns
+        }
+        // A defined assignment may associate a pointer to a structure.
+        (AccessKind::Write, StatementKind::Assignment { .. }) if has_intrinsic_type(&variable.symbol) => {
+            StatusEffect::Uses
+        }
+        _ => StatusEffect::Unknown,
+    }
+}
+
+fn starts(reference: &Reference, access: &DataAccess) -> bool {
+    reference.parts[0].name.span.start == access.span.start
+}
+
+/// Tests whether an access names only an element, section or substring of its variable.
+fn has_subscripts(variable: &TrackedVariable<'_>, access: &DataAccess) -> bool {
+    let (tree, mut is_whole) = (variable.tree, access.is_whole);
+    if !is_whole {
+        walk_references(&tree.names, &tree.statements[access.statement].kind, &mut |reference, _| {
+            let own = reference.parts.get(variable.key.components.len());
+            is_whole |= starts(reference, access) && own.is_none_or(|part| part.lists.is_empty());
+        });
+    }
+    !is_whole
+}
+
+/// Returns the attributes of the dummy argument to which a CALL passes a variable. With an implicit interface, it
+/// cannot be allocatable, optional or a pointer (Fortran 2023, 15.4.2.2).
+fn dummy_properties(tracker: &Tracker<'_, '_>, access: &DataAccess) -> Option<Properties> {
+    let (procedures, (id, position, actual)) = (&tracker.file.procedures, actual_argument(tracker.file, access)?);
+    let callee = procedures.resolved.symbol(id);
+    if let Some(interface) = callee.kind.interface() {
+        return Some(interface.dummy_for(actual, position, &procedures.tree.names)?.properties);
+    }
+    let is_implicit = matches!(callee.kind, SymbolKind::Subroutine { .. } | SymbolKind::ExternalProcedure)
+        && !(callee.is_doubtful || callee.use_associated || tracker.opaque.contains(&id) || tracker.is_included());
+    is_implicit.then(Properties::default)
+}
+
+/// Returns the effect of a subroutine of this file that receives a variable, or the structure that contains it.
+fn callee_effect<'a>(
+    tracker: &Tracker<'a, '_>,
+    variable: &TrackedVariable<'a>,
+    access: &DataAccess,
+    depth: usize,
+) -> Option<StatusEffect<'a>> {
+    let (callee, symbol) = receiver(tracker.file, access).filter(|_| !limits::exceeds!(depth, MAX_CALL_DEPTH))?;
+    let components = variable.key.components[access.variable.components.len()..].to_vec();
+    let entry = (ArrayKey { symbol, components }, depth);
+    if let Some(&known) = tracker.summaries.borrow().get(&entry) {
+        return Some(known);
+    }
+    let dummy =
+        tracker.track(callee, &entry.0).filter(|it| it.symbol.intent != Some(Intent::Out) && !it.symbol.is_value)?;
+    let all = dummy.accesses.iter().zip(effects(tracker, &dummy, depth + 1));
+    let mut changes = Vec::from_iter(all.filter(|(_, effect)| effect.is_change()));
+    changes.dedup_by(|next, first| matches!((first.1, next.1), (StatusEffect::Allocates(_), StatusEffect::Assigns)));
+    let is_certain =
+        |it: &DataAccess| it.guard == Condition::True && it.innermost.is_none() && !is_protected(&dummy, it);
+    let effect = match changes[..] {
+        [] => StatusEffect::Ignores,
+        [(only, effect)] if is_certain(only) => effect,
+        _ => StatusEffect::Unknown,
+    };
+    tracker.summaries.borrow_mut().insert(entry, effect);
+    Some(effect)
+}

@@ -1,0 +1,144 @@
+//! Selects the variables and components that nothing but the visible statements of their unit can change.
+
+use std::cell::{OnceCell, RefCell};
+use std::collections::{BTreeMap, BTreeSet};
+
+use camfort_project::workspace::FileView;
+use camfort_semantics::flow::names_in_text;
+use camfort_semantics::names::{SymbolId, SymbolKind};
+use camfort_semantics::values::ArrayKey;
+use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses};
+use camfort_source::limits;
+use camfort_syntax::{Intent, StatementKind, TypeSpecKind, UnitId};
+use oxc_index::IndexVec;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::callers::receiver;
+use super::status::StatusEffect;
+use super::variable::{TrackedVariable, is_dead};
+
+/// The components of a structure are not tracked if a unit has more than this many accesses to it.
+const MAX_ACCESSES: usize = 1000;
+
+/// The source of the tracked variables of a file.
+pub(super) struct Tracker<'a, 't> {
+    view: &'a FileView<'t>,
+    pub file: &'a FileAccesses<'t>,
+    /// For each unit, the live accesses to its own variables.
+    units: IndexVec<UnitId, OnceCell<BTreeMap<SymbolId, Vec<&'a DataAccess>>>>,
+    /// The effect of a procedure on a dummy argument or its component, for each depth of calls.
+    pub summaries: RefCell<FxHashMap<(ArrayKey, usize), StatusEffect<'a>>>,
+    /// The names that a symbol describes only in part: those with type parameters, which look like components, and
+    /// those of RECORD and PROCEDURE statements, which may have unions and interfaces.
+    pub opaque: FxHashSet<SymbolId>,
+}
+
+impl<'a, 't> Tracker<'a, 't> {
+    pub(super) fn new(view: &'a FileView<'t>, file: &'a FileAccesses<'t>) -> Self {
+        let (tree, mut opaque) = (view.tree(), FxHashSet::default());
+        for (id, statement) in tree.statements.iter_enumerated() {
+            if matches!(statement.kind, StatementKind::Records(_) | StatementKind::ProcedureDeclaration { .. })
+                || matches!(&statement.kind, StatementKind::TypeDeclaration(it)
+                    if matches!(it.type_spec.kind, TypeSpecKind::Derived(_, Some(_)) | TypeSpecKind::Class(_, Some(_))))
+            {
+                opaque.extend(names_in_text(tree, statement).filter_map(|name| view.names().symbol_at(id, name)));
+            }
+        }
+        let units = tree.units.iter().map(|_| OnceCell::new()).collect();
+        Tracker { view, file, units, summaries: RefCell::default(), opaque }
+    }
+
+    /// Tests whether another file includes this one, and may therefore declare and define its names.
+    pub(super) fn is_included(&self) -> bool {
+        !self.view.project().includers(self.view.path()).is_empty()
+    }
+
+    /// Tests whether a unit may be only a part of a procedure, and not a main program without a PROGRAM statement.
+    fn may_lack_header(&self, id: UnitId) -> bool {
+        let (tree, mut own) = (self.view.tree(), self.file.procedures.statements(id).iter());
+        tree.units[id].opening.is_none()
+            && (tree.is_fragment(id)
+                || !(tree.source.inactive.is_empty() && tree.source.missing_includes.is_empty())
+                || own.any(|&it| matches!(tree.statements[it].kind.executed(), StatementKind::Return(_)))
+                || self.is_included())
+    }
+
+    fn own_accesses(&self, id: UnitId) -> &BTreeMap<SymbolId, Vec<&'a DataAccess>> {
+        self.units[id].get_or_init(|| {
+            let (file, unit, bounds) = (self.file, self.file.unit(id), &self.view.tree().units[id]);
+            let mut own: BTreeMap<SymbolId, Vec<&DataAccess>> = BTreeMap::new();
+            if unit.has_entry || self.may_lack_header(id) {
+                return own;
+            }
+            for access in unit.accesses.iter().filter(|access| !is_dead(unit, access)) {
+                own.entry(access.variable.symbol).or_default().push(access);
+            }
+            let changed_inside = file.changed_inside(id);
+            own.retain(|key, _| {
+                let symbol = self.view.names().symbol(*key);
+                file.procedures.is_local(id, symbol)
+                    && matches!(symbol.kind, SymbolKind::Variable)
+                    && !(symbol.in_common || symbol.equivalenced || symbol.is_volatile)
+                    && !(unit.escaped.contains(key) || changed_inside.contains(key))
+                    && !file.hidden.may_hide(symbol.name, bounds.first, bounds.last)
+            });
+            own
+        })
+    }
+
+    /// Returns the tracked variables of a unit. A structure is followed by the components that the unit names, or that
+    /// its callees allocate.
+    pub(super) fn variables(&self, id: UnitId) -> Vec<TrackedVariable<'a>> {
+        let mut keys = BTreeSet::new();
+        for (&symbol, accesses) in self.own_accesses(id) {
+            keys.insert(ArrayKey { symbol, components: Vec::new() });
+            let root = self.view.names().symbol(symbol);
+            if root.type_.is_none_or(|it| it.derived().is_none()) || root.intent == Some(Intent::In) {
+                continue;
+            }
+            keys.extend(accesses.iter().map(|access| access.variable.clone()));
+            let passed = accesses.iter().filter(|it| it.is_whole && it.kind.may_write());
+            for (callee, dummy) in BTreeSet::from_iter(passed.filter_map(|it| receiver(self.file, it))) {
+                let inner = self.own_accesses(callee).get(&dummy).into_iter().flatten();
+                let allocated = inner.filter(|it| it.kind == AccessKind::Allocate);
+                keys.extend(allocated.map(|it| ArrayKey { symbol, ..it.variable.clone() }));
+            }
+        }
+        keys.iter().filter_map(|key| self.track(id, key)).collect()
+    }
+
+    /// Returns a variable or component with its accesses in a unit, if the rules can check it.
+    pub(super) fn track(&self, id: UnitId, key: &ArrayKey) -> Option<TrackedVariable<'a>> {
+        let (all, mut variable) = (self.own_accesses(id).get(&key.symbol)?, TrackedVariable::new(self.file, id, key));
+        let (symbol, is_opaque) = (&mut variable.symbol, self.opaque.contains(&key.symbol));
+        for &name in &key.components {
+            let name = variable.tree.names.text(name);
+            let (component, owner) = variable.resolved.component_with_owner(symbol.type_?.derived()?, name)?;
+            let is_unknown = is_opaque || owner.is_open || component.is_procedure;
+            if is_unknown || symbol.is_pointer || symbol.is_target || limits::exceeds!(all.len(), MAX_ACCESSES) {
+                return None;
+            }
+            variable.is_in_array |= symbol.shape.is_some();
+            (symbol.type_, symbol.shape) = (component.type_, component.shape.clone());
+            (symbol.is_pointer, symbol.is_allocatable) =
+                (component.properties.pointer, component.properties.allocatable);
+            symbol.is_saved |= component.properties.saved;
+        }
+        // In practice, a pointer keeps the association that it had in the caller.
+        let is_output = symbol.intent == Some(Intent::Out) && !symbol.is_pointer;
+        variable.is_undefined_on_entry = !symbol.is_saved && (!symbol.is_dummy || is_output);
+        if !(variable.is_undefined_on_entry || symbol.is_allocatable || symbol.is_pointer) {
+            return None;
+        }
+        for &access in all {
+            let path = &access.variable.components;
+            if path.starts_with(&key.components) || key.components.starts_with(path) && access.kind.may_change() {
+                if access.kind.may_write() {
+                    variable.writes.push(variable.accesses.len());
+                }
+                variable.accesses.push(access);
+            }
+        }
+        Some(variable)
+    }
+}
