@@ -69,7 +69,7 @@ fn derivations<'u, 't>(unit: &'u LoopUnit<'_, 't>) -> Derivations<'u, 't> {
     found
 }
 
-/// Returns the last derivation that reaches a use, if all definitions that reach it belong to finished loops.
+/// Returns the last derivation that reaches a use, if its loop has ended and its value is probably not meant.
 fn stale_origin(unit: &LoopUnit<'_, '_>, derivations: &Derivations<'_, '_>, index: usize) -> Option<FlowPosition> {
     let (flow, position) = (unit.flow, unit.flow.effects.uses[index].position);
     let reaching = flow.reaching_at_most(index, MAX_DEFINITIONS)?;
@@ -78,8 +78,10 @@ fn stale_origin(unit: &LoopUnit<'_, '_>, derivations: &Derivations<'_, '_>, inde
     let Derivation { target, source, is_from_table } = derivations.get(&last)?;
     let is_finished = |at| derivations.get(&at).is_some_and(|it| !unit.body(it.source.id).contains(&position));
     let name = unit.file.resolved.symbol(target.symbol).name;
-    let is_stale = origins.clone().all(is_finished)
-        && (*is_from_table || unit.is_active_counter(position, source.variable.name))
+    let is_in_new_loop = unit.is_active_counter(position, source.variable.name);
+    // An earlier definition may be a default for an empty loop, which shows that the last value is wanted.
+    let is_stale = (*is_from_table || is_in_new_loop)
+        && origins.clone().all(|at| is_finished(at) || unit.loop_at(at).is_some() || is_in_new_loop && at < last)
         && !unit.is_active_counter(position, name)
         && unit.mentions.at(position).iter().all(|it| it.symbol != target.symbol || it.access != Access::Input)
         && !unit.file.hidden.may_hide(name, flow.statements[last], flow.statements[position]);

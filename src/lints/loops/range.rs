@@ -10,7 +10,7 @@ use camfort_syntax::{DoControl, Expression, StatementKind};
 use rustc_hash::FxHashMap;
 
 use super::file::{LoopFile, SlipSite, WrittenRange};
-use super::forms::{ExpressionForm, Shifted, as_name, terms};
+use super::forms::{ExpressionForm, Shifted, as_reference, terms};
 use super::overwritten::{is_renamed_formula, plain_value};
 use super::reasons::LoopReason;
 use super::rules::SUSPICIOUS_LOOP_RANGE;
@@ -173,7 +173,9 @@ fn wider_twin<'u, 't>(unit: &'u LoopUnit<'_, 't>, counted: &CountedLoop<'_>) -> 
 /// A loop over one boundary row is common, but then the unit also treats the other rows, or copies from them.
 fn single_point(unit: &LoopUnit<'_, '_>, counted: &CountedLoop<'_>) -> Option<Finding> {
     let (file, id, bound) = (unit.file, counted.header, Shifted::new(counted.start));
-    if as_name(counted.start).is_none() || bound != Shifted::new(counted.limit) {
+    if as_reference(counted.start).is_none_or(|it| it.arguments().next().is_some())
+        || bound != Shifted::new(counted.limit)
+    {
         return None;
     }
     let body = unit.body(counted.id);

@@ -44,12 +44,17 @@ pub(super) fn finding<'a>(
     if limits::exceeds!(changes.len(), MAX_CHANGES) {
         return None;
     }
+    // Even a saved variable has no storage if no statement provides any.
+    let is_never_set = variable.key.components.is_empty()
+        && !(variable.symbol.is_dummy || tracker.opaque.contains(&variable.key.symbol))
+        && changes.iter().all(|&at| matches!(effects[at], StatusEffect::Releases(_)));
+    let cause_at = |at| if is_never_set { Some(StatusCause::Entry) } else { status(variable, &effects, &changes, at) };
     let allocates = |at: usize| matches!(effects[at], StatusEffect::Allocates(_));
     let mut faults = variable.accesses.iter().enumerate().filter_map(|(position, &access)| {
         let has_demand = matches!(effects[position], StatusEffect::Uses | StatusEffect::Passes)
             || access.kind == AccessKind::Deallocate && access.variable == variable.key
             || allocates(position) && variable.symbol.is_allocatable;
-        let cause = has_demand.then(|| status(variable, &effects, &changes, position))??;
+        let cause = has_demand.then(|| cause_at(position))??;
         // The guard of dead code implies any other guard.
         let is_fault = allocates(position) == matches!(cause, StatusCause::Access(at) if allocates(at))
             && !is_protected(variable, access)
@@ -88,8 +93,9 @@ pub(super) fn undefined_inquiry(
     let mut arguments = inquiries.filter_map(|call| call.arguments().next()?.expression());
     let span = arguments.find(|it| as_reference(it) == Some(first.reference))?.span;
     // In a loop, a condition may skip the inquiry until the pointer is set.
-    let is_first =
-        |it: &StatementPoint| it.guard == Condition::True || it.innermost.is_none() && unit.cycles.is_empty();
+    let is_first = |it: &StatementPoint| {
+        it.guard == Condition::True || it.guard != Condition::False && it.innermost.is_none() && unit.cycles.is_empty()
+    };
     (next.statement >= statement && unit.points(statement).first().is_some_and(is_first)).then(|| {
         let inquiry = DataAccess { statement, span, callee_read: None, ..next.clone() };
         let message = format!("'{}' is tested with ASSOCIATED before anything sets it", variable.name(&inquiry));

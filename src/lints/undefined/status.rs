@@ -77,7 +77,9 @@ fn own_effect<'a>(
         (AccessKind::Allocate, _) => StatusEffect::Allocates(access),
         (AccessKind::Deallocate, _) => StatusEffect::Releases("DEALLOCATE"),
         (AccessKind::Read | AccessKind::Inquire, _) if !access.is_by_callee => StatusEffect::Uses,
-        (AccessKind::MayWrite, StatementKind::PointerAssignment { target, value }) if starts(target, access) => {
+        (AccessKind::MayWrite, StatementKind::PointerAssignment { target, value })
+            if target.parts[0].name.span.start == access.span.start =>
+        {
             let is_null = as_reference(value).is_some_and(|it| calls(it, "null"));
             if is_null { StatusEffect::Releases("'=> NULL()'") } else { StatusEffect::Unknown }
         }
@@ -109,17 +111,12 @@ fn own_effect<'a>(
     }
 }
 
-fn starts(reference: &Reference, access: &DataAccess) -> bool {
-    reference.parts[0].name.span.start == access.span.start
-}
-
 /// Tests whether an access names only an element, section or substring of its variable.
 fn has_subscripts(variable: &TrackedVariable<'_>, access: &DataAccess) -> bool {
     let (tree, mut is_whole) = (variable.tree, access.is_whole);
     if !is_whole {
         walk_references(&tree.names, &tree.statements[access.statement].kind, &mut |reference, _| {
-            let own = reference.parts.get(variable.key.components.len());
-            is_whole |= starts(reference, access) && own.is_none_or(|part| part.lists.is_empty());
+            is_whole |= reference.parts.iter().any(|part| part.name.span.end == access.span.end);
         });
     }
     !is_whole
@@ -134,6 +131,7 @@ fn dummy_properties(tracker: &Tracker<'_, '_>, access: &DataAccess) -> Option<Pr
         return Some(interface.dummy_for(actual, position, &procedures.tree.names)?.properties);
     }
     let is_implicit = matches!(callee.kind, SymbolKind::Subroutine { .. } | SymbolKind::ExternalProcedure)
+        && (callee.declared.is_some() || tracker.sees_all_text())
         && !(callee.is_doubtful || callee.use_associated || tracker.opaque.contains(&id) || tracker.is_included());
     is_implicit.then(Properties::default)
 }

@@ -9,7 +9,8 @@ use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses};
 use camfort_source::limits;
-use camfort_syntax::{Intent, StatementKind, TypeSpecKind, UnitId};
+use camfort_syntax::forms::as_reference;
+use camfort_syntax::{Initializer, Intent, StatementKind, Tree, TypeSpecKind, UnitId};
 use oxc_index::IndexVec;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -28,21 +29,27 @@ pub(super) struct Tracker<'a, 't> {
     units: IndexVec<UnitId, OnceCell<BTreeMap<SymbolId, Vec<&'a DataAccess>>>>,
     /// The effect of a procedure on a dummy argument or its component, for each depth of calls.
     pub summaries: RefCell<FxHashMap<(ArrayKey, usize), StatusEffect<'a>>>,
-    /// The names that a symbol describes only in part: those with type parameters, which look like components, and
-    /// those of RECORD and PROCEDURE statements, which may have unions and interfaces.
+    /// The names in the [opaque](is_opaque) declarations.
     pub opaque: FxHashSet<SymbolId>,
+}
+
+/// Tests whether a declaration may say something that symbols do not record: the unions of a RECORD, the interface of a
+/// PROCEDURE, the initial target of a pointer, or type parameters, which look like components.
+fn is_opaque(tree: &Tree, kind: &StatementKind) -> bool {
+    let StatementKind::TypeDeclaration(declaration) = kind else {
+        return matches!(kind, StatementKind::Records(_) | StatementKind::ProcedureDeclaration { .. });
+    };
+    let is_null = |target| as_reference(target).is_some_and(|it| tree.names.text(it.parts[0].name.name) == "null");
+    let mut values = declaration.entities.iter().filter_map(|entity| entity.initial.as_deref());
+    matches!(declaration.type_spec.kind, TypeSpecKind::Derived(_, Some(_)) | TypeSpecKind::Class(_, Some(_)))
+        || values.any(|value| matches!(value, Initializer::Pointer(target) if !is_null(target)))
 }
 
 impl<'a, 't> Tracker<'a, 't> {
     pub(super) fn new(view: &'a FileView<'t>, file: &'a FileAccesses<'t>) -> Self {
         let (tree, mut opaque) = (view.tree(), FxHashSet::default());
-        for (id, statement) in tree.statements.iter_enumerated() {
-            if matches!(statement.kind, StatementKind::Records(_) | StatementKind::ProcedureDeclaration { .. })
-                || matches!(&statement.kind, StatementKind::TypeDeclaration(it)
-                    if matches!(it.type_spec.kind, TypeSpecKind::Derived(_, Some(_)) | TypeSpecKind::Class(_, Some(_))))
-            {
-                opaque.extend(names_in_text(tree, statement).filter_map(|name| view.names().symbol_at(id, name)));
-            }
+        for (id, statement) in tree.statements.iter_enumerated().filter(|(_, it)| is_opaque(tree, &it.kind)) {
+            opaque.extend(names_in_text(tree, statement).filter_map(|name| view.names().symbol_at(id, name)));
         }
         let units = tree.units.iter().map(|_| OnceCell::new()).collect();
         Tracker { view, file, units, summaries: RefCell::default(), opaque }
@@ -53,12 +60,17 @@ impl<'a, 't> Tracker<'a, 't> {
         !self.view.project().includers(self.view.path()).is_empty()
     }
 
+    /// Tests whether the file has neither inactive preprocessor branches nor missing include files.
+    pub(super) fn sees_all_text(&self) -> bool {
+        self.view.tree().source.inactive.is_empty() && self.view.tree().source.missing_includes.is_empty()
+    }
+
     /// Tests whether a unit may be only a part of a procedure, and not a main program without a PROGRAM statement.
     fn may_lack_header(&self, id: UnitId) -> bool {
         let (tree, mut own) = (self.view.tree(), self.file.procedures.statements(id).iter());
         tree.units[id].opening.is_none()
             && (tree.is_fragment(id)
-                || !(tree.source.inactive.is_empty() && tree.source.missing_includes.is_empty())
+                || !self.sees_all_text()
                 || own.any(|&it| matches!(tree.statements[it].kind.executed(), StatementKind::Return(_)))
                 || self.is_included())
     }
@@ -110,11 +122,11 @@ impl<'a, 't> Tracker<'a, 't> {
     /// Returns a variable or component with its accesses in a unit, if the rules can check it.
     pub(super) fn track(&self, id: UnitId, key: &ArrayKey) -> Option<TrackedVariable<'a>> {
         let (all, mut variable) = (self.own_accesses(id).get(&key.symbol)?, TrackedVariable::new(self.file, id, key));
-        let (symbol, is_opaque) = (&mut variable.symbol, self.opaque.contains(&key.symbol));
+        let symbol = &mut variable.symbol;
         for &name in &key.components {
             let name = variable.tree.names.text(name);
             let (component, owner) = variable.resolved.component_with_owner(symbol.type_?.derived()?, name)?;
-            let is_unknown = is_opaque || owner.is_open || component.is_procedure;
+            let is_unknown = self.opaque.contains(&key.symbol) || owner.is_open || component.is_procedure;
             if is_unknown || symbol.is_pointer || symbol.is_target || limits::exceeds!(all.len(), MAX_ACCESSES) {
                 return None;
             }
