@@ -118,7 +118,8 @@ fn is_filled_as_block(variable: &TrackedVariable<'_>) -> bool {
 /// Returns the strongest reason to lower the finding on a read.
 fn doubt(tracker: &Tracker<'_, '_>, variable: &TrackedVariable<'_>, read: &DataAccess) -> Option<UndefinedReason> {
     let is_unknown = variable.symbol.declared.is_none() && variable.writes.is_empty();
-    if is_unknown && (variable.tree.source.is_preprocessed || !variable.has_host && tracker.is_included()) {
+    let may_lack_host = || variable.tree.unit_of[read.statement].is_some_and(|unit| tracker.may_lack_host(unit));
+    if is_unknown && (variable.tree.source.is_preprocessed || !variable.has_host && may_lack_host()) {
         Some(UndefinedReason::MayBeForeign)
     } else if read.kind != AccessKind::Read {
         Some(UndefinedReason::OnlyPassed)

@@ -17,7 +17,7 @@ although no path from the entry defines any part of it first. A sum that was nev
 finding is a warning if a called procedure performs the read, if a mask may make the value irrelevant, if an external
 procedure or main program neither declares nor assigns the name, or if the variable is private module data that its
 module never defines. It is a note if the variable is only passed to a procedure that may read it, or if an undeclared
-name may be a macro or a variable of a file that includes this one.
+name may be a macro or a variable of a host unit in another file.
 
 **Why it matters.** The value is whatever the memory held before. It is often zero in a small test, and changes with
 the compiler, its options and the number of threads.",

@@ -10,7 +10,7 @@ use camfort_semantics::values::ArrayKey;
 use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses};
 use camfort_source::limits;
 use camfort_syntax::forms::as_reference;
-use camfort_syntax::{Initializer, Intent, StatementKind, Tree, TypeSpecKind, UnitId};
+use camfort_syntax::{EndOf, Initializer, Intent, StatementKind, Tree, TypeSpecKind, UnitId};
 use oxc_index::IndexVec;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -20,6 +20,8 @@ use super::variable::{TrackedVariable, is_dead};
 
 /// The components of a structure are not tracked if a unit has more than this many accesses to it.
 const MAX_ACCESSES: usize = 1000;
+/// A unit with more names that are neither declared nor assigned probably has a host in another file.
+const MAX_UNKNOWN_NAMES: usize = 2;
 
 /// The source of the tracked variables of a file.
 pub(super) struct Tracker<'a, 't> {
@@ -68,11 +70,19 @@ impl<'a, 't> Tracker<'a, 't> {
     /// Tests whether a unit may be only a part of a procedure, and not a main program without a PROGRAM statement.
     fn may_lack_header(&self, id: UnitId) -> bool {
         let (tree, mut own) = (self.view.tree(), self.file.procedures.statements(id).iter());
+        let last = &tree.statements[tree.units[id].last].kind;
         tree.units[id].opening.is_none()
-            && (tree.is_fragment(id)
+            && (!matches!(last, StatementKind::End { of: None | Some(EndOf::Program), .. })
                 || !self.sees_all_text()
                 || own.any(|&it| matches!(tree.statements[it].kind.executed(), StatementKind::Return(_)))
                 || self.is_included())
+    }
+
+    /// Tests whether a unit without a host in this file may have one in another file.
+    pub(super) fn may_lack_host(&self, id: UnitId) -> bool {
+        let unset = self.own_accesses(id).iter().filter(|(_, all)| !all.iter().any(|it| it.kind.may_write()));
+        let mut unknown = unset.filter(|&(&symbol, _)| self.view.names().symbol(symbol).declared.is_none());
+        unknown.nth(MAX_UNKNOWN_NAMES).is_some() || self.is_included()
     }
 
     fn own_accesses(&self, id: UnitId) -> &BTreeMap<SymbolId, Vec<&'a DataAccess>> {
