@@ -135,24 +135,21 @@ pub(super) fn findings(program: &[(&Path, &ProcedureFacts)]) -> FxHashMap<PathBu
     // The same READ may lack its guard in a serial configuration.
     let mut pending = FxHashSet::from_iter(on_root.iter().map(|(.., read)| &read.location));
     let unguarded = on_all.iter().filter(|(.., read)| !pending.contains(&read.location));
-    defined.extend(unguarded.flat_map(|(.., read)| &read.members).map(|member| (member.0, "")));
-    for (path, _, GroupRead { location, declaration, members, .. }) in on_root {
-        let (sent, mut missing): (Vec<_>, Vec<_>) = members.iter().partition(|it| broadcast.contains_key(&it.0));
-        missing.retain(|(member, _)| used.contains_key(member) && defined.insert(*member, "").is_none());
+    defined.extend(unguarded.flat_map(|(.., read)| &read.members).map(|member| (member.key, "")));
+    for (path, _, GroupRead { location, members, .. }) in on_root {
+        let (sent, mut missing): (Vec<_>, Vec<_>) = members.iter().partition(|it| broadcast.contains_key(&it.key));
+        missing.retain(|member| used.contains_key(&member.key) && defined.insert(member.key, "").is_none());
         if missing.is_empty() || missing.len() > sent.len() || !pending.remove(location) {
             continue;
         }
-        let list = Vec::from_iter(missing.iter().map(|(_, name)| format!("'{name}'"))).join(", ");
+        let list = Vec::from_iter(missing.iter().map(|member| format!("'{}'", member.name))).join(", ");
         let verb = if missing.len() == 1 { "is" } else { "are" };
         let message = format!("{list} {verb} read on one rank and never broadcast");
         let mut finding = Finding::new(&NOT_BROADCAST, location.clone(), message);
-        if let Some(declaration) = declaration {
-            finding.cite(declaration.clone(), "the group is declared here");
-        }
         finding.remark(format!("The program broadcasts {} of the other variables in the group", sent.len()));
-        for (member, name) in missing {
-            finding.concerns(name);
-            finding.remark(format!("All ranks use the value of '{name}' in '{}'", used[member]));
+        for member in missing {
+            finding.concerns(&member.name);
+            finding.cite(member.location.clone(), format!("all ranks use this value in '{}'", used[&member.key]));
         }
         found.entry(path.to_path_buf()).or_default().push(finding);
     }

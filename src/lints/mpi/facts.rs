@@ -8,7 +8,7 @@ use camfort_project::program::{InitialValues, variable_name};
 use camfort_project::workspace::FileView;
 use camfort_semantics::flow::canonical;
 use camfort_semantics::names::{ScopeKind, SymbolId, SymbolKind};
-use camfort_semantics::procedures::{HiddenText, namelist_read, namelist_symbols};
+use camfort_semantics::procedures::{HiddenText, namelist_members, namelist_read};
 use camfort_syntax::IoOperation::{Print, Write};
 use camfort_syntax::forms::as_reference;
 use camfort_syntax::visit::{Access, walk_references};
@@ -68,10 +68,16 @@ pub(super) struct Call {
 #[derive(Serialize, Deserialize)]
 pub(super) struct GroupRead {
     pub location: Location,
-    /// The name of the group in its first NAMELIST statement.
-    pub declaration: Option<Location>,
     pub is_root_only: bool,
-    pub members: Vec<(Key, String)>,
+    pub members: Vec<GroupMember>,
+}
+
+/// A variable in a NAMELIST statement.
+#[derive(Serialize, Deserialize)]
+pub(super) struct GroupMember {
+    pub key: Key,
+    pub name: String,
+    pub location: Location,
 }
 
 /// The keys of the names in a file.
@@ -152,21 +158,23 @@ pub(super) fn collect(view: &FileView<'_>) -> Vec<ProcedureFacts> {
         } else if let StatementKind::InputOutput(transfer) = kind
             && let Some(group) = namelist_read(tree, names, id, transfer).filter(|_| transfer.operation.is_input())
         {
-            let members = namelist_symbols(tree, names, id, group).into_iter().filter_map(|member| {
+            let members = namelist_members(tree, names, id, group).into_iter().filter_map(|(member, span)| {
                 let symbol = names.symbol(member);
                 let is_aliased = symbol.equivalenced || symbol.is_target || symbol.is_pointer || symbol.is_dummy;
                 let is_visible = !is_aliased && !hidden.may_hide(symbol.name, id, tree.units[unit].last);
-                is_visible.then(|| (keys.symbol(member), text(symbol.name).to_owned()))
+                is_visible.then(|| GroupMember {
+                    key: keys.symbol(member),
+                    name: text(symbol.name).to_owned(),
+                    location: Location::from_span(view.texts(), span),
+                })
             });
             let (members, location) = (Vec::from_iter(members), Location::from_span(view.texts(), statement.span));
             // Earlier statements only set and use the defaults.
-            for (member, _) in &members {
-                facts.roles.remove(&(*member, Role::Used));
-                facts.roles.remove(&(*member, Role::Defined));
+            for member in &members {
+                facts.roles.remove(&(member.key, Role::Used));
+                facts.roles.remove(&(member.key, Role::Defined));
             }
-            let declared = names.symbol_at(id, group).and_then(|group| names.symbol(group).declared);
-            let declaration = declared.map(|span| Location::from_span(view.texts(), span));
-            facts.reads.push(GroupRead { location, declaration, is_root_only: reader.root_only[id], members });
+            facts.reads.push(GroupRead { location, is_root_only: reader.root_only[id], members });
         }
         reader.statement(id, facts);
     }

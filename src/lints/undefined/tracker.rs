@@ -10,7 +10,7 @@ use camfort_semantics::values::ArrayKey;
 use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses};
 use camfort_source::limits;
 use camfort_syntax::forms::as_reference;
-use camfort_syntax::{EndOf, Initializer, Intent, StatementKind, Tree, TypeSpecKind, UnitId};
+use camfort_syntax::{Initializer, Intent, StatementKind, Tree, TypeSpecKind, UnitId};
 use oxc_index::IndexVec;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -70,9 +70,8 @@ impl<'a, 't> Tracker<'a, 't> {
     /// Tests whether a unit may be only a part of a procedure, and not a main program without a PROGRAM statement.
     fn may_lack_header(&self, id: UnitId) -> bool {
         let (tree, mut own) = (self.view.tree(), self.file.procedures.statements(id).iter());
-        let last = &tree.statements[tree.units[id].last].kind;
         tree.units[id].opening.is_none()
-            && (!matches!(last, StatementKind::End { of: None | Some(EndOf::Program), .. })
+            && (tree.is_fragment(id)
                 || !self.sees_all_text()
                 || own.any(|&it| matches!(tree.statements[it].kind.executed(), StatementKind::Return(_)))
                 || self.is_included())

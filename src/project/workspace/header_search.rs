@@ -137,7 +137,11 @@ impl HeaderSearch {
         let is_deeper = |other: &PathBuf| other.components().count() > nearest.components().count();
         let is_default =
             || candidates.iter().all(|(path, other)| other == hash || is_deeper(path)) && self.has_variants();
-        let is_settled = nearest.parent() == source.parent() && !is_default();
+        // Parallel trees, such as `river/inc` and `lake/inc`, each have their own version.
+        let Reverse(depth) = distance(nearest).0;
+        let is_parallel = |path: &PathBuf| path.components().skip(depth).eq(nearest.components().skip(depth));
+        let is_settled = nearest.parent() == source.parent() && !is_default()
+            || candidates.iter().all(|(path, _)| is_parallel(path));
         let rivals = candidates.iter().filter(|(_, other)| other != hash && !is_settled);
         Some(HeaderChoice { path: shown(nearest), rivals: rivals.map(|(path, _)| shown(path)).collect() })
     }

@@ -30,7 +30,7 @@ pub use effects::{effects, effects_knowing};
 pub use file::{FileProcedures, ProcedureLocation};
 pub use hidden::{HiddenText, lacks_code, parse_fragment};
 pub use known::{ArgumentEffect, ArgumentEffects, KnownProcedures, NonlocalArrays};
-pub use namelist::{namelist_read, namelist_symbols};
+pub use namelist::{namelist_members, namelist_read, namelist_symbols};
 pub use sharing::{Sharing, common_members, listed_names};
 pub use stops::{StopReport, is_error_message, literal_text, opening_message};
 pub use summaries::{Dependencies, Summaries};

@@ -1,5 +1,6 @@
 //! Namelist groups, and the statements that read them.
 
+use camfort_source::Span;
 use camfort_syntax::{ExpressionKind, InputOutput, Name, StatementId, StatementKind, Tree};
 
 use crate::names::{Resolved, SymbolId, SymbolKind};
@@ -22,13 +23,19 @@ pub fn namelist_read(tree: &Tree, resolved: &Resolved, id: StatementId, transfer
 
 /// Returns the variables of a namelist group of this file, in order.
 pub fn namelist_symbols(tree: &Tree, resolved: &Resolved, id: StatementId, group: Name) -> Vec<SymbolId> {
+    namelist_members(tree, resolved, id, group).into_iter().map(|(symbol, _)| symbol).collect()
+}
+
+/// Like [`namelist_symbols`], but also returns the position of each variable in its NAMELIST statement.
+pub fn namelist_members(tree: &Tree, resolved: &Resolved, id: StatementId, group: Name) -> Vec<(SymbolId, Span)> {
     let symbol = resolved.symbol_at(id, group);
     let mut found = Vec::new();
     for (other, statement) in tree.statements.iter_enumerated() {
         let StatementKind::Namelist(groups) = &statement.kind else { continue };
         for of in groups.iter().filter(|of| of.name.is_some_and(|name| name.name == group)) {
             if resolved.symbol_at(other, group) == symbol {
-                found.extend(of.entities.iter().filter_map(|entity| resolved.symbol_at(other, entity.name.name)));
+                let members = of.entities.iter().map(|entity| entity.name);
+                found.extend(members.filter_map(|member| Some((resolved.symbol_at(other, member.name)?, member.span))));
             }
         }
     }

@@ -11,7 +11,7 @@ use oxc_index::{IndexVec, define_index_type};
 use super::declaration::Prefix;
 use super::expression::{Expression, ExpressionKind};
 use super::names::{Identifier, Name, NameTable};
-use super::statement::{Statement, StatementKind, Subprogram};
+use super::statement::{EndOf, Statement, StatementKind, Subprogram};
 
 define_index_type! {
     /// Index of a statement in [`Tree::statements`].
@@ -108,10 +108,11 @@ impl Tree {
         in_word(span.end) || span.start.checked_sub(1).is_some_and(in_word)
     }
 
-    /// Returns whether a unit has neither an opening statement nor END, like the text of an included file.
+    /// Returns whether a unit has neither an opening statement nor the END of a program, like an included file.
     pub fn is_fragment(&self, unit: UnitId) -> bool {
         let unit = &self.units[unit];
-        unit.opening.is_none() && !matches!(self.statements[unit.last].kind, StatementKind::End { .. })
+        unit.opening.is_none()
+            && !matches!(self.statements[unit.last].kind, StatementKind::End { of: None | Some(EndOf::Program), .. })
     }
 
     /// Returns whether the file has a main program. A [fragment](Self::is_fragment) is not one.
