@@ -32,6 +32,9 @@ pub(super) struct Duplicate<'t> {
     second: &'t Expression,
     kind: DuplicateKind,
     doubt: Option<LoopReason>,
+    /// Whether the operation may be a boundary formula or the diagonal of a tensor. Only then does a repetition within
+    /// one procedure suggest that it is intended.
+    may_be_special: bool,
 }
 
 impl Duplicate<'_> {
@@ -58,7 +61,10 @@ pub(super) fn findings(file: &LoopFile<'_>, mut duplicates: Vec<Duplicate<'_>>) 
     for kind in [DuplicateKind::Sum, DuplicateKind::Quotient, DuplicateKind::Extremum] {
         let alike: Vec<_> = duplicates.iter_mut().filter(|one| one.kind == kind).collect();
         if alike.len() >= MIN_CONVENTION {
-            alike.into_iter().for_each(|one| one.add_doubt(LoopReason::FileConvention));
+            let unit = |one: &Duplicate<'_>| file.tree.unit_of[one.statement];
+            let is_widespread = alike.iter().any(|one| unit(one) != unit(alike[0]));
+            let excused = alike.into_iter().filter(|one| is_widespread || one.may_be_special);
+            excused.for_each(|one| one.add_doubt(LoopReason::FileConvention));
         }
     }
     duplicates.iter().map(|duplicate| finding(file, duplicate)).collect()
@@ -77,7 +83,7 @@ pub(super) fn duplicates<'t>(unit: &LoopUnit<'_, 't>) -> Vec<Duplicate<'t>> {
     }
     // The diagonal of a symmetric tensor and a one-sided boundary formula double a term in several adjacent statements.
     let mut sums: Vec<&mut Duplicate<'_>> =
-        duplicates.iter_mut().filter(|one| one.kind == DuplicateKind::Sum).collect();
+        duplicates.iter_mut().filter(|one| one.kind == DuplicateKind::Sum && one.may_be_special).collect();
     for index in 1..sums.len() {
         if sums[index].statement <= sums[index - 1].statement + PATTERN_DISTANCE {
             sums[index].add_doubt(LoopReason::NearbySums);
@@ -124,7 +130,30 @@ struct DuplicateSearch<'f, 't> {
 
 impl<'t> DuplicateSearch<'_, 't> {
     fn duplicate(&self, pair: [&'t Expression; 2], kind: DuplicateKind, doubt: Option<LoopReason>) -> Duplicate<'t> {
-        Duplicate { statement: self.statement, first: pair[0], second: pair[1], kind, doubt }
+        let is_counter = |index: &Option<Shifted>| {
+            index.and_then(|index| index.name).is_some_and(|name| self.unit.is_active_counter(self.position, name))
+        };
+        let is_interior = self.is_element(pair[1]) && subscripts_of(pair[1]).iter().all(is_counter);
+        let may_be_special = !is_interior || self.has_off_diagonal();
+        Duplicate { statement: self.statement, first: pair[0], second: pair[1], kind, doubt, may_be_special }
+    }
+
+    /// Tests whether a nearby statement has a sum of two arrays at one point, such as `(dudy(i) + dvdx(i))`.
+    fn has_off_diagonal(&self) -> bool {
+        self.has_nearby(&|expression| {
+            let ExpressionKind::Parenthesised(sum) = &expression.kind else { return false };
+            let [(false, left), (false, right)] = terms(sum)[..] else { return false };
+            let point = subscripts_of(left);
+            array_name(left) != array_name(right) && !point.is_empty() && point == subscripts_of(right)
+        })
+    }
+
+    /// Tests whether an expression in this statement or a nearby one satisfies `is_wanted`.
+    fn has_nearby(&self, is_wanted: &dyn Fn(&Expression) -> bool) -> bool {
+        let (tree, own, mut is_found) = (self.file.tree, self.statement.index(), false);
+        let nearby = tree.statements.iter().take(own + PATTERN_DISTANCE).skip(own.saturating_sub(PATTERN_DISTANCE));
+        nearby.for_each(|it| walk_expressions(&tree.names, &it.kind, &mut |inner| is_found |= is_wanted(inner)));
+        is_found
     }
 
     fn in_operation(&self, expression: &'t Expression) -> Option<Duplicate<'t>> {
@@ -261,18 +290,11 @@ impl<'t> DuplicateSearch<'_, 't> {
     /// Tests whether a nearby statement divides something else by `divisor`. A table of values relative to a reference
     /// value often lists that value too.
     fn is_common_divisor(&self, divisor: &Expression) -> bool {
-        let (tree, own, mut is_found) = (self.file.tree, self.statement.index(), false);
-        let nearby = tree.statements.iter().take(own + PATTERN_DISTANCE).skip(own.saturating_sub(PATTERN_DISTANCE));
-        for statement in nearby {
-            walk_expressions(&tree.names, &statement.kind, &mut |expression| {
-                if let ExpressionKind::Binary(quotient) = &expression.kind
-                    && let [(BinaryOperator::Divide, other)] = &quotient.rest[..]
-                {
-                    is_found |= form(other) == form(divisor) && form(&quotient.first) != form(divisor);
-                }
-            });
-        }
-        is_found
+        self.has_nearby(&|expression| {
+            let ExpressionKind::Binary(quotient) = &expression.kind else { return false };
+            let [(BinaryOperator::Divide, other)] = &quotient.rest[..] else { return false };
+            form(other) == form(divisor) && form(&quotient.first) != form(divisor)
+        })
     }
 
     /// Tests whether a difference is an operand of `==` or `/=`, or a real part of such an operand. Tests such as
@@ -374,7 +396,10 @@ impl<'t> DuplicateSearch<'_, 't> {
         } else {
             self.file.leaves_conditional(first.span, second.span).then_some(LoopReason::SeparateConditionals)
         };
-        Some(Duplicate { statement: construct.headers[index], first, second, kind: DuplicateKind::Branch, doubt })
+        Some(Duplicate {
+            statement: construct.headers[index],
+            ..self.duplicate([first, second], DuplicateKind::Branch, doubt)
+        })
     }
 }
 

@@ -46,6 +46,7 @@ pub(super) fn measure(context: &TwinContext<'_, '_>, found: &FileSuspicions, sus
     finder.statements(&mut clues);
     finder.names(&mut clues);
     finder.accesses(&mut clues);
+    finder.discount_repeated_slip(&mut clues);
     clues
 }
 
@@ -262,6 +263,22 @@ impl<'c, 't> ClueFinder<'c, 't> {
         });
         let is_unused = self.suspect.object.is_empty() && usage.uses(self.unit, new) == 0;
         clues.flag(Clue::ExpectedIsUnusedLocal, is_local && is_unused);
+    }
+
+    /// Keeps two nearby copies of one slip from excusing each other. The expected name must be declared and unused, and
+    /// the wrong name must occur only in the two suspects and their models, so two corrections restore the balance.
+    fn discount_repeated_slip(&self, clues: &mut ClueCounts) {
+        use Clue::*;
+        let count = |clues: &ClueCounts, clue: Clue| usize::from(clues.counts()[clue as usize]);
+        let is_repeated = [Habit, PlaceHabit, Crowd, ExpectedIsUnusedLocal].iter().all(|&it| count(clues, it) == 1);
+        if is_repeated && self.renaming.is_some_and(|(old, _)| self.context.usage.uses(self.unit, old) == 4) {
+            let kept = [SuspectKept, SuspectKeptBySiblings, ModelKept, ModelKeptBySiblings, BlockKept];
+            for clue in [Habit, PlaceHabit, Crowd, SiteCounterexamples, PartCounterexamples].into_iter().chain(kept) {
+                clues.count(clue, count(clues, clue).saturating_sub(1));
+            }
+            clues.flag(RestoresBalance, true);
+            clues.flag(AccessesRestoreBalance, true);
+        }
     }
 
     /// Counts the clues about reads and writes. It uses source order, which only approximates the data flow.

@@ -23,7 +23,7 @@ use super::site::{OffsetIndex, SiteId, SiteKind, SiteReference, TwinSite, key_of
 /// The maximum length of an array constructor that is compared. Longer ones are tables of data.
 const MAX_CONSTRUCTOR_LENGTH: usize = 6;
 /// The number of copies of an included declaration that are compared. Every procedure may include the same header, and
-/// the second copy already shows that the declaration recurs.
+/// the second copy already shows that the declaration recurs. The parser omits only the copies that are not used.
 const INCLUDED_COPIES: usize = 2;
 
 define_index_type! {

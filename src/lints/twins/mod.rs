@@ -59,6 +59,10 @@ use usage::SiteUsage;
 /// The identifiers of the reasons for which a twin finding is lowered.
 pub const REASONS: &[&str] = reasons::TwinReason::IDENTIFIERS;
 
+/// Screening the statements that a configuration adds saves time only if the file has more than this many statements
+/// for each of them.
+const MIN_STATEMENTS_PER_ADDITION: usize = 3;
+
 /// The T rules.
 #[derive(Debug)]
 pub struct Twins;
@@ -91,7 +95,9 @@ pub fn may_report(view: &FileView<'_>, statements: &[StatementId]) -> bool {
 /// Returns whether a configuration needs the full analysis. A further configuration usually adds only a few statements
 /// to the primary one, so these are first compared with their twins in the whole file.
 fn may_add_findings(view: &FileView<'_>) -> bool {
-    let few = view.added_statements().filter(|added| 3 * added.len() < view.tree().statements.len());
+    let few = view
+        .added_statements()
+        .filter(|added| MIN_STATEMENTS_PER_ADDITION * added.len() < view.tree().statements.len());
     few.is_none_or(|added| !added.is_empty() && has_suspect(view, &|_| true, &added))
 }
 

@@ -7,7 +7,7 @@ camfort_diagnostics::reasons! {
         WeakEvidence => Note: "The evidence is weak: correct code often differs from its twin in this way",
         /// The score would suffice for an array, or for a scalar in a series of three or more twins.
         SharedScalar => Note: "Two similar statements or terms often share a scalar on purpose",
-        RecurringName => Note: "Another copy of this formula has the same name here, so the name may be intended",
+        RecurringName => Note: "Another procedure has this formula with the same name, so the name may be intended",
         PermutedRanges => Note:
             "An adjacent statement has the expected range, so the ranges may be exchanged on purpose",
     }

@@ -118,16 +118,17 @@ fn shortfall(
 }
 
 /// Turns warnings into notes where several findings together look deliberate: the same wrong name recurs in the same
-/// formula, or the ranges of adjacent statements are permuted, as in a loop nest over a transposed array.
+/// formula in several procedures, or the ranges of adjacent statements are permuted, as in a loop nest over a
+/// transposed array.
 fn demote_conventions(context: &TwinContext<'_, '_>, accusations: &mut [Accusation<'_>]) {
     let correction = |suspicion: &TwinSuspicion| {
         let formula = context.file.root(context.comparisons[suspicion.comparison].copy).skeleton;
         (formula, context.site(suspicion.suspect).key, suspicion.expected.as_ref().map(key_of))
     };
-    let (mut corrections, mut values) = (FxHashMap::<_, usize>::default(), FxHashSet::default());
+    let (mut corrections, mut values) = (FxHashMap::<_, FxHashSet<_>>::default(), FxHashSet::default());
     for Accusation { suspicion, .. } in accusations.iter() {
         let suspect = context.site(suspicion.suspect);
-        *corrections.entry(correction(suspicion)).or_default() += 1;
+        corrections.entry(correction(suspicion)).or_default().insert(context.unit_of(suspicion.suspect));
         values.insert((suspect.statement.index(), suspect.key));
     }
     for Accusation { suspicion, reasons, .. } in accusations {
@@ -138,7 +139,7 @@ fn demote_conventions(context: &TwinContext<'_, '_>, accusations: &mut [Accusati
             if expected.is_some_and(|expected| nearby.any(|other| values.contains(&(other, expected)))) {
                 reasons.push(TwinReason::PermutedRanges);
             }
-        } else if suspect.kind == SiteKind::Variable && corrections[&key] > 1 {
+        } else if suspect.kind == SiteKind::Variable && corrections[&key].len() > 1 {
             reasons.push(TwinReason::RecurringName);
         }
     }
