@@ -5,6 +5,7 @@ use camfort_syntax::{Tree, UnitId};
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 
+use super::lengths::{self, pairs::LengthFact};
 use super::read::read_sites;
 use super::sites::{AxisVariable, DummySite, FileSites, IndexOrigin, IndexSite, NO_VARIABLES, PassedValue, TupleRole};
 
@@ -170,6 +171,9 @@ pub struct FileAxes {
     /// Each pair holds a procedure and a variable that the procedure uses as a bound or subscript in two dimensions of
     /// one array, as in `a(n,n)`.
     pub(super) squares: Vec<(usize, usize)>,
+    /// See [`FileSites::resized`].
+    pub(super) resized: Vec<(usize, Option<usize>)>,
+    pub(super) lengths: Vec<LengthFact>,
 }
 
 /// Collects the evidence of a file.
@@ -196,7 +200,9 @@ pub(super) fn collect(view: &FileView<'_>) -> FileAxes {
     definitions.dedup();
     let calls = call_evidence(&sites);
     let squares = squares(&sites);
-    FileAxes { variables: sites.variables, units, ties: ties.all, definitions, arrays, calls, squares }
+    let lengths = lengths::facts(&sites);
+    let FileSites { variables, resized, .. } = sites;
+    FileAxes { variables, units, ties: ties.all, definitions, arrays, calls, squares, resized, lengths }
 }
 
 fn squares(sites: &FileSites) -> Vec<(usize, usize)> {

@@ -18,6 +18,7 @@ pub(super) struct DataIdentity {
     pub constant: Option<i64>,
     /// Whether a procedure owns the entity.
     pub is_local: bool,
+    pub is_allocatable: bool,
 }
 
 impl DataIdentity {
@@ -92,12 +93,14 @@ impl<'t> Identities<'t> {
         *self.of_components.entry((type_, name)).or_insert_with(|| {
             let name = self.tree.names.text(name);
             let table = type_.and_then(|type_| self.resolved.derived_type(type_));
+            let component = type_.and_then(|type_| self.resolved.component(type_, name));
             self.all.push(DataIdentity {
                 owner: format!("{}%", table.map_or("", |table| &table.name)),
                 name: name.to_owned(),
-                type_: type_.and_then(|type_| self.resolved.component(type_, name)?.type_),
+                type_: component.and_then(|component| component.type_),
                 constant: None,
                 is_local: false,
+                is_allocatable: component.is_some_and(|component| component.properties.allocatable),
             });
             self.all.len() - 1
         })
@@ -112,6 +115,7 @@ impl<'t> Identities<'t> {
             type_: symbol.type_.filter(|_| !is_missing),
             constant: if let SymbolKind::Parameter(value) = symbol.kind { value } else { None },
             is_local: false,
+            is_allocatable: symbol.is_allocatable,
         };
         if let Some(origin) = self.imported(id) {
             (identity.owner, identity.name) = origin;

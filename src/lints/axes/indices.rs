@@ -5,14 +5,16 @@
 
 use camfort_semantics::names::{PartClass, Resolved};
 use camfort_source::{Span, limits};
+use camfort_syntax::forms::Shifted;
 use camfort_syntax::{
     Argument, BinaryOperator, Expression, ExpressionKind, Identifier, Literal, LiteralKind, Name, Part, Reference,
     StatementId, Tree, UnaryOperator, UnitId,
 };
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::{SmallVec, smallvec};
 
 use super::identity::Identities;
+use super::lengths::pairs::LengthUse;
 use super::sites::{
     ArraySite, AxisVariable, BoundTerm, FileSites, IndexOrigin, IndexSite, NO_VARIABLES, RangeSite, TupleRole,
     TupleSite,
@@ -49,6 +51,8 @@ pub(super) struct IndexReader<'t> {
     pub unit: UnitId,
     /// The ranges of the enclosing loops, outer loops first, each with the last statement of the loop.
     pub loops: Vec<(usize, StatementId)>,
+    /// The arrays that occur as a whole or as a section.
+    pub operands: FxHashSet<usize>,
     /// The index of each variable, keyed by its entity and a suffix such as `(1)`.
     variables: FxHashMap<(usize, String), usize>,
     arrays: FxHashMap<usize, usize>,
@@ -66,6 +70,7 @@ impl<'t> IndexReader<'t> {
             statement: StatementId::new(0),
             unit: UnitId::new(0),
             loops: Vec::new(),
+            operands: FxHashSet::default(),
             variables: FxHashMap::default(),
             arrays: FxHashMap::default(),
             sets: FxHashMap::default(),
@@ -106,6 +111,35 @@ impl<'t> IndexReader<'t> {
         })
     }
 
+    /// Returns the variable that stands for the size of an array in one dimension, counted from 0.
+    pub(super) fn extent(&mut self, entity: usize, dimension: usize) -> usize {
+        self.variable(entity, format!("[{}]", dimension + 1))
+    }
+
+    /// Returns the tables, after adding the sizes and the prefixes of the arrays that may be operands.
+    pub(super) fn finish(mut self) -> FileSites {
+        let entities: FxHashMap<usize, usize> = self.arrays.iter().map(|(&entity, &array)| (array, entity)).collect();
+        let tuples = std::mem::take(&mut self.sites.tuples);
+        for tuple in &tuples {
+            let (entity, array) = (entities[&tuple.array], &self.sites.arrays[tuple.array]);
+            if !self.operands.contains(&tuple.array) && (!array.is_shared || array.key.starts_with("::")) {
+                continue;
+            }
+            for (dimension, index) in tuple.indices.iter().enumerate() {
+                let length =
+                    if let IndexOrigin::Range(at) = index.origin { self.sites.ranges[at].length } else { None };
+                if tuple.role == TupleRole::Declaration {
+                    let extent = self.extent(entity, dimension);
+                    self.sites.resized.push((extent, length));
+                } else if let Some(count) = length {
+                    let (unit, extent) = (tuple.unit.index(), self.extent(entity, dimension));
+                    self.sites.prefixes.push((LengthUse::Prefix, unit, [count, extent]));
+                }
+            }
+        }
+        FileSites { tuples, ..self.sites }
+    }
+
     /// Returns the variable that a designator denotes, unless its type is not integer.
     pub(super) fn designated(&mut self, reference: &Reference) -> Option<usize> {
         let entity = *self.identities.of_parts(self.statement, &reference.parts).last()?;
@@ -119,6 +153,10 @@ impl<'t> IndexReader<'t> {
             (PartClass::Array { .. }, Some(list)) => {
                 let text = |item: &Argument| self.constant(item).map_or("*".to_owned(), |value| value.to_string());
                 format!("({})", list.items.iter().map(text).collect::<Vec<_>>().join(","))
+            }
+            // `n(1)` is one value, whether the missing declaration makes `n` an array or a function.
+            (PartClass::Unknown, Some(list)) if list.items.len() == 1 => {
+                format!("({})", self.constant(&list.items[0])?)
             }
             _ => return None,
         };
@@ -209,11 +247,16 @@ impl<'t> IndexReader<'t> {
             || ends[1].has_max
             || ends[0].variables.iter().any(is_base)
             || ends.iter().any(|end| !end.counters.is_empty());
+        let is_prefix = bounds[0].is_none_or(|lower| Shifted::new(lower) == Shifted::literal(1));
+        let length =
+            ends[1].variables.first().filter(|it| is_prefix && bounds[1].is_some_and(|end| end.span == it.span));
+        let length = length.filter(|_| ends[1].offset == 0 && ends[1].variables.len() == 1).map(|it| it.variable);
         self.sites.ranges.push(RangeSite {
             statement: self.statement,
             unit: self.unit,
             span,
             is_combined,
+            length,
             ends: ends.map(|end| end.variables),
             set,
             counter: counter.map(|counter| (counter.name, counter.span)),
@@ -301,7 +344,8 @@ impl<'t> IndexReader<'t> {
         Some(())
     }
 
-    fn intrinsic_name(&self, reference: &Reference) -> Option<&'t str> {
+    /// Returns the name of the intrinsic function that a reference calls.
+    pub(super) fn intrinsic_name(&self, reference: &Reference) -> Option<&'t str> {
         let [part @ Part { name, .. }] = &reference.parts[..] else { return None };
         let symbol = self.resolved.symbol_at(self.statement, name.name)?;
         (self.resolved.class_of(symbol, part) == PartClass::Intrinsic).then(|| self.tree.names.text(name.name))
@@ -318,7 +362,7 @@ impl<'t> IndexReader<'t> {
         let dimension = arguments.next().map_or((rank == 1).then_some(1), |argument| self.constant(argument))?;
         let dimension = usize::try_from(dimension).ok().filter(|dimension| (1..=rank).contains(dimension))?;
         let entity = *self.identities.of_parts(self.statement, &whole.parts).last()?;
-        let variable = self.variable(entity, format!("[{dimension}]"));
+        let variable = self.extent(entity, dimension - 1);
         let mut indices: SmallVec<[IndexSite; 3]> = smallvec![opaque(span); rank];
         indices[dimension - 1].set = self.set(smallvec![variable]);
         self.add_tuple(array, TupleRole::Inquiry, span, indices);

@@ -1,10 +1,12 @@
 //! Combines the evidence of all files under one numbering of variables and procedures.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 
 use rustc_hash::FxHashMap;
 
 use super::evidence::{DimensionEvidence, DimensionUse, DummyEvidence, FileAxes, Tie, TieKind, TieWeights};
+use super::lengths::pairs::{LengthFact, ProgramLengths};
 use super::sites::AxisVariable;
 
 /// The maximum length of a chain of definitions, such as `n2 = n1 + 1`, that is traced back to its first variable.
@@ -26,6 +28,7 @@ pub(super) struct ProgramEvidence {
     /// Each pair holds a procedure and a variable that the procedure uses as a bound or subscript in two dimensions of
     /// one array, as in `a(n,n)`.
     pub squares: Vec<(usize, usize)>,
+    pub lengths: ProgramLengths,
 }
 
 /// Maps the indices of one file to those of the program.
@@ -59,7 +62,7 @@ impl ProgramEvidence {
     pub(super) fn new(files: &[(&Path, &FileAxes)]) -> Self {
         let mut program = ProgramEvidence::default();
         let (mut procedures, mut arrays) = (FxHashMap::default(), FxHashMap::default());
-        let (mut ties, mut definitions) = (TieWeights::default(), FxHashMap::default());
+        let (mut ties, mut definitions) = (TieWeights::default(), BTreeMap::new());
         let mut numberings = Vec::new();
         for &(path, file) in files {
             let known = procedures.len();
@@ -78,8 +81,7 @@ impl ProgramEvidence {
             }
             for &(variable, source) in &file.definitions {
                 let source = source.map(|source| numbering.variables[source]);
-                let only = definitions.entry(numbering.variables[variable]).or_insert(source);
-                *only = source.filter(|_| *only == source);
+                *definitions.entry((numbering.variables[variable], source)).or_insert(0) += 1;
             }
             let is_repeated = numbering.procedures.iter().any(|&procedure| procedure < known);
             for (key, dimensions) in &file.arrays {
@@ -103,12 +105,40 @@ impl ProgramEvidence {
             program.link_arguments(file, numbering, &mut ties);
         }
         program.ties = ties.all;
-        let origin = |variable: usize| {
-            let copies = std::iter::successors(Some(variable), |variable| *definitions.get(variable)?);
-            copies.take(MAX_COPIES).last().unwrap_or(variable)
-        };
-        program.origins = (0..program.variables.len()).map(origin).collect();
+        program.origins = (0..program.variables.len()).map(|it| program.origin(it, &definitions)).collect();
+        program.lengths = program.merge_lengths(files, &numberings);
         program
+    }
+
+    /// Returns the first variable in a chain of copies. `definitions` counts the sources of each variable. Several
+    /// programs of a project may each include their own definition of a name; a clear majority then decides.
+    fn origin(&self, variable: usize, definitions: &BTreeMap<(usize, Option<usize>), usize>) -> usize {
+        let source = |&copy: &usize| {
+            let all = definitions.range((copy, None)..(copy + 1, None));
+            let total: usize = all.clone().map(|(_, count)| count).sum();
+            let (&(_, source), &count) = all.max_by_key(|&(_, count)| count)?;
+            source.filter(|_| count == total || self.variables[copy].key.starts_with("::") && 4 * count > 3 * total)
+        };
+        std::iter::successors(Some(variable), source).take(MAX_COPIES).last().unwrap_or(variable)
+    }
+
+    fn merge_lengths(&self, files: &[(&Path, &FileAxes)], numberings: &[FileNumbering]) -> ProgramLengths {
+        let (mut sources, mut facts) = (vec![Vec::new(); self.variables.len()], Vec::new());
+        for ((_, file), FileNumbering { variables, procedures }) in files.iter().zip(numberings) {
+            for &(variable, source) in file.definitions.iter().chain(&file.resized) {
+                sources[variables[variable]].push(source.map(|source| variables[source]));
+            }
+            let renumbered = |&(kind, unit, pair): &LengthFact| (kind, procedures[unit], pair.map(|it| variables[it]));
+            facts.extend(file.lengths.iter().map(renumbered));
+        }
+        for (tie, _) in self.ties.iter().filter(|(tie, _)| tie.kind == TieKind::Passed) {
+            sources[tie.left].push(Some(tie.right));
+        }
+        for list in &mut sources {
+            list.sort_unstable();
+            list.dedup();
+        }
+        ProgramLengths::new(&self.variables, sources, &facts)
     }
 
     fn add_variable(&mut self, variable: &AxisVariable) -> usize {

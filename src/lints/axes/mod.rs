@@ -7,7 +7,7 @@
 //!
 //! [`Axes`] works in three phases. *Collect* extracts the ties of one file (`read`, `evidence`). *Solve* groups the
 //! variables of the whole program by the weight of their ties (`merge`, `infer`, `cluster`, `model`). *Check* reports
-//! the places in one file that contradict the result (`ranges`, `subscripts`, `repeats`, `arguments`).
+//! the places in one file that contradict the result (`ranges`, `subscripts`, `repeats`, `arguments`, `lengths`).
 //!
 //! A loop variable takes its axis from the bounds of its loop, never from its name. The method follows Engler and
 //! others, *Bugs as Deviant Behavior* (SOSP 2001): a rare deviation is a bug, and a frequent one is a convention.
@@ -21,6 +21,7 @@ mod file;
 mod identity;
 mod indices;
 mod infer;
+mod lengths;
 mod merge;
 mod model;
 mod ranges;
@@ -104,6 +105,7 @@ impl Family for Axes {
         findings.extend(repeats::repeated_bounds(&file));
         findings.extend(repeats::repeated_subscripts(&file));
         findings.extend(arguments::findings(&file));
+        findings.extend(lengths::findings(&file));
         // The bounds in a DIMENSION attribute are read once for each entity.
         let mut seen = FxHashSet::default();
         findings.retain(|finding| {

@@ -8,6 +8,7 @@ use super::cluster::Balance;
 use super::dimension::{DimensionAxis, common_axis, dimension_axes};
 use super::evidence::{DimensionEvidence, DummyEvidence, FileAxes, TieKind};
 use super::infer::{AxisPartition, StatedAxes, infer_axes};
+use super::lengths::pairs::ProgramLengths;
 use super::merge::ProgramEvidence;
 use super::sites::{AxisVariable, spelling};
 
@@ -92,6 +93,9 @@ pub struct ProgramAxes {
     pub(super) axes: Vec<InferredAxis>,
     /// The evidence between two axes, the smaller index first.
     pub(super) pairs: FxHashMap<(usize, usize), AxisPair>,
+    pub(super) lengths: ProgramLengths,
+    /// The number of ties that link two non-local variables, the smaller index first.
+    pub(super) links: FxHashMap<(usize, usize), usize>,
     indices: FxHashMap<String, usize>,
     /// For each variable, the variable that it copies. A variable that is not a copy maps to itself.
     origins: Vec<usize>,
@@ -114,8 +118,8 @@ pub(super) fn solve(files: &[(&Path, &FileAxes)], stated: &StatedAxes) -> Progra
     let _phase = tracing::info_span!("axes", files = files.len()).entered();
     let program = ProgramEvidence::new(files);
     let (partition, groups) = infer_axes(&program, stated);
-    let ProgramEvidence { variables, indices, arrays, signatures, squares, origins, .. } = program;
-    let mut model = ProgramAxes { variables, indices, signatures, origins, ..ProgramAxes::default() };
+    let ProgramEvidence { variables, indices, arrays, signatures, squares, origins, lengths, .. } = program;
+    let mut model = ProgramAxes { variables, indices, signatures, origins, lengths, ..ProgramAxes::default() };
     model.add_members(&partition, &groups, stated);
     let mut mixtures = model.add_ties(&partition);
     for (key, dimensions) in arrays {
@@ -174,6 +178,9 @@ impl ProgramAxes {
                 self.neighbours.extend((tie.kind == TieKind::Opposed).then_some((variable, axis)));
                 own.is_anchored |= own.axis == axis && tie.kind != TieKind::Passed && !self.variables[other].is_local;
                 self.members[variable] = Some(own);
+            }
+            if balance.links > 0 && !self.variables[tie.left].is_local && !self.variables[tie.right].is_local {
+                *self.links.entry((tie.left.min(tie.right), tie.left.max(tie.right))).or_default() += 1;
             }
             self.sources.extend((tie.kind == TieKind::Assigned).then_some((tie.left, right.axis)));
             let pair = (left.axis.min(right.axis), left.axis.max(right.axis));
@@ -278,12 +285,16 @@ impl ProgramAxes {
     pub(super) fn contrast(&self, one: &[usize], other: &[usize]) -> Option<Contrast> {
         let (own_axis, other_axis) = (self.axis_of(one)?, self.axis_of(other)?);
         let of_axes = self.contrast_of_axes(own_axis, other_axis)?;
+        // A missing module may define one size as another, but the elements of one vector of sizes are independent.
+        let vector = |variable: &usize| Some(self.variables[*variable].key.split_once('(')?.0);
+        let is_one_vector = one.iter().chain(other).all(|it| vector(it).is_some() && vector(it) == vector(&one[0]));
         let best = |variables: &[usize], axis| {
             let is_alike = |&&copy: &&usize| self.axis_of(&[copy]) == self.axis_of(&[self.origins[copy]]);
             let origins = variables.iter().filter(is_alike).map(|&copy| &self.origins[copy]);
-            variables.iter().chain(origins).filter_map(|&variable| self.distance(variable, axis)).max()
+            variables.iter().chain(origins).filter_map(|&variable| self.distance(variable, axis, is_one_vector)).max()
         };
         let contrast = of_axes.min(best(one, other_axis)?).min(best(other, own_axis)?);
+        let contrast = if is_one_vector && contrast == Contrast::Thin { Contrast::Clear } else { contrast };
         let small = |variables: &[usize]| match *variables {
             [only] => self.variables[only].constant.filter(|&value| value <= MAX_SMALL_CONSTANT),
             _ => None,
@@ -292,8 +303,9 @@ impl ProgramAxes {
     }
 
     /// Returns how certain it is that a variable is not on an axis. A variable can join a large axis through one weak
-    /// piece of evidence or through its name alone, so it needs evidence of its own.
-    fn distance(&self, variable: usize, axis: usize) -> Option<Contrast> {
+    /// piece of evidence or through its name alone, so it needs evidence of its own. A variable without a
+    /// declaration must also be known to be independent of the sizes on that axis.
+    fn distance(&self, variable: usize, axis: usize, is_independent: bool) -> Option<Contrast> {
         let member = self.members[variable]?;
         if member.is_stated {
             return Some(Contrast::Clear);
@@ -306,7 +318,8 @@ impl ProgramAxes {
         let is_direct = self.neighbours.contains(&(variable, axis))
             || self.variables[variable].is_local && member.is_anchored && of_variable(axis).links <= support / 2;
         let is_alias = self.sources.contains(&(variable, axis)) && !self.sources.contains(&(variable, member.axis));
-        if self.variables[variable].is_missing || is_alias || support == 0 || !(is_opposed || is_central) {
+        let is_unknown = self.variables[variable].is_missing && !is_independent;
+        if is_unknown || is_alias || support == 0 || !(is_opposed || is_central) {
             None
         } else if support < of_variable(axis).links {
             Some(Contrast::Doubtful)

@@ -83,7 +83,9 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
         let (found, kept) = (variables(true), variables(false));
         let contrast = file.model.contrast(&found, &kept)?;
         let replacement = if let [only] = wrong[..] { self.replacement(range, only, expected) } else { None };
-        let support = usize::from(replacement.is_some()) + usize::from(!uses.is_empty());
+        let has_precedent =
+            replacement.is_some() || matches!(wrong[..], [only] if self.is_usual(range, only, expected));
+        let support = usize::from(has_precedent) + usize::from(!uses.is_empty());
         let is_evident = self.end_axes(range).iter().all(Option::is_some) || kept.len() > 2 * found.len();
         let doubt = match contrast {
             _ if wrong.iter().all(|&term| self.is_plain_start(range, term)) => Some(AxisReason::PlainStart),
@@ -202,6 +204,13 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
     fn replacement(&self, range: &RangeSite, wrong: BoundTerm, axis: usize) -> Option<String> {
         let (term, statement) = (*self.fillers().get(&self.pattern(range, wrong.span, axis))?)?;
         (!self.file.tree().is_from_macro(statement)).then(|| self.file.text(statement, term.span))
+    }
+
+    /// Tests whether several procedures have this range with a variable of `axis` instead of `wrong`.
+    fn is_usual(&self, range: &RangeSite, wrong: BoundTerm, axis: usize) -> bool {
+        let (.., variables) = self.pattern(range, wrong.span, axis);
+        let patterns = self.file.sites.procedures.iter().map(|procedure| (procedure.unit, axis, variables.clone()));
+        patterns.filter(|pattern| self.fillers().contains_key(pattern)).nth(1).is_some()
     }
 
     fn fillers(&self) -> &Fillers {

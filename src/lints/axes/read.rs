@@ -3,8 +3,10 @@
 use camfort_project::workspace::FileView;
 use camfort_semantics::names::PartClass;
 use camfort_source::{Span, limits};
-use camfort_syntax::forms::as_reference;
-use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
+use camfort_syntax::forms::{Shifted, as_reference};
+use camfort_syntax::visit::{
+    Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement, walk_subexpressions,
+};
 use camfort_syntax::{
     Argument, ArgumentValue, ArraySpec, BinaryOperator, ConcurrentHeader, ConstructKind, DimensionSpec, DoControl,
     DummyArgument, Expression, ExpressionKind, Identifier, Initializer, NameTable, Reference, Statement, StatementId,
@@ -13,6 +15,7 @@ use camfort_syntax::{
 use smallvec::{SmallVec, smallvec};
 
 use super::indices::{IndexReader, opaque};
+use super::lengths::operands::MaskShapes;
 use super::sites::{
     ArgumentSite, AssignmentSite, CallWithAxes, DummySite, FileSites, IndexOrigin, IndexSite, NO_VARIABLES,
     PassedValue, ProcedureSite, TupleRole,
@@ -31,6 +34,7 @@ pub(super) fn read_sites(view: &FileView<'_>) -> FileSites {
 fn read_tree(view: &FileView<'_>) -> FileSites {
     let tree = view.tree();
     let mut reader = SiteReader(IndexReader::new(tree, view.names()));
+    let mut masks = MaskShapes::default();
     for (id, statement) in tree.statements.iter_enumerated() {
         let unit = tree.unit_of[id].filter(|&unit| tree.units[unit].kind != UnitKind::InterfaceBody);
         let Some(unit) = unit else { continue };
@@ -40,9 +44,42 @@ fn read_tree(view: &FileView<'_>) -> FileSites {
             reader.declaration(&statement.kind);
         } else {
             reader.action(statement);
+            reader.0.read_operands(&statement.kind, &mut masks);
         }
     }
-    reader.0.sites
+    reader.0.finish()
+}
+
+/// Returns the size `nx` if a formula is either `nx` or 1, depending on the number of space dimensions, as
+/// `1 + (ndim-2)*(nx-1)` is. The values of the two names are not used, because they may differ between builds.
+fn switched_size(formula: &Expression) -> Option<&Expression> {
+    const ARBITRARY_SIZE: i64 = 1009;
+    let mut names = Vec::new();
+    walk_subexpressions(formula, &mut |it| names.extend(matches!(it.kind, ExpressionKind::Reference(_)).then_some(it)));
+    let mut sizes = <[_; 2]>::try_from(names).ok()?.into_iter().filter(|&size| {
+        let value = |rank| polynomial(formula, &|name| if std::ptr::eq(name, size) { ARBITRARY_SIZE } else { rank });
+        [2, 3].map(value).contains(&Some(ARBITRARY_SIZE)) && [1, 2].map(value).contains(&Some(1))
+    });
+    sizes.next().filter(|_| sizes.next().is_none())
+}
+
+/// Evaluates sums and products of integers and names.
+#[expect(clippy::wildcard_enum_match_arm, reason = "any other expression is not a polynomial")]
+fn polynomial(expression: &Expression, value_of: &dyn Fn(&Expression) -> i64) -> Option<i64> {
+    match &expression.kind {
+        ExpressionKind::Parenthesised(inner) => polynomial(inner, value_of),
+        ExpressionKind::Reference(name) => name.as_name().map(|_| value_of(expression)),
+        ExpressionKind::Binary(chain) => {
+            let first = polynomial(&chain.first, value_of)?;
+            chain.rest.iter().try_fold(first, |left, (operator, right)| match operator {
+                BinaryOperator::Add => left.checked_add(polynomial(right, value_of)?),
+                BinaryOperator::Subtract => left.checked_sub(polynomial(right, value_of)?),
+                BinaryOperator::Multiply => left.checked_mul(polynomial(right, value_of)?),
+                _ => None,
+            })
+        }
+        _ => Shifted::new(expression).distance_from(Shifted::literal(0)),
+    }
 }
 
 struct SiteReader<'t>(IndexReader<'t>);
@@ -100,7 +137,7 @@ impl<'t> SiteReader<'t> {
     fn initial_value(&mut self, name: Identifier, value: &Expression) {
         if let Some(entity) = self.declared(name).filter(|&entity| self.0.identities.all[entity].may_be_integer()) {
             let variable = self.0.variable(entity, String::new());
-            self.define(variable, value);
+            self.define(variable, switched_size(value).unwrap_or(value));
         }
     }
 

@@ -8,6 +8,9 @@ use camfort_syntax::{ConstructId, Name, StatementId, UnitId};
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
+use super::lengths::operands::OperandLength;
+use super::lengths::pairs::LengthFact;
+
 /// An integer variable, named constant or component that can be a size, a bound or an index.
 ///
 /// The elements of an array count as separate variables: `n(1)` and `n(2)` are distinct, and `owner(*)` is any element
@@ -57,6 +60,12 @@ pub(super) struct FileSites {
     pub comparisons: Vec<(UnitId, usize, usize)>,
     pub calls: Vec<CallWithAxes>,
     pub procedures: Vec<ProcedureSite>,
+    /// The groups of operands that must have equal lengths.
+    pub conforming: Vec<(UnitId, Vec<OperandLength>)>,
+    /// The extents that are declared, allocated or assigned, each with its new value if that is a variable.
+    pub resized: Vec<(usize, Option<usize>)>,
+    /// The sections that run from 1 to a variable.
+    pub prefixes: Vec<LengthFact>,
 }
 
 /// An array variable or an array component of a type.
@@ -93,6 +102,8 @@ pub(super) struct RangeSite {
     /// Whether the bounds may combine axes on purpose: a bound depends on the variable of another loop, MIN or MAX
     /// widens the range, or both bounds start from the same variable, as in `n+1:n+m`.
     pub is_combined: bool,
+    /// The variable `n`, if the range is `1:n` or `:n`.
+    pub length: Option<usize>,
     /// The loop variable, if this is the range of a loop.
     pub counter: Option<(Name, Span)>,
     /// The range of the enclosing loop.

@@ -25,6 +25,8 @@ const MIN_AGREEING: u32 = 3;
 /// If an index is used on its own axis this many times for each use on another axis, that counts as one more subscript
 /// in support of a finding.
 const AMPLE_CONFIRMATION: usize = 4;
+/// The number of deviating subscripts in one procedure that still count as a single slip.
+const MAX_COPIES_OF_SLIP: u32 = 2;
 
 /// An index in a dimension whose axis is known.
 #[derive(Clone, Copy)]
@@ -86,13 +88,18 @@ pub(super) struct IndexUses<'f> {
     rotations: FxHashSet<(UnitId, usize)>,
     /// The variables that are assigned several times, not always with a value of their own axis.
     reused: FxHashSet<usize>,
+    /// For each table lookup or flattened index: its unit, the variable set of the index, and the axis of the result.
+    translations: FxHashSet<(UnitId, usize, usize)>,
 }
 
 impl<'f> IndexUses<'f> {
     /// Lists the indices of a file.
     pub(super) fn new(file: &'f AxisFile<'f>) -> Self {
         let (by_source, deviations, rotations) = Default::default();
-        let mut uses = IndexUses { file, all: Vec::new(), by_source, deviations, rotations, reused: reused(file) };
+        let lookups = file.sites.lookups.iter();
+        let translations = lookups.filter_map(|&(unit, to, from)| Some((unit, from, file.axis(to)?))).collect();
+        let mut uses =
+            IndexUses { file, all: Vec::new(), by_source, deviations, rotations, reused: reused(file), translations };
         for tuple in file.sites.tuples.iter().filter(|tuple| tuple.role != TupleRole::Inquiry) {
             if (0..tuple.indices.len()).any(|dimension| is_rotated(file, tuple, dimension)) {
                 uses.rotations.insert((tuple.unit, tuple.array));
@@ -164,8 +171,14 @@ impl<'f> IndexUses<'f> {
         let unsettled = self.dimension_doubt(one);
         let has_extents =
             model.has_extent(&expected.witnesses) && if is_variable { is_confirmed } else { model.has_extent(found) };
-        let is_isolated = unsettled.is_none() && has_extents && expected.deviating <= 1;
-        let support = expected.agreeing + u32::from(confirming >= AMPLE_CONFIRMATION * deviating);
+        // All statements of a loop already count as one.
+        let copies = if matches!(index.origin, IndexOrigin::Counter(..)) { 1 } else { MAX_COPIES_OF_SLIP };
+        let is_one_slip = expected.deviating <= copies && expected.deviating_procedures <= 1;
+        let is_isolated = unsettled.is_none() && has_extents && is_one_slip;
+        // After `p = owner(t)`, the procedure itself shows that `t` must be translated for the arrays of `p`.
+        let is_translated = self.translations.contains(&(one.tuple.unit, index.set, expected.axis));
+        let support =
+            expected.agreeing + u32::from(is_translated) + u32::from(confirming >= AMPLE_CONFIRMATION * deviating);
         let doubt = match contrast {
             Contrast::Clear => unsettled,
             Contrast::Thin if is_isolated && support > 0 => {

@@ -1,0 +1,122 @@
+//! X004, and X001 for sections: the operands of an array operation have different lengths.
+//!
+//! Arrays often have room for a *capacity* of elements, of which only the first *count* hold data. Both numbers are on
+//! one axis, so the other X rules cannot tell them apart. `operands` reads the lengths that must agree, and `pairs`
+//! learns the counts and capacities. The size of each array dimension is a variable of its own, its *extent*.
+
+pub(super) mod operands;
+pub(super) mod pairs;
+
+use camfort_diagnostics::Finding;
+use camfort_diagnostics::counts::counted;
+use camfort_syntax::forms::as_reference;
+use camfort_syntax::visit::walk_expressions;
+use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, Tree, UnitId};
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::dimension::AxisBasis;
+use super::file::AxisFile;
+use super::model::written;
+use super::reasons::AxisReason;
+use super::rules::{MIXED_AXIS_RANGE, MIXED_LENGTHS};
+use super::sites::FileSites;
+use operands::OperandLength;
+use pairs::{LengthFact, LengthUse};
+
+/// Returns the evidence of a file about counts and capacities.
+pub(super) fn facts(sites: &FileSites) -> Vec<LengthFact> {
+    let mut facts = sites.prefixes.clone();
+    let loops = sites.ranges.iter().filter(|range| range.counter.is_some());
+    facts.extend(loops.filter_map(|range| Some((LengthUse::Range, range.unit.index(), [range.length?; 2]))));
+    for (unit, operands) in &sites.conforming {
+        let sections = operands.iter().filter(|it| it.variable != it.extent);
+        facts.extend(sections.map(|it| (LengthUse::Range, unit.index(), [it.variable; 2])));
+        let variables = comparable(operands).map(|pair| pair.map(|it| it.variable)).filter(|[one, other]| one < other);
+        facts.extend(variables.map(|pair| (LengthUse::Conforming, unit.index(), pair)));
+    }
+    facts.sort_unstable();
+    facts.dedup();
+    facts
+}
+
+/// Returns the ordered pairs of operands that conform only if their two variables are equal.
+fn comparable(operands: &[OperandLength]) -> impl Iterator<Item = [&OperandLength; 2]> {
+    let pairs = operands.iter().flat_map(move |one| operands.iter().map(move |other| [one, other]));
+    pairs.filter(|[one, other]| one.offset == other.offset && one.variable != other.variable)
+}
+
+/// Returns the findings of a file, at most one for each dimension of an operation.
+pub(super) fn findings(file: &AxisFile<'_>) -> Vec<Finding> {
+    let (model, mut tests) = (file.model, FxHashMap::default());
+    let size = |operand: &OperandLength| model.lengths.sizes[file.variables[operand.variable]?];
+    let mut check = |unit: UnitId, [wrong, right]: [&OperandLength; 2]| {
+        let sizes = [size(wrong)?, size(right)?];
+        // The A rules compare constant lengths, and an array of one element is always full.
+        let constants = sizes.map(|size| model.variables[size].constant);
+        if sizes[0] == sizes[1] || constants[0] == Some(1) || constants[1].is_some() {
+            return None;
+        }
+        let [found, expected] = sizes.map(|size| written(&model.variables[size].key));
+        let (rule, remark, doubt) = if let Some(usage) = model.lengths.usage(sizes[1], sizes[0]) {
+            let others = counted(usage.consistent.len(), "other procedure");
+            let remark = format!("Arrays of this size are used only up to this count in {others}");
+            (&MIXED_LENGTHS, remark, (!usage.is_deliberate).then_some(AxisReason::SizesMayBeEqual))
+        } else if has_foreign_size(file, wrong, sizes) {
+            let remark =
+                format!("The bounds of this dimension use '{expected}'; '{found}' is the size of other arrays");
+            (&MIXED_AXIS_RANGE, remark, None)
+        } else {
+            return None;
+        };
+        let tests = tests.entry(unit).or_insert_with(|| fullness_tests(file.tree(), unit));
+        if tests.iter().any(|&[count, capacity]| count == expected && (capacity == found || capacity == "size")) {
+            return None;
+        }
+        let [text, other] = [wrong, right].map(|operand| file.text(operand.statement, operand.span));
+        let message = format!("'{text}' has the length of '{other}' only if '{found}' equals '{expected}'");
+        let mut finding = file.finding(rule, wrong.statement, doubt, message);
+        finding.concerns(&found);
+        finding.concerns(&expected);
+        finding.blame(file.location(wrong.span), format!("sized by '{found}' in dimension {}", wrong.dimension + 1));
+        finding.cite(file.location(right.span), format!("sized by '{expected}'"));
+        finding.remark(remark);
+        Some(finding)
+    };
+    let groups = file.sites.conforming.iter();
+    groups.filter_map(|(unit, operands)| comparable(operands).find_map(|pair| check(*unit, pair))).collect()
+}
+
+/// Tests whether a section ends at the size of unrelated arrays, as in `y(1:nx) = dy(1:ny)` for `y(ny)`. One module or
+/// type must declare both sizes, so that they are unlikely to be two names for one value.
+fn has_foreign_size(file: &AxisFile<'_>, section: &OperandLength, [found, expected]: [usize; 2]) -> bool {
+    let model = file.model;
+    let owner = |variable: usize| {
+        let variable = Some(&model.variables[variable]).filter(|it| it.is_extent && !it.is_local && !it.is_missing)?;
+        Some(variable.key.rsplit_once("::")?.0).filter(|owner| !owner.is_empty())
+    };
+    let dimension = file.dimension(section.array, section.dimension);
+    dimension.is_some_and(|it| it.basis == AxisBasis::Bounds && it.witnesses == [expected])
+        && owner(found).is_some_and(|own| owner(expected) == Some(own))
+        && model.links.get(&(found.min(expected), found.max(expected))) == Some(&1)
+        && model.lengths.keys(found, expected).is_some_and(|(_, is_related)| !is_related)
+}
+
+/// Returns the names in the comparisons of a unit that tell a full array from a partly used one, the count first.
+/// `n < room` is such a test, but `n > room` only detects an overflow.
+fn fullness_tests(tree: &Tree, unit: UnitId) -> FxHashSet<[&str; 2]> {
+    use BinaryOperator::{Equal, Greater, GreaterEqual, Less, LessEqual, NotEqual};
+    let name = |operand: &Expression| Some(tree.names.text(as_reference(operand)?.parts.last()?.name.name));
+    let mut tests = FxHashSet::default();
+    for statement in &tree.statements.raw[tree.units[unit].first.index()..=tree.units[unit].last.index()] {
+        walk_expressions(&tree.names, &statement.kind, &mut |expression| {
+            if let ExpressionKind::Binary(test) = &expression.kind
+                && let [(operator, second)] = &test.rest[..]
+                && let Some((left, right)) = name(&test.first).zip(name(second))
+            {
+                tests.extend(matches!(operator, Equal | NotEqual | Less | GreaterEqual).then_some([left, right]));
+                tests.extend(matches!(operator, Equal | NotEqual | Greater | LessEqual).then_some([right, left]));
+            }
+        });
+    }
+    tests
+}

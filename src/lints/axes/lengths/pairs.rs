@@ -1,0 +1,147 @@
+//! Learns which variables are the capacity and the count of the same arrays.
+
+use camfort_source::limits;
+use rustc_hash::{FxHashMap, FxHashSet};
+use serde::{Deserialize, Serialize};
+
+use crate::axes::sites::{AxisVariable, spelling};
+
+/// The maximum number of variables through which a value is traced back.
+const MAX_ANCESTORS: usize = 128;
+/// The number of procedures that must use a pair consistently, if one procedure mixes its two lengths.
+const MIN_CONSISTENT: usize = 2;
+/// The number of further consistent procedures for each further procedure that mixes the two lengths, and for a count
+/// that is sometimes a copy of the capacity.
+const CONSISTENT_PER_DOUBT: usize = 6;
+
+/// The ways in which a procedure uses the two variables of a [`LengthFact`].
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+pub(in crate::axes) enum LengthUse {
+    /// A loop, or a section that meets another array, ends at the first variable. The second variable is the same.
+    Range,
+    /// A section runs from 1 to the first variable, and the second is the extent of its dimension.
+    Prefix,
+    /// The variables are the lengths of two operands that must conform.
+    Conforming,
+}
+
+/// A use of two variables, with the procedure in which it occurs.
+pub(in crate::axes) type LengthFact = (LengthUse, usize, [usize; 2]);
+
+/// The uses of a count and a capacity.
+#[derive(Debug, Default)]
+pub(super) struct PairUsage {
+    /// The procedures that select the used part of an array, and never mix the two lengths.
+    pub consistent: FxHashSet<usize>,
+    mixing: FxHashSet<usize>,
+    /// Whether the capacity is a constant, or a procedure that knows the count declares an array with the capacity.
+    pub is_deliberate: bool,
+}
+
+/// The lengths of the arrays of a program.
+#[derive(Debug, Default)]
+pub(in crate::axes) struct ProgramLengths {
+    /// For each variable, the variables that it copies or receives as an argument. `None`, which comes first,
+    /// is any other value.
+    sources: Vec<Vec<Option<usize>>>,
+    /// For each variable, the first variable with the same spelling.
+    namesakes: Vec<usize>,
+    /// For an extent, the variable with which its array is always sized, if any. Other variables map to themselves.
+    pub(super) sizes: Vec<Option<usize>>,
+    /// The usage of each count and capacity, by their `namesakes`.
+    pairs: FxHashMap<[usize; 2], PairUsage>,
+}
+
+impl ProgramLengths {
+    /// Finds the pairs of a count and a capacity.
+    pub(in crate::axes) fn new(
+        variables: &[AxisVariable],
+        sources: Vec<Vec<Option<usize>>>,
+        facts: &[LengthFact],
+    ) -> Self {
+        let mut first = FxHashMap::default();
+        let namesakes = variables.iter().enumerate().map(|(at, it)| *first.entry(spelling(&it.key)).or_insert(at));
+        let mut lengths = ProgramLengths { sources, namesakes: namesakes.collect(), ..ProgramLengths::default() };
+        lengths.sizes = (0..variables.len()).map(|variable| lengths.size(variables, variable)).collect();
+        let (mut ranges, mut mixtures) = (FxHashMap::<_, FxHashSet<_>>::default(), FxHashSet::default());
+        for &(kind, procedure, [one, other]) in facts {
+            let (Some(count), Some(capacity)) = (lengths.sizes[one], lengths.sizes[other]) else { continue };
+            let names = |it: usize| [lengths.namesakes[it], lengths.original_name(variables, it)];
+            let (counts, capacities) = (names(count), names(capacity));
+            match kind {
+                LengthUse::Range => counts.iter().for_each(|&it| ranges.entry(it).or_default().extend([procedure])),
+                LengthUse::Prefix | LengthUse::Conforming if counts.iter().any(|it| capacities.contains(it)) => {}
+                LengthUse::Prefix => {
+                    for key in counts.into_iter().flat_map(|count| capacities.map(|capacity| [count, capacity])) {
+                        let usage = lengths.pairs.entry(key).or_default();
+                        usage.consistent.insert(procedure);
+                        usage.is_deliberate |= variables[other].is_local || variables[capacity].constant.is_some();
+                    }
+                }
+                LengthUse::Conforming => mixtures.extend([(procedure, count, capacity), (procedure, capacity, count)]),
+            }
+        }
+        // A size that ends many ranges itself is not a mere capacity: the count is probably another name for it.
+        lengths.pairs.retain(|[_, capacity], it| it.consistent.len() > ranges.get(capacity).map_or(0, FxHashSet::len));
+        for (procedure, count, capacity) in mixtures {
+            for key in lengths.keys(count, capacity).unwrap_or_default().0 {
+                let usage = lengths.pairs.entry(key).or_default();
+                usage.consistent.remove(&procedure);
+                usage.mixing.insert(procedure);
+            }
+        }
+        lengths
+    }
+
+    /// Returns a variable and, nearest first, the sources of each listed variable that `is_traced` accepts.
+    fn ancestors(&self, variable: usize, is_traced: &dyn Fn(usize) -> bool) -> Option<Vec<usize>> {
+        let (mut found, mut next) = (vec![variable], 0);
+        while let Some(&copy) = found.get(next) {
+            for source in self.sources[copy].iter().take_while(|_| is_traced(copy)).flatten() {
+                if limits::exceeds!(found.len(), MAX_ANCESTORS) {
+                    return None;
+                } else if !found.contains(source) {
+                    found.push(*source);
+                }
+            }
+            next += 1;
+        }
+        Some(found)
+    }
+
+    fn size(&self, variables: &[AxisVariable], variable: usize) -> Option<usize> {
+        let is_extent = |variable: usize| variables[variable].key.ends_with(']');
+        let is_known = |it: usize| is_extent(it) && self.sources[it].first().is_some_and(Option::is_some);
+        let mut sizes = self.ancestors(variable, &is_known)?.into_iter().filter(|&it| !is_known(it));
+        let first = sizes.next().filter(|&it| !is_extent(it))?;
+        sizes.all(|it| self.namesakes[it] == self.namesakes[first]).then_some(first)
+    }
+
+    /// Returns the spelling of a variable, or of its original if it is a local copy, as after `n = c%used`.
+    fn original_name(&self, variables: &[AxisVariable], variable: usize) -> usize {
+        let is_copy = |it: usize| variables[it].is_local && self.sources[it].len() == 1;
+        self.namesakes[self.ancestors(variable, &is_copy).and_then(|mut chain| chain.pop()).unwrap_or(variable)]
+    }
+
+    /// Returns the pairs from which two variables take their values, and whether the variables have a common source.
+    /// Returns `None` if the count has only common sources.
+    pub(super) fn keys(&self, count: usize, capacity: usize) -> Option<(Vec<[usize; 2]>, bool)> {
+        let names = |variables: &[usize]| variables.iter().map(|&it| self.namesakes[it]).collect::<FxHashSet<_>>();
+        let capacities = names(&self.ancestors(capacity, &|_| true)?);
+        let is_own = |variable: usize| !capacities.contains(&self.namesakes[variable]);
+        let (own, common): (Vec<_>, Vec<_>) = self.ancestors(count, &is_own)?.into_iter().partition(|&it| is_own(it));
+        let may_differ =
+            common.is_empty() || own.iter().any(|&it| self.sources[it].first().is_none_or(Option::is_none));
+        let keys = names(&own).into_iter().flat_map(|count| capacities.iter().map(move |&capacity| [count, capacity]));
+        may_differ.then(|| (keys.filter(|key| self.pairs.contains_key(key)).collect(), !common.is_empty()))
+    }
+
+    /// Returns the evidence that `count` is the number of used elements in arrays of size `capacity`, if it suffices.
+    pub(super) fn usage(&self, count: usize, capacity: usize) -> Option<&PairUsage> {
+        let (keys, is_related) = self.keys(count, capacity)?;
+        let usages = keys.iter().map(|key| &self.pairs[key]);
+        let doubts = |it: &PairUsage| it.mixing.len().saturating_sub(1) + usize::from(is_related);
+        let needed = |it: &PairUsage| MIN_CONSISTENT + CONSISTENT_PER_DOUBT * doubts(it);
+        usages.filter(|it| it.consistent.len() >= needed(it)).max_by_key(|it| (it.is_deliberate, it.consistent.len()))
+    }
+}
