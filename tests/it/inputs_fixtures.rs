@@ -1,4 +1,4 @@
-//! Tests `inputs` on faulty data files for sixteen programs, which `tests/fixtures/inputs/cases.json` lists.
+//! Tests `inputs` on faulty data files for the programs that `tests/fixtures/inputs/cases.json` lists.
 //!
 //! Each case names its files by unit (`check`), and the file, line, column and code of each required finding
 //! (`expect`). `optional` findings are allowed too. gfortran confirmed each finding: the program fails at `at`, and
