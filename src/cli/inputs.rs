@@ -1,6 +1,7 @@
 //! `camfort-rs inputs PATH…`: prints reading plans (the input that a program reads, in order) or namelist groups, or
 //! validates data files against them.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, OnceLock, PoisonError};
 
@@ -196,6 +197,8 @@ struct DataCoverage {
     /// One line of the summary for each namelist file, and for each other data file that was checked only in part.
     lines: String,
     has_gaps: bool,
+    /// The procedures without source that seem to report a failed test of a value.
+    missing_handlers: BTreeSet<String>,
 }
 
 impl DataCoverage {
@@ -223,7 +226,8 @@ impl DataCoverage {
             return Some(format!("'{path}' is not checked: {reason}"));
         }
         if let Some(groups) = &result.namelists {
-            self.has_gaps |= groups.checked_groups < groups.groups || groups.skipped_values > 0;
+            self.has_gaps |= groups.has_gaps();
+            self.missing_handlers.extend(groups.conditions.missing_handlers.iter().cloned());
             let rest =
                 result.unchecked_from.map(|line| format!("; text outside the groups is skipped from line {line} on"));
             self.lines += &format!("{path}: {groups}{}\n", rest.unwrap_or_default());
@@ -282,6 +286,12 @@ fn report(
         coverage.lines.extend(unreached.into_iter().map(|reason| reason + "\n"));
     } else {
         outcome.failures.extend(unreached);
+    }
+    for name in &coverage.missing_handlers {
+        coverage.lines += &format!(
+            "help: the source of '{name}' is missing; if it stops the program, add \"{name}\" to the list `fatal` \
+             in the [requires] table of camfort.toml\n"
+        );
     }
     (outcome, coverage)
 }

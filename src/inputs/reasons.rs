@@ -10,6 +10,7 @@ camfort_diagnostics::reasons! {
         EmptyAllocation => Warning: "A negative extent gives an empty array, so the ALLOCATE statement itself succeeds",
         InsideString => Warning: "This text may be part of the earlier string that has no closing quote",
         OtherReading => Warning: "The READ succeeds with another declaration of the group, or another decimal symbol",
+        SwitchedOff => Warning: "The other values in this file keep the program from reading this group",
 
         // The READ succeeds, but the values are not those in the file.
         SilentOverflow => Warning: "The READ succeeds, but the variable does not get the value that is written here",

@@ -95,7 +95,8 @@ pub(super) static UNKNOWN_NAMELIST_VARIABLE: Rule = Rule {
     name: "unknown-namelist-variable",
     explanation: "\
 **What it does.** Reports a name in a namelist group that is not a variable of the group, or not a component of its
-variable. The finding names the group to which the variable belongs, or else suggests the most similar name.
+variable. The finding names the group to which the variable belongs, or else suggests the most similar name. Like any
+fault in a group, it is a warning if the other values in the file keep the program from reading the group.
 
 **Why it matters.** The READ statement fails, often after the job has waited in a queue.",
     bad_example: Example::Sketch("$ camfort-rs inputs --check run.nml model.f90   # &run stesp = 100 /\n"),
@@ -109,7 +110,8 @@ pub(super) static NAMELIST_SUBSCRIPT: Rule = Rule {
     name: "namelist-subscript",
     explanation: "\
 **What it does.** Reports a namelist entry with a subscript outside the declared bounds, a subscript on a scalar, or
-more values than the variable has elements.
+more values than the variable has elements. An allocatable array is checked if its size at the READ follows from
+constants and from the other values in the file.
 
 **Why it matters.** The READ statement fails.",
     bad_example: Example::Sketch(

@@ -218,6 +218,8 @@ pub(crate) fn assigned_value(value: &Value, to: DataType) -> Option<Value> {
         (DataType::Real(kind @ (4 | 8)), Value::Integer(_) | Value::Real(..)) => rounded(as_real(value, kind)?, kind),
         (DataType::Complex(to), Value::Complex(_, _, from)) if to == *from => value.clone(),
         (DataType::Logical(_), Value::Logical(_)) => value.clone(),
+        // One character fits into a string of any length.
+        (DataType::Character(None), Value::Character(text)) if text.len() <= 1 => value.clone(),
         (DataType::Character(Some(length)), Value::Character(text)) => {
             Value::text(&text[..text.len().min(length as usize)])
         }

@@ -7,8 +7,8 @@ use camfort_semantics::names::{PartClass, SymbolKind};
 use camfort_semantics::procedures::ProcedureLocation;
 use camfort_source::Span;
 use camfort_syntax::{
-    Argument as SyntaxArgument, ArgumentValue, Expression, ExpressionKind, Identifier, Reference, StatementId,
-    StatementKind, string_contents,
+    Argument as SyntaxArgument, ArgumentValue, BinaryOperator, Expression, ExpressionKind, Identifier, Reference,
+    StatementId, StatementKind, string_contents,
 };
 
 use super::references::ProcedureUse;
@@ -54,7 +54,7 @@ impl<'t> Lower<'t> {
         if items.iter().any(|item| matches!(item.value, ArgumentValue::AlternateReturn(_))) {
             return self.add(site, NodeKind::Lost);
         }
-        let texts: Vec<String> = items.iter().filter_map(|item| self.literal_text(item.expression()?)).collect();
+        let texts: Vec<String> = items.iter().filter_map(|item| self.message_text(item.expression()?)).collect();
         let message = texts.join(": ");
         let fatal = self.failures.fatal.iter().find(|fatal| fatal.name == call.name);
         let only_if = match fatal.map(|fatal| &fatal.only_if) {
@@ -75,6 +75,15 @@ impl<'t> Lower<'t> {
         let Some(condition) = only_if else { return node };
         let fails = self.add(site, NodeKind::Fail(message));
         self.add(site, NodeKind::Branch(condition, fails, node))
+    }
+
+    /// Returns the text of a character literal, or of the literals in a concatenation.
+    fn message_text(&self, argument: &Expression) -> Option<String> {
+        let ExpressionKind::Binary(operations) = &argument.kind else { return self.literal_text(argument) };
+        let operands = std::iter::once(&operations.first).chain(operations.rest.iter().map(|(_, operand)| operand));
+        let text: String = operands.filter_map(|operand| self.literal_text(operand)).collect();
+        (matches!(operations.rest[0].0, BinaryOperator::Concatenate) && !text.is_empty())
+            .then(|| text.trim().to_owned())
     }
 
     /// Lowers a call of a library procedure whose effect is known, such as `mpi_bcast`. Returns `None` for other
@@ -271,12 +280,10 @@ impl<'t> Lower<'t> {
     fn argument(&mut self, id: StatementId, value: Option<&Expression>) -> ActualArgument {
         let Some(value) = value else { return ActualArgument::None };
         if let ExpressionKind::Reference(reference) = &value.kind
-            && reference.parts.iter().all(|part| part.lists.is_empty() && part.image.is_none())
+            && let Some(path) = self.lowering.component_path(reference)
             && let Some(symbol) = self.resolved().symbol_at(id, reference.parts[0].name.name)
             && matches!(self.resolved().symbol(symbol).kind, SymbolKind::Variable)
         {
-            let path: String =
-                reference.parts[1..].iter().map(|part| format!("%{}", self.text(part.name.name))).collect();
             // Lowering the reference creates its variable, if it has one.
             self.lowering.reference(id, reference);
             let (owner, own) = self.lowering.owner(symbol);

@@ -69,7 +69,13 @@ impl<'t> Lower<'t> {
             operation => {
                 let succeeded = self.succeeded(id, &control, next);
                 let after = self.forget(id, at, None, succeeded);
-                let Some(positioning) = self.position(operation) else { return after };
+                let positioning = match operation {
+                    IoOperation::Rewind => Positioning::Rewind,
+                    IoOperation::Close => Positioning::Close,
+                    IoOperation::Backspace => Positioning::Back,
+                    IoOperation::EndFile | IoOperation::Write => Positioning::Unknown,
+                    _ => return after,
+                };
                 let Some(unit) = control.unit.filter(|unit| !matches!(unit.kind, ExpressionKind::Star)) else {
                     return after;
                 };
@@ -323,19 +329,14 @@ impl<'t> Lower<'t> {
 
     fn open(&mut self, id: StatementId, at: FlowPosition, control: &Control<'t>, next: CodeNodeId) -> CodeNodeId {
         let after = self.succeeded(id, control, next);
-        let unit_name = control.get("newunit").and_then(|unit| {
-            let ExpressionKind::Reference(reference) = &unit.kind else { return None };
-            self.resolved().symbol_at(id, reference.parts[0].name.name)
-        });
-        let after = self.forget(id, at, unit_name, after);
-        let new_unit = control.get("newunit").and_then(|unit| {
-            let ExpressionKind::Reference(reference) = &unit.kind else { return None };
-            if let DataExpression::Variable(variable) = self.lowering.reference(id, reference) {
-                Some(variable)
-            } else {
-                None
+        let (mut unit_name, mut new_unit) = (None, None);
+        if let Some(Syntax { kind: ExpressionKind::Reference(unit), .. }) = control.get("newunit") {
+            unit_name = self.resolved().symbol_at(id, unit.parts[0].name.name);
+            if let DataExpression::Variable(variable) = self.lowering.reference(id, unit) {
+                new_unit = Some(variable);
             }
-        });
+        }
+        let after = self.forget(id, at, unit_name, after);
         let unit = control.unit.map(|unit| self.lowering.expression(id, unit));
         let file = control.get("file").or(control.get("name"));
         let file_text = file.map(|file| self.written(file));

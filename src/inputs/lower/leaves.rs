@@ -1,15 +1,21 @@
 //! Splits variables of derived type into their scalar and array components of intrinsic type.
 
-use camfort_semantics::names::{BaseType, Bounds, SymbolId, SymbolType};
+use camfort_semantics::names::{BaseType, Bounds, SymbolId, SymbolKind, SymbolType};
 use camfort_source::limits;
+use camfort_syntax::{Reference, StatementId};
 
 use super::expression::{Lowering, data_type, shape_bounds};
+use crate::expression::DataExpression;
 
 /// The maximum depth to which structures are split into components.
 const MAX_DEPTH: usize = 6;
+/// The maximum number of components into which a variable is split.
+const MAX_LEAVES: usize = 10_000;
+/// The maximum number of components whose values an assignment of a structure is known to copy.
+const MAX_COPIED: usize = 500;
 
 /// A scalar or array of an intrinsic type that is part of a variable.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Leaf {
     /// The component names that follow the variable's name.
     pub path: String,
@@ -18,6 +24,8 @@ pub(super) struct Leaf {
     pub bounds: Vec<Bounds>,
     /// The number of dimensions that belong to each part of the name: `[1, 1]` for `s(2)%v(3)`.
     pub dimensions: Vec<usize>,
+    /// Whether an enclosing structure has type-bound procedures, which may define its assignment.
+    has_bindings: bool,
 }
 
 impl Lowering<'_> {
@@ -27,16 +35,41 @@ impl Lowering<'_> {
         let of = self.resolved.symbol(symbol);
         let bounds: Vec<Bounds> = of.shape.as_ref().map_or(Vec::new(), |shape| shape_bounds(shape).collect());
         let mut leaves = Vec::new();
-        let start = Leaf { path: String::new(), type_: of.type_, dimensions: vec![bounds.len()], bounds };
+        let start =
+            Leaf { path: String::new(), type_: of.type_, dimensions: vec![bounds.len()], bounds, has_bindings: false };
         self.components(start, &mut leaves, 0)?;
         Some(leaves)
+    }
+
+    /// Returns the components of a scalar structure such as `model%grid`, if an assignment copies each of them.
+    pub(super) fn copied_components(&mut self, at: StatementId, structure: &Reference) -> Option<Vec<DataExpression>> {
+        let (tree, resolved) = (self.tree, self.resolved);
+        let symbol = resolved.symbol_at(at, structure.parts[0].name.name)?;
+        let is_plain = matches!(resolved.symbol(symbol).kind, SymbolKind::Variable)
+            && resolved.shapes(tree, at, structure).iter().all(Option::is_none)
+            && !resolved.has_pointer_component(tree, at, structure);
+        let (path, type_) =
+            (self.component_path(structure).filter(|_| is_plain)?, resolved.type_of(tree, at, structure));
+        let mut leaves = Vec::new();
+        self.components(Leaf { path, type_, ..Leaf::default() }, &mut leaves, 0)?;
+        if limits::exceeds!(leaves.len(), MAX_COPIED) || leaves.iter().any(|leaf| leaf.has_bindings) {
+            return None;
+        }
+        let variables = leaves.iter().map(|leaf| self.variable(symbol, &leaf.path, leaf.type_, &leaf.bounds));
+        Some(variables.map(DataExpression::Variable).collect())
+    }
+
+    /// Returns `%grid%nx` for `model%grid%nx`, or `None` if the reference has subscripts.
+    pub(super) fn component_path(&self, reference: &Reference) -> Option<String> {
+        let names = reference.parts[1..].iter().flat_map(|part| ["%", self.tree.names.text(part.name.name)]);
+        reference.parts.iter().all(|part| part.lists.is_empty() && part.image.is_none()).then(|| names.collect())
     }
 
     fn components(&self, of: Leaf, leaves: &mut Vec<Leaf>, depth: usize) -> Option<()> {
         let Some(BaseType::Derived(id)) = of.type_.map(|type_| type_.base) else {
             data_type(of.type_?)?;
             leaves.push(of);
-            return Some(());
+            return (!limits::exceeds!(leaves.len(), MAX_LEAVES)).then_some(());
         };
         let table = self.resolved.derived_type(id)?;
         if limits::reached!(MAX_DEPTH, depth >= MAX_DEPTH) || table.parent.is_some() || table.is_open {
@@ -54,6 +87,7 @@ impl Lowering<'_> {
                 path: format!("{}{brackets}%{}", of.path, component.name),
                 type_: component.type_,
                 dimensions,
+                has_bindings: of.has_bindings || !table.bindings.is_empty(),
                 bounds: of.bounds.iter().copied().chain(own).collect(),
             };
             self.components(leaf, leaves, depth + 1)?;

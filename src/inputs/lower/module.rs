@@ -49,7 +49,7 @@ impl Lower<'_> {
     fn group(&mut self, id: StatementId, name: Name) -> Option<Vec<GroupVariable>> {
         let mut variables = Vec::new();
         for symbol in namelist_symbols(self.tree(), self.resolved(), id, name) {
-            for Leaf { path, type_, bounds, dimensions } in self.lowering.leaves(symbol)? {
+            for Leaf { path, type_, bounds, dimensions, .. } in self.lowering.leaves(symbol)? {
                 let variable = self.lowering.variable(symbol, &path, type_, &bounds);
                 // In the data, a variable that USE renames has its original name, as gfortran reads it.
                 let origin = self.resolved().origin(self.tree(), symbol);

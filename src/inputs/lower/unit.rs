@@ -8,20 +8,18 @@ use std::sync::Arc;
 use camfort_project::program::calls::{FileCalls, ProgramCalls};
 use camfort_project::program::{FailureOptions, InitialValues};
 use camfort_project::workspace::FileView;
-use camfort_semantics::flow::{Effects, FlowPosition, is_statement_function};
+use camfort_semantics::flow::{Effects, FlowPosition};
 use camfort_semantics::names::{Resolved, SymbolId};
 use camfort_semantics::procedures::{FileProcedures, KnownProcedures};
 use camfort_syntax::{
-    ArgumentValue, Construct, DummyArgument, Expression as Syntax, ExpressionKind, Identifier, Intent, IoOperation,
-    Name, Prefix, Reference, Statement, StatementId, StatementKind, Tree, Unit, UnitId, UnitKind, declarative,
+    Construct, DummyArgument, Intent, Name, Prefix, Statement, StatementId, StatementKind, Tree, Unit, UnitId,
+    UnitKind, declarative,
 };
 use rustc_hash::FxHashMap;
 
 use super::blocks::CommonBlocks;
 use super::expression::Lowering;
-use crate::code::{
-    CodeLine, CodeNode, CodeNodeId, CodeVariable, FileCode, NodeKind, Owner, Positioning, ProcedureCode,
-};
+use crate::code::{CodeLine, CodeNode, CodeNodeId, CodeVariable, FileCode, NodeKind, Owner, ProcedureCode};
 use crate::expression::{DataExpression, DataOperator};
 
 /// Lowers a file. `failures` specifies which calls and statements count as failures.
@@ -387,18 +385,6 @@ impl<'t> Lower<'t> {
         self.forget_symbols(self.site(id), symbols, next)
     }
 
-    /// Adds a node that makes the bounds of an array unknown, if the reference is a whole array without declared
-    /// bounds.
-    pub(super) fn reallocate(&mut self, id: StatementId, array: &Reference, next: CodeNodeId) -> CodeNodeId {
-        let DataExpression::Variable(variable) = self.lowering.reference(id, array) else { return next };
-        let bounds = &self.lowering.variables[variable.index()].variable.bounds;
-        if bounds.first() != Some(&[None, None]) {
-            return next;
-        }
-        let unknown = vec![[DataExpression::Unknown, DataExpression::Unknown]; bounds.len()];
-        self.add(self.site(id), NodeKind::Allocate(variable, unknown, next))
-    }
-
     #[expect(
         clippy::wildcard_enum_match_arm,
         reason = "any other statement makes the variables that it may change unknown"
@@ -452,33 +438,13 @@ impl<'t> Lower<'t> {
             {
                 self.call(at, call, next)
             }
-            StatementKind::Assignment { target, value } => {
-                if is_statement_function(self.resolved(), id, target) {
-                    return next;
-                }
-                let symbol = self.resolved().symbol_at(id, target.parts[0].name.name);
-                let place = self.lowering.reference(id, target);
-                let is_plain = matches!(
-                    place,
-                    DataExpression::Variable(_) | DataExpression::Element(..) | DataExpression::Section(..)
-                );
-                let is_structure = self.lowering.structure(id, target).is_some();
-                if !is_plain || is_structure {
-                    return self.forget(id, at, None, next);
-                }
-                let is_scalar = self.resolved().rank(self.tree(), id, value) == Some(0);
-                let next = if is_scalar { next } else { self.reallocate(id, target, next) };
-                let value = self.lowering.expression(id, value);
-                let assign = self.add(site, NodeKind::Assign(place, value, next));
-                self.forget(id, at, symbol, assign)
-            }
+            StatementKind::Assignment { target, value } => self.assignment((id, at), target, value, next),
             StatementKind::Allocate { objects, options, .. } => {
-                let next = self.succeeds(id, options, next);
-                let mut next = self.forget(id, at, None, next);
-                for object in objects {
-                    next = self.allocate(id, object, next);
-                }
-                next
+                // The allocation is assumed to succeed.
+                let status = options.iter().find(|(name, _)| self.text(name.name) == "stat");
+                let next = self.set_status(id, status.map(|(_, status)| status), 0, next);
+                let next = self.forget(id, at, None, next);
+                objects.iter().fold(next, |next, object| self.allocate(id, object, next))
             }
             StatementKind::InputOutput(transfer) => self.input_output(id, at, transfer, next),
             StatementKind::End { .. } => next,
@@ -491,48 +457,5 @@ impl<'t> Lower<'t> {
         let is_parsed = |id: &&StatementId| !matches!(self.tree().statements[**id].kind, StatementKind::Unparsed(_));
         let next = self.own[at.index()..].iter().find(is_parsed);
         next.is_some_and(|&id| matches!(self.tree().statements[id].kind, StatementKind::TypeDeclaration(_)))
-    }
-
-    /// Returns the node that follows an ALLOCATE. The allocation is assumed to succeed, so its `STAT=` variable is set
-    /// to 0.
-    fn succeeds(&mut self, id: StatementId, options: &[(Identifier, Syntax)], next: CodeNodeId) -> CodeNodeId {
-        let status = options.iter().find(|(name, _)| self.text(name.name) == "stat");
-        let Some((_, Syntax { kind: ExpressionKind::Reference(status), .. })) = status else { return next };
-        match self.lowering.reference(id, status) {
-            status @ DataExpression::Variable(_) => {
-                self.add(self.site(id), NodeKind::Assign(status, DataExpression::integer(0), next))
-            }
-            _ => next,
-        }
-    }
-
-    fn allocate(&mut self, id: StatementId, object: &Reference, next: CodeNodeId) -> CodeNodeId {
-        let [part] = object.parts.as_slice() else { return next };
-        let [list] = part.lists.as_slice() else { return next };
-        let whole = Reference::of_name(part.name);
-        let DataExpression::Variable(variable) = self.lowering.reference(id, &whole) else { return next };
-        let mut bounds = Vec::new();
-        for argument in &list.items {
-            bounds.push(match &argument.value {
-                ArgumentValue::Expression(upper) => [DataExpression::integer(1), self.lowering.expression(id, upper)],
-                ArgumentValue::Section(section) => {
-                    let (Some(lower), Some(upper)) = (&section.lower, &section.upper) else { return next };
-                    [self.lowering.expression(id, lower), self.lowering.expression(id, upper)]
-                }
-                ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => return next,
-            });
-        }
-        self.add(self.site(id), NodeKind::Allocate(variable, bounds, next))
-    }
-
-    /// Returns the effect that an I/O statement other than READ or OPEN has on the file position.
-    pub(super) fn position(&mut self, operation: IoOperation) -> Option<Positioning> {
-        match operation {
-            IoOperation::Rewind => Some(Positioning::Rewind),
-            IoOperation::Close => Some(Positioning::Close),
-            IoOperation::Backspace => Some(Positioning::Back),
-            IoOperation::EndFile | IoOperation::Write => Some(Positioning::Unknown),
-            _ => None,
-        }
     }
 }

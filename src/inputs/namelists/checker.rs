@@ -3,27 +3,30 @@
 use std::fmt;
 use std::path::Path;
 
-use camfort_diagnostics::Finding;
 use camfort_diagnostics::counts::counted;
+use camfort_diagnostics::{Finding, Severity};
 use camfort_source::SourceTexts;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::catalogue::Catalogue;
 use super::group::NamelistGroup;
+use super::members::shape_text;
 use super::messages::FileMessages;
 use super::outline::{NamelistOutline, OutlineGroup};
 use super::reading::{GroupMatch, GroupReading};
 use crate::data::{DataPosition, GivenGroup};
 use crate::reasons::InputReason;
+use crate::startup::{ConditionCoverage, ReadContext};
 
 /// The result of checking a namelist file.
 #[derive(Debug, Default)]
-pub struct NamelistCheck {
+pub(crate) struct NamelistCheck {
     /// The findings, sorted by position.
     pub findings: Vec<Finding>,
     /// The parts of the file that were checked.
     pub coverage: NamelistCoverage,
     /// The groups that were checked, with their values.
-    pub given: Vec<GivenGroup>,
+    given: Vec<GivenGroup>,
     /// The position of each value that violates a condition, with the failing statement as `file:line`.
     pub failing_places: Vec<(DataPosition, String)>,
 }
@@ -39,23 +42,28 @@ pub struct NamelistCoverage {
     pub values: usize,
     /// The number of values in checked groups that were skipped because their types are unknown.
     pub skipped_values: usize,
-    /// The number of the program's conditions that were evaluated on the values.
-    pub conditions: usize,
+    /// The program's conditions on the values.
+    pub conditions: ConditionCoverage,
     /// The groups that no READ statement uses.
     pub unread: Vec<String>,
     /// The groups that are read although their NAMELIST statement was not found.
     pub undeclared: Vec<String>,
 }
 
+impl NamelistCoverage {
+    /// Returns whether a group, a value or a condition was skipped, or no condition was checked at all.
+    pub fn has_gaps(&self) -> bool {
+        let ConditionCoverage { checked, undecided, missing_handlers } = &self.conditions;
+        let lacks_conditions = *checked == 0 || !undecided.is_empty() || !missing_handlers.is_empty();
+        self.checked_groups < self.groups || self.skipped_values > 0 || lacks_conditions
+    }
+}
+
 impl fmt::Display for NamelistCoverage {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (groups, values) = (counted(self.groups, "group"), counted(self.values, "value"));
-        write!(
-            f,
-            "{} of {groups}, {values} and {} checked",
-            self.checked_groups,
-            counted(self.conditions, "condition")
-        )?;
+        let ConditionCoverage { checked, undecided, missing_handlers } = &self.conditions;
+        write!(f, "{} of {groups}, {values} and {} checked", self.checked_groups, counted(*checked, "condition"))?;
         for (names, state) in
             [(&self.unread, "not read by this program"), (&self.undeclared, "not declared in these files")]
         {
@@ -66,15 +74,46 @@ impl fmt::Display for NamelistCoverage {
         if self.skipped_values > 0 {
             write!(f, "; {} of unknown type skipped", counted(self.skipped_values, "value"))?;
         }
-        Ok(())
+        if let Some(place) = undecided.first() {
+            write!(f, "; {} on unknown values skipped, as at {place}", counted(undecided.len(), "condition"))?;
+        } else if *checked == 0 && self.checked_groups > 0 && missing_handlers.is_empty() {
+            write!(
+                f,
+                "; only names and types are checked, because no value could be traced to a test that stops the run"
+            )?;
+        }
+        missing_handlers.iter().try_for_each(|name| write!(f, "; tests that call '{name}' skipped"))
     }
 }
 
 /// Checks the text of a namelist file against the declarations of its groups. `path` is used only in the findings.
-pub fn check_namelists(catalogue: &Catalogue, path: &Path, text: &[u8]) -> NamelistCheck {
+pub(crate) fn check_namelists(catalogue: &Catalogue, path: &Path, text: &[u8]) -> NamelistCheck {
     let texts = SourceTexts::new(path, text.to_vec());
     let messages = FileMessages { text: texts.root() };
     let outline = NamelistOutline::new(text);
+    // The values of a first reading decide which groups are read, and how large their allocatable arrays are.
+    let first = check_groups(catalogue, messages, &outline, &FxHashMap::default());
+    let mut contexts = catalogue.conditions.read_contexts(&first.given);
+    // Nothing is known about a READ that was not reached, such as one in an inactive preprocessor branch.
+    contexts.retain(|name, context| {
+        let reads = catalogue.named(name).iter().flat_map(|group| &group.reads);
+        reads.map(ToString::to_string).collect::<FxHashSet<_>>().len() == context.places.len()
+    });
+    let mut check = check_groups(catalogue, messages, &outline, &contexts);
+    let conditions = catalogue.conditions.check(&check.given, path, text);
+    check.findings.extend(conditions.findings);
+    (check.failing_places, check.coverage.conditions) = (conditions.places, conditions.coverage);
+    check.findings.sort_by_key(|finding| finding.location.start);
+    check
+}
+
+/// Checks the names and values in the groups of a file.
+fn check_groups(
+    catalogue: &Catalogue,
+    messages: FileMessages<'_>,
+    outline: &NamelistOutline,
+    contexts: &FxHashMap<&str, ReadContext<'_>>,
+) -> NamelistCheck {
     let mut check = NamelistCheck::default();
     check.coverage.groups = outline.groups.len();
     for written in &outline.groups {
@@ -86,24 +125,38 @@ pub fn check_namelists(catalogue: &Catalogue, path: &Path, text: &[u8]) -> Namel
             add_once(&mut check.coverage.unread, name);
             check.findings.push(messages.unknown_group(catalogue, written));
         } else {
+            let context = contexts.get(name.as_str());
+            let allocated: Vec<NamelistGroup> = candidates.iter().map(|group| as_allocated(group, context)).collect();
             let mut readings = Vec::new();
             for &decimal_comma in catalogue.decimal_modes() {
                 let read = |declared| GroupMatch { catalogue, messages, written, declared, decimal_comma }.read();
-                readings.extend(candidates.iter().map(read));
+                readings.extend(allocated.iter().map(read));
             }
             let mut reading = common_faults(readings);
             add_ending_fault(messages, written, &mut reading);
-            if reading.faults.is_empty() {
-                check.findings.extend(undefined_variables(messages, &outline, written, candidates));
+            if context.is_some_and(|context| !context.may_be_read) {
+                let errors = reading.faults.iter_mut().filter(|(_, finding)| finding.severity == Severity::Error);
+                errors.for_each(|(_, finding)| finding.lower(InputReason::SwitchedOff));
+            } else if reading.faults.is_empty() {
+                check.findings.extend(undefined_variables(messages, outline, written, candidates));
             }
             check.add(messages, written, reading);
         }
     }
-    let conditions = catalogue.conditions.check(&check.given, path, text);
-    check.findings.extend(conditions.findings);
-    (check.failing_places, check.coverage.conditions) = (conditions.places, conditions.checked);
-    check.findings.sort_by_key(|finding| finding.location.start);
     check
+}
+
+/// Returns a copy of a group in which the allocatable arrays have their bounds at the READ, where these are known.
+fn as_allocated(group: &NamelistGroup, context: Option<&ReadContext<'_>>) -> NamelistGroup {
+    let mut group = group.clone();
+    for member in group.members.iter_mut().filter(|member| member.is_allocatable) {
+        let bounds = context.and_then(|context| context.bounds.get(member.name.as_str())?.as_ref());
+        if let Some(bounds) = bounds.filter(|bounds| bounds.len() == member.bounds.len()) {
+            member.bounds = bounds.iter().copied().map(Some).collect();
+            member.shape_text = shape_text(&member.bounds);
+        }
+    }
+    group
 }
 
 impl NamelistCheck {

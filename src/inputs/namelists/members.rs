@@ -76,7 +76,8 @@ fn components(view: &FileView<'_>, structure: &DerivedTypeTable, depth: usize) -
     Some(members)
 }
 
-fn shape_text(bounds: &[Option<(i64, i64)>]) -> String {
+/// Formats bounds as they are shown to the user, such as `(0:1, 3)`.
+pub(super) fn shape_text(bounds: &[Option<(i64, i64)>]) -> String {
     let dimension = |bounds: &Option<(i64, i64)>| match bounds {
         Some((1, upper)) => upper.to_string(),
         Some((lower, upper)) => format!("{lower}:{upper}"),

@@ -6,7 +6,7 @@
 //! 1. `collect` extracts from each file its groups, its namelist READs and its declarations. [`Catalogue`] combines
 //!    them across files and preprocessor branches.
 //! 2. [`NamelistOutline`] finds the groups and assignments of a namelist file.
-//! 3. [`check_namelists`] reads each group with the model of gfortran's runtime in [`data`](super::data), and returns
+//! 3. `check_namelists` reads each group with the model of gfortran's runtime in [`data`](super::data), and returns
 //!    the findings, the values and the coverage.
 //!
 //! [`reference_text`], [`reference_markdown`] and [`reference_schema`] print a catalogue.
@@ -29,8 +29,11 @@ mod table;
 mod usage;
 
 pub use catalogue::Catalogue;
-pub use checker::{NamelistCheck, NamelistCoverage, check_namelists};
+pub use checker::NamelistCoverage;
+pub(crate) use checker::check_namelists;
 pub use group::{CodeRange, GroupMember, NamelistGroup};
 pub use outline::{NamelistOutline, OutlineAssignment, OutlineGroup, OutlineName};
 pub use schema::reference_schema;
 pub use table::{reference_markdown, reference_text};
+
+pub use crate::startup::ConditionCoverage;

@@ -2,7 +2,7 @@
 //!
 //! Many programs check all their values first and then stop once: `if (errors > 0) stop`. Each check becomes a separate
 //! condition with its own message. A violated check makes the program fail even if the outcomes of the other checks are
-//! unknown.
+//! unknown. A string to which each check appends its complaint works like a counter.
 
 use std::rc::Rc;
 
@@ -10,7 +10,7 @@ use camfort_source::limits;
 use rustc_hash::FxHashMap;
 
 use super::values::{SymbolicValue, ValueBuilder, ValueOperation};
-use crate::expression::DataOperator;
+use crate::expression::{CONCATENATE, DataOperator, DataType};
 
 /// The maximum depth to which nested assignments to an error flag or counter are traced back.
 const MAX_DEPTH: usize = 600;
@@ -26,7 +26,7 @@ type CauseList = Rc<Vec<Vec<SymbolicValue>>>;
 enum Alarm {
     /// The flag has this logical value.
     Is(bool),
-    /// The counter is positive. This applies only to an integer that is never negative.
+    /// The counter is positive, or the string is not blank. An integer that may be negative is not a counter.
     Positive,
 }
 
@@ -79,25 +79,45 @@ impl CauseFinder<'_> {
         match (alarm, operation, operands.as_slice()) {
             (Alarm::Is(truth), ValueOperation::Constant(_), _) => constant((value == SymbolicValue::TRUE) == truth),
             (Alarm::Positive, ValueOperation::Constant(_), _) => {
-                constant(builder.as_integer(value).filter(|&it| it >= 0)? > 0)
+                let is_zero = builder.as_integer(value).filter(|&count| count >= 0).map(|count| count == 0);
+                constant(!is_zero.or(builder.is_blank(value))?)
             }
             (Alarm::Is(truth), ValueOperation::Not, &[operand]) => self.part(builder, operand, Alarm::Is(!truth)),
             (Alarm::Is(true), ValueOperation::Or, &[left, right])
             | (Alarm::Is(false), ValueOperation::And, &[left, right]) => Some(Rc::new(
                 [self.part(builder, left, alarm)?.to_vec(), self.part(builder, right, alarm)?.to_vec()].concat(),
             )),
-            (Alarm::Is(truth), ValueOperation::Binary(operator), &[counter, _]) => {
+            (Alarm::Is(truth), ValueOperation::Binary(operator), &[counter, limit]) => {
                 let operator = if truth { operator } else { operator.opposite()? };
-                let is_positive = matches!(
-                    (operator, last?),
-                    (DataOperator::Greater | DataOperator::NotEqual, 0) | (DataOperator::GreaterEqual, 1)
-                );
+                let is_positive = match builder.is_blank(limit) {
+                    Some(is_blank) => is_blank && operator == DataOperator::NotEqual,
+                    None => matches!(
+                        (operator, last?),
+                        (DataOperator::Greater | DataOperator::NotEqual, 0) | (DataOperator::GreaterEqual, 1)
+                    ),
+                };
                 if is_positive { self.part(builder, counter, Alarm::Positive) } else { None }
             }
             (Alarm::Positive, ValueOperation::Binary(DataOperator::Add), &[counter, _]) if last? > 0 => {
                 self.part(builder, counter, alarm).and(constant(true))
             }
-            (Alarm::Positive, ValueOperation::AtLeast, &[counter]) => self.part(builder, counter, alarm),
+            (
+                Alarm::Positive,
+                ValueOperation::AtLeast | ValueOperation::Convert(DataType::Character(_)),
+                &[counter],
+            ) => self.part(builder, counter, alarm),
+            (Alarm::Positive, ValueOperation::Function(name), _) => match (builder.graph.function(name), &operands[..])
+            {
+                ("len_trim", &[text]) => self.part(builder, text, alarm),
+                // After a left operand that is not trimmed, an assignment may cut off the right operand.
+                (CONCATENATE, &[left, length, _]) if builder.as_integer(length) > Some(0) => {
+                    self.part(builder, left, alarm)
+                }
+                (CONCATENATE, &[_, _, right]) => {
+                    self.part(builder, right, alarm).filter(|it| it.iter().any(Vec::is_empty))
+                }
+                _ => None,
+            },
             (_, ValueOperation::Choice, &[condition, then, otherwise]) => {
                 let sides = [self.part(builder, then, alarm)?, self.part(builder, otherwise, alarm)?];
                 let causes = either([condition, builder.not(condition)], sides);

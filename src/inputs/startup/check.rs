@@ -5,8 +5,8 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::conditions::{Consequence, ProgramConditions, StartupCondition};
-use super::values::{MAX_ELEMENTS, SymbolicValue, ValueOperation, apply, truth};
+use super::conditions::{Consequence, ExecutedRead, ProgramConditions, StartupCondition};
+use super::values::{MAX_ELEMENTS, SymbolicValue, ValueOperation, apply, bound_pairs, truth};
 use crate::data::{GivenGroup, GivenValue};
 use crate::evaluate::{Data, each};
 use crate::expression::{DataType, Value};
@@ -203,9 +203,35 @@ impl<'a> FileEvaluation<'a> {
         Some(if variable.is_array { Data::Array(elements) } else { Data::Scalar(elements.pop().flatten()) })
     }
 
-    /// Returns whether a condition depends on the namelist file, and can be evaluated with the file's values.
-    pub(super) fn is_checked(&mut self, condition: &StartupCondition) -> bool {
-        condition.inputs.iter().any(|&input| self.given(input).is_some()) && self.all(&condition.tests).is_some()
+    /// Returns whether the file's values keep the program from executing a READ.
+    pub(super) fn is_switched_off(&mut self, read: &ExecutedRead) -> bool {
+        let path = &read.path[..read.loop_entry.unwrap_or(read.path.len())];
+        if self.all(path) != Some(false) {
+            return false;
+        }
+        // The assumption that another group is read must not be the cause.
+        let sources = std::mem::replace(&mut self.sources, vec![GroupSource::Unseen; self.program.reads.len()]);
+        let known = std::mem::take(&mut self.known);
+        let depends_on_file = self.all(path).is_none();
+        (self.sources, self.known) = (sources, known);
+        depends_on_file
+    }
+
+    /// Evaluates the bounds of an allocation. Returns `None` if a bound is unknown or the array is empty.
+    pub(super) fn bounds(&mut self, allocation: SymbolicValue) -> Option<Vec<(i64, i64)>> {
+        self.evaluate(allocation);
+        let pairs = bound_pairs(&self.known[&allocation]).into_iter();
+        pairs.map(|[lower, upper]| lower.zip(upper).filter(|(lower, upper)| lower <= upper)).collect()
+    }
+
+    /// Returns whether a condition can be evaluated with the file's values, or `None` if it does not concern the file.
+    pub(super) fn is_decided(&mut self, condition: &StartupCondition) -> Option<bool> {
+        condition.inputs.iter().find(|&&input| self.given(input).is_some())?;
+        match (self.all(&condition.tests), self.all(&condition.guards)) {
+            (None, Some(false)) => None,
+            (None, _) | (Some(true), None) => Some(false),
+            (Some(_), _) => Some(true),
+        }
     }
 
     /// Returns whether all tests that lead to a condition's failure are true.
@@ -249,13 +275,9 @@ impl<'a> FileEvaluation<'a> {
     }
 
     fn depends_on_unseen_group(&self, value: SymbolicValue) -> bool {
-        let graph = &self.program.graph;
-        graph.dependencies(&[value]).into_iter().any(|value| match graph.parts(value) {
-            Some((ValueOperation::Input(input), _)) => {
-                let source = self.sources[self.program.inputs[input as usize].read as usize];
-                !matches!(source, GroupSource::Absent | GroupSource::Given(GivenGroup { is_complete: true, .. }))
-            }
-            _ => false,
+        self.program.graph.inputs(&[value]).into_iter().any(|input| {
+            let source = self.sources[self.program.inputs[input as usize].read as usize];
+            !matches!(source, GroupSource::Absent | GroupSource::Given(GivenGroup { is_complete: true, .. }))
         })
     }
 
@@ -263,13 +285,10 @@ impl<'a> FileEvaluation<'a> {
     /// established without it. The variables in the condition's text are tried first, and inner tests before outer
     /// tests.
     fn culprit(&mut self, condition: &StartupCondition) -> Option<(u32, &'a GivenValue)> {
-        let graph = &self.program.graph;
-        let as_input =
-            |value| if let (ValueOperation::Input(input), _) = graph.parts(value)? { Some(input) } else { None };
         let mut suspects = Vec::new();
         for is_named in [true, false] {
             for &test in &condition.tests {
-                let inputs = graph.dependencies(&[test]).into_iter().rev().filter_map(as_input);
+                let inputs = self.program.graph.inputs(&[test]).into_iter().rev();
                 for input in inputs.filter(|input| condition.inputs.contains(input) == is_named) {
                     let values = self.given(input).into_iter().flat_map(|(_, values)| values.rev());
                     suspects.extend(values.map(|value| (test, input, value)));

@@ -1,5 +1,7 @@
 //! The conditions on namelist variables, as plain data.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 
 use super::values::{SymbolicValue, ValueGraph};
@@ -40,6 +42,8 @@ pub(super) struct ProgramConditions {
     pub inputs: Vec<InputVariable>,
     /// The conditions, in the order in which the program tests them.
     pub conditions: Vec<StartupCondition>,
+    /// The procedures without source that seem to report a failed test of a namelist variable.
+    pub missing_handlers: BTreeSet<String>,
 }
 
 /// An execution of a namelist READ.
@@ -53,6 +57,8 @@ pub(super) struct ExecutedRead {
     pub place: String,
     /// The conditions under which the READ is executed.
     pub path: Vec<SymbolicValue>,
+    /// If the READ is in a loop, the length of `path` at the loop. The later conditions concern only one iteration.
+    pub loop_entry: Option<usize>,
 }
 
 /// A variable that a namelist READ may define.
@@ -64,6 +70,8 @@ pub(super) struct InputVariable {
     pub name: String,
     /// Whether the variable is an array.
     pub is_array: bool,
+    /// The bounds with which an allocatable array is allocated at the READ, if they can be known.
+    pub allocation: Option<SymbolicValue>,
 }
 
 /// The consequence of a violated condition.

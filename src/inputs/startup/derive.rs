@@ -37,13 +37,14 @@ pub(super) fn conditions(mut trace: ExecutionTrace<'_>) -> ProgramConditions {
             }
         }
     }
-    let ExecutionTrace { builder, mut reads, inputs, .. } = trace;
+    let ExecutionTrace { builder, mut reads, mut inputs, missing_handlers, .. } = trace;
     let of_conditions = conditions.iter_mut().flat_map(|it| {
         it.tests.iter_mut().chain(&mut it.guards).chain(&mut it.likely).chain([&mut it.doubt, &mut it.ended])
     });
-    let graph =
-        builder.graph.restricted(of_conditions.chain(reads.iter_mut().flat_map(|read| &mut read.path)).collect());
-    ProgramConditions { graph, reads, inputs, conditions }
+    let paths = reads.iter_mut().flat_map(|read| &mut read.path);
+    let allocations = inputs.iter_mut().flat_map(|input| &mut input.allocation);
+    let graph = builder.graph.restricted(of_conditions.chain(paths).chain(allocations).collect());
+    ProgramConditions { graph, reads, inputs, conditions, missing_handlers }
 }
 
 /// Returns the index of the last test that depends on a namelist variable, among the tests on the path to a failure.
@@ -128,9 +129,7 @@ fn describe(trace: &ExecutionTrace<'_>, condition: &mut StartupCondition) {
     let stated = if condition.consequence == Consequence::Stop { condition.tests.len() } else { 1 };
     let outermost_first: Vec<SymbolicValue> = condition.tests[..stated].iter().rev().copied().collect();
     let (text, names) = violated_condition(trace, &outermost_first);
-    let graph = &trace.builder.graph;
-    let as_input = |value| if let (ValueOperation::Input(input), _) = graph.parts(value)? { Some(input) } else { None };
-    let mut inputs: Vec<u32> = graph.dependencies(&outermost_first).into_iter().filter_map(as_input).collect();
+    let mut inputs = trace.builder.graph.inputs(&outermost_first);
     let is_named = |input: &u32| names.contains(&trace.inputs[*input as usize].name);
     if inputs.iter().any(is_named) {
         inputs.retain(is_named);

@@ -1,5 +1,6 @@
 //! Checks a namelist file against the conditions of all programs, and reports the violations.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use camfort_diagnostics::{Finding, Location};
@@ -7,7 +8,7 @@ use camfort_source::LineColumn;
 use rustc_hash::FxHashSet;
 
 use super::check::{FileEvaluation, ViolatedCondition};
-use super::conditions::{Consequence, ProgramConditions, StartupConditions};
+use super::conditions::{Consequence, ProgramConditions, StartupCondition, StartupConditions};
 use crate::data::{DataPosition, GivenGroup, quoted};
 use crate::rules;
 
@@ -19,8 +20,18 @@ pub(crate) struct ConditionFindings {
     /// The position of each reported value, paired with the `file:line` of each statement that fails because of the
     /// value.
     pub places: Vec<(DataPosition, String)>,
+    pub coverage: ConditionCoverage,
+}
+
+/// The extent to which the program's own tests were applied to a namelist file.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct ConditionCoverage {
     /// The number of conditions that could be evaluated with the file's values.
     pub checked: usize,
+    /// The failing statement, as `file:line`, of each condition that also depends on an unknown value.
+    pub undecided: Vec<String>,
+    /// The procedures without source that seem to report a failed test of a namelist variable.
+    pub missing_handlers: BTreeSet<String>,
 }
 
 /// The result of checking a namelist file against the conditions of one program.
@@ -28,8 +39,9 @@ struct ProgramVerdict<'a> {
     /// The groups of the file that the program reads.
     groups: FxHashSet<&'a str>,
     violations: Vec<ViolatedCondition<'a>>,
-    /// The location and the text of each condition that could be evaluated with the file's values.
-    checked: FxHashSet<(&'a str, Option<&'a str>)>,
+    /// The conditions that concern the file, each with whether it could be evaluated with the file's values.
+    conditions: Vec<(&'a StartupCondition, bool)>,
+    missing_handlers: &'a BTreeSet<String>,
 }
 
 impl StartupConditions {
@@ -39,7 +51,7 @@ impl StartupConditions {
     /// programs, a value is wrong only if it is wrong for all of them.
     pub(crate) fn check(&self, groups: &[GivenGroup], path: &Path, text: &[u8]) -> ConditionFindings {
         let verdicts: Vec<ProgramVerdict<'_>> = self.programs.iter().filter_map(|it| verdict(it, groups)).collect();
-        let (mut findings, mut reported, mut checked) = (Vec::new(), FxHashSet::default(), FxHashSet::default());
+        let (mut findings, mut reported, mut meant) = (Vec::new(), FxHashSet::default(), Vec::new());
         for verdict in &verdicts {
             let rivals = |group: &str| -> Vec<&ProgramVerdict<'_>> {
                 verdicts
@@ -49,7 +61,7 @@ impl StartupConditions {
             };
             let is_meant = |group: &str| rivals(group).iter().all(|rival| rival.groups.len() == verdict.groups.len());
             if verdict.groups.iter().any(|group| is_meant(group)) {
-                checked.extend(verdict.checked.iter().copied());
+                meant.push(verdict);
             }
             // A value is reported once, and as an error if any of its violations is certain.
             let (exact, approximate): (Vec<&ViolatedCondition<'_>>, Vec<_>) =
@@ -66,7 +78,20 @@ impl StartupConditions {
         let places =
             verdicts.iter().flat_map(|verdict| &verdict.violations).filter(|it| reported.contains(&culprit(it)));
         let places = places.map(|violation| (culprit(violation).0, violation.condition.place.clone())).collect();
-        ConditionFindings { findings, places, checked: checked.len() }
+        ConditionFindings { findings, places, coverage: coverage(&meant) }
+    }
+}
+
+/// Counts the conditions of several programs. A condition is checked if one of its executions could be evaluated.
+fn coverage(verdicts: &[&ProgramVerdict<'_>]) -> ConditionCoverage {
+    let [checked, undecided]: [BTreeSet<_>; 2] = [true, false].map(|wanted| {
+        let conditions = verdicts.iter().flat_map(|verdict| &verdict.conditions);
+        conditions.filter(|(_, is_decided)| *is_decided == wanted).map(|(it, _)| (&it.place, &it.text)).collect()
+    });
+    ConditionCoverage {
+        checked: checked.len(),
+        undecided: undecided.difference(&checked).map(|&(place, _)| place.clone()).collect(),
+        missing_handlers: verdicts.iter().flat_map(|verdict| verdict.missing_handlers).cloned().collect(),
     }
 }
 
@@ -80,13 +105,9 @@ fn verdict<'a>(program: &'a ProgramConditions, groups: &'a [GivenGroup]) -> Opti
     let violations = program.conditions.iter().filter_map(|condition| evaluation.violation(condition));
     // Many programs are compiled with an option such as `-fdefault-real-8`, so rounding must not decide a violation.
     let violations = violations.filter(|violation| promoted.fails(violation.condition)).collect();
-    let checked =
-        program.conditions.iter().filter(|condition| condition.is_listed() && evaluation.is_checked(condition));
-    Some(ProgramVerdict {
-        groups: read,
-        violations,
-        checked: checked.map(|it| (it.place.as_str(), it.text.as_deref())).collect(),
-    })
+    let listed = program.conditions.iter().filter(|condition| condition.is_listed());
+    let conditions = listed.filter_map(|condition| Some((condition, evaluation.is_decided(condition)?))).collect();
+    Some(ProgramVerdict { groups: read, violations, conditions, missing_handlers: &program.missing_handlers })
 }
 
 /// Returns the position and the variable name to which a violation is attributed. The file may or may not set the

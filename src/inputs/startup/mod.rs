@@ -8,7 +8,8 @@
 //! 2. `run` executes the program from its entry points. Each variable holds a node of the graph in `values`. Paths are
 //!    merged where they join, so the work is proportional to the executed code and not to the number of paths.
 //! 3. `derive` turns each failure that depends on an input into `conditions`.
-//! 4. `check` evaluates the conditions on the groups of a file, and `findings` reports the violations.
+//! 4. `check` evaluates the conditions on the groups of a file, and `findings` reports the violations. `reads`
+//!    finds the groups that the file switches off, and the sizes that it gives to arrays.
 //!
 //! Weakest preconditions, which the reading plans use, were rejected for this task. Models test their values thousands
 //! of statements after the READ, through flags and error counters, and the conditions outgrow any limit on the way
@@ -23,8 +24,11 @@ mod conditions;
 mod derive;
 mod findings;
 mod program;
+mod reads;
 mod run;
 mod text;
 mod values;
 
 pub(super) use conditions::StartupConditions;
+pub use findings::ConditionCoverage;
+pub(super) use reads::ReadContext;

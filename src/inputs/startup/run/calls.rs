@@ -1,9 +1,10 @@
 //! Executes calls. A callee that is too expensive, ambiguous or recursive is replaced by its side effects.
 
+use camfort_semantics::procedures::is_error_message;
 use camfort_source::limits;
 
 use super::machine::{CallFrame, ExecutionTrace, Machine};
-use super::paths::{MergeContext, PathState};
+use super::paths::{LiteralRole, MergeContext, PathState};
 use crate::code::{ActualArgument, CodeLine, CodeNodeId, Invocation, Owner, Presence, variable_of};
 use crate::expression::{DataExpression, DataVariableId};
 use crate::startup::conditions::Consequence;
@@ -17,6 +18,8 @@ const MAX_DEPTH: usize = 32;
 const MAX_SPENT: usize = 20_000;
 /// Procedures that read no namelist group are executed only within this number of steps after a namelist READ.
 const MAX_DISTANCE: usize = 600_000;
+/// Parts of names that suggest that a procedure stops the program.
+const HANDLER_WORDS: [&str; 3] = ["abort", "endrun", "fatal"];
 
 /// An actual argument that is not a whole variable, and is therefore copied to its dummy argument.
 struct CopiedArgument<'f> {
@@ -56,6 +59,9 @@ impl<'f> Machine<'_, 'f> {
                 self.fail(&state, SymbolicValue::TRUE, (site, &call.message), Consequence::Stop);
                 return None;
             }
+            if self.program.callees(caller, node).is_empty() {
+                self.note_missing_handler(&state, call);
+            }
             self.skip_nodes(&mut state, &[node]);
             return Some(state);
         };
@@ -76,6 +82,23 @@ impl<'f> Machine<'_, 'f> {
         let mut state = state?;
         self.copy_out(&mut state, (node, call), &copied, &results);
         Some(state)
+    }
+
+    /// Records a callee without source if a namelist variable decides the call, and its name or message suggests a
+    /// failure. Only the user can tell whether it stops the program.
+    fn note_missing_handler(&mut self, state: &PathState, call: &Invocation) {
+        let is_decided = state
+            .path
+            .last()
+            .or(self.outer.last())
+            .is_some_and(|test| test.role == LiteralRole::Test && self.trace.builder.has_input(test.condition));
+        let name = &call.written;
+        if is_decided
+            && !name.is_empty()
+            && (HANDLER_WORDS.iter().any(|word| name.contains(word)) || is_error_message(&call.message))
+        {
+            self.trace.missing_handlers.insert(name.clone());
+        }
     }
 
     fn is_affordable(&self, callee: ProcedureNumber) -> bool {

@@ -141,8 +141,8 @@ impl Machine<'_, '_> {
                 return self.builder().not(operand);
             }
             DataExpression::And(parts) => {
-                let parts = self.values(state, parts).into_iter();
-                return parts.fold(SymbolicValue::TRUE, |all, part| self.builder().and(all, part));
+                let parts = self.values(state, parts);
+                return self.builder().all(parts);
             }
             DataExpression::Or(parts) => {
                 let parts = self.values(state, parts).into_iter();
@@ -150,7 +150,8 @@ impl Machine<'_, '_> {
             }
             DataExpression::Negate(operand) => (ValueOperation::Negate, vec![self.value(state, operand)]),
             DataExpression::Binary(operator, left, right) => {
-                (ValueOperation::Binary(*operator), vec![self.value(state, left), self.value(state, right)])
+                let (left, right) = (self.value(state, left), self.value(state, right));
+                return self.builder().binary(*operator, left, right);
             }
             DataExpression::Call(name, arguments) => return self.intrinsic(state, name, arguments),
             DataExpression::Array(parts) => (ValueOperation::Array, self.values(state, parts)),

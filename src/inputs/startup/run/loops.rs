@@ -1,5 +1,5 @@
 //! Executes loops. A short loop with constant bounds is unrolled. Any other loop is executed for its first iteration,
-//! after which everything that it may change is unknown.
+//! after which everything that it may change is unknown, unless it is known to end there.
 
 use std::rc::Rc;
 
@@ -9,7 +9,7 @@ use super::machine::Machine;
 use super::paths::{LiteralRole, LivePaths, MergeContext, PathState};
 use crate::code::{CodeNodeId, CodeVariable, DoLoop, NodeKind, Owner, successors};
 use crate::evaluate::trip_count;
-use crate::expression::{DataExpression, DataOperator, DataVariableId, Value};
+use crate::expression::{CONCATENATE, DataExpression, DataOperator, DataVariableId, Value};
 use crate::startup::program::LoopBody;
 use crate::startup::values::{SymbolicValue, ValueOperation};
 
@@ -23,13 +23,17 @@ impl Machine<'_, '_> {
     pub(super) fn run_loop(&mut self, head: CodeNodeId, state: PathState) -> Vec<(CodeNodeId, PathState)> {
         let (flow, code) = (Rc::clone(&self.frame().flow), self.frame().code);
         let body = &flow.loops[&head];
-        self.in_region(state, &mut |machine, state| {
+        let enclosing = self.loop_entry;
+        self.loop_entry = enclosing.or(Some(self.outer.len() + state.path.len()));
+        let exits = self.in_region(state, &mut |machine, state| {
             let mut paths = LivePaths::default();
             if let NodeKind::Do(counted) = &code.nodes[head].kind {
                 machine.run_counted(counted, (head, body), state, &mut paths);
             } else {
                 let first = machine.step(head, state);
-                if let Some(mut state) = machine.iterate(first, (head, body), &mut paths) {
+                if let Some(state) = machine.iterate(first, (head, body), &mut paths)
+                    && let Some(mut state) = machine.test_again(state, (head, body), &mut paths)
+                {
                     machine.skip_iterations(&mut state, body);
                     machine.leave(state, body, &mut paths);
                 }
@@ -40,7 +44,29 @@ impl Machine<'_, '_> {
                 paths.0.extend(merged.map(|state| (exit, state)));
             }
             paths
-        })
+        });
+        self.loop_entry = enclosing;
+        exits
+    }
+
+    /// Evaluates the condition of a DO WHILE after the first iteration, so that a loop which retries a READ ends with
+    /// the values that were read. Returns the path that may repeat the loop.
+    fn test_again(
+        &mut self,
+        state: PathState,
+        (head, body): (CodeNodeId, &LoopBody),
+        paths: &mut LivePaths,
+    ) -> Option<PathState> {
+        let NodeKind::Branch(condition, _, after) = &self.frame().code.nodes[head].kind else { return Some(state) };
+        let repeats = self.value(&state, condition);
+        let ends = self.builder().not(repeats);
+        // A time loop also depends on the input, but a run of one step is not worth a second value for every variable.
+        if body.contains(*after) || self.trace.builder.has_input(ends) || !self.trace.builder.can_hold(ends) {
+            return Some(state);
+        }
+        let [ended, repeating] = self.fork(state, ends, [LiteralRole::Test; 2]);
+        self.continue_from(head, ended.map(|state| (*after, state)).into_iter().collect(), paths);
+        repeating
     }
 
     /// Executes one iteration. Returns the path that reaches the head again, and adds the paths that exit the loop to
@@ -188,7 +214,7 @@ impl Machine<'_, '_> {
 /// An assignment in a loop that changes a variable in one direction only.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum MonotonicChange {
-    /// `n = n + 1`, with any positive constant.
+    /// `n = n + 1`, with any positive constant, or `list = trim(list) // …`.
     Increment,
     /// `flag = .true.` or `flag = .false.`. `flag = flag .or. …` and `flag = flag .and. …` have the same effect.
     Set(bool),
@@ -203,6 +229,10 @@ impl MonotonicChange {
             DataExpression::And(parts) if parts.contains(place) => Some(MonotonicChange::Set(false)),
             DataExpression::Binary(DataOperator::Add, left, right) if **left == *place => {
                 matches!(**right, DataExpression::Constant(Value::Integer(1..))).then_some(MonotonicChange::Increment)
+            }
+            DataExpression::Call(name, parts) if name == CONCATENATE => {
+                let trimmed = DataExpression::Call("trim".to_owned(), vec![place.clone()]);
+                (parts.first() == Some(&trimmed)).then_some(MonotonicChange::Increment)
             }
             _ => None,
         }

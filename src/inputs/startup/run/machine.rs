@@ -1,5 +1,6 @@
 //! The state of a symbolic execution that all paths share: the call stack, the storage slots, and the results so far.
 
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -50,6 +51,8 @@ pub(crate) struct ExecutionTrace<'f> {
     pub messages: Vec<(SymbolicValue, &'f str)>,
     /// The procedures that executed a namelist READ.
     pub readers: FxHashSet<ProcedureNumber>,
+    /// The procedures without source that seem to report a failed test of a namelist variable.
+    pub missing_handlers: BTreeSet<String>,
     /// The number of nodes that were executed.
     pub steps: usize,
 }
@@ -92,6 +95,8 @@ pub(crate) struct Machine<'p, 'f> {
     pub(super) spent: FxHashMap<ProcedureNumber, usize>,
     /// The value of the step counter when a procedure most recently executed its first namelist READ.
     pub(super) last_read: usize,
+    /// The number of tests on the path to the outermost enclosing loop, if there is such a loop.
+    pub(super) loop_entry: Option<usize>,
     /// The product of the trip counts of the enclosing loops that are unrolled.
     pub(super) unrolled: i128,
     /// The number of source locations that have been recorded for each bounds test.
@@ -127,6 +132,7 @@ impl<'p, 'f> Machine<'p, 'f> {
             build: FxHashMap::default(),
             spent: FxHashMap::default(),
             last_read: 0,
+            loop_entry: None,
             unrolled: 1,
             subscript_tests: FxHashMap::default(),
             is_failing: false,
@@ -225,6 +231,11 @@ impl<'p, 'f> Machine<'p, 'f> {
         self.outer.iter().chain(&state.path).map(|test| test.condition).collect()
     }
 
+    /// Returns the innermost test on a path that depends on a namelist variable.
+    pub(super) fn input_test<'s>(&'s self, state: &'s PathState) -> Option<&'s PathLiteral> {
+        self.outer.iter().chain(&state.path).rfind(|test| self.trace.builder.has_input(test.condition))
+    }
+
     /// Records that no later failure is certain if this path is taken. This has no effect before the first namelist
     /// READ, because the check assumes that the program reads the file.
     pub(super) fn add_doubt(&mut self, state: &PathState) {
@@ -244,8 +255,7 @@ impl<'p, 'f> Machine<'p, 'f> {
         if self.trace.reads.is_empty() {
             return other;
         }
-        let taken =
-            self.conditions(state).into_iter().fold(SymbolicValue::TRUE, |all, it| self.trace.builder.and(all, it));
+        let taken = self.trace.builder.all(self.conditions(state));
         self.trace.builder.or(other, taken)
     }
 

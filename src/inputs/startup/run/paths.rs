@@ -101,8 +101,7 @@ impl PathState {
     fn merge_tests(&mut self, other: &mut PathState, builder: &mut ValueBuilder) -> SymbolicValue {
         let shared = self.shared_tests(other);
         let (own, others) = (self.path.split_off(shared), other.path.split_off(shared));
-        let mut all =
-            |tests: &[PathLiteral]| tests.iter().fold(SymbolicValue::TRUE, |all, it| builder.and(all, it.condition));
+        let mut all = |tests: &[PathLiteral]| builder.all(tests.iter().map(|test| test.condition));
         let (selector, either) = match (own.as_slice(), others.as_slice()) {
             ([first, own @ ..], [second, others @ ..]) if matches!((&*first.sides, &*second.sides), ([one], [other]) if one ^ 1 == *other) =>
             {

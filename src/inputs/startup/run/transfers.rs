@@ -105,12 +105,14 @@ impl<'f> Machine<'_, 'f> {
         });
         let place = self.program.place(procedure, self.frame().code.nodes[node].site);
         let path = self.conditions(state);
-        self.trace.reads.push(ExecutedRead { group: group.to_owned(), file, place, path });
+        self.trace.reads.push(ExecutedRead { group: group.to_owned(), file, place, path, loop_entry: self.loop_entry });
         for (name, member) in members {
             let slot = self.effects.slots.slot(self.key(&member.owner, &member.path), member);
             let (previous, input) = (self.load(state, slot), self.trace.inputs.len() as u32);
             let is_array = !member.variable.bounds.is_empty();
-            self.trace.inputs.push(InputVariable { read: index, name: name.to_owned(), is_array });
+            // A later iteration may allocate the array again, for example because it was too small for the data.
+            let allocation = (is_array && self.loop_entry.is_none()).then(|| self.load(state, slot + 1));
+            self.trace.inputs.push(InputVariable { read: index, name: name.to_owned(), is_array, allocation });
             state.set(slot, Some(self.builder().operation(ValueOperation::Input(input), vec![previous])));
         }
         self.builder().operation(ValueOperation::Found(index), Vec::new())

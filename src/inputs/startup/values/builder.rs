@@ -5,7 +5,7 @@ use rustc_hash::FxHashMap;
 use super::graph::{SymbolicValue, ValueGraph, ValueNode, ValueOperation};
 use super::operations::apply;
 use crate::evaluate::Data;
-use crate::expression::{DataOperator, Value};
+use crate::expression::{DataOperator, DataType, Value};
 
 /// The influence that the contents of a namelist file can have on a value.
 #[derive(Clone, Copy, Debug, Default)]
@@ -119,6 +119,12 @@ impl ValueBuilder {
         if let Data::Scalar(Some(Value::Integer(value))) = self.graph.constant(value)? { Some(*value) } else { None }
     }
 
+    /// Returns whether a string constant is blank, or `None` for any other value.
+    pub(crate) fn is_blank(&self, value: SymbolicValue) -> Option<bool> {
+        let Data::Scalar(Some(Value::Character(text))) = self.graph.constant(value)? else { return None };
+        Some(text.is_empty())
+    }
+
     /// Returns the symbolic value for a call of an intrinsic function.
     pub(crate) fn function(&mut self, name: &str, arguments: Vec<SymbolicValue>) -> SymbolicValue {
         let index = self.graph.functions.iter().position(|known| known == name).unwrap_or_else(|| {
@@ -135,6 +141,15 @@ impl ValueBuilder {
         left: SymbolicValue,
         right: SymbolicValue,
     ) -> SymbolicValue {
+        // A test of an I/O status, or of a logical setting that is encoded as an integer, is a test of its origin.
+        if let Some((ValueOperation::Choice, &[origin, then, otherwise])) = self.graph.parts(left)
+            && operator.opposite().is_some()
+            && (self.is_input(origin) || !self.has_input(origin))
+            && [then, otherwise, right].iter().all(|&operand| self.as_integer(operand).is_some())
+        {
+            let [then, otherwise] = [then, otherwise].map(|side| self.binary(operator, side, right));
+            return self.choice(origin, then, otherwise);
+        }
         self.operation(ValueOperation::Binary(operator), vec![left, right])
     }
 
@@ -151,6 +166,11 @@ impl ValueBuilder {
     /// Returns the conjunction of two conditions.
     pub(crate) fn and(&mut self, left: SymbolicValue, right: SymbolicValue) -> SymbolicValue {
         self.connect(ValueOperation::And, SymbolicValue::FALSE, [left, right])
+    }
+
+    /// Returns the conjunction of any number of conditions.
+    pub(crate) fn all(&mut self, conditions: impl IntoIterator<Item = SymbolicValue>) -> SymbolicValue {
+        conditions.into_iter().fold(SymbolicValue::TRUE, |all, condition| self.and(all, condition))
     }
 
     /// Returns the disjunction of two conditions.
@@ -247,7 +267,9 @@ impl ValueBuilder {
             let is_overwritten = matches!(operation, ValueOperation::Store(_)) && index == 1 && operand.is_unknown();
             data.push(if is_overwritten { unknown.clone() } else { self.data(operand)? });
         }
-        Some(apply(&self.graph, operation, &data.iter().collect::<Vec<_>>()))
+        // A string that is cut to an unknown length keeps its node, which shows that the string is not blank.
+        let is_cut = operation == ValueOperation::Convert(DataType::Character(None));
+        Some(apply(&self.graph, operation, &data.iter().collect::<Vec<_>>())).filter(|it| !is_cut || *it != unknown)
     }
 
     /// Returns the scalar or array that a symbolic value denotes, if the value is a constant or an array constructor of

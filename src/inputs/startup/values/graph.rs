@@ -63,7 +63,7 @@ pub(crate) enum ValueOperation {
     /// The value of an array after an assignment to an element or section. The operands are the assigned value,
     /// followed by the operands of `Select`.
     Store(u16),
-    /// An unknown integer that is not less than the operand.
+    /// An unknown integer that is not less than the operand, or an unknown string that begins with the operand.
     AtLeast,
 }
 
@@ -107,7 +107,7 @@ impl ValueGraph {
     }
 
     /// Returns the nodes of the given values and all nodes on which they depend. Each node comes after its operands.
-    pub(crate) fn dependencies(&self, values: &[SymbolicValue]) -> Vec<SymbolicValue> {
+    fn dependencies(&self, values: &[SymbolicValue]) -> Vec<SymbolicValue> {
         let (mut found, mut pending) = (FxHashSet::default(), values.to_vec());
         while let Some(value) = pending.pop() {
             if let Some(node) = self.node(value).filter(|_| found.insert(value.0)) {
@@ -117,6 +117,12 @@ impl ValueGraph {
         let mut found: Vec<u32> = found.into_iter().collect();
         found.sort_unstable();
         found.into_iter().map(SymbolicValue).collect()
+    }
+
+    /// Returns the indices of the namelist variables on which the given values depend, in the order of their READs.
+    pub(crate) fn inputs(&self, values: &[SymbolicValue]) -> Vec<u32> {
+        let index = |value| if let (ValueOperation::Input(input), _) = self.parts(value)? { Some(input) } else { None };
+        self.dependencies(values).into_iter().filter_map(index).collect()
     }
 
     /// Returns the part of the graph on which the given values depend, and updates these values to refer to the new

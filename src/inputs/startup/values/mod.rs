@@ -6,4 +6,4 @@ mod operations;
 
 pub(super) use builder::ValueBuilder;
 pub(super) use graph::{SymbolicValue, ValueGraph, ValueOperation};
-pub(super) use operations::{MAX_ELEMENTS, apply, truth};
+pub(super) use operations::{MAX_ELEMENTS, apply, bound_pairs, truth};

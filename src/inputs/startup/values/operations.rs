@@ -4,7 +4,7 @@ use super::graph::{ValueGraph, ValueOperation};
 use crate::evaluate::{
     Data, assigned_value, both, call_intrinsic, each, element_number, negative, operation, substring, trip_count,
 };
-use crate::expression::{DataType, Value};
+use crate::expression::Value;
 
 /// The maximum number of elements of an array whose values are tracked. Larger arrays usually hold simulation data
 /// rather than settings.
@@ -31,7 +31,6 @@ pub(crate) fn apply(graph: &ValueGraph, applied: ValueOperation, operands: &[&Da
         (ValueOperation::Function(name), _) => {
             call_intrinsic(graph.function(name), operands.iter().map(|&operand| operand.clone()).collect())
         }
-        (ValueOperation::Convert(DataType::Character(None)), _) => UNKNOWN,
         (ValueOperation::Convert(to), &[operand]) => each(operand.clone(), &|value| assigned_value(value, to)),
         (ValueOperation::Array, _) => Data::Array(operands.iter().flat_map(|it| elements(it)).cloned().collect()),
         (ValueOperation::Substring, &[Data::Scalar(Some(text)), from, to]) => {
@@ -113,12 +112,16 @@ fn store(array: &Data, positions: &[usize], value: &Data) -> Option<Data> {
     Some(Data::Array(stored))
 }
 
-/// Returns the positions of the elements that subscripts denote, if they are known and within the bounds.
-fn positions(bounds: &Data, ranges: u16, mut subscripts: &[&Data]) -> Option<Vec<usize>> {
+/// Returns the lower and upper bound of each dimension, from the value that holds the bounds of an array.
+pub(crate) fn bound_pairs(bounds: &Data) -> Vec<[Option<i64>; 2]> {
     let bound =
         |value: &Option<Value>| if let Some(Value::Integer(it)) = value { i64::try_from(*it).ok() } else { None };
-    let bounds: Vec<[Option<i64>; 2]> =
-        elements(bounds).chunks_exact(2).map(|it| [bound(&it[0]), bound(&it[1])]).collect();
+    elements(bounds).chunks_exact(2).map(|it| [bound(&it[0]), bound(&it[1])]).collect()
+}
+
+/// Returns the positions of the elements that subscripts denote, if they are known and within the bounds.
+fn positions(bounds: &Data, ranges: u16, mut subscripts: &[&Data]) -> Option<Vec<usize>> {
+    let bounds = bound_pairs(bounds);
     let is_whole = subscripts.is_empty();
     let mut indices: Vec<Vec<i128>> = vec![Vec::new()];
     for (dimension, [lower, upper]) in bounds.iter().enumerate() {

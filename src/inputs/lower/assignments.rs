@@ -1,0 +1,80 @@
+//! Lowers assignments and allocations.
+
+use camfort_semantics::flow::{FlowPosition, is_statement_function};
+use camfort_syntax::{ArgumentValue, Expression as Syntax, ExpressionKind, Reference, StatementId};
+
+use super::unit::Lower;
+use crate::code::{CodeNodeId, NodeKind};
+use crate::expression::DataExpression;
+
+impl Lower<'_> {
+    /// Lowers an assignment that has no call to inline.
+    pub(super) fn assignment(
+        &mut self,
+        (id, at): (StatementId, FlowPosition),
+        target: &Reference,
+        value: &Syntax,
+        next: CodeNodeId,
+    ) -> CodeNodeId {
+        if is_statement_function(self.resolved(), id, target) {
+            return next;
+        }
+        let place = self.lowering.reference(id, target);
+        if self.lowering.structure(id, target).is_some() {
+            return self.copy(id, target, value, next).unwrap_or_else(|| self.forget(id, at, None, next));
+        }
+        if !matches!(place, DataExpression::Variable(_) | DataExpression::Element(..) | DataExpression::Section(..)) {
+            return self.forget(id, at, None, next);
+        }
+        let is_scalar = self.resolved().rank(self.tree(), id, value) == Some(0);
+        let next = if is_scalar { next } else { self.reallocate(id, target, next) };
+        let value = self.lowering.expression(id, value);
+        let assign = self.add(self.site(id), NodeKind::Assign(place, value, next));
+        self.forget(id, at, self.resolved().symbol_at(id, target.parts[0].name.name), assign)
+    }
+
+    /// Lowers the intrinsic assignment of one structure to another as an assignment of each component.
+    fn copy(&mut self, id: StatementId, target: &Reference, value: &Syntax, next: CodeNodeId) -> Option<CodeNodeId> {
+        let ExpressionKind::Reference(source) = &value.kind else { return None };
+        if !self.calls.sites(id).is_empty()
+            || self.lowering.structure(id, source) != self.lowering.structure(id, target)
+        {
+            return None;
+        }
+        let values = self.lowering.copied_components(id, source)?;
+        let pairs = self.lowering.copied_components(id, target)?.into_iter().zip(values);
+        Some(pairs.fold(next, |next, (place, value)| self.add(self.site(id), NodeKind::Assign(place, value, next))))
+    }
+
+    /// Adds a node that makes the bounds of an array unknown, if the reference is a whole array without declared
+    /// bounds.
+    pub(super) fn reallocate(&mut self, id: StatementId, array: &Reference, next: CodeNodeId) -> CodeNodeId {
+        let DataExpression::Variable(variable) = self.lowering.reference(id, array) else { return next };
+        let bounds = &self.lowering.variables[variable.index()].variable.bounds;
+        if bounds.first() != Some(&[None, None]) {
+            return next;
+        }
+        let unknown = vec![[DataExpression::Unknown, DataExpression::Unknown]; bounds.len()];
+        self.add(self.site(id), NodeKind::Allocate(variable, unknown, next))
+    }
+
+    /// Lowers one object of an ALLOCATE. Bounds that come from SOURCE= or MOLD= are unknown.
+    pub(super) fn allocate(&mut self, id: StatementId, object: &Reference, next: CodeNodeId) -> CodeNodeId {
+        let [part] = object.parts.as_slice() else { return next };
+        let [list] = part.lists.as_slice() else { return self.reallocate(id, object, next) };
+        let whole = Reference::of_name(part.name);
+        let DataExpression::Variable(variable) = self.lowering.reference(id, &whole) else { return next };
+        let mut bounds = Vec::new();
+        for argument in &list.items {
+            bounds.push(match &argument.value {
+                ArgumentValue::Expression(upper) => [DataExpression::integer(1), self.lowering.expression(id, upper)],
+                ArgumentValue::Section(section) => {
+                    let (Some(lower), Some(upper)) = (&section.lower, &section.upper) else { return next };
+                    [self.lowering.expression(id, lower), self.lowering.expression(id, upper)]
+                }
+                ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => return next,
+            });
+        }
+        self.add(self.site(id), NodeKind::Allocate(variable, bounds, next))
+    }
+}
