@@ -10,7 +10,7 @@ use std::rc::Rc;
 use camfort_source::limits;
 use rustc_hash::FxHashMap;
 
-use super::facts::{Catches, DataFault, DataPath, FactKind};
+use super::facts::{DataFault, DataPath, FactKind};
 use crate::code::variable_of;
 use crate::data::{Cursor, FormatSteps, FormattedReader, ListReader};
 use crate::evaluate::{Cell, Data, DataEvaluator, Store, assigned_value, trip_count};
@@ -515,17 +515,7 @@ impl<'p> Checker<'p, '_> {
                     file.cursor.advance();
                 } else {
                     let read = PlanSite { source: 0, line: 0 };
-                    let (found, kind) = (String::new(), FactKind::LeftOver);
-                    self.facts.push(DataFault {
-                        data,
-                        place: start,
-                        found,
-                        kind,
-                        read,
-                        failure: None,
-                        catches: Catches::Not,
-                        is_approximate: false,
-                    });
+                    self.facts.push(DataFault::new(read, data, start, String::new(), FactKind::LeftOver));
                     break;
                 }
             }

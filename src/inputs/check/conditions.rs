@@ -2,8 +2,8 @@
 //! against their array bounds.
 
 use super::checker::{Checker, MAX_FACTS};
-use super::facts::{Catches, DataFault, FactKind};
-use crate::data::{DataPosition, FaultKind, Scanned};
+use super::facts::{DataFault, FactKind};
+use crate::data::{DataPosition, Scanned};
 use crate::evaluate::{ReadOrigin, scan_text};
 use crate::expression::{DataExpression, DataSubscript, Value, text};
 use crate::plan::{FailurePoint, ReadStep};
@@ -23,18 +23,11 @@ impl<'p> Checker<'p, '_> {
                 let found = self.broken(&need.condition, origin, need.is_approximate);
                 let (place, found, fault) = in_string.unwrap_or((origin.place, found, None));
                 let kind = fault.unwrap_or_else(|| FactKind::Breaks(text(&need.condition, &self.plan.variables, true)));
-                let failure = Some(need.failure.clone());
-                let data = origin.file as usize;
-                let is_approximate = need.is_approximate;
+                let fault = DataFault::new(read.at, origin.file as usize, place, found, kind);
                 self.add(DataFault {
-                    data,
-                    place,
-                    found,
-                    kind,
-                    read: read.at,
-                    failure,
-                    catches: Catches::Not,
-                    is_approximate,
+                    failure: Some(need.failure.clone()),
+                    is_approximate: need.is_approximate,
+                    ..fault
                 });
             }
         }
@@ -72,10 +65,7 @@ impl<'p> Checker<'p, '_> {
         let (name, data_type) = read.items[index].clone();
         let (at, found, fault) = match scanned {
             Scanned::Value(field) if !read.is_status => (field.place, field.value?.to_string(), None),
-            Scanned::Bad(fault) if fault.kind == FaultKind::Overflow => {
-                (fault.place, fault.text, Some(FactKind::Overflows(name, Some(data_type), true)))
-            }
-            Scanned::Bad(fault) => (fault.place, fault.text, Some(FactKind::NotAValue(name, Some(data_type)))),
+            Scanned::Bad(fault) => (fault.place, fault.text.clone(), Some(FactKind::of_value(&fault, name, data_type))),
             Scanned::Value(_) | Scanned::Null | Scanned::End => return None,
         };
         let first = match &read.text {
@@ -112,16 +102,9 @@ impl<'p> Checker<'p, '_> {
         let cause = limit.map_or(subscript, |(_, limit)| limit);
         let Some(origin) = evaluator.witness(cause).filter(|_| evaluator.integer(cause).is_some()) else { return };
         let message = format!("a subscript of '{}' is out of bounds", plan.variables[array.index()].name);
-        let fault = DataFault {
-            data: origin.file as usize,
-            place: origin.place,
-            found: self.broken(cause, origin, false),
-            kind: FactKind::Breaks(format!("{} <= {upper}", text(cause, &plan.variables, true))),
-            read: read.at,
-            failure: Some(FailurePoint { at: read.at, message }),
-            catches: Catches::Not,
-            is_approximate: false,
-        };
-        self.add(fault);
+        let kind = FactKind::Breaks(format!("{} <= {upper}", text(cause, &plan.variables, true)));
+        let fault =
+            DataFault::new(read.at, origin.file as usize, origin.place, self.broken(cause, origin, false), kind);
+        self.add(DataFault { failure: Some(FailurePoint { at: read.at, message }), ..fault });
     }
 }

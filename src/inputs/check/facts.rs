@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use crate::data::{DataPosition, FaultKind, NamelistEvent, NamelistVariable, Scanned};
+use crate::data::{DataPosition, Fault, FaultKind, NamelistEvent, NamelistVariable, Scanned};
 use crate::expression::DataType;
 use crate::plan::{Caught, FailurePoint, PlanSite, Step};
 
@@ -37,6 +37,23 @@ pub struct DataFault {
     pub catches: Catches,
     /// Whether the fault depends on an unknown value.
     pub is_approximate: bool,
+}
+
+impl DataFault {
+    /// Creates a certain fault that causes no failure.
+    pub(super) fn new(read: PlanSite, data: usize, place: DataPosition, found: String, kind: FactKind) -> Self {
+        DataFault { data, place, found, kind, read, failure: None, catches: Catches::Not, is_approximate: false }
+    }
+
+    /// Records that the fault makes the READ fail. `handler` is the program's reaction, such as its `ERR=` branch.
+    pub(super) fn handled_by(self, handler: Option<&Caught>) -> Self {
+        let failure = match handler {
+            None => Some(FailurePoint { at: self.read, message: String::new() }),
+            Some(Caught::Fails(failure)) => Some(failure.clone()),
+            Some(Caught::Steps(_) | Caught::Perhaps(_)) => None,
+        };
+        DataFault { failure, catches: Catches::new(handler), ..self }
+    }
 }
 
 /// The reaction of a program to a failed READ.
@@ -98,6 +115,16 @@ impl FactKind {
         }
     }
 
+    /// Classifies an invalid value for the variable `name`.
+    pub(super) fn of_value(fault: &Fault, name: String, data_type: DataType) -> Self {
+        match fault.kind {
+            FaultKind::Overflow => FactKind::Overflows(name, Some(data_type), true),
+            FaultKind::Malformed | FaultKind::Repeat | FaultKind::RepeatedType(_) => {
+                FactKind::NotAValue(name, Some(data_type))
+            }
+        }
+    }
+
     /// Converts an event of the namelist reader to a fault, with the fault's position and text. Returns `None` if the
     /// event does not make the READ fail.
     pub fn of_event(
@@ -108,13 +135,7 @@ impl FactKind {
         let name = |index: usize| variables[index].name.clone();
         let (place, found, kind) = match event {
             NamelistEvent::Value(element, Scanned::Bad(fault)) => {
-                let (name, data_type) = (name(element.variable), Some(variables[element.variable].data_type));
-                let kind = match fault.kind {
-                    FaultKind::Overflow => FactKind::Overflows(name, data_type, true),
-                    FaultKind::Malformed | FaultKind::Repeat | FaultKind::RepeatedType(_) => {
-                        FactKind::NotAValue(name, data_type)
-                    }
-                };
+                let kind = FactKind::of_value(fault, name(element.variable), variables[element.variable].data_type);
                 (&fault.place, &fault.text, kind)
             }
             NamelistEvent::Value(..) | NamelistEvent::Ignored(..) => return None,

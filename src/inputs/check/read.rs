@@ -6,8 +6,8 @@ use super::checker::{Checker, GROUP_BITS, Go};
 use super::facts::{Catches, DataFault, FactKind};
 use crate::code::variable_of;
 use crate::data::{
-    DataPosition, Fails, Fault, FaultKind, Field, FormatSpecification, FormatSteps, GroupEnd, GroupRead,
-    NamelistElement, NamelistEvent, NamelistVariable, Scanned, read_group,
+    DataPosition, Fails, Fault, Field, FormatSpecification, FormatSteps, GroupEnd, GroupRead, NamelistElement,
+    NamelistEvent, NamelistVariable, Scanned, read_group,
 };
 use crate::evaluate::{Cell, ReadOrigin, trip_count};
 use crate::expression::{DataExpression, DataType, DataVariableId, Value, text};
@@ -58,26 +58,13 @@ impl<'p> Checker<'p, '_> {
         let wanted = self.wanted(read);
         let Some((data, file)) = &mut self.files[read.file] else { return Go::Abort };
         let (data, place) = (*data, file.cursor.place());
-        let failure = match &read.end {
-            Some(Caught::Steps(steps) | Caught::Perhaps(steps)) => {
-                file.is_ended = true;
-                return self.steps(steps);
-            }
-            Some(Caught::Fails(failure)) => Some(failure.clone()),
-            None => Some(FailurePoint { at: read.at, message: String::new() }),
-        };
+        if let Some(Caught::Steps(steps) | Caught::Perhaps(steps)) = &read.end {
+            file.is_ended = true;
+            return self.steps(steps);
+        }
         file.is_lost = true;
-        let kind = FactKind::EndsEarly(wanted);
-        self.add(DataFault {
-            data,
-            place,
-            found: String::new(),
-            kind,
-            read: read.at,
-            failure,
-            catches: Catches::Not,
-            is_approximate: false,
-        });
+        let fault = DataFault::new(read.at, data, place, String::new(), FactKind::EndsEarly(wanted));
+        self.add(fault.handled_by(read.end.as_ref()));
         Go::Abort
     }
 
@@ -236,26 +223,11 @@ impl<'p> Checker<'p, '_> {
             let name = variable.map_or(String::new(), |it| self.plan.variables[it.index()].name.clone());
             let kind = FactKind::Overflows(name, Some(of), false);
             let found = value.as_ref().map_or(String::new(), ToString::to_string);
-            self.add(DataFault {
-                data,
-                place,
-                found,
-                kind,
-                read: read.at,
-                failure: None,
-                catches: Catches::Not,
-                is_approximate: false,
-            });
+            self.add(DataFault::new(read.at, data, place, found, kind));
         }
         let origin = ReadOrigin { order: self.order, file: data as u32, place };
-        match (variable, number) {
-            (Some(variable), Some(number)) => {
-                if let Some(cell) = self.cells.cell_mut(variable, number) {
-                    *cell = Cell { value, origin: Some(origin), is_broken: false };
-                }
-            }
-            (Some(variable), None) => self.cells.forget(variable),
-            (None, _) => {}
+        if let Some(variable) = variable {
+            self.cells.set(variable, number, Cell { value, origin: Some(origin), is_broken: false });
         }
     }
 
@@ -270,38 +242,12 @@ impl<'p> Checker<'p, '_> {
     ) -> bool {
         let (variable, number, of) = target;
         let name = text(place, &self.plan.variables, true);
-        let failure = match &read.error {
-            None => Some(FailurePoint { at: read.at, message: String::new() }),
-            Some(Caught::Fails(failure)) => Some(failure.clone()),
-            Some(Caught::Steps(_) | Caught::Perhaps(_)) => None,
-        };
-        let catches = Catches::new(read.error.as_ref());
-        let is_caught = catches != Catches::Not;
-        let kind = match fault.kind {
-            FaultKind::Overflow => FactKind::Overflows(name, Some(of), true),
-            FaultKind::Malformed | FaultKind::Repeat | FaultKind::RepeatedType(_) => {
-                FactKind::NotAValue(name, Some(of))
-            }
-        };
+        let is_caught = Catches::new(read.error.as_ref()) != Catches::Not;
+        let kind = FactKind::of_value(&fault, name, of);
         self.order += 1;
-        self.add(DataFault {
-            data,
-            place: fault.place,
-            found: fault.text,
-            kind,
-            read: read.at,
-            failure,
-            catches,
-            is_approximate: false,
-        });
-        match (variable, number) {
-            (Some(variable), Some(number)) => {
-                if let Some(cell) = self.cells.cell_mut(variable, number) {
-                    *cell = Cell::default();
-                }
-            }
-            (Some(variable), None) => self.cells.forget(variable),
-            (None, _) => {}
+        self.add(DataFault::new(read.at, data, fault.place, fault.text, kind).handled_by(read.error.as_ref()));
+        if let Some(variable) = variable {
+            self.cells.set(variable, number, Cell::default());
         }
         let Some((_, file)) = &mut self.files[read.file] else { return is_caught };
         match (&read.form, is_caught) {
@@ -324,25 +270,10 @@ impl<'p> Checker<'p, '_> {
         let GroupRead { end, fails } = read_group(&mut file.cursor, group, &described, comma, meet);
         let handler = if fails == Some(Fails::End) { &read.end } else { &read.error };
         let is_caught = matches!(handler, Some(Caught::Steps(_) | Caught::Perhaps(_)));
-        let failure = match handler {
-            None => Some(FailurePoint { at: read.at, message: String::new() }),
-            Some(Caught::Fails(failure)) => Some(failure.clone()),
-            Some(Caught::Steps(_) | Caught::Perhaps(_)) => None,
-        };
         let base = self.order;
         for event in events {
             if let Some((place, found, kind)) = FactKind::of_event(&event, group, &described) {
-                let (failure, catches) = (failure.clone(), Catches::new(handler.as_ref()));
-                self.add(DataFault {
-                    data,
-                    place,
-                    found,
-                    kind,
-                    read: read.at,
-                    failure,
-                    catches,
-                    is_approximate: false,
-                });
+                self.add(DataFault::new(read.at, data, place, found, kind).handled_by(handler.as_ref()));
             }
             let NamelistEvent::Value(NamelistElement { variable: index, number, substring }, mut scanned) = event
             else {
@@ -350,10 +281,7 @@ impl<'p> Checker<'p, '_> {
             };
             let variable = variables[index].variable;
             if let Scanned::Bad(_) = scanned {
-                match number.and_then(|number| self.cells.cell_mut(variable, number)) {
-                    Some(cell) => *cell = Cell::default(),
-                    None => self.cells.forget(variable),
-                }
+                self.cells.set(variable, number, Cell::default());
                 continue;
             }
             let is_opaque = self.plan.variables[variable.index()].is_opaque;

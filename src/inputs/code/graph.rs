@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::{SmallVec, smallvec};
 
 use crate::expression::{DataExpression, DataType, DataVariable, DataVariableId};
@@ -418,4 +418,19 @@ pub(crate) fn in_order(nodes: &[CodeNode], entry: CodeNodeId) -> Vec<CodeNodeId>
     }
     order.reverse();
     order
+}
+
+/// Returns the allowed nodes from which one of the targets can be reached through allowed nodes.
+pub(crate) fn reaching(
+    predecessors: &[Vec<CodeNodeId>],
+    mut pending: Vec<CodeNodeId>,
+    is_allowed: &dyn Fn(CodeNodeId) -> bool,
+) -> FxHashSet<CodeNodeId> {
+    let mut found = FxHashSet::default();
+    while let Some(node) = pending.pop() {
+        if is_allowed(node) && found.insert(node) {
+            pending.extend(&predecessors[node]);
+        }
+    }
+    found
 }

@@ -9,6 +9,6 @@ pub use graph::FileCode;
 pub(super) use graph::{
     ActualArgument, CallKind, CodeLine, CodeNode, CodeNodeId, CodeVariable, DoLoop, GroupVariable, InputItem,
     Invocation, Module, NodeKind, Open, Owner, Positioning, Presence, ProcedureCode, ReadForm, ReadStatement,
-    UNKNOWN_GROUP, UsedGroup, in_order, successors,
+    UNKNOWN_GROUP, UsedGroup, in_order, reaching, successors,
 };
 pub(super) use renaming::{is_alike, renamed, renamed_by, renamed_item};

@@ -1,7 +1,7 @@
 //! Maps the variables of a procedure to those of the inlined program.
 
 use super::graph::InputItem;
-use crate::expression::{DataExpression, DataSubscript, DataType, DataVariable, DataVariableId};
+use crate::expression::{DataExpression, DataType, DataVariable, DataVariableId};
 
 /// Returns whether two declarations agree in type and rank, and put each array element at the same position in array
 /// element order.
@@ -34,11 +34,7 @@ pub(crate) fn renamed_by(
         DataExpression::Variable(it) => Some(DataExpression::Variable(variable(*it))),
         DataExpression::Element(it, parts) => Some(DataExpression::Element(variable(*it), each(parts))),
         DataExpression::Section(it, subscripts) => {
-            let part = |it: &Option<DataExpression>| it.as_ref().map(|it| renamed_by(it, variable));
-            let subscripts = subscripts.iter().map(|subscript| match subscript {
-                DataSubscript::Index(index) => DataSubscript::Index(renamed_by(index, variable)),
-                DataSubscript::Range(lower, upper, step) => DataSubscript::Range(part(lower), part(upper), part(step)),
-            });
+            let subscripts = subscripts.iter().map(|it| it.replaced(&|part| Some(renamed_by(part, variable))));
             Some(DataExpression::Section(variable(*it), subscripts.collect()))
         }
         _ => None,

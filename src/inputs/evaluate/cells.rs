@@ -104,6 +104,14 @@ impl Store {
         }
     }
 
+    /// Sets a scalar or an element. If the element's index is unknown, the whole variable becomes unknown.
+    pub(crate) fn set(&mut self, variable: DataVariableId, number: Option<usize>, value: Cell) {
+        let Some(number) = number else { return self.forget(variable) };
+        if let Some(cell) = self.cell_mut(variable, number) {
+            *cell = value;
+        }
+    }
+
     /// Makes the value of a variable unknown.
     pub(crate) fn forget(&mut self, variable: DataVariableId) {
         match self.storage.get_mut(variable.index()) {

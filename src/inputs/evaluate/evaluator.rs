@@ -43,24 +43,13 @@ impl<'c> DataEvaluator<'c> {
     where
         'c: 'b,
     {
-        DataEvaluator {
-            variables: self.variables,
-            cells: self.cells,
-            counts_broken: self.counts_broken,
-            bound: Some(bound),
-        }
+        DataEvaluator { bound: Some(bound), ..*self }
     }
 
     /// Returns the current value of a variable, if it is the counter of an enclosing `DataExpression::All` condition.
     fn bound_value(&self, variable: DataVariableId) -> Option<i64> {
-        let mut bound = self.bound;
-        while let Some(one) = bound {
-            if one.variable == variable {
-                return Some(one.value);
-            }
-            bound = one.outer;
-        }
-        None
+        let mut counters = std::iter::successors(self.bound, |counter| counter.outer);
+        counters.find(|counter| counter.variable == variable).map(|counter| counter.value)
     }
 
     /// Evaluates a condition, if its value is known.
@@ -165,41 +154,23 @@ impl<'c> DataEvaluator<'c> {
     }
 
     fn section(&self, of: &[[Option<i64>; 2]], subscripts: &[DataSubscript]) -> Option<Vec<usize>> {
-        let mut indices: Vec<Vec<i128>> = vec![Vec::new()];
         if of.len() != subscripts.len() {
             return None;
         }
         let mut ranges = Vec::new();
         for (subscript, bounds) in subscripts.iter().zip(of) {
             ranges.push(match subscript {
-                DataSubscript::Index(index) => vec![self.integer(index)?],
+                DataSubscript::Index(index) => self.integer(index).map(|index| [index, index, 1])?,
                 DataSubscript::Range(lower, upper, step) => {
                     let bound = |given: &Option<DataExpression>, declared: Option<i64>| match given {
                         Some(given) => self.integer(given),
                         None => declared.map(i128::from),
                     };
-                    let (lower, upper) = (bound(lower, bounds[0])?, bound(upper, bounds[1])?);
-                    let step = step.as_ref().map_or(Some(1), |step| self.integer(step))?;
-                    let count =
-                        trip_count(lower, upper, step).filter(|&count| !limits::exceeds!(count, MAX_ELEMENTS))?;
-                    (0..count).map(|round| lower + round * step).collect()
+                    [bound(lower, bounds[0])?, bound(upper, bounds[1])?, bound(step, Some(1))?]
                 }
             });
         }
-        // The first subscript varies fastest.
-        for range in ranges.iter().rev() {
-            if limits::exceeds!((indices.len() as i128).checked_mul(range.len() as i128)?, MAX_ELEMENTS) {
-                return None;
-            }
-            let mut longer = Vec::with_capacity(indices.len() * range.len());
-            for after in &indices {
-                for &index in range {
-                    longer.push([&[index], after.as_slice()].concat());
-                }
-            }
-            indices = longer;
-        }
-        indices.iter().map(|index| element_number(of, index)).collect()
+        section_numbers(of, &ranges, MAX_ELEMENTS)
     }
 
     /// Evaluates an expression of any rank.
@@ -343,6 +314,22 @@ impl<'c> DataEvaluator<'c> {
         expression.each_part(&mut |part| last = last.max(self.last_origin(part)));
         last
     }
+}
+
+/// Returns the indices in array element order of a section, given the first value, last value and step of each
+/// subscript. Returns `None` if the section is out of bounds or has more than `limit` elements.
+pub(crate) fn section_numbers(bounds: &[[Option<i64>; 2]], ranges: &[[i128; 3]], limit: i128) -> Option<Vec<usize>> {
+    let mut indices: Vec<Vec<i128>> = vec![Vec::new()];
+    for &[first, last, step] in ranges {
+        let count = trip_count(first, last, step)?;
+        if count.checked_mul(indices.len().max(1) as i128)? > limit {
+            return None;
+        }
+        // The first subscript varies fastest.
+        let extended = |index: i128| indices.iter().map(move |inner| [inner.as_slice(), &[index]].concat());
+        indices = (0..count).flat_map(|round| extended(first + round * step)).collect();
+    }
+    indices.iter().map(|index| element_number(bounds, index)).collect()
 }
 
 /// Returns the trip count of a loop.

@@ -7,7 +7,7 @@ mod functions;
 mod internal;
 
 pub(super) use arithmetic::{Data, both, each, negative, operation};
-pub(super) use cells::{Cell, ReadOrigin, Store, element_number};
-pub(super) use evaluator::{DataEvaluator, trip_count};
+pub(super) use cells::{Cell, ReadOrigin, Store};
+pub(super) use evaluator::{DataEvaluator, section_numbers, trip_count};
 pub(super) use functions::{assigned_value, call as call_intrinsic, substring};
 pub(super) use internal::{END_OF_FILE, READ_ERROR, scan_text};

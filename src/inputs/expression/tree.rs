@@ -492,7 +492,8 @@ impl DataSubscript {
         }
     }
 
-    fn replaced(&self, replace: &impl Fn(&DataExpression) -> Option<DataExpression>) -> DataSubscript {
+    /// Rewrites the expressions in the subscript, as [`DataExpression::replaced`] does.
+    pub(crate) fn replaced(&self, replace: &impl Fn(&DataExpression) -> Option<DataExpression>) -> DataSubscript {
         let each = |part: &Option<DataExpression>| part.as_ref().map(|part| part.replaced(replace));
         match self {
             DataSubscript::Index(index) => DataSubscript::Index(index.replaced(replace)),

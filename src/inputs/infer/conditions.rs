@@ -18,7 +18,7 @@ use fixedbitset::FixedBitSet;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::code::{
-    CodeLine, CodeNodeId, DoLoop, NodeKind, ReadStatement, changed_variables, defined_variables, successors,
+    CodeLine, CodeNodeId, DoLoop, NodeKind, ReadStatement, changed_variables, defined_variables, reaching, successors,
     variable_of,
 };
 use crate::evaluate::{DataEvaluator, Store};
@@ -120,14 +120,7 @@ impl<'p> Flow<'p> {
 
     /// Returns the nodes from which `targets` can be reached without passing `without`.
     pub(crate) fn reaching(&self, targets: &[CodeNodeId], without: Option<CodeNodeId>) -> FxHashSet<CodeNodeId> {
-        let mut found = FxHashSet::default();
-        let mut pending = targets.to_vec();
-        while let Some(node) = pending.pop() {
-            if Some(node) != without && found.insert(node) {
-                pending.extend(&self.predecessors[node]);
-            }
-        }
-        found
+        reaching(&self.predecessors, targets.to_vec(), &|node| Some(node) != without)
     }
 
     /// Returns the nodes whose preconditions depend on the precondition of `node`. These are the predecessors of `node`

@@ -6,7 +6,7 @@ use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::linked::{LinkedProgram, ProcedureNumber};
-use crate::code::{CodeNode, CodeNodeId, NodeKind, in_order, successors};
+use crate::code::{CodeNode, CodeNodeId, NodeKind, in_order, reaching, successors};
 
 /// The maximum length of a chain of calls that is searched for a procedure that always fails.
 const MAX_DEPTH: usize = 16;
@@ -125,19 +125,4 @@ fn loops(
         loops.insert(head, LoopBody { nodes, members, exits, has_loops });
     }
     loops
-}
-
-/// Returns the allowed nodes from which one of the targets can be reached through allowed nodes.
-fn reaching(
-    predecessors: &[Vec<CodeNodeId>],
-    mut pending: Vec<CodeNodeId>,
-    is_allowed: &dyn Fn(CodeNodeId) -> bool,
-) -> FxHashSet<CodeNodeId> {
-    let mut found = FxHashSet::default();
-    while let Some(node) = pending.pop() {
-        if is_allowed(node) && found.insert(node) {
-            pending.extend(&predecessors[node]);
-        }
-    }
-    found
 }

@@ -2,7 +2,7 @@
 
 use super::graph::{ValueGraph, ValueOperation};
 use crate::evaluate::{
-    Data, assigned_value, both, call_intrinsic, each, element_number, negative, operation, substring, trip_count,
+    Data, assigned_value, both, call_intrinsic, each, negative, operation, section_numbers, substring,
 };
 use crate::expression::Value;
 
@@ -123,7 +123,7 @@ pub(crate) fn bound_pairs(bounds: &Data) -> Vec<[Option<i64>; 2]> {
 fn positions(bounds: &Data, ranges: u16, mut subscripts: &[&Data]) -> Option<Vec<usize>> {
     let bounds = bound_pairs(bounds);
     let is_whole = subscripts.is_empty();
-    let mut indices: Vec<Vec<i128>> = vec![Vec::new()];
+    let mut triplets = Vec::new();
     for (dimension, [lower, upper]) in bounds.iter().enumerate() {
         let given = |operand: &Data, default: Option<i64>| {
             if is_omitted(operand) { default.map(i128::from) } else { integer(operand) }
@@ -140,14 +140,8 @@ fn positions(bounds: &Data, ranges: u16, mut subscripts: &[&Data]) -> Option<Vec
             }
             [] => return None,
         };
-        let count = trip_count(first, last, step)?;
-        if usize::try_from(count).ok()?.checked_mul(indices.len().max(1))? > MAX_ELEMENTS {
-            return None;
-        }
-        // The first subscript varies fastest.
-        let extended = |index: i128| indices.iter().map(move |inner| [inner.as_slice(), &[index]].concat());
-        indices = (0..count).flat_map(|round| extended(first + round * step)).collect();
+        triplets.push([first, last, step]);
     }
-    let position = |index: &Vec<i128>| element_number(&bounds, index).filter(|&position| position < MAX_ELEMENTS);
-    indices.iter().map(position).collect::<Option<_>>().filter(|_| !bounds.is_empty())
+    let positions = section_numbers(&bounds, &triplets, MAX_ELEMENTS as i128)?;
+    (!bounds.is_empty() && positions.iter().all(|&position| position < MAX_ELEMENTS)).then_some(positions)
 }
