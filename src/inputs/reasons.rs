@@ -11,6 +11,7 @@ camfort_diagnostics::reasons! {
         InsideString => Warning: "This text may be part of the earlier string that has no closing quote",
         OtherReading => Warning: "The READ succeeds with another declaration of the group, or another decimal symbol",
         SwitchedOff => Warning: "The other values in this file keep the program from reading this group",
+        UnsetSwitch => Warning: "Whether this group is read depends on a variable that this file does not set",
 
         // The READ succeeds, but the values are not those in the file.
         SilentOverflow => Warning: "The READ succeeds, but the variable does not get the value that is written here",

@@ -96,7 +96,7 @@ pub(super) static UNKNOWN_NAMELIST_VARIABLE: Rule = Rule {
     explanation: "\
 **What it does.** Reports a name in a namelist group that is not a variable of the group, or not a component of its
 variable. The finding names the group to which the variable belongs, or else suggests the most similar name. Like any
-fault in a group, it is a warning if the other values in the file keep the program from reading the group.
+fault in a group, it is a warning if the other values in the file may keep the program from reading the group.
 
 **Why it matters.** The READ statement fails, often after the job has waited in a queue.",
     bad_example: Example::Sketch("$ camfort-rs inputs --check run.nml model.f90   # &run stesp = 100 /\n"),

@@ -346,6 +346,8 @@ pub struct Invocation {
     pub arguments: Vec<ActualArgument>,
     /// Whether each argument is present, by position. The second field applies to all arguments beyond that list.
     pub presence: (Vec<Presence>, Presence),
+    /// The keywords of the arguments.
+    pub keywords: Vec<String>,
     /// The variables that the call may change if it is not inlined.
     pub changes: Vec<DataVariableId>,
     /// The variables in `changes` that the call does not pass whole, such as `a` in `call f(a(i))`.

@@ -54,7 +54,8 @@ impl<'t> Lower<'t> {
         if items.iter().any(|item| matches!(item.value, ArgumentValue::AlternateReturn(_))) {
             return self.add(site, NodeKind::Lost);
         }
-        let texts: Vec<String> = items.iter().filter_map(|item| self.message_text(item.expression()?)).collect();
+        let passed = items.iter().filter(|item| item.keyword.is_none_or(|keyword| self.text(keyword.name) != "file"));
+        let texts: Vec<String> = passed.filter_map(|item| self.message_text(item.expression()?)).collect();
         let message = texts.join(": ");
         let fatal = self.failures.fatal.iter().find(|fatal| fatal.name == call.name);
         let only_if = match fatal.map(|fatal| &fatal.only_if) {
@@ -150,6 +151,8 @@ impl<'t> Lower<'t> {
             _ => None,
         };
         let is_doubtful = call.symbol.is_some_and(|symbol| self.resolved().symbol(symbol).is_doubtful);
+        let keywords =
+            call.reference.iter().flat_map(|reference| reference.arguments()).filter_map(|item| item.keyword);
         let invocation = Invocation {
             result,
             file,
@@ -158,6 +161,7 @@ impl<'t> Lower<'t> {
             written: if call.form == CallForm::Direct { call.name.to_owned() } else { String::new() },
             arguments,
             presence,
+            keywords: keywords.map(|keyword| self.text(keyword.name).to_owned()).collect(),
             changes: Vec::new(),
             parts: Vec::new(),
             message: message.to_owned(),

@@ -82,6 +82,7 @@ impl<'t> Lower<'t> {
             written: String::new(),
             arguments: Vec::new(),
             presence: (Vec::new(), Presence::Unknown),
+            keywords: Vec::new(),
             changes: Vec::new(),
             parts: Vec::new(),
             result: None,

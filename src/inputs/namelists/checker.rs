@@ -134,9 +134,9 @@ fn check_groups(
             }
             let mut reading = common_faults(readings);
             add_ending_fault(messages, written, &mut reading);
-            if context.is_some_and(|context| !context.may_be_read) {
+            if let Some(doubt) = context.and_then(|context| context.doubt) {
                 let errors = reading.faults.iter_mut().filter(|(_, finding)| finding.severity == Severity::Error);
-                errors.for_each(|(_, finding)| finding.lower(InputReason::SwitchedOff));
+                errors.for_each(|(_, finding)| finding.lower(doubt));
             } else if reading.faults.is_empty() {
                 check.findings.extend(undefined_variables(messages, outline, written, candidates));
             }

@@ -203,18 +203,27 @@ impl<'a> FileEvaluation<'a> {
         Some(if variable.is_array { Data::Array(elements) } else { Data::Scalar(elements.pop().flatten()) })
     }
 
-    /// Returns whether the file's values keep the program from executing a READ.
-    pub(super) fn is_switched_off(&mut self, read: &ExecutedRead) -> bool {
+    /// Returns the reason why the program may not execute a READ with the file's values, if there is one.
+    pub(super) fn doubt_about(&mut self, read: &ExecutedRead) -> Option<InputReason> {
         let path = &read.path[..read.loop_entry.unwrap_or(read.path.len())];
         if self.all(path) != Some(false) {
-            return false;
+            let assumed: Vec<_> = path.iter().copied().filter(|test| self.assumed.contains_key(test)).collect();
+            let switches = self.program.graph.dependencies(&assumed);
+            return switches.into_iter().any(|switch| self.is_unset(switch)).then_some(InputReason::UnsetSwitch);
         }
         // The assumption that another group is read must not be the cause.
         let sources = std::mem::replace(&mut self.sources, vec![GroupSource::Unseen; self.program.reads.len()]);
         let known = std::mem::take(&mut self.known);
         let depends_on_file = self.all(path).is_none();
         (self.sources, self.known) = (sources, known);
-        depends_on_file
+        depends_on_file.then_some(InputReason::SwitchedOff)
+    }
+
+    /// Returns whether a value is that of a namelist variable which has no known default, and which its group omits.
+    fn is_unset(&self, value: SymbolicValue) -> bool {
+        let Some((ValueOperation::Input(input), [default])) = self.program.graph.parts(value) else { return false };
+        default.is_unknown()
+            && self.given(input).is_some_and(|(group, values)| group.is_complete && values.count() == 0)
     }
 
     /// Evaluates the bounds of an allocation. Returns `None` if a bound is unknown or the array is empty.

@@ -6,14 +6,15 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::check::FileEvaluation;
 use super::conditions::StartupConditions;
 use crate::data::GivenGroup;
+use crate::reasons::InputReason;
 
 /// The facts that hold at all the READs of a group that symbolic execution reached.
 #[derive(Debug, Default)]
 pub(crate) struct ReadContext<'a> {
     /// The READ statements, as `file:line`.
     pub places: FxHashSet<&'a str>,
-    /// Whether one of the READs may be executed with the file's values.
-    pub may_be_read: bool,
+    /// The reason why the group may not be read with the file's values.
+    pub doubt: Option<InputReason>,
     /// The allocated bounds of each variable, if they are known and the same at every READ that may be executed.
     pub bounds: FxHashMap<&'a str, Option<Vec<(i64, i64)>>>,
 }
@@ -26,12 +27,13 @@ impl StartupConditions {
             let mut evaluation = FileEvaluation::new(program, groups, false);
             for inputs in program.inputs.chunk_by(|one, next| one.read == next.read) {
                 let read = &program.reads[inputs[0].read as usize];
-                let context = contexts.entry(&read.group).or_default();
+                let doubt = evaluation.doubt_about(read);
+                let context = contexts.entry(&read.group).or_insert(ReadContext { doubt, ..ReadContext::default() });
                 context.places.insert(&read.place);
-                if evaluation.is_switched_off(read) {
+                if matches!(doubt, Some(InputReason::SwitchedOff)) {
                     continue;
                 }
-                context.may_be_read = true;
+                context.doubt = context.doubt.and(doubt);
                 for input in inputs.iter().filter(|input| input.is_array) {
                     let bounds = input.allocation.and_then(|allocation| evaluation.bounds(allocation));
                     let known = context.bounds.entry(&input.name).or_insert_with(|| bounds.clone());

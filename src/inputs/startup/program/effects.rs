@@ -8,7 +8,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::linked::{LinkedProgram, ProcedureNumber};
 use super::storage::{SlotNumber, SlotTable};
 use crate::code::{
-    ActualArgument, CallKind, CodeNodeId, Invocation, NodeKind, Owner, UNKNOWN_GROUP, changed_variables, variable_of,
+    ActualArgument, CallKind, CodeNodeId, Invocation, NodeKind, Owner, Presence, UNKNOWN_GROUP, changed_variables,
+    variable_of,
 };
 use crate::expression::DataVariableId;
 
@@ -64,7 +65,7 @@ impl<'p, 'f> EffectTable<'p, 'f> {
             return [changed, call.changes.clone()].concat();
         };
         let is_changed = |position: usize| effects.iter().any(|it| it.arguments.contains(&position));
-        let has_positions = !call.arguments.is_empty() && call.arguments.len() == call.presence.0.len();
+        let has_positions = !call.arguments.is_empty() && call.presence.1 == Presence::Absent;
         if !has_positions && effects.iter().any(|it| !it.arguments.is_empty()) {
             changed.extend(&call.changes);
         }

@@ -73,14 +73,24 @@ impl<'f> LinkedProgram<'f> {
             program.first.push(program.procedures.len());
             program.procedures.extend(file.code.procedures.iter().map(|procedure| (index, procedure)));
         }
+        let mut namesakes: FxHashMap<&str, Vec<LinkedCallee>> = FxHashMap::default();
+        for (procedure, &(_, code)) in program.procedures.iter().enumerate().filter(|(_, it)| it.1.module.is_some()) {
+            namesakes.entry(&code.name).or_default().push(LinkedCallee { procedure, is_entry: false });
+        }
+        // A USE of a module that has several versions leaves its procedures undeclared. A call may invoke any version.
+        let module = |callee: &LinkedCallee| &program.code(callee.procedure).module;
+        namesakes.retain(|_, all| all.len() > 1 && all.iter().all(|callee| module(callee) == module(&all[0])));
         for number in 0..program.procedures.len() {
             let (file, code) = program.procedures[number];
             for (node, kind) in code.nodes.iter().map(|node| &node.kind).enumerate() {
                 if let NodeKind::Call(call) = kind
                     && call.kind != CallKind::Passed
-                    && !call.name.is_empty()
                 {
-                    let callees = program.resolve(&files[file], call);
+                    let mut callees =
+                        if call.name.is_empty() { Vec::new() } else { program.resolve(&files[file], call) };
+                    if callees.is_empty() {
+                        callees.extend(namesakes.get(call.written.as_str()).into_iter().flatten());
+                    }
                     program.callees.insert((number, node), callees);
                 }
             }

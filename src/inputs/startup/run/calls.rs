@@ -1,10 +1,9 @@
 //! Executes calls. A callee that is too expensive, ambiguous or recursive is replaced by its side effects.
 
-use camfort_semantics::procedures::is_error_message;
 use camfort_source::limits;
 
 use super::machine::{CallFrame, ExecutionTrace, Machine};
-use super::paths::{LiteralRole, MergeContext, PathState};
+use super::paths::{MergeContext, PathState};
 use crate::code::{ActualArgument, CodeLine, CodeNodeId, Invocation, Owner, Presence, variable_of};
 use crate::expression::{DataExpression, DataVariableId};
 use crate::startup::conditions::Consequence;
@@ -18,8 +17,6 @@ const MAX_DEPTH: usize = 32;
 const MAX_SPENT: usize = 20_000;
 /// Procedures that read no namelist group are executed only within this number of steps after a namelist READ.
 const MAX_DISTANCE: usize = 600_000;
-/// Parts of names that suggest that a procedure stops the program.
-const HANDLER_WORDS: [&str; 3] = ["abort", "endrun", "fatal"];
 
 /// An actual argument that is not a whole variable, and is therefore copied to its dummy argument.
 struct CopiedArgument<'f> {
@@ -51,7 +48,12 @@ impl<'f> Machine<'_, 'f> {
     /// Executes a call. Returns the state after it, unless the callee always fails.
     pub(super) fn call(&mut self, mut state: PathState, node: CodeNodeId, call: &'f Invocation) -> Option<PathState> {
         let (caller, site) = (self.frame().procedure, self.frame().code.nodes[node].site);
-        let copied = self.copied_arguments(&state, call, site);
+        for argument in &call.arguments {
+            // An element after the last may be passed as an empty array.
+            if let ActualArgument::Value(section @ DataExpression::Section(..)) = argument {
+                self.check_references(&state, section, site);
+            }
+        }
         let only =
             self.program.only_callee(caller, node).filter(|&it| !self.flows.flow(self.program, it).is_placeholder);
         let Some(callee) = only.filter(|&callee| self.is_affordable(callee)) else {
@@ -59,15 +61,26 @@ impl<'f> Machine<'_, 'f> {
                 self.fail(&state, SymbolicValue::TRUE, (site, &call.message), Consequence::Stop);
                 return None;
             }
-            if self.program.callees(caller, node).is_empty() {
-                self.note_missing_handler(&state, call);
+            if self.all_handlers_fail(&state, node, call) {
+                return None;
             }
             self.skip_nodes(&mut state, &[node]);
             return Some(state);
         };
+        self.run_callee(state, (node, call), callee)
+    }
+
+    /// Executes the body of a callee. Returns the caller's state afterwards, unless no path returns.
+    pub(super) fn run_callee(
+        &mut self,
+        mut state: PathState,
+        (node, call): (CodeNodeId, &'f Invocation),
+        callee: ProcedureNumber,
+    ) -> Option<PathState> {
+        let (site, copied) = (self.frame().code.nodes[node].site, self.copied_arguments(&state, call));
         let (start, dummies) = (self.trace.steps, self.program.code(callee).dummies);
         let aliases = (0..dummies).map(|position| self.alias(call.arguments.get(position)?)).collect();
-        let presence = (0..dummies).map(|position| self.presence(call, position)).collect();
+        let presence = (0..dummies).map(|position| self.presence(call, callee, position)).collect();
         self.enter(callee, aliases, presence, (site, &call.message));
         let slots: Vec<Option<SlotNumber>> = copied.iter().map(|argument| self.copy_in(&mut state, argument)).collect();
         let mut state = self.run_from(self.frame().code.entry, state);
@@ -84,24 +97,8 @@ impl<'f> Machine<'_, 'f> {
         Some(state)
     }
 
-    /// Records a callee without source if a namelist variable decides the call, and its name or message suggests a
-    /// failure. Only the user can tell whether it stops the program.
-    fn note_missing_handler(&mut self, state: &PathState, call: &Invocation) {
-        let is_decided = state
-            .path
-            .last()
-            .or(self.outer.last())
-            .is_some_and(|test| test.role == LiteralRole::Test && self.trace.builder.has_input(test.condition));
-        let name = &call.written;
-        if is_decided
-            && !name.is_empty()
-            && (HANDLER_WORDS.iter().any(|word| name.contains(word)) || is_error_message(&call.message))
-        {
-            self.trace.missing_handlers.insert(name.clone());
-        }
-    }
-
-    fn is_affordable(&self, callee: ProcedureNumber) -> bool {
+    /// Returns whether the limits allow a callee to be executed.
+    pub(super) fn is_affordable(&self, callee: ProcedureNumber) -> bool {
         if limits::reached!(MAX_DEPTH, self.frames.len() >= MAX_DEPTH)
             || self.frames.iter().any(|it| it.procedure == callee)
         {
@@ -122,23 +119,25 @@ impl<'f> Machine<'_, 'f> {
         Some(self.key(owner, path))
     }
 
-    fn presence(&self, call: &Invocation, position: usize) -> Option<bool> {
+    fn presence(&self, call: &Invocation, callee: ProcedureNumber, position: usize) -> Option<bool> {
         match call.presence.0.get(position).unwrap_or(&call.presence.1) {
             Presence::Given => Some(true),
             Presence::Absent => Some(false),
             Presence::As(position) => self.frame().presence.get(*position).copied().flatten(),
+            // Without the callee's interface, keyword arguments have no positions.
+            Presence::Unknown if position >= call.arguments.len() && !call.keywords.is_empty() => {
+                let mut variables = self.program.code(callee).variables.iter();
+                let dummy = variables.find(|it| it.owner == Owner::Dummy(position) && it.path.is_empty())?;
+                (!call.keywords.contains(&dummy.variable.name)).then_some(false)
+            }
             Presence::Unknown => None,
         }
     }
 
-    fn copied_arguments(&mut self, state: &PathState, call: &'f Invocation, site: CodeLine) -> Vec<CopiedArgument<'f>> {
+    fn copied_arguments(&mut self, state: &PathState, call: &'f Invocation) -> Vec<CopiedArgument<'f>> {
         let mut copied = Vec::new();
         for (position, argument) in call.arguments.iter().enumerate() {
             let ActualArgument::Value(expression) = argument else { continue };
-            // An element after the last may be passed as an empty array.
-            if matches!(expression, DataExpression::Section(..)) {
-                self.check_references(state, expression, site);
-            }
             copied.push(CopiedArgument { position, expression, value: self.value(state, expression) });
         }
         copied

@@ -10,7 +10,7 @@ use camfort_source::limits;
 
 use super::machine::Machine;
 use super::paths::{LiteralRole, LivePaths, MergeContext, PathState};
-use crate::code::{CodeNode, CodeNodeId, NodeKind, Positioning, successors};
+use crate::code::{CodeNodeId, NodeKind, Positioning, successors};
 use crate::expression::DataExpression;
 use crate::startup::conditions::Consequence;
 use crate::startup::values::SymbolicValue;
@@ -93,8 +93,8 @@ impl<'f> Machine<'_, 'f> {
     /// condition.
     pub(super) fn step(&mut self, node: CodeNodeId, state: PathState) -> Vec<(CodeNodeId, PathState)> {
         let (procedure, own) = (self.frame().procedure, &self.frame().code.nodes[node]);
-        if self.reports_error(own, &state) {
-            self.fail(&state, SymbolicValue::TRUE, (own.site, self.frame().call.1), Consequence::Stop);
+        if let Some(message) = self.handler_failure(own, &state) {
+            self.fail(&state, SymbolicValue::TRUE, (own.site, message), Consequence::Stop);
             return Vec::new();
         }
         let has_effect =
@@ -108,16 +108,6 @@ impl<'f> Machine<'_, 'f> {
         let mut next = compiled.map_or(Vec::new(), |state| self.execute(node, state));
         next.extend(successors(&own.kind).first().copied().zip(skipped));
         next
-    }
-
-    /// Returns whether a node ends the program in a procedure that was passed an error message. Even a plain STOP is a
-    /// failure there. If the caller has made the test, an `#if` around the node only chooses the way to stop.
-    fn reports_error(&self, node: &CodeNode, state: &PathState) -> bool {
-        if !matches!(node.kind, NodeKind::Stop | NodeKind::Fail(_)) || !is_error_message(self.frame().call.1) {
-            return false;
-        }
-        self.input_test(state).is_none_or(|test| test.depth < self.frames.len())
-            || node.kind == NodeKind::Stop && self.program.branches(self.frame().procedure, node.site).next().is_none()
     }
 
     fn execute(&mut self, node: CodeNodeId, mut state: PathState) -> Vec<(CodeNodeId, PathState)> {
@@ -172,8 +162,11 @@ impl<'f> Machine<'_, 'f> {
         for side in [true, false] {
             let Some(message) = code.messages.get(&(node, side)) else { continue };
             let mut holds = if side { condition } else { self.builder().not(condition) };
-            // A message under `if (rank == 0)` belongs to the enclosing test, unless that test has its own.
-            if let Some(test) = state.path.last().filter(|_| holds == SymbolicValue::TRUE)
+            // An error message under `if (rank == 0)` belongs to the enclosing test, unless that test has its own.
+            if let Some(test) = state.path.last()
+                && holds != SymbolicValue::FALSE
+                && !self.trace.builder.has_input(holds)
+                && is_error_message(message)
                 && self.trace.messages.last().is_none_or(|(last, _)| *last != test.condition)
             {
                 holds = test.condition;

@@ -231,11 +231,6 @@ impl<'p, 'f> Machine<'p, 'f> {
         self.outer.iter().chain(&state.path).map(|test| test.condition).collect()
     }
 
-    /// Returns the innermost test on a path that depends on a namelist variable.
-    pub(super) fn input_test<'s>(&'s self, state: &'s PathState) -> Option<&'s PathLiteral> {
-        self.outer.iter().chain(&state.path).rfind(|test| self.trace.builder.has_input(test.condition))
-    }
-
     /// Records that no later failure is certain if this path is taken. This has no effect before the first namelist
     /// READ, because the check assumes that the program reads the file.
     pub(super) fn add_doubt(&mut self, state: &PathState) {

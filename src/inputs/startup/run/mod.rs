@@ -8,6 +8,7 @@ mod bounds;
 mod calls;
 mod control;
 mod expressions;
+mod handlers;
 mod loops;
 mod machine;
 mod paths;

@@ -107,7 +107,7 @@ impl ValueGraph {
     }
 
     /// Returns the nodes of the given values and all nodes on which they depend. Each node comes after its operands.
-    fn dependencies(&self, values: &[SymbolicValue]) -> Vec<SymbolicValue> {
+    pub(crate) fn dependencies(&self, values: &[SymbolicValue]) -> Vec<SymbolicValue> {
         let (mut found, mut pending) = (FxHashSet::default(), values.to_vec());
         while let Some(value) = pending.pop() {
             if let Some(node) = self.node(value).filter(|_| found.insert(value.0)) {
