@@ -125,6 +125,15 @@ fn a_cached_check_follows_edits_of_the_data_and_of_the_sources() {
 }
 
 #[test]
+fn success_is_not_claimed_if_no_condition_was_checked() {
+    for (test, is_claimed) in [("", false), ("if (n < 1) stop 1", true), ("if (n < 1) call fatal(n)", false)] {
+        let source = format!("namelist /g/ n\nread (*, g)\n{test}\nend\n");
+        let ran = Folder::with(&[("s.f90", &source), ("run.nml", "&g n = 1 /\n")]).run(&["inputs", "--check=run.nml"]);
+        assert_eq!((ran.status, ran.notes.contains("no problems")), (0, is_claimed), "{}", ran.notes);
+    }
+}
+
+#[test]
 fn missing_declarations_cause_no_findings_and_are_mentioned() {
     let source = reader("s", "use missing, only: p, h, ik\ninteger(ik) :: n\nnamelist /g/ p, n")
         .replace("read (", "read (text, nml=h)\nread (");

@@ -16,6 +16,14 @@ pub(crate) enum Data {
     Array(Vec<Option<Value>>),
 }
 
+/// Returns the elements of an array, or a scalar as one element.
+pub(crate) fn elements(data: &Data) -> &[Option<Value>] {
+    match data {
+        Data::Scalar(value) => std::slice::from_ref(value),
+        Data::Array(elements) => elements,
+    }
+}
+
 /// Applies a function to a scalar, or to each element of an array.
 pub(crate) fn each(data: Data, function: &impl Fn(&Value) -> Option<Value>) -> Data {
     match data {

@@ -137,7 +137,7 @@ pub(crate) fn element_number(bounds: &[[Option<i64>; 2]], subscripts: &[i128]) -
         number = number.checked_add(offset.checked_mul(stride)?)?;
         // The extent of the last dimension does not count.
         stride = match bounds[1] {
-            Some(upper) => stride.checked_mul(usize::try_from(upper - bounds[0]? + 1).ok()?)?,
+            Some(upper) => stride.checked_mul(usize::try_from(i128::from(upper) - lower + 1).ok()?)?,
             None => 0,
         };
     }

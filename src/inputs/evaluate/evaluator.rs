@@ -7,7 +7,7 @@
 use camfort_source::limits;
 use smallvec::SmallVec;
 
-use super::arithmetic::{Data, both, each, negative, operation};
+use super::arithmetic::{Data, both, each, elements, negative, operation};
 use super::cells::{ReadOrigin, Store, element_number};
 use super::functions::{self, substring};
 use super::internal::read_from_text;
@@ -218,14 +218,7 @@ impl<'c> DataEvaluator<'c> {
                 functions::call(name, arguments.iter().map(|argument| self.data(argument)).collect())
             }
             DataExpression::Array(parts) => {
-                let mut elements = Vec::new();
-                for part in parts {
-                    match self.data(part) {
-                        Data::Scalar(value) => elements.push(value),
-                        Data::Array(more) => elements.extend(more),
-                    }
-                }
-                Data::Array(elements)
+                Data::Array(parts.iter().flat_map(|part| elements(&self.data(part)).to_vec()).collect())
             }
             DataExpression::FromText(read) => each(self.data(&read.text), &|text| read_from_text(read, text)),
             DataExpression::Unknown => Data::Scalar(None),

@@ -21,10 +21,8 @@ pub(crate) fn call(name: &str, arguments: Vec<Data>) -> Data {
             let first = arguments.next().unwrap_or(Data::Scalar(None));
             arguments.fold(first, |one, other| both(one, other, &|one, other| extreme(one, other, name == "max")))
         }
-        ("mod" | "modulo" | "sign" | "index" | "scan" | "verify", [_, _]) => {
-            let mut arguments = arguments.into_iter();
-            let (Some(one), Some(other)) = (arguments.next(), arguments.next()) else { return Data::Scalar(None) };
-            both(one, other, &|one, other| binary(name, one, other))
+        ("mod" | "modulo" | "sign" | "index" | "scan" | "verify", [one, other]) => {
+            both(one.clone(), other.clone(), &|one, other| binary(name, one, other))
         }
         (_, [of]) => each(of.clone(), &|value| unary(name, value)),
         ("real", [of, Data::Scalar(Some(Value::Integer(kind)))]) => {

@@ -6,7 +6,7 @@ mod evaluator;
 mod functions;
 mod internal;
 
-pub(super) use arithmetic::{Data, both, each, negative, operation};
+pub(super) use arithmetic::{Data, both, each, elements, negative, operation};
 pub(super) use cells::{Cell, ReadOrigin, Store};
 pub(super) use evaluator::{DataEvaluator, section_numbers, trip_count};
 pub(super) use functions::{assigned_value, call as call_intrinsic, substring};

@@ -452,14 +452,8 @@ impl DataExpression {
 
     /// Replaces each variable for which `is_one` returns true by an unknown value.
     pub fn without(&self, is_one: &impl Fn(DataVariableId) -> bool) -> DataExpression {
-        self.replaced(&|part| match part {
-            DataExpression::Variable(it) | DataExpression::Element(it, _) | DataExpression::Section(it, _)
-                if is_one(*it) =>
-            {
-                Some(DataExpression::Unknown)
-            }
-            _ => None,
-        })
+        let is_reference = |part: &DataExpression| !matches!(part, DataExpression::All { .. });
+        self.replaced(&|part| part.own_variable().filter(|&it| is_reference(part) && is_one(it)).map(|_| Self::Unknown))
     }
 }
 

@@ -291,12 +291,11 @@ impl<'t> Lowering<'t> {
             None if text.contains(['q', 'Q']) => return None,
             None => (text, 4),
             Some((digits, kind)) => {
-                let number = || kind.parse::<i64>().ok();
                 let named = || {
                     let symbol = self.resolved.symbol_at(at, self.tree.names.get(kind)?)?;
                     if let SymbolKind::Parameter(value) = self.resolved.symbol(symbol).kind { value } else { None }
                 };
-                (digits, number().or_else(named)?)
+                (digits, kind.parse().ok().or_else(named)?)
             }
         };
         let digits = digits.replace(['d', 'D'], "e");

@@ -3,17 +3,20 @@
 //! The check assumes that the program does read the groups of the file. An unknown condition on the path to their
 //! READs, such as `myid == 0`, is therefore treated as true wherever it occurs.
 
+use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::conditions::{Consequence, ExecutedRead, ProgramConditions, StartupCondition};
 use super::values::{MAX_ELEMENTS, SymbolicValue, ValueOperation, apply, bound_pairs, truth};
 use crate::data::{GivenGroup, GivenValue};
-use crate::evaluate::{Data, each};
+use crate::evaluate::{Data, each, elements};
 use crate::expression::{DataType, Value};
 use crate::reasons::InputReason;
 
 /// The maximum number of values in the namelist file that are tried as the cause of one violated condition.
 const MAX_SUSPECTS: usize = 100;
+/// The maximum number of elements of an allocatable array whose bounds are checked.
+const MAX_ALLOCATED: i64 = 1 << 16;
 
 /// A violated condition.
 #[derive(Clone, Copy, Debug)]
@@ -187,11 +190,7 @@ impl<'a> FileEvaluation<'a> {
             return Some(previous.clone());
         }
         let (group, given) = self.given(input)?;
-        let mut elements = match previous {
-            _ if !group.is_complete => Vec::new(),
-            Data::Scalar(value) => vec![value.clone()],
-            Data::Array(elements) => elements.clone(),
-        };
+        let mut elements = if group.is_complete { elements(previous).to_vec() } else { Vec::new() };
         for value in given {
             let number = if variable.is_array { value.number? } else { 0 };
             if number < MAX_ELEMENTS {
@@ -226,11 +225,15 @@ impl<'a> FileEvaluation<'a> {
             && self.given(input).is_some_and(|(group, values)| group.is_complete && values.count() == 0)
     }
 
-    /// Evaluates the bounds of an allocation. Returns `None` if a bound is unknown or the array is empty.
+    /// Evaluates the bounds of an allocation. Returns `None` if a bound is unknown, or the array is empty or large.
     pub(super) fn bounds(&mut self, allocation: SymbolicValue) -> Option<Vec<(i64, i64)>> {
         self.evaluate(allocation);
-        let pairs = bound_pairs(&self.known[&allocation]).into_iter();
-        pairs.map(|[lower, upper]| lower.zip(upper).filter(|(lower, upper)| lower <= upper)).collect()
+        let pairs = bound_pairs(&self.known[&allocation]).into_iter().map(|[lower, upper]| lower.zip(upper));
+        let bounds: Vec<(i64, i64)> = pairs.collect::<Option<_>>()?;
+        let extent =
+            |&(lower, upper): &(i64, i64)| Some((i64::from(i32::try_from(upper).ok()?) + 1).checked_sub(lower)?.max(0));
+        let size = bounds.iter().try_fold(1_i64, |size, pair| size.checked_mul(extent(pair)?))?;
+        (size > 0 && !limits::exceeds!(size, MAX_ALLOCATED)).then_some(bounds)
     }
 
     /// Returns whether a condition can be evaluated with the file's values, or `None` if it does not concern the file.
@@ -291,8 +294,8 @@ impl<'a> FileEvaluation<'a> {
     }
 
     /// Returns the value in the namelist file to blame for a violation. A value is to blame if the violation cannot be
-    /// established without it. The variables in the condition's text are tried first, and inner tests before outer
-    /// tests.
+    /// established without it. The variables in the program's message are tried first, then those in the condition's
+    /// text, and inner tests before outer tests.
     fn culprit(&mut self, condition: &StartupCondition) -> Option<(u32, &'a GivenValue)> {
         let mut suspects = Vec::new();
         for is_named in [true, false] {
@@ -304,6 +307,9 @@ impl<'a> FileEvaluation<'a> {
                 }
             }
         }
+        let words = || condition.message.split(|it: char| !it.is_alphanumeric() && it != '_');
+        let name = |input: u32| &self.program.inputs[input as usize].name;
+        suspects.sort_by_cached_key(|&(_, input, _)| !words().any(|word| word.eq_ignore_ascii_case(name(input))));
         let known = std::mem::take(&mut self.known);
         let found = suspects.into_iter().take(MAX_SUSPECTS).find(|&(test, _, value)| {
             self.hidden = Some(value);

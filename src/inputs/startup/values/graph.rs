@@ -85,19 +85,14 @@ pub(crate) struct ValueGraph {
 }
 
 impl ValueGraph {
-    /// Returns the node of a value, unless the value is unknown.
-    pub(crate) fn node(&self, value: SymbolicValue) -> Option<&ValueNode> {
-        self.nodes.get(value.0 as usize)
-    }
-
     /// Returns the operation and the operands of a value, unless the value is unknown.
     pub(crate) fn parts(&self, value: SymbolicValue) -> Option<(ValueOperation, &[SymbolicValue])> {
-        self.node(value).map(|node| (node.operation, node.operands.as_slice()))
+        self.nodes.get(value.0 as usize).map(|node| (node.operation, node.operands.as_slice()))
     }
 
     /// Returns the scalar or array that a symbolic value denotes, if the value is a constant.
     pub(crate) fn constant(&self, value: SymbolicValue) -> Option<&Data> {
-        let ValueOperation::Constant(index) = self.node(value)?.operation else { return None };
+        let ValueOperation::Constant(index) = self.parts(value)?.0 else { return None };
         self.constants.get(index as usize)
     }
 
@@ -110,8 +105,8 @@ impl ValueGraph {
     pub(crate) fn dependencies(&self, values: &[SymbolicValue]) -> Vec<SymbolicValue> {
         let (mut found, mut pending) = (FxHashSet::default(), values.to_vec());
         while let Some(value) = pending.pop() {
-            if let Some(node) = self.node(value).filter(|_| found.insert(value.0)) {
-                pending.extend(&node.operands);
+            if let Some((_, operands)) = self.parts(value).filter(|_| found.insert(value.0)) {
+                pending.extend(operands);
             }
         }
         let mut found: Vec<u32> = found.into_iter().collect();

@@ -2,7 +2,7 @@
 
 use super::graph::{ValueGraph, ValueOperation};
 use crate::evaluate::{
-    Data, assigned_value, both, call_intrinsic, each, negative, operation, section_numbers, substring,
+    Data, assigned_value, both, call_intrinsic, each, elements, negative, operation, section_numbers, substring,
 };
 use crate::expression::Value;
 
@@ -62,13 +62,6 @@ fn integer(data: &Data) -> Option<i128> {
 
 fn is_omitted(data: &Data) -> bool {
     matches!(data, Data::Array(elements) if elements.is_empty())
-}
-
-fn elements(data: &Data) -> &[Option<Value>] {
-    match data {
-        Data::Scalar(value) => std::slice::from_ref(value),
-        Data::Array(elements) => elements,
-    }
 }
 
 /// Evaluates `left .and. right` if `decides` is false, and `left .or. right` if it is true, element by element.
