@@ -104,6 +104,14 @@ impl Store {
         }
     }
 
+    /// Sets a scalar or an element. If the element's index is unknown, the whole variable becomes unknown.
+    pub(crate) fn set(&mut self, variable: DataVariableId, number: Option<usize>, value: Cell) {
+        let Some(number) = number else { return self.forget(variable) };
+        if let Some(cell) = self.cell_mut(variable, number) {
+            *cell = value;
+        }
+    }
+
     /// Makes the value of a variable unknown.
     pub(crate) fn forget(&mut self, variable: DataVariableId) {
         match self.storage.get_mut(variable.index()) {
@@ -129,7 +137,7 @@ pub(crate) fn element_number(bounds: &[[Option<i64>; 2]], subscripts: &[i128]) -
         number = number.checked_add(offset.checked_mul(stride)?)?;
         // The extent of the last dimension does not count.
         stride = match bounds[1] {
-            Some(upper) => stride.checked_mul(usize::try_from(upper - bounds[0]? + 1).ok()?)?,
+            Some(upper) => stride.checked_mul(usize::try_from(i128::from(upper) - lower + 1).ok()?)?,
             None => 0,
         };
     }

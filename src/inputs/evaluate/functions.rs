@@ -21,10 +21,8 @@ pub(crate) fn call(name: &str, arguments: Vec<Data>) -> Data {
             let first = arguments.next().unwrap_or(Data::Scalar(None));
             arguments.fold(first, |one, other| both(one, other, &|one, other| extreme(one, other, name == "max")))
         }
-        ("mod" | "modulo" | "sign" | "index" | "scan" | "verify", [_, _]) => {
-            let mut arguments = arguments.into_iter();
-            let (Some(one), Some(other)) = (arguments.next(), arguments.next()) else { return Data::Scalar(None) };
-            both(one, other, &|one, other| binary(name, one, other))
+        ("mod" | "modulo" | "sign" | "index" | "scan" | "verify", [one, other]) => {
+            both(one.clone(), other.clone(), &|one, other| binary(name, one, other))
         }
         (_, [of]) => each(of.clone(), &|value| unary(name, value)),
         ("real", [of, Data::Scalar(Some(Value::Integer(kind)))]) => {
@@ -218,6 +216,8 @@ pub(crate) fn assigned_value(value: &Value, to: DataType) -> Option<Value> {
         (DataType::Real(kind @ (4 | 8)), Value::Integer(_) | Value::Real(..)) => rounded(as_real(value, kind)?, kind),
         (DataType::Complex(to), Value::Complex(_, _, from)) if to == *from => value.clone(),
         (DataType::Logical(_), Value::Logical(_)) => value.clone(),
+        // One character fits into a string of any length.
+        (DataType::Character(None), Value::Character(text)) if text.len() <= 1 => value.clone(),
         (DataType::Character(Some(length)), Value::Character(text)) => {
             Value::text(&text[..text.len().min(length as usize)])
         }

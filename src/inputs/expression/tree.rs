@@ -452,14 +452,8 @@ impl DataExpression {
 
     /// Replaces each variable for which `is_one` returns true by an unknown value.
     pub fn without(&self, is_one: &impl Fn(DataVariableId) -> bool) -> DataExpression {
-        self.replaced(&|part| match part {
-            DataExpression::Variable(it) | DataExpression::Element(it, _) | DataExpression::Section(it, _)
-                if is_one(*it) =>
-            {
-                Some(DataExpression::Unknown)
-            }
-            _ => None,
-        })
+        let is_reference = |part: &DataExpression| !matches!(part, DataExpression::All { .. });
+        self.replaced(&|part| part.own_variable().filter(|&it| is_reference(part) && is_one(it)).map(|_| Self::Unknown))
     }
 }
 
@@ -492,7 +486,8 @@ impl DataSubscript {
         }
     }
 
-    fn replaced(&self, replace: &impl Fn(&DataExpression) -> Option<DataExpression>) -> DataSubscript {
+    /// Rewrites the expressions in the subscript, as [`DataExpression::replaced`] does.
+    pub(crate) fn replaced(&self, replace: &impl Fn(&DataExpression) -> Option<DataExpression>) -> DataSubscript {
         let each = |part: &Option<DataExpression>| part.as_ref().map(|part| part.replaced(replace));
         match self {
             DataSubscript::Index(index) => DataSubscript::Index(index.replaced(replace)),

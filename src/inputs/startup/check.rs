@@ -3,17 +3,20 @@
 //! The check assumes that the program does read the groups of the file. An unknown condition on the path to their
 //! READs, such as `myid == 0`, is therefore treated as true wherever it occurs.
 
+use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::conditions::{Consequence, ProgramConditions, StartupCondition};
-use super::values::{MAX_ELEMENTS, SymbolicValue, ValueOperation, apply, truth};
+use super::conditions::{Consequence, ExecutedRead, ProgramConditions, StartupCondition};
+use super::values::{MAX_ELEMENTS, SymbolicValue, ValueOperation, apply, bound_pairs, truth};
 use crate::data::{GivenGroup, GivenValue};
-use crate::evaluate::{Data, each};
+use crate::evaluate::{Data, each, elements};
 use crate::expression::{DataType, Value};
 use crate::reasons::InputReason;
 
 /// The maximum number of values in the namelist file that are tried as the cause of one violated condition.
 const MAX_SUSPECTS: usize = 100;
+/// The maximum number of elements of an allocatable array whose bounds are checked.
+const MAX_ALLOCATED: i64 = 1 << 16;
 
 /// A violated condition.
 #[derive(Clone, Copy, Debug)]
@@ -187,11 +190,7 @@ impl<'a> FileEvaluation<'a> {
             return Some(previous.clone());
         }
         let (group, given) = self.given(input)?;
-        let mut elements = match previous {
-            _ if !group.is_complete => Vec::new(),
-            Data::Scalar(value) => vec![value.clone()],
-            Data::Array(elements) => elements.clone(),
-        };
+        let mut elements = if group.is_complete { elements(previous).to_vec() } else { Vec::new() };
         for value in given {
             let number = if variable.is_array { value.number? } else { 0 };
             if number < MAX_ELEMENTS {
@@ -203,9 +202,48 @@ impl<'a> FileEvaluation<'a> {
         Some(if variable.is_array { Data::Array(elements) } else { Data::Scalar(elements.pop().flatten()) })
     }
 
-    /// Returns whether a condition depends on the namelist file, and can be evaluated with the file's values.
-    pub(super) fn is_checked(&mut self, condition: &StartupCondition) -> bool {
-        condition.inputs.iter().any(|&input| self.given(input).is_some()) && self.all(&condition.tests).is_some()
+    /// Returns the reason why the program may not execute a READ with the file's values, if there is one.
+    pub(super) fn doubt_about(&mut self, read: &ExecutedRead) -> Option<InputReason> {
+        let path = &read.path[..read.loop_entry.unwrap_or(read.path.len())];
+        if self.all(path) != Some(false) {
+            let assumed: Vec<_> = path.iter().copied().filter(|test| self.assumed.contains_key(test)).collect();
+            let switches = self.program.graph.dependencies(&assumed);
+            return switches.into_iter().any(|switch| self.is_unset(switch)).then_some(InputReason::UnsetSwitch);
+        }
+        // The assumption that another group is read must not be the cause.
+        let sources = std::mem::replace(&mut self.sources, vec![GroupSource::Unseen; self.program.reads.len()]);
+        let known = std::mem::take(&mut self.known);
+        let depends_on_file = self.all(path).is_none();
+        (self.sources, self.known) = (sources, known);
+        depends_on_file.then_some(InputReason::SwitchedOff)
+    }
+
+    /// Returns whether a value is that of a namelist variable which has no known default, and which its group omits.
+    fn is_unset(&self, value: SymbolicValue) -> bool {
+        let Some((ValueOperation::Input(input), [default])) = self.program.graph.parts(value) else { return false };
+        default.is_unknown()
+            && self.given(input).is_some_and(|(group, values)| group.is_complete && values.count() == 0)
+    }
+
+    /// Evaluates the bounds of an allocation. Returns `None` if a bound is unknown, or the array is empty or large.
+    pub(super) fn bounds(&mut self, allocation: SymbolicValue) -> Option<Vec<(i64, i64)>> {
+        self.evaluate(allocation);
+        let pairs = bound_pairs(&self.known[&allocation]).into_iter().map(|[lower, upper]| lower.zip(upper));
+        let bounds: Vec<(i64, i64)> = pairs.collect::<Option<_>>()?;
+        let extent =
+            |&(lower, upper): &(i64, i64)| Some((i64::from(i32::try_from(upper).ok()?) + 1).checked_sub(lower)?.max(0));
+        let size = bounds.iter().try_fold(1_i64, |size, pair| size.checked_mul(extent(pair)?))?;
+        (size > 0 && !limits::exceeds!(size, MAX_ALLOCATED)).then_some(bounds)
+    }
+
+    /// Returns whether a condition can be evaluated with the file's values, or `None` if it does not concern the file.
+    pub(super) fn is_decided(&mut self, condition: &StartupCondition) -> Option<bool> {
+        condition.inputs.iter().find(|&&input| self.given(input).is_some())?;
+        match (self.all(&condition.tests), self.all(&condition.guards)) {
+            (None, Some(false)) => None,
+            (None, _) | (Some(true), None) => Some(false),
+            (Some(_), _) => Some(true),
+        }
     }
 
     /// Returns whether all tests that lead to a condition's failure are true.
@@ -249,33 +287,29 @@ impl<'a> FileEvaluation<'a> {
     }
 
     fn depends_on_unseen_group(&self, value: SymbolicValue) -> bool {
-        let graph = &self.program.graph;
-        graph.dependencies(&[value]).into_iter().any(|value| match graph.parts(value) {
-            Some((ValueOperation::Input(input), _)) => {
-                let source = self.sources[self.program.inputs[input as usize].read as usize];
-                !matches!(source, GroupSource::Absent | GroupSource::Given(GivenGroup { is_complete: true, .. }))
-            }
-            _ => false,
+        self.program.graph.inputs(&[value]).into_iter().any(|input| {
+            let source = self.sources[self.program.inputs[input as usize].read as usize];
+            !matches!(source, GroupSource::Absent | GroupSource::Given(GivenGroup { is_complete: true, .. }))
         })
     }
 
     /// Returns the value in the namelist file to blame for a violation. A value is to blame if the violation cannot be
-    /// established without it. The variables in the condition's text are tried first, and inner tests before outer
-    /// tests.
+    /// established without it. The variables in the program's message are tried first, then those in the condition's
+    /// text, and inner tests before outer tests.
     fn culprit(&mut self, condition: &StartupCondition) -> Option<(u32, &'a GivenValue)> {
-        let graph = &self.program.graph;
-        let as_input =
-            |value| if let (ValueOperation::Input(input), _) = graph.parts(value)? { Some(input) } else { None };
         let mut suspects = Vec::new();
         for is_named in [true, false] {
             for &test in &condition.tests {
-                let inputs = graph.dependencies(&[test]).into_iter().rev().filter_map(as_input);
+                let inputs = self.program.graph.inputs(&[test]).into_iter().rev();
                 for input in inputs.filter(|input| condition.inputs.contains(input) == is_named) {
                     let values = self.given(input).into_iter().flat_map(|(_, values)| values.rev());
                     suspects.extend(values.map(|value| (test, input, value)));
                 }
             }
         }
+        let words = || condition.message.split(|it: char| !it.is_alphanumeric() && it != '_');
+        let name = |input: u32| &self.program.inputs[input as usize].name;
+        suspects.sort_by_cached_key(|&(_, input, _)| !words().any(|word| word.eq_ignore_ascii_case(name(input))));
         let known = std::mem::take(&mut self.known);
         let found = suspects.into_iter().take(MAX_SUSPECTS).find(|&(test, _, value)| {
             self.hidden = Some(value);

@@ -5,6 +5,7 @@
 
 use std::rc::Rc;
 
+use camfort_semantics::procedures::is_error_message;
 use camfort_source::limits;
 
 use super::machine::Machine;
@@ -92,6 +93,10 @@ impl<'f> Machine<'_, 'f> {
     /// condition.
     pub(super) fn step(&mut self, node: CodeNodeId, state: PathState) -> Vec<(CodeNodeId, PathState)> {
         let (procedure, own) = (self.frame().procedure, &self.frame().code.nodes[node]);
+        if let Some(message) = self.handler_failure(own, &state) {
+            self.fail(&state, SymbolicValue::TRUE, (own.site, message), Consequence::Stop);
+            return Vec::new();
+        }
         let has_effect =
             matches!(own.kind, NodeKind::Assign(..) | NodeKind::Call(_) | NodeKind::Read(_) | NodeKind::Fail(_));
         let mut is_compiled = SymbolicValue::TRUE;
@@ -155,9 +160,18 @@ impl<'f> Machine<'_, 'f> {
         let roles =
             [targets[1], targets[0]].map(|other| if returns(other) { LiteralRole::Likely } else { LiteralRole::Test });
         for side in [true, false] {
-            if let Some(message) = code.messages.get(&(node, side)).filter(|_| self.trace.builder.has_input(condition))
+            let Some(message) = code.messages.get(&(node, side)) else { continue };
+            let mut holds = if side { condition } else { self.builder().not(condition) };
+            // An error message under `if (rank == 0)` belongs to the enclosing test, unless that test has its own.
+            if let Some(test) = state.path.last()
+                && holds != SymbolicValue::FALSE
+                && !self.trace.builder.has_input(holds)
+                && is_error_message(message)
+                && self.trace.messages.last().is_none_or(|(last, _)| *last != test.condition)
             {
-                let holds = if side { condition } else { self.builder().not(condition) };
+                holds = test.condition;
+            }
+            if self.trace.builder.has_input(holds) {
                 self.trace.messages.push((holds, message));
             }
         }

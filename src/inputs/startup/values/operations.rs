@@ -2,9 +2,9 @@
 
 use super::graph::{ValueGraph, ValueOperation};
 use crate::evaluate::{
-    Data, assigned_value, both, call_intrinsic, each, element_number, negative, operation, substring, trip_count,
+    Data, assigned_value, both, call_intrinsic, each, elements, negative, operation, section_numbers, substring,
 };
-use crate::expression::{DataType, Value};
+use crate::expression::Value;
 
 /// The maximum number of elements of an array whose values are tracked. Larger arrays usually hold simulation data
 /// rather than settings.
@@ -31,7 +31,6 @@ pub(crate) fn apply(graph: &ValueGraph, applied: ValueOperation, operands: &[&Da
         (ValueOperation::Function(name), _) => {
             call_intrinsic(graph.function(name), operands.iter().map(|&operand| operand.clone()).collect())
         }
-        (ValueOperation::Convert(DataType::Character(None)), _) => UNKNOWN,
         (ValueOperation::Convert(to), &[operand]) => each(operand.clone(), &|value| assigned_value(value, to)),
         (ValueOperation::Array, _) => Data::Array(operands.iter().flat_map(|it| elements(it)).cloned().collect()),
         (ValueOperation::Substring, &[Data::Scalar(Some(text)), from, to]) => {
@@ -63,13 +62,6 @@ fn integer(data: &Data) -> Option<i128> {
 
 fn is_omitted(data: &Data) -> bool {
     matches!(data, Data::Array(elements) if elements.is_empty())
-}
-
-fn elements(data: &Data) -> &[Option<Value>] {
-    match data {
-        Data::Scalar(value) => std::slice::from_ref(value),
-        Data::Array(elements) => elements,
-    }
 }
 
 /// Evaluates `left .and. right` if `decides` is false, and `left .or. right` if it is true, element by element.
@@ -113,14 +105,18 @@ fn store(array: &Data, positions: &[usize], value: &Data) -> Option<Data> {
     Some(Data::Array(stored))
 }
 
-/// Returns the positions of the elements that subscripts denote, if they are known and within the bounds.
-fn positions(bounds: &Data, ranges: u16, mut subscripts: &[&Data]) -> Option<Vec<usize>> {
+/// Returns the lower and upper bound of each dimension, from the value that holds the bounds of an array.
+pub(crate) fn bound_pairs(bounds: &Data) -> Vec<[Option<i64>; 2]> {
     let bound =
         |value: &Option<Value>| if let Some(Value::Integer(it)) = value { i64::try_from(*it).ok() } else { None };
-    let bounds: Vec<[Option<i64>; 2]> =
-        elements(bounds).chunks_exact(2).map(|it| [bound(&it[0]), bound(&it[1])]).collect();
+    elements(bounds).chunks_exact(2).map(|it| [bound(&it[0]), bound(&it[1])]).collect()
+}
+
+/// Returns the positions of the elements that subscripts denote, if they are known and within the bounds.
+fn positions(bounds: &Data, ranges: u16, mut subscripts: &[&Data]) -> Option<Vec<usize>> {
+    let bounds = bound_pairs(bounds);
     let is_whole = subscripts.is_empty();
-    let mut indices: Vec<Vec<i128>> = vec![Vec::new()];
+    let mut triplets = Vec::new();
     for (dimension, [lower, upper]) in bounds.iter().enumerate() {
         let given = |operand: &Data, default: Option<i64>| {
             if is_omitted(operand) { default.map(i128::from) } else { integer(operand) }
@@ -137,14 +133,8 @@ fn positions(bounds: &Data, ranges: u16, mut subscripts: &[&Data]) -> Option<Vec
             }
             [] => return None,
         };
-        let count = trip_count(first, last, step)?;
-        if usize::try_from(count).ok()?.checked_mul(indices.len().max(1))? > MAX_ELEMENTS {
-            return None;
-        }
-        // The first subscript varies fastest.
-        let extended = |index: i128| indices.iter().map(move |inner| [inner.as_slice(), &[index]].concat());
-        indices = (0..count).flat_map(|round| extended(first + round * step)).collect();
+        triplets.push([first, last, step]);
     }
-    let position = |index: &Vec<i128>| element_number(&bounds, index).filter(|&position| position < MAX_ELEMENTS);
-    indices.iter().map(position).collect::<Option<_>>().filter(|_| !bounds.is_empty())
+    let positions = section_numbers(&bounds, &triplets, MAX_ELEMENTS as i128)?;
+    (!bounds.is_empty() && positions.iter().all(|&position| position < MAX_ELEMENTS)).then_some(positions)
 }
